@@ -2,21 +2,13 @@ import { hasLeadershipStayedInIsr } from '../incident/detectors/led-to-read.js'
 import type { PartitionRanges } from '../incident/event.js'
 import { type LedgerDifference, LedgerForecast } from '../incident/ledger-forecast.js'
 import { seemsUnwritten } from '../incident/log-origin.js'
-import { rangesLackedBy, rangesOf } from '../incident/log-ranges.js'
+import { rangesLackedBy } from '../incident/log-ranges.js'
 import { isLeftOutOfReplay } from '../incident/recovery-options.js'
 import { hasBegunAgain } from '../incident/total-losses.js'
-import { mayBeAheadOfLeader } from '../incident/unknown-losses.js'
 import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
-import {
-  INTERNAL_TOPICS,
-  isInIsrOrElr,
-  knownLeader,
-  lastLeader,
-  partitionName,
-  type TopicPartition,
-} from '../kafka/cluster/snapshot.js'
-import { distinctOffsets, lossOf } from '../kafka/replication/loss.js'
+import { INTERNAL_TOPICS, knownLeader, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { distinctOffsets, rangesOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange } from '../kafka/replication/ranges.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { countUp } from '../lib/groups.js'
@@ -25,9 +17,10 @@ import { type Assessment, assessing } from './assessment.js'
 import { recordsAtStakeOn } from './steps/at-stake.js'
 import { committedRanges, presumedCommittedRanges } from './steps/cost.js'
 import { worldAfter } from './steps/forecast.js'
-import { isEmptied, mayHaveLostItsLog, type Partition, type Replica, replicaOnBroker } from './steps/partition.js'
+import { type Partition, type Replica, replicaOnBroker } from './steps/partition.js'
 import { offsetRangesToSave } from './steps/save-rules.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from './steps/step.js'
+import { brokersWithUnknownLoss, lacksEpochs } from './steps/unknown-loss.js'
 import { buildWorldInSlices, lazyWorldOf, type World } from './steps/world.js'
 
 /** Offsets that leave the log. Unread replicas may add to each. */
@@ -255,29 +248,6 @@ function unchanged(before: Partition): Change {
   return { before, leader, recovers: false, truncated: NONE, unknownOn: NONE, beginsAgain: false }
 }
 
-/** The brokers whose logs may hold, or have held, more than is known if an offline partition gets this leader. */
-function brokersWithUnknownLoss({ state, replicas }: Partition, leader: Replica | null): number[] {
-  const log = leader?.log ?? null
-  const last = lastLeader(state)
-  // A broker that was killed may have lost records that it had not flushed, whatever its role.
-  const isFlushed = leader?.access === 'live' || leader?.isFlushed === true
-  const hasCommitted = leader !== null && isInIsrOrElr(leader.broker, state) && isFlushed && !leader.isSuspect
-  const isUnread = (replica: Replica): boolean =>
-    replica.held === null ||
-    replica.mayHaveGrown ||
-    replica.fate === 'unsure' ||
-    (replica.broker === last && mayHaveLostItsLog(replica))
-  const isWhole = (replica: Replica): boolean =>
-    replica.broker === last && !replica.isSuspect && (replica.log !== null || replica.isFlushed)
-  const isUnknown = (replica: Replica): boolean =>
-    replica === leader
-      ? !isWhole(replica) && (replica.isSuspect || (replica.log === null && replicas.length > 1))
-      : (mayBeAheadOfLeader(replica.broker, state, hasCommitted) && isUnread(replica)) || lacksEpochs(log, replica.held)
-  return replicas
-    .filter((replica) => (replica.tear === null ? isUnknown(replica) : replica.tear === 'unknownLoss'))
-    .map(({ broker }) => broker)
-}
-
 /** An offline partition gets this leader. Null: the best of replicas that are not read yet. */
 function takeover(before: Partition, leader: Replica | null): Change {
   const log = leader?.log ?? null
@@ -326,7 +296,7 @@ function effectOf(
     hasBegunAgain(findPartition(incident.progress.partitions, state)) &&
     replicaOnBroker(replicas, leader)?.fate === 'kept'
   const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
-  const lostOn = unknownOn.filter((broker) => isEmptied(replicaOnBroker(replicas, broker)))
+  const lostOn = unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.hasLostDisk)
   const tornOn = unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.tear === 'unknownLoss')
   const uncomparedOn = unknownOn.filter((broker) =>
     lacksEpochs(leaderLog, replicaOnBroker(replicas, broker)?.log ?? null),
@@ -354,10 +324,6 @@ function effectOf(
     unsettledOn: unknownOn.filter((broker) => ![lostOn, tornOn, uncomparedOn].some((some) => some.includes(broker))),
     isLostEntirely: beginsAgain && (truncated === 0 ? !isSameLoss : lost > 0),
   }
-}
-
-function lacksEpochs(leaderLog: ReplicaLog | null, log: ReplicaLog | null): boolean {
-  return leaderLog !== null && log !== null && log !== leaderLog && lossOf(leaderLog, log).offsets === null
 }
 
 export function worstFirst(a: PartitionEffect, b: PartitionEffect): number {

@@ -52,11 +52,13 @@ export function planOf(
   { strategy, method, accepted, placement = NO_PLACEMENT, choices, readLed = false, ranksByKip = false }: PlanRequest,
   planId: string,
 ): Planned {
-  const { snapshot, logs, planning } = assessment.reading
+  const { snapshot, planning } = assessment.reading
   const { found, missing } = selectPartitions(selection, snapshot)
   const context = { ...planning, elections: electionsBy(method, capabilities), strategy, accepted }
-  const evidenceOf = (partition: TopicPartition): PartitionEvidence | undefined =>
-    ranksByKip ? logs.get(partitionName(partition)) : rankedEvidenceOf(assessment, partition)
+  const evidenceOf = (partition: TopicPartition): PartitionEvidence | undefined => {
+    const evidence = rankedEvidenceOf(assessment, partition)
+    return ranksByKip && evidence !== undefined ? withoutStanding(evidence) : evidence
+  }
   const plan = makePlan({
     clusterId: snapshot.clusterId,
     evidences: found.flatMap((state) => (readLed || state.leader === null ? (evidenceOf(state) ?? []) : [])),
@@ -74,6 +76,11 @@ export function planOf(
   })
   const warned = ranksByKip ? withRankWarnings(plan, assessment) : plan
   return { plan: wordedPlan(warned, assessment), snapshot, capabilities, context, assessment }
+}
+
+/** The KIP ranks by epochs and end offsets alone. What an election loses is the same under either ranking. */
+function withoutStanding({ standing: _, ...evidence }: PartitionEvidence): PartitionEvidence {
+  return evidence
 }
 
 /** Says where the steps would elect another replica than the rule of KIP-1275 does. */
@@ -107,8 +114,23 @@ function draftedLeaders({ choices, verdicts }: Assessment): [string, LeaderChoic
   )
 }
 
-/** The logs that hold no more than the others, whatever their role: seen empty, or `repaired` with an empty disk. */
-export function lostLogsOf({ reading, incident }: Assessment, repaired?: LostLogs): LostLogs {
+/**
+ * The logs that hold no more than the others, whatever their role: those that went with their disk, and those that are
+ * `repaired` with an empty one. The steps ask for no `betterMissing` about them either.
+ */
+export function lostLogsOf(assessment: Assessment, repaired: LostLogs = new Map()): LostLogs {
+  const { incident, verdicts } = assessment
+  const lost = new Map([...seenEmptyLogsOf(assessment, repaired)].map(([broker, names]) => [broker, new Set(names)]))
+  if ((incident.remembered.declarations ?? []).every(({ disks }) => disks === 'intact')) return lost
+  for (const { state, replicas } of verdicts.all) {
+    for (const { broker, fate } of replicas) {
+      if (fate === 'lost') lost.set(broker, (lost.get(broker) ?? new Set<string>()).add(partitionName(state)))
+    }
+  }
+  return lost
+}
+
+function seenEmptyLogsOf({ reading, incident }: Assessment, repaired?: LostLogs): LostLogs {
   return lostLogs(emptiedBrokersUnsafeToStart(incident.remembered.seenEmpty, reading.snapshot), repaired)
 }
 
@@ -128,7 +150,7 @@ export function wordedPlan(plan: Plan, assessment: Assessment): Plan {
  */
 export function wordedBy(assessment: Assessment): (planned: PlannedPartition) => PlannedPartition {
   const alarmed = brokersToStopForAlarms(assessment.reading.alarms)
-  const seenEmpty = lostLogsOf(assessment)
+  const seenEmpty = seenEmptyLogsOf(assessment)
   const hasDeclarations = (assessment.incident.remembered.declarations ?? []).length > 0
   const strays = awaitedStrayHolders(assessment.reading, assessment.incident).filter(({ isKnown }) => isKnown)
   const missingWarnings = (planned: PlannedPartition, warning: Warning): Warning[] => {

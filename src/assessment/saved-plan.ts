@@ -9,10 +9,11 @@ import {
   partitionName,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
+import { brokersWithUnseenRecords } from '../kafka/replication/loss.js'
 import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
 import { RefusedError } from '../lib/refused.js'
 import { brokerList } from '../lib/text/wording.js'
-import type { Assessment } from './assessment.js'
+import { type Assessment, rankedEvidenceOf } from './assessment.js'
 import { electionsBy } from './plan/election-method.js'
 import { equalLogs } from './plan/equal-logs.js'
 import { makePlan } from './plan/make-plan.js'
@@ -46,7 +47,8 @@ export function savedPlanOf(
   }
   const redone = saved.partitions.map((entry) => {
     const choice = choiceOf(entry, saved.strategy)
-    const again = planPartition(entry.evidence, { ...context, brokers: brokersAsOf(entry.evidence) }, choice)
+    const evidence = evidenceOf(entry, assessment)
+    const again = planPartition(evidence, { ...context, brokers: brokersAsOf(entry.evidence) }, choice)
     const isAsSaved = isPlanned(again) && !again.byHand && again.designatedLeader === entry.designatedLeader
     return isAsSaved && entry.equalLogs !== undefined ? { ...again, equalLogs: entry.equalLogs } : again
   })
@@ -72,6 +74,14 @@ export function savedPlanOf(
     context,
     assessment,
   }
+}
+
+/** An earlier version's plan does not say why a loss is unknown although every log was read. The incident does. */
+function evidenceOf(saved: PlannedPartition, assessment: Assessment): PartitionEvidence {
+  const { evidence, loss } = saved
+  if (loss.known !== null || brokersWithUnseenRecords(saved).length > 0) return evidence
+  const unknownOn = rankedEvidenceOf(assessment, saved)?.unknownOn?.filter(({ brokers }) => brokers.length > 0)
+  return unknownOn?.length ? { ...evidence, unknownOn } : evidence
 }
 
 /** That no replica can be elected was so when it was planned: what a broker holds that came up since is not read here. */

@@ -1,10 +1,11 @@
 import { findPartition } from '../kafka/cluster/partition-map.js'
 import { type ReplicaLog, showsDeletion } from '../kafka/cluster/replica-log.js'
 import { lastLeader, type PartitionState, sameTopic } from '../kafka/cluster/snapshot.js'
+import { rangesOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { hasLeadershipStayedInIsr } from './detectors/led-to-read.js'
-import { rangesLackedBy, rangesOf, rangesOfUnknownBranch } from './log-ranges.js'
+import { rangesLackedBy, rangesOfUnknownBranch } from './log-ranges.js'
 import type { Reading } from './reading.js'
 import { type Incident, logsSeenIn, type Progress, type ServedAgain, type WatchedPartition } from './record.js'
 

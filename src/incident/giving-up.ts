@@ -1,10 +1,10 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { rangesOf } from '../kafka/replication/loss.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
 import { partitionAtEpoch } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks } from './detectors/unread-disks.js'
 import { withDiskUpdated, withLogsMarkedRead, withMountUnasked } from './disk-reads.js'
 import { brokerDisksLookup } from './disks.js'
-import { rangesOf } from './log-ranges.js'
 import { hasGivenUpLogs, type Incident, type WatchedPartition } from './record.js'
 
 /** Gives up what only a broker's disks hold of these partitions. Its other logs are still protected. */

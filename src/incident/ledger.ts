@@ -1,8 +1,9 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS } from '../kafka/cluster/snapshot.js'
+import { allRangesOf, rangesOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
-import { allRangesOf, rangesOf, unmatchedIn } from './log-ranges.js'
+import { unmatchedIn } from './log-ranges.js'
 import type { Progress, SavedRanges, WatchedPartition } from './record.js'
 
 /**

@@ -8,13 +8,14 @@ import {
   type TopicConfig,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
+import { rangesOf } from '../kafka/replication/loss.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
-import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
+import { hasRecordsBeforeEpoch, isTrimmed, logReadFromBroker } from './detectors/held-logs.js'
 import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
 import type { BrokerDisks, ReplicaDataFate } from './disks.js'
 import { lookAt } from './host-reads.js'
-import { olderThan, rangesOf } from './log-ranges.js'
+import { olderThan } from './log-ranges.js'
 import { beganAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
 import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
 import type { Reading } from './reading.js'
@@ -75,15 +76,31 @@ export class LogOrigins {
 
   /** The leader or last leader, if its log may not be the one with which it led. That one may have held more. */
   doubtedLeaderOf(
-    watched: WatchedPartition,
+    watched: WatchedPartition | undefined,
     state: PartitionState,
     evidence: PartitionEvidence | undefined,
   ): number | null {
-    const log = leadingLog(state, evidence, watched.logs)
+    const log = leadingLog(state, evidence, watched?.logs ?? [])
     if (log === null) return null
     return isPassedOverWhileUp(log, state, evidence) || this.of(log.broker, log, state, watched) !== 'original'
       ? log.broker
       : null
+  }
+
+  /** Whether the broker's log went with its disk. That stays known until the operator declares something else. */
+  hasLostDisk(
+    broker: number,
+    watched: WatchedPartition | undefined,
+    state: PartitionState,
+    evidence: PartitionEvidence | undefined,
+  ): boolean {
+    const { fateOf, pending } = this.disks(broker)
+    const seen = watched?.logs.find(({ log }) => log.broker === broker)
+    if (fateOf(state, seen) === 'lost' || this.emptiedIn(broker, state) !== undefined) return true
+    const log = logReadFromBroker(broker, evidence)
+    if (log !== null && this.isOnNewDisk(log, state)) return true
+    if (seen?.source === 'disk' && this.of(broker, seen.log, state, undefined) === 'emptied') return true
+    return watched?.lostOn?.includes(broker) === true && pending.every(({ by }) => by === 'stop')
   }
 
   /** Whether an emptied log may lead, now or after a start. That is reason enough to ask before a broker starts. */

@@ -1,18 +1,8 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
-import { byEpoch, lossOf } from '../kafka/replication/loss.js'
+import { byEpoch, lossOf, rangesOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { epochsKnownFrom, hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import { NONE } from '../lib/shared-lists.js'
-
-/** All offsets of a log, with or without a leader epoch. */
-export function allRangesOf(log: ReplicaLog): LostRange[] {
-  return byEpoch(log, log.logStartOffset, log.logEndOffset)
-}
-
-/** The offsets of a log whose leader epochs are known. */
-export function rangesOf(log: ReplicaLog): LostRange[] {
-  return allRangesOf(log).filter(({ epoch }) => epoch !== null)
-}
 
 /** The offsets of `other` that `leader` lacks. A log without any epoch can only be compared by its end offset. */
 export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {

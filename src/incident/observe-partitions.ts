@@ -11,20 +11,19 @@ import {
   sameTopic,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
-import { rangesBelowHistories } from '../kafka/replication/loss.js'
+import { allRangesOf, rangesBelowHistories, rangesOf } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { groupBy } from '../lib/groups.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
 import { withAcknowledgedProof } from './acknowledged.js'
 import { withDeletions } from './deletions.js'
-import { logReadFromBroker } from './detectors/held-logs.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import { type Knowledge, knowledgeOf } from './disk-knowledge.js'
 import { ofThisIncident, securedRangesOf } from './ledger.js'
-import { allRangesOf, compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy, rangesOf } from './log-ranges.js'
+import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
 import type { Reading } from './reading.js'
 import { type Incident, isExact, logsSeenIn, type Progress, type SeenLog, type WatchedPartition } from './record.js'
@@ -95,7 +94,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       read.unknownOn.length === 0 ? NONE : brokersWithHarmlessTears(read, state, reading.snapshot.controllers?.history)
     const unknownOn = orNone(read.unknownOn.filter((broker) => !harmless.includes(broker)))
     const writtenOff = writtenOffIn(kept, state, knowledge)
-    const lostOn = unknownOn.filter((broker) => hasLostDisk(broker, kept, state, evidence, knowledge))
+    const lostOn = unknownOn.filter((broker) => knowledge.origins.hasLostDisk(broker, kept, state, evidence))
     const lost = totalLossOf(kept, state, evidence, knowledge, reading.snapshot.readAt)
     const withLosses: WatchedPartition = {
       ...read,
@@ -183,23 +182,6 @@ function writtenOffIn(
   )
   if (gone.length === 0) return writtenOff
   return mergeRanges(writtenOff.concat(...gone.map(({ log, salvageable }) => allRangesOf(salvageable ?? log))))
-}
-
-/** Whether the broker's log went with its disk. That stays known until the operator declares something else. */
-function hasLostDisk(
-  broker: number,
-  { logs, lostOn = NONE }: WatchedPartition,
-  state: PartitionState,
-  evidence: PartitionEvidence | undefined,
-  { disks, origins }: Knowledge,
-): boolean {
-  const { fateOf, pending } = disks(broker)
-  const seen = logs.find(({ log }) => log.broker === broker)
-  if (fateOf(state, seen) === 'lost' || origins.emptiedIn(broker, state) !== undefined) return true
-  const log = logReadFromBroker(broker, evidence)
-  if (log !== null && origins.isOnNewDisk(log, state)) return true
-  if (seen?.source === 'disk' && origins.of(broker, seen.log, state, undefined) === 'emptied') return true
-  return lostOn.includes(broker) && pending.every(({ by }) => by === 'stop')
 }
 
 /** Whether `withLogs` has changed nothing. The object of before then stays, and the record is seen to be the same at once. */

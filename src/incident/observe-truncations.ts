@@ -1,10 +1,10 @@
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
+import { rangesOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange, within } from '../kafka/replication/ranges.js'
 import { endOfEpoch } from '../kafka/replication/truncation.js'
 import { NONE } from '../lib/shared-lists.js'
 import { mayLackRecords } from './ledger.js'
-import { rangesOf } from './log-ranges.js'
 import type { WatchedPartition } from './record.js'
 import { groupInOldLog, isProvenByCommit, type Truncation } from './truncation.js'
 

@@ -2,11 +2,10 @@ import { findPartition } from '../kafka/cluster/partition-map.js'
 import type { EpochStretch } from '../kafka/cluster/record-epoch-search.js'
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, sameTopic, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { rangesBelowHistories } from '../kafka/replication/loss.js'
+import { rangesBelowHistories, rangesOf } from '../kafka/replication/loss.js'
 import { commonRanges } from '../kafka/replication/ranges.js'
 import { epochsKnownFrom } from '../kafka/replication/truncation.js'
 import { NONE } from '../lib/shared-lists.js'
-import { rangesOf } from './log-ranges.js'
 import type {
   Progress,
   ReplicaCheck,

@@ -1,12 +1,13 @@
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../kafka/cluster/replica-log.js'
 import { hasRole, knownLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
+import { rangesOf } from '../kafka/replication/loss.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
 import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import type { Knowledge } from './disk-knowledge.js'
 import { ledgerOf, preservedIn, savedRangesOf, securedRangesOf } from './ledger.js'
 import { beginsAgain } from './log-origin.js'
-import { olderThan, rangesOf } from './log-ranges.js'
+import { olderThan } from './log-ranges.js'
 import type { WatchedPartition } from './record.js'
 
 type Lost = NonNullable<WatchedPartition['lost']>

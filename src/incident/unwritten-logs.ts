@@ -1,6 +1,5 @@
 import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { hasRole, lastLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
-import { lastLeaderUpWithEmptyLog } from '../kafka/replication/loss.js'
 import { anyLogHasRecords } from './detectors/all-empty.js'
 import { logReadFromBroker } from './detectors/held-logs.js'
 import type { BrokerDisks } from './disks.js'
@@ -69,5 +68,8 @@ export function isPassedOverWhileUp(
   evidence: PartitionEvidence | undefined,
 ): boolean {
   const isAlone = (state.elr ?? []).every((id) => id === broker)
-  return lastLeaderUpWithEmptyLog(state, evidence) === broker && isAlone
+  const isUpAndEmpty = evidence?.replicas.some(
+    (log) => log.broker === broker && log.kind === 'read' && log.logEndOffset === 0,
+  )
+  return state.leader === null && lastLeader(state) === broker && isUpAndEmpty === true && isAlone
 }

@@ -146,7 +146,7 @@ function electionSentences({ broker, loss, decided }: Candidate, { evidence }: C
   const text = [
     parts.length === 0 ? [] : `Electing broker ${broker} truncates offsets ${parts.join('; ')}.`,
     committed === 0 ? [] : `At least ${count(committed)} of these were committed.`,
-    loss.known === null ? `The ${unknownLossText([evidence])}.` : [],
+    loss.known === null ? `The ${unknownLossText([{ evidence, designatedLeader: broker }])}.` : [],
   ]
   const refusal = isPlanned(decided)
     ? null

@@ -104,7 +104,7 @@ function savedFact({ expected: { offsets, brokers, bytes, notSaved }, folder, ho
 export function unknownFact(partitions: Partitions, verb = 'may lose'): Fact | null {
   const unknown = partitions.filter(({ loss }) => loss.known === null && !(loss.all && loss.atLeast === 0))
   if (unknown.length === 0) return null
-  const { unread, damaged, emptied } = unknownLossCauses(unknown.map(({ evidence }) => evidence))
+  const { unread, damaged, emptied } = unknownLossCauses(unknown)
   const causes = [
     ...(unread.length === 0 ? [] : [`${brokerList(unread)} ${unread.length === 1 ? 'was' : 'were'} not read`]),
     ...(damaged.length === 0 ? [] : [`on ${brokerList(damaged)}, ${NOT_WHOLE}`]),

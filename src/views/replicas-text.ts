@@ -76,7 +76,9 @@ function severalView(
   { all, times, isSpoken = false }: ReplicasOptions,
 ): Document {
   const rows = listed.flatMap((comparison) => barRows(comparison))
-  const unknown = listed.filter(({ state, candidates }) => state.leader === null && candidates[0]?.loss.known === null)
+  const unknown = listed.flatMap(({ state, evidence, candidates: [best] }) =>
+    state.leader === null && best?.loss.known === null ? { evidence, designatedLeader: best.broker } : [],
+  )
   const warnings = rows.flatMap(({ replica }) => replicaWarnings(replica))
   const reasons = [...groupBy(warnings, (text) => text)].map(
     ([text, same]) => `${text} (${counted(same.length, 'replica')})`,
@@ -88,7 +90,7 @@ function severalView(
   return [
     ...barsView(rows, isSpoken, [PARTITION]),
     ...sentences([
-      unknown.length === 0 ? null : `The ${unknownLossText(unknown.map(({ evidence }) => evidence))}.`,
+      unknown.length === 0 ? null : `The ${unknownLossText(unknown)}.`,
       ...reasons.slice(0, EXAMPLES),
       reasons.length > EXAMPLES ? `There are ${counted(reasons.length - EXAMPLES, 'other reason')}.` : null,
     ]),

@@ -21,9 +21,13 @@ const SEEDS = selectedSeeds(Math.ceil(300 * Number(process.env.FC_RUNS ?? 1)))
 function disagreements({ assessment, steps: [first] }: DryRun): string[] {
   return (first?.step.kind === 'elect' ? first.effects : []).flatMap((effect) => {
     const loss = assessment.verdicts.of(effect)?.loss
-    return loss == null || effect.truncated >= loss.atLeast
+    if (loss == null) return []
+    const name = partitionName(effect)
+    if ((loss.known === null) !== effect.unknownOn.length > 0)
+      return [`${name}: the plan knows ${loss.known}, and the dry run does not know brokers [${effect.unknownOn}]`]
+    return effect.truncated >= loss.atLeast
       ? []
-      : [`${partitionName(effect)}: the dry run truncates ${effect.truncated}, the plan ${loss.atLeast}`]
+      : [`${name}: the dry run truncates ${effect.truncated}, the plan ${loss.atLeast}`]
   })
 }
 

@@ -1,7 +1,6 @@
-import { mayHoldUnseen } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Loss, ReplicaLoss } from '../../kafka/replication/loss.js'
-import { diskLogOn, diskLogsOf, distinctOffsets, emptiedLastLeader } from '../../kafka/replication/loss.js'
+import { brokersWithUnseenRecords, diskLogOn, diskLogsOf, distinctOffsets } from '../../kafka/replication/loss.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import { brokerList, count, type ShownLoss } from '../../lib/text/wording.js'
 import type { PlannedPartition } from './plan.js'
@@ -47,12 +46,7 @@ function namesOf(partitions: readonly PlannedPartition[]): string {
 
 /** Brokers whose original logs were not read, ascending. */
 function unseenHolders(partitions: readonly PlannedPartition[]): number[] {
-  const brokers = partitions.flatMap(({ evidence }) =>
-    evidence.replicas
-      .filter((replica) => mayHoldUnseen(replica) || replica.broker === emptiedLastLeader(evidence))
-      .map(({ broker }) => broker),
-  )
-  return [...new Set(brokers)].sort((a, b) => a - b)
+  return [...new Set(partitions.flatMap(brokersWithUnseenRecords))].sort((a, b) => a - b)
 }
 
 type Lost = Pick<PlannedPartition, 'loss' | 'evidence'>

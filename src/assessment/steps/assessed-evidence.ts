@@ -1,16 +1,17 @@
 import { ofThisIncident, savedRangesOutside } from '../../incident/ledger.js'
 import { seemsUnwritten } from '../../incident/log-origin.js'
-import { compactedGaps, rangesOf } from '../../incident/log-ranges.js'
+import { compactedGaps } from '../../incident/log-ranges.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { knownLog, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
-import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { committedIn } from '../../kafka/replication/committed.js'
-import { emptiedLastLeader } from '../../kafka/replication/loss.js'
+import { brokersWithUnseenRecords, rangesOf } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { committedRanges } from './cost.js'
-import { mayHaveLostItsLog, mayReturnWithRecords, type Partition, replicaOnBroker } from './partition.js'
+import { mayReturnWithRecords, type Partition } from './partition.js'
 import { withStanding } from './ranking.js'
+import { brokersWithUnknownLoss } from './unknown-loss.js'
 import type { World } from './world.js'
 
 /**
@@ -21,19 +22,24 @@ import type { World } from './world.js'
  * them, but the election of broker 2 truncates them.
  */
 export function assessedEvidence(world: World, partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
-  const ranked = withEmptiedLeader(partition, withCommittedEarlier(partition, withStanding(world, partition, evidence)))
+  const ranked = withUnknownLosses(partition, withCommittedEarlier(partition, withStanding(world, partition, evidence)))
   const elsewhere = rangesElsewhere(world, partition, evidence)
   if (elsewhere.length > 0) return { ...ranked, elsewhere }
   // No other log vouches for an only replica that is empty.
-  return hasNothingToLose(world, partition) && (evidence.replicas.length > 1 || emptiedLastLeader(evidence) === null)
+  return hasNothingToLose(world, partition) && (evidence.replicas.length > 1 || ranked.unknownOn === undefined)
     ? { ...ranked, seemsUnwritten: true }
     : ranked
 }
 
-function withEmptiedLeader({ state, replicas }: Partition, evidence: PartitionEvidence): PartitionEvidence {
-  const last = state.leader === null ? replicaOnBroker(replicas, lastLeader(state)) : null
-  const isRead = evidence.replicas.some((replica) => replica.broker === last?.broker && replica.kind === 'read')
-  return last !== null && isRead && mayHaveLostItsLog(last) ? { ...evidence, emptiedLeader: last.broker } : evidence
+function withUnknownLosses(partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
+  const unknownOn = partition.replicas.flatMap((leader) => {
+    if (leader.access !== 'live' || partition.state.leader !== null) return []
+    const brokers = brokersWithUnknownLoss(partition, leader)
+    const unseen = brokersWithUnseenRecords({ evidence, designatedLeader: leader.broker })
+    const isSame = brokers.length === unseen.length && brokers.every((broker) => unseen.includes(broker))
+    return isSame ? [] : { leader: leader.broker, brokers }
+  })
+  return unknownOn.length === 0 ? evidence : { ...evidence, unknownOn }
 }
 
 function withCommittedEarlier({ state, replicas }: Partition, evidence: PartitionEvidence): PartitionEvidence {

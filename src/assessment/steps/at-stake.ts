@@ -1,4 +1,4 @@
-import { rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
+import { rangesLackedBy } from '../../incident/log-ranges.js'
 import {
   forbidsTruncation,
   type RecordSafety,
@@ -8,6 +8,7 @@ import {
 } from '../../incident/record-safety.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { isCountedOn, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import { rangesOf } from '../../kafka/replication/loss.js'
 import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { rangesTruncatedOnReturn } from './findings.js'

@@ -1,8 +1,8 @@
-import { allRangesOf, rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
+import { rangesLackedBy } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, isInIsrOrElr, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { committedIn } from '../../kafka/replication/committed.js'
-import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
+import { allRangesOf, byEpoch, distinctOffsets, rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import {

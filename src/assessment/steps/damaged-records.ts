@@ -1,6 +1,6 @@
-import { rangesOf } from '../../incident/log-ranges.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { replicaOnBroker } from './partition.js'

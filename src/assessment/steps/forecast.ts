@@ -1,4 +1,5 @@
 import { copiesAfterTry } from '../../incident/copies.js'
+import { originAfterStart, WHOLE_LOG } from '../../incident/replica-origin.js'
 import { mayBeAheadOfLeader } from '../../incident/unknown-losses.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
@@ -84,8 +85,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
           ...replica,
           log: log ?? null,
           held: log ?? null,
-          isRefilled: false,
-          isSuspect: false,
+          ...WHOLE_LOG,
         })
         if (log === undefined) return partition
         const replicas = withReplica(partition, action.broker, replaced)
@@ -215,8 +215,8 @@ function ledBy({ state, replicas }: Change, leader: number): Change {
   const following = replicas.map((replica): Replica => {
     if (replica.access !== 'live') return replica
     const own = log === null || log.broker === replica.broker ? log : { ...log, broker: replica.broker }
-    if (replica.log === own && replica.held === own && !replica.isSuspect) return replica
-    return { ...replica, log: own, held: own, isRefilled: false, isSuspect: false }
+    if (replica.log === own && replica.held === own && !replica.isSuspect && !replica.mayBeAnotherLog) return replica
+    return { ...replica, log: own, held: own, ...WHOLE_LOG }
   })
   const isr = brokerLists.of(replicas.filter(({ access }) => access === 'live').map(({ broker }) => broker))
   // Old brokers may report no epoch for an offline partition. The new epoch still exceeds that of every record.
@@ -300,8 +300,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
           passedByRetention: null,
           leftBehind: null,
           source: null,
-          isRefilled: false,
-          isSuspect: false,
+          ...WHOLE_LOG,
           hasFollowed: false,
           isOwed: false,
           mayHaveGrown: false,
@@ -350,8 +349,7 @@ function afterStart(world: World, broker: number): World {
       ...replica,
       access: 'live',
       fate: 'kept',
-      // Assume that an 'unsure' replica returns intact. The reading after the real start shows whether it is empty.
-      ...(replica.fate === 'unsure' && { isRefilled: false, isSuspect: false }),
+      ...originAfterStart(replica),
       held: replica.log,
       source: replica.log === null ? null : 'broker',
       isOwed: false,

@@ -1,6 +1,7 @@
 import type { ReplicaDataFate } from '../../incident/disks.js'
 import { emptiedAmong } from '../../incident/log-origin.js'
 import { rangesLackedBy } from '../../incident/log-ranges.js'
+import type { ReplicaOrigin } from '../../incident/replica-origin.js'
 import type { PartitionEvidence, ReplicaLog, ReplicaStanding } from '../../kafka/cluster/replica-log.js'
 import { sameEpochs } from '../../kafka/cluster/same-reads.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
@@ -11,7 +12,7 @@ import { NONE } from '../../lib/shared-lists.js'
 import type { PartitionChoice } from './choices.js'
 
 /** One replica of a partition, with everything that the reading and the incident state show about it. */
-export interface Replica {
+export interface Replica extends ReplicaOrigin {
   readonly broker: number
   /**
    * live: its broker runs and serves it. silent: the controller could elect it, but its broker did not report the log.
@@ -38,16 +39,6 @@ export interface Replica {
   readonly leftBehind: readonly LostRange[] | null
   /** Where the replica's records can be read now in order to save them. Null if they are out of reach. */
   readonly source: 'broker' | 'disk' | null
-  /**
-   * Whether the log was emptied and began again at offset 0, or may do so when its broker starts. Example: broker 1 had
-   * offsets 0-14, returned with a new disk, and now has 0-3 with other records. See `Origin`.
-   */
-  readonly isRefilled: boolean
-  /**
-   * Whether the log is refilled or has shrunk, so that a role (ISR, ELR or last known ELR) no longer proves that it has
-   * the committed records. Example: broker 1 had offsets 0-14, has 0-9 after a kill, and is still the last leader.
-   */
-  readonly isSuspect: boolean
   /**
    * Whether the replica is unread, but was online until a step stopped its broker. Example: broker 3 was following
    * leader 1 when it was stopped. Followers truncate to their leader, so it holds nothing that broker 1 lacked.
@@ -320,14 +311,4 @@ export function replicasAndOldDisksBestFirst(
 
 export function replicaOnBroker(replicas: readonly Replica[], broker: number | null): Replica | null {
   return replicas.find((replica) => replica.broker === broker) ?? null
-}
-
-/** Whether the replica's old records went with its disk, whether or not it has a new log. */
-export function isEmptied(replica: Replica | null): boolean {
-  return replica !== null && (replica.fate === 'lost' || (replica.fate === 'kept' && replica.isRefilled))
-}
-
-/** Whether what is known of the replica may be another log than the one that it had before the outage. */
-export function mayHaveLostItsLog(replica: Replica): boolean {
-  return isEmptied(replica) || (replica.source !== 'disk' && replica.isSuspect)
 }

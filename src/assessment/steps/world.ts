@@ -4,9 +4,9 @@ import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disk
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
 import { givenUpRangesOf, leftBehindIn, salvagesOf, securedRangesOf, truncatedBelow } from '../../incident/ledger.js'
 import { LogOrigins } from '../../incident/log-origin.js'
-import { rangesOf } from '../../incident/log-ranges.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
+import { replicaOriginOf } from '../../incident/replica-origin.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import {
@@ -18,6 +18,7 @@ import {
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
+import { rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges } from '../../kafka/replication/ranges.js'
 import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
@@ -253,7 +254,7 @@ function replicaOf(
   const diskSource = isOnDisk ? 'disk' : null
   const isTrusted = reported !== null || seen?.source === 'disk' || disks.isAsLastRead
   const log = logToLeadWith(broker, fate, isTrusted ? (reported ?? stored?.log ?? null) : null)
-  const isRefilled = fate !== 'kept' || facts.origins.of(broker, log, state, watched) === 'emptied'
+  const origin = replicaOriginOf({ broker, fate, log, isOnDisk }, state, evidence ?? undefined, watched, facts.origins)
   return {
     broker,
     access: accessOf(isAway, reported === null && evidence !== null),
@@ -266,15 +267,17 @@ function replicaOf(
     leftBehind: isOnDisk ? rangesLeftBehind(held, watched) : null,
     tear: reported === null ? tearOf(seen, watched) : null,
     source: reported === null ? diskSource : 'broker',
-    isRefilled,
-    isSuspect: isRefilled || seen?.hasShrunk === true,
+    isRefilled: origin.isRefilled,
+    isSuspect: origin.isSuspect,
+    hasLostDisk: origin.hasLostDisk,
+    mayBeAnotherLog: origin.mayBeAnotherLog,
     hasFollowed: isAway && held === null && disks.wasOnline(state),
     // A refilled log that was still growing counts too, because producers may have written to it after its last save.
     isOwed:
       isAway &&
       fate !== 'lost' &&
       !isOnDisk &&
-      ((facts.owed.size > 0 && facts.owed.has(`${broker} ${name}`)) || (isRefilled && seen?.isGrowing === true)),
+      ((facts.owed.size > 0 && facts.owed.has(`${broker} ${name}`)) || (origin.isRefilled && seen?.isGrowing === true)),
     mayHaveGrown:
       reported === null && seen?.source === 'broker' && seen.leaderEpoch < state.leaderEpoch && hasRole(broker, state),
     stop: isAway ? disks.stop : null,

@@ -61,7 +61,7 @@ export interface EvidenceJson {
   /** These five are as in `PartitionEvidence`. */
   readonly elsewhere?: NonNullable<PartitionEvidence['elsewhere']>
   readonly committedEarlier?: NonNullable<PartitionEvidence['committedEarlier']>
-  readonly emptiedLeader?: number
+  readonly unknownOn?: NonNullable<PartitionEvidence['unknownOn']>
   readonly seemsUnwritten?: true
   readonly standing?: ReplicaStanding
   readonly warnings: readonly Warning[]
@@ -90,7 +90,7 @@ export function evidenceToJson(
     replicas: evidence.replicas.map((replica) => replicaToJson(replica, ranked.get(replica.broker), evidence)),
     ...(evidence.elsewhere && { elsewhere: evidence.elsewhere }),
     ...(evidence.committedEarlier && { committedEarlier: evidence.committedEarlier }),
-    ...(evidence.emptiedLeader !== undefined && { emptiedLeader: evidence.emptiedLeader }),
+    ...(evidence.unknownOn && { unknownOn: evidence.unknownOn }),
     ...(evidence.seemsUnwritten && { seemsUnwritten: true }),
     ...(evidence.standing && { standing: evidence.standing }),
     warnings,

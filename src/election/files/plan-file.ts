@@ -92,7 +92,7 @@ const evidence = z.object({
   replicas: z.array(replica),
   elsewhere: ranges.exactOptional(),
   committedEarlier: ranges.exactOptional(),
-  emptiedLeader: id.exactOptional(),
+  unknownOn: z.array(z.object({ leader: id, brokers })).exactOptional(),
   seemsUnwritten: z.literal(true).exactOptional(),
   standing: z.object({ emptied: brokers, leastHarmful: brokers }).exactOptional(),
   readAt: when,
@@ -264,7 +264,7 @@ function evidenceFromJson({
   standing,
   elsewhere,
   committedEarlier,
-  emptiedLeader,
+  unknownOn,
   seemsUnwritten,
   ...state
 }: EvidenceInFile): PartitionEvidence {
@@ -276,7 +276,7 @@ function evidenceFromJson({
     readAt: new Date(readAt),
     ...(elsewhere && { elsewhere }),
     ...(committedEarlier && { committedEarlier }),
-    ...(emptiedLeader !== undefined && { emptiedLeader }),
+    ...(unknownOn && { unknownOn }),
     ...(seemsUnwritten && { seemsUnwritten }),
     ...(standing && { standing }),
   }

@@ -161,8 +161,9 @@ function choiceText(planned: PlannedPartition, { strategy }: Plan): string {
 }
 
 /** What `?` stands for, and every warning of the plan. */
-function remarksOn({ loss, evidence, warnings }: PlannedPartition): string[] {
-  return [...(loss.known === null ? [unknownLossText([evidence])] : []), ...warnings.map(({ text }) => text)]
+function remarksOn(planned: PlannedPartition): string[] {
+  const { loss, warnings } = planned
+  return [...(loss.known === null ? [unknownLossText([planned])] : []), ...warnings.map(({ text }) => text)]
 }
 
 /** Printed, since who runs all of it reads no comments. */

@@ -140,8 +140,11 @@ export interface PartitionEvidence {
   readonly elsewhere?: readonly { readonly from: number; readonly to: number; readonly epoch: number | null }[]
   /** Added by the assessment: the offsets that only an earlier reading of a stopped replica shows to be committed. */
   readonly committedEarlier?: NonNullable<PartitionEvidence['elsewhere']>
-  /** Added by the assessment: the last leader, if its log here may not be the one with which it led. */
-  readonly emptiedLeader?: number
+  /**
+   * Added by the assessment: the brokers whose loss is unknown under a leader, where these are not simply the replicas
+   * that `mayHoldUnseen`. An emptied last leader is among them although it was read.
+   */
+  readonly unknownOn?: readonly { readonly leader: number; readonly brokers: readonly number[] }[]
   /** Added by the assessment: nothing suggests that the partition ever had a record, and no unread replica will return. */
   readonly seemsUnwritten?: true
 }

@@ -34,7 +34,7 @@ export function sameEvidence(a: PartitionEvidence, b: PartitionEvidence): boolea
     isDeepStrictEqual(a.standing, b.standing) &&
     isDeepStrictEqual(a.elsewhere, b.elsewhere) &&
     isDeepStrictEqual(a.committedEarlier, b.committedEarlier) &&
-    a.emptiedLeader === b.emptiedLeader &&
+    isDeepStrictEqual(a.unknownOn, b.unknownOn) &&
     a.seemsUnwritten === b.seemsUnwritten
   )
 }

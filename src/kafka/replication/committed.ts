@@ -1,7 +1,7 @@
 import { NONE } from '../../lib/shared-lists.js'
 import type { PartitionEvidence, ReplicaLog } from '../cluster/replica-log.js'
 import { hasRole, type PartitionState } from '../cluster/snapshot.js'
-import { byEpoch, distinctOffsets, type Loss, lackedElsewhere } from './loss.js'
+import { byEpoch, distinctOffsets, type Loss, lackedElsewhere, rangesOf } from './loss.js'
 import { commonRanges, type LostRange } from './ranges.js'
 
 /**
@@ -13,9 +13,7 @@ export function committedIn(state: PartitionState, logs: readonly ReplicaLog[]):
   const below = logs.flatMap((log) =>
     log.highWatermark === null ? [] : byEpoch(log, log.logStartOffset, log.highWatermark),
   )
-  const [first, ...others] = logs
-    .filter(({ broker }) => hasRole(broker, state))
-    .map((log) => byEpoch(log, log.logStartOffset, log.logEndOffset).filter(({ epoch }) => epoch !== null))
+  const [first, ...others] = logs.filter(({ broker }) => hasRole(broker, state)).map(rangesOf)
   return first === undefined || others.length === 0 ? below : below.concat(others.reduce(commonRanges, first))
 }
 

@@ -5,11 +5,11 @@ import {
   diskLog,
   knownLog,
   type LogOnDisk,
+  mayHoldUnseen,
   type PartitionEvidence,
   type ReplicaLog,
-  reportedLog,
+  type ReplicaRead,
 } from '../cluster/replica-log.js'
-import { lastLeader, type PartitionState } from '../cluster/snapshot.js'
 import { type LostRange, within } from './ranges.js'
 import { SharedParts } from './shared-parts.js'
 import { agreement, type EpochHistory, epochAt, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
@@ -112,6 +112,16 @@ export function byEpoch(log: EpochHistory, from: number, end: number): LostRange
   return ranges
 }
 
+/** All offsets of a log, with or without a leader epoch. */
+export function allRangesOf(log: ReplicaLog): LostRange[] {
+  return byEpoch(log, log.logStartOffset, log.logEndOffset)
+}
+
+/** The offsets of a log whose leader epochs are known. */
+export function rangesOf(log: ReplicaLog): LostRange[] {
+  return allRangesOf(log).filter(({ epoch }) => epoch !== null)
+}
+
 /** The number of distinct (epoch, offset) in these ranges, by interval arithmetic. */
 export function distinctOffsets(ranges: readonly LostRange[]): number {
   if (ranges.length === 0) return 0
@@ -147,14 +157,13 @@ export function lossUnder(
   return { known: allRead && allKnown ? atLeast : null, atLeast, perReplica }
 }
 
-/**
- * What is lost when `leader` is elected, of the replicas that can be (`eligible`). Unknown where the last leader's log was emptied: its old disk
- * may have held the only copy of the newest records.
- */
+/** What is lost when `leader` is elected, of the replicas that can be (`eligible`). */
 export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[], evidence: PartitionEvidence): Loss {
   const loss = lossUnder(leader, answeredLogs(eligible, evidence), evidence.state.replicas, diskLogsOf(evidence))
   const atLeast = loss.atLeast + distinctOffsets(lackedElsewhere(leader, evidence))
-  const known = loss.known === null || emptiedLastLeader(evidence) !== null ? null : atLeast
+  const assessed = evidence.unknownOn?.find((entry) => entry.leader === leader.broker)
+  const isKnown = assessed === undefined ? loss.known !== null : assessed.brokers.length === 0
+  const known = isKnown ? atLeast : null
   return markTotalLoss({ ...loss, known, atLeast }, leader, evidence)
 }
 
@@ -170,29 +179,6 @@ export function markTotalLoss(loss: Loss, leader: ReplicaLog, { seemsUnwritten }
     : loss
 }
 
-/**
- * The last leader, if its disk is a new one. Without an assessment, as under KIP-1275's command, that shows only if it is
- * back and does not lead, and nothing was ever written to any log that there is now.
- */
-export function emptiedLastLeader(evidence: PartitionEvidence): number | null {
-  if (evidence.emptiedLeader !== undefined) return evidence.emptiedLeader
-  const last = lastLeaderUpWithEmptyLog(evidence.state, evidence)
-  return last !== null && evidence.replicas.every((replica) => (reportedLog(replica)?.logEndOffset ?? 0) === 0)
-    ? last
-    : null
-}
-
-/** The last leader of an offline partition, if it runs with a log that ends at offset 0. */
-export function lastLeaderUpWithEmptyLog(
-  state: PartitionState,
-  evidence: PartitionEvidence | undefined,
-): number | null {
-  const last = state.leader === null ? lastLeader(state) : null
-  return evidence?.replicas.some((log) => log.broker === last && log.kind === 'read' && log.logEndOffset === 0)
-    ? last
-    : null
-}
-
 /** The logs that an election may cut: those that can be elected, and those of fenced brokers. */
 export function answeredLogs(
   eligible: readonly ReplicaLog[],
@@ -205,24 +191,45 @@ export function answeredLogs(
 /** Why a log on a disk gives only a lower bound, one clause. */
 export const NOT_WHOLE = 'the log on disk is damaged or was emptied'
 
-/** The brokers because of which a loss is not `known`, by cause and ascending. None: records have no leader epochs. */
-export function unknownLossCauses(
-  evidences: readonly PartitionEvidence[],
-): Readonly<Record<'unread' | 'damaged' | 'emptied', number[]>> {
-  const brokers = (of: (evidence: PartitionEvidence) => number | number[]) =>
-    [...new Set(evidences.flatMap(of))].sort((a, b) => a - b)
-  return {
-    unread: brokers(({ replicas }) =>
-      replicas.flatMap((replica) => (knownLog(replica) === undefined ? replica.broker : [])),
-    ),
-    damaged: brokers((evidence) => diskLogsOf(evidence).flatMap(({ log, isWhole }) => (isWhole ? [] : log.broker))),
-    emptied: brokers((evidence) => emptiedLastLeader(evidence) ?? []),
-  }
+/** An offline partition, and the replica that is to lead it. */
+export interface Election {
+  readonly evidence: PartitionEvidence
+  readonly designatedLeader: number
 }
 
-/** What the `?` stands for in the losses of partitions that are not `known`, one clause. */
-export function unknownLossText(evidences: readonly PartitionEvidence[]): string {
-  const { unread, damaged, emptied } = unknownLossCauses(evidences)
+/** The brokers that may hold, or have held, records that an election's loss does not count. */
+export function brokersWithUnseenRecords({ evidence, designatedLeader }: Election): readonly number[] {
+  const assessed = evidence.unknownOn?.find(({ leader }) => leader === designatedLeader)
+  return assessed?.brokers ?? evidence.replicas.filter(mayHoldUnseen).map(({ broker }) => broker)
+}
+
+type UnknownLossCause = 'unread' | 'damaged' | 'emptied'
+
+/** The brokers because of which a loss is not `known`, by cause and ascending. None: records have no leader epochs. */
+export function unknownLossCauses(elections: readonly Election[]): Readonly<Record<UnknownLossCause, number[]>> {
+  const found = { unread: new Set<number>(), damaged: new Set<number>(), emptied: new Set<number>() }
+  for (const election of elections) {
+    for (const broker of brokersWithUnseenRecords(election)) {
+      const cause = unknownLossCauseOn(broker, election)
+      if (cause !== null) found[cause].add(broker)
+    }
+  }
+  const sorted = (cause: UnknownLossCause): number[] => [...found[cause]].sort((a, b) => a - b)
+  return { unread: sorted('unread'), damaged: sorted('damaged'), emptied: sorted('emptied') }
+}
+
+function unknownLossCauseOn(broker: number, { evidence, designatedLeader }: Election): UnknownLossCause | null {
+  const readOf = (id: number): ReplicaRead | undefined => evidence.replicas.find((replica) => replica.broker === id)
+  const [log, disk, leader] = [knownLog(readOf(broker)), diskLog(readOf(broker)), knownLog(readOf(designatedLeader))]
+  if (log === undefined) return 'unread'
+  if (disk?.isWhole === false) return 'damaged'
+  if (leader !== undefined && leader !== log && lossOf(leader, log).offsets === null) return null
+  return disk === undefined ? 'emptied' : 'damaged'
+}
+
+/** What the `?` stands for in the losses of elections that are not `known`, one clause. */
+export function unknownLossText(elections: readonly Election[]): string {
+  const { unread, damaged, emptied } = unknownLossCauses(elections)
   const parts = [
     ...(unread.length === 0 ? [] : [unreadText(unread)]),
     ...(damaged.length === 0 ? [] : [`? is what ${brokerList(damaged)} may have held: ${NOT_WHOLE}`]),
@@ -243,7 +250,7 @@ export interface ReplicaLoss {
 }
 
 export interface Loss {
-  /** Distinct (epoch, offset) lost over all replicas; null unless each was read, from its broker or its disk. */
+  /** Distinct (epoch, offset) lost over all replicas; null if any may hold, or have held, more. */
   readonly known: number | null
   readonly atLeast: number
   /** The partition keeps no record, and had or may have had some. Absent otherwise. */

@@ -42,9 +42,9 @@ it('does not know what is lost where the last leader came back with a new disk: 
     replicas: [replicaLog(1, { logStartOffset: logEndOffset, logEndOffset, epochs: [] })],
     readAt: new Date(0),
   })
-  const emptied = planned(planPartition(evidenceOf(0), context))
+  const emptied = planned(planPartition({ ...evidenceOf(0), unknownOn: [{ leader: 1, brokers: [1] }] }, context))
   expect(emptied.loss).toMatchObject({ known: null, atLeast: 0 })
-  expect(unknownLossText([emptied.evidence])).toBe('? is what broker 1 held before its log was emptied')
+  expect(unknownLossText([emptied])).toBe('? is what broker 1 held before its log was emptied')
   // All of its records have expired: nothing is lost.
   expect(planned(planPartition(evidenceOf(7), context)).loss).toMatchObject({ known: 0 })
 })

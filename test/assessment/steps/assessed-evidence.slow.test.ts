@@ -1,8 +1,10 @@
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { contentsOf } from '../../cli/harness.js'
 import { runInProcess } from '../../cli/in-process.js'
 import { ACCEPT, logTo, type OnePartition, onePartition, RECOVER } from '../../cli/one-partition.js'
+import { unwrapped } from '../../cli/played.js'
 
 const lastElection = async () =>
   JSON.parse((await runInProcess(['kafka-recovery', 'history', '--json'])).stdout).runs[0]
@@ -53,6 +55,35 @@ test.each([
   const { json, text } = await onePartition({ 1: logTo(50), 2: logTo(50), 3: log }, { state, down: {} })
   expect(await text('replicas', 't-0')).toContain(loss)
   expect((await json('recover', '--dry-run')).dryRun.unknown).toHaveLength(unknown)
+})
+
+test("KIP-1275's command and an earlier version's plan know that an only replica on a new disk has lost all", async () => {
+  const state = { elr: [], lastKnownElr: [3] }
+  const { run, text, folder, server } = await onePartition({ 3: logTo(0, {}) }, { state, down: {} })
+  const [accept, lost] = [['--accept', 'empty'], 'ALL records of t-0 are lost'] as const
+  const kip = ['kafka-unclean-recovery', ...server, '--all-offline-partitions', '--automated-recovery', '--dry-run']
+  expect(unwrapped((await runInProcess([...kip, ...accept])).stdout)).toContain(lost)
+
+  const file = join(folder, 'plan.json')
+  await run('plan', 't-0', '--output', file, ...accept)
+  const plan = JSON.parse(readFileSync(file, 'utf8'))
+  expect(plan.partitions[0].evidence.unknownOn).toEqual([{ leader: 3, brokers: [3] }])
+  delete plan.partitions[0].evidence.unknownOn
+  writeFileSync(file, JSON.stringify(plan))
+  expect(await text('elect', '--plan', file, '--dry-run', ...accept)).toContain(lost)
+})
+
+test.each([
+  ['gone', false],
+  ['emptied', false],
+  ['intact', true],
+])('elect wants betterMissing about a last leader that is %s only if the steps do', async (disks, wanted) => {
+  const { run, text, writes, folder } = await onePartition({ 1: logTo(50), 2: logTo(50), 3: logTo(60) })
+  const file = join(folder, 'plan.json')
+  await run('declare', '--broker', '3', '--disks', disks)
+  await run('plan', 't-0', '--output', file)
+  const said = await text('elect', '--plan', file, '--yes').catch(String)
+  expect([said.includes('--accept betterMissing'), writes.length === 0], said).toEqual([wanted, wanted])
 })
 
 test('replicas calls no empty log the best if its election wipes the partition', async () => {

@@ -97,7 +97,7 @@ describe('whatever happens', () => {
               ...evidence!,
               elsewhere: undefined,
               committedEarlier: undefined,
-              emptiedLeader: undefined,
+              unknownOn: undefined,
               standing: undefined,
               seemsUnwritten: undefined,
             })),

@@ -1,0 +1,40 @@
+import { mayBeAheadOfLeader } from '../../incident/unknown-losses.js'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { isInIsrOrElr, lastLeader } from '../../kafka/cluster/snapshot.js'
+import { lossOf } from '../../kafka/replication/loss.js'
+import type { Partition, Replica } from './partition.js'
+
+/**
+ * The brokers whose logs may hold, or have held, more than is known if an offline partition gets this leader. The dry
+ * run asks here, and `assessedEvidence` hands the answer to plans and comparisons.
+ *
+ * Example: a step has read the log of broker 1 and stopped it. No one can read that log now, but the loss is known.
+ */
+export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: Replica | null): number[] {
+  const log = leader?.log ?? null
+  const last = lastLeader(state)
+  // A broker that was killed may have lost records that it had not flushed, whatever its role.
+  const hasCommitted = leader?.isFlushed === true && isInIsrOrElr(leader.broker, state) && !leader.isSuspect
+  const isUnread = (replica: Replica): boolean =>
+    replica.held === null ||
+    replica.mayHaveGrown ||
+    replica.fate === 'unsure' ||
+    (replica.broker === last && replica.mayBeAnotherLog)
+  const isWhole = (replica: Replica): boolean =>
+    replica.broker === last &&
+    !replica.isSuspect &&
+    !replica.mayBeAnotherLog &&
+    (replica.log !== null || replica.isFlushed)
+  const isUnknown = (replica: Replica): boolean =>
+    replica === leader
+      ? !isWhole(replica) &&
+        (replica.isSuspect || replica.mayBeAnotherLog || (replica.log === null && replicas.length > 1))
+      : (mayBeAheadOfLeader(replica.broker, state, hasCommitted) && isUnread(replica)) || lacksEpochs(log, replica.held)
+  return replicas
+    .filter((replica) => (replica.tear === null ? isUnknown(replica) : replica.tear === 'unknownLoss'))
+    .map(({ broker }) => broker)
+}
+
+export function lacksEpochs(leaderLog: ReplicaLog | null, log: ReplicaLog | null): boolean {
+  return leaderLog !== null && log !== null && log !== leaderLog && lossOf(leaderLog, log).offsets === null
+}
