@@ -1,5 +1,6 @@
 import type { ClusterRecords, FetchedRecords, WantedRecords } from '../../kafka/cluster/records.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
@@ -31,7 +32,7 @@ export class GrowingLogs implements LogSource {
   #bytes = 0
 
   constructor(
-    private readonly records: ClusterRecords,
+    private readonly records: Pick<ClusterRecords, 'fetch'>,
     readonly broker: number,
     starts: readonly WantedRecords[],
     private readonly timeoutMs: number,
@@ -46,7 +47,11 @@ export class GrowingLogs implements LogSource {
     )
     if (wanted.length === 0 || this.#bytes >= MAX_COPY_BYTES) return false
     const limits = { maxBytes: ANSWER_BYTES, timeoutMs: this.timeoutMs, waitMs }
-    const answers = await this.records.fetch(this.broker, wanted, limits).catch(() => null)
+    const fetch = () => this.records.fetch(this.broker, wanted, limits)
+    // A connection can break while its broker runs, so only a failure on the next one shows that the broker has gone.
+    const answers = await fetch()
+      .catch((error: unknown) => (error instanceof TransportError && error.failure === 'connection' ? fetch() : null))
+      .catch(() => null)
     for (const answer of answers ?? []) this.#keep(answer)
     return answers !== null
   }
