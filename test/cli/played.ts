@@ -33,7 +33,9 @@ export interface Played {
   runAsColleague(...args: readonly string[]): Promise<Result>
   /** Does the steps as the demo's operator, and returns what the walk said. `before` may end it by returning false. */
   walk(before?: (step: Step) => Promise<boolean>, operator?: Partial<Operator>): Promise<string>
-  /** The same by Auto. `profile`: connects by this saved profile. */
+  /** Takes only the next step, as Enter does in the console. */
+  enter(operator: Partial<Operator>, profile?: string): Promise<StepAttemptResult>
+  /** Does the steps by Auto. `profile`: connects by this saved profile. */
   auto(
     operator?: Partial<Operator>,
     profile?: string,
@@ -114,6 +116,15 @@ export async function played(given: object, ...connection: readonly string[]): P
           if (!goesOn) return said.join('\n')
         }
       }),
+    enter: (operator, profile) =>
+      driving(
+        operator,
+        async (driver, session) => {
+          const reading = await session.read()
+          return driver.takeStep(reading.assessment.steps[0]!, reading)
+        },
+        profile,
+      ),
     auto: (operator = {}, profile) =>
       driving(
         operator,

@@ -104,8 +104,7 @@ async function drive(
     options.dryRun === true ? await previewDryRun(first.assessment, driven, driven.portsAt(first), false) : null
   const driving = async (): Promise<Ended> => {
     if (path !== null) return dryRun(context, path, first, options.all === true)
-    if (options.step !== undefined)
-      return oneStep(context, driver, session, first, options.step, options).finally(() => driver.end())
+    if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options)
     return operator.takesTimeToAnswer ? driver.runAuto(first) : driver.runStepByStep(first)
   }
   const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
@@ -243,7 +242,7 @@ async function oneStep(
     if (turn !== 'next') return { lastAssessed: reading, turn: hasFailed(driver) ? 'failed' : turn }
     reading = await session.read()
   }
-  return { lastAssessed: (await driver.end()) ? await session.read() : reading, turn: 'next' }
+  return { lastAssessed: reading, turn: 'next' }
 }
 
 function hasFailed({ performed }: Driver<SessionRead>): boolean {

@@ -55,8 +55,7 @@ export async function doStep(
   const { step } = shown
   if (endsByItself(step)) return control.notice(`No key is needed: this step ends by itself. ${step.title}`, 'muted')
   await drive(control, services, { title: step.title, ...(onOutput && { onOutput }) }, async (operator) => {
-    const driver = new Driver(sessionOf(control.data, services, shown), operator)
-    await driver.takeStep(step, shown).finally(() => driver.end())
+    await new Driver(sessionOf(control.data, services, shown), operator).takeStep(step, shown)
     return null
   })
 }

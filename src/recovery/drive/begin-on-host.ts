@@ -43,7 +43,7 @@ export async function beginOnHost<R extends AssessedCluster>(
   }
   run.approval.spend(step)
   run.awaited.forgetStart(step)
-  await run.saveDuring(step, assessed)
+  await run.saves.cover(step, assessed.assessment, run.stepPortsAt(assessed))
   const beforeStart = (): Promise<void> =>
     run.awaited.watchStart(step, assessed.assessment, () => session.portsAt(assessed))
   if (command === null) await beforeStart()

@@ -9,7 +9,7 @@ import type { DriveEvent } from './operator.js'
 import { type Operator, untilStopped } from './operator.js'
 import { skipStep } from './perform.js'
 import type { StepPortsWithOptionalCluster } from './performing.js'
-import { SaveUntilStopped } from './save-until-stopped.js'
+import { SavesUntilStopped } from './save-until-stopped.js'
 import { StepWaits } from './step-waits.js'
 
 /** What the driver remembers from one step to the next, with its session and its operator. */
@@ -19,11 +19,11 @@ export class DriveRun<R extends AssessedCluster> {
   announced: { readonly step: Step; readonly sinceMs: number } | null = null
   readonly awaited: AwaitedHostSteps
   readonly waits = new StepWaits()
+  readonly saves = new SavesUntilStopped()
   readonly approval = new AutoApproval()
   readonly prefetchedLooks: PrefetchedHostInspections = new Map()
   readonly #inspectedLogs = new InspectedLogCache()
   lastReadMs = 0
-  #saveUntilStopped: SaveUntilStopped | null = null
 
   constructor(
     readonly session: DriveSession<R>,
@@ -44,21 +44,6 @@ export class DriveRun<R extends AssessedCluster> {
     const { operator, session } = this
     const onEvent = (event: DriveEvent): void => operator.progress(event)
     return { ...session.portsAt(assessed), inspectedLogs: this.#inspectedLogs, stop: operator.stop, onEvent }
-  }
-
-  /** Keeps saving from a broker while this step stops it. Call it before the stop begins, and while it is awaited. */
-  async saveDuring(step: Step, assessed: R): Promise<void> {
-    if (step.kind !== 'stop') return
-    this.#saveUntilStopped ??= new SaveUntilStopped(step, assessed.assessment, this.stepPortsAt(assessed))
-    await this.#saveUntilStopped.begun()
-  }
-
-  /** Ends that save, unless its stop is still the `next` step. True: it has saved records, so the cluster must be read again. */
-  async endSaveBefore(next: Step | undefined): Promise<boolean> {
-    const save = this.#saveUntilStopped
-    if (save === null || save.step.id === next?.id) return false
-    this.#saveUntilStopped = null
-    return save.end()
   }
 
   announce(step: Step, assessment: Assessment): void {

@@ -10,11 +10,14 @@ import type { AssessedCluster, DriverResult, DriveSession, PerformedStep, StepAt
 import { holdAfterFailedStart, startsNode, undoesOwnStart } from './failed-start.js'
 import { type Operator, untilStopped } from './operator.js'
 import { performOwnStep } from './perform-own-step.js'
-import { isRestingDuring, restUntilChange, waitForStep } from './wait-for-step.js'
+import { isRestingDuring, restUntilChange, waitForStep, waitUntilStopped } from './wait-for-step.js'
 
 export type { DriverResult, DriverStopReason } from './drive-session.js'
 
-/** Runs steps for every front end: previews one, has it confirmed, reads the cluster again, performs it and records it. */
+/**
+ * Runs steps for every front end: previews one, has it confirmed, reads the cluster again, performs it and records it.
+ * No method leaves work in the background, so there is nothing to close.
+ */
 export class Driver<R extends AssessedCluster> {
   readonly #run: DriveRun<R>
   #isAuto = false
@@ -29,7 +32,7 @@ export class Driver<R extends AssessedCluster> {
 
   /** Performs the steps one by one, each with its own confirmation, until none is left or one stops the recovery. */
   runStepByStep(first: R): Promise<DriverResult<R>> {
-    return this.#loop(first, (step, assessed) => this.takeStep(step, assessed, false)).finally(() => this.end())
+    return this.#run.saves.during(() => this.#loop(first, (step, assessed) => this.#attempt(step, assessed)))
   }
 
   /**
@@ -39,20 +42,27 @@ export class Driver<R extends AssessedCluster> {
   runAuto(first: R): Promise<DriverResult<R>> {
     // A read-only session can approve nothing, so it goes step by step for as long as the steps only read.
     this.#isAuto = !this.#run.session.readOnly
-    return this.#loop(first, (step, assessed) =>
-      this.#isAuto ? this.#autoTurn(step, assessed) : this.takeStep(step, assessed, false),
-    ).finally(() => this.end())
+    const turnAt = (step: Step, assessed: R) =>
+      this.#isAuto ? this.#autoTurn(step, assessed) : this.#attempt(step, assessed)
+    return this.#run.saves.during(() => this.#loop(first, turnAt))
   }
 
-  /** Ends the work that `takeStep` has left in the background. True: it has changed the incident state. */
-  end(): Promise<boolean> {
-    return this.#run.endSaveBefore(undefined)
+  /**
+   * Makes one attempt at a ready step that the operator has asked for, or waits briefly for its effect. The stop of an
+   * emptied leader is awaited to its end, because its records are copied until then.
+   */
+  takeStep(step: Step, assessed: R): Promise<StepAttemptResult> {
+    const { saves } = this.#run
+    return saves.during(async () => {
+      const turn = await this.#attempt(step, assessed, true)
+      return turn === 'next' && saves.isCopying ? waitUntilStopped(this.#run, step) : turn
+    })
   }
 
   async #loop(first: R, turnAt: (step: Step, assessed: R) => Promise<StepAttemptResult>): Promise<DriverResult<R>> {
     for (let assessed = first; ; assessed = await this.#run.read()) {
       const [step] = assessed.assessment.steps
-      if (await this.#run.endSaveBefore(step)) continue
+      if (await this.#run.saves.settleBefore(step)) continue
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
       if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)
       const attempt = await turnAt(step, assessed)
@@ -72,7 +82,7 @@ export class Driver<R extends AssessedCluster> {
     const pause = () => untilStopped(session.portsAt(first).clock.sleep(session.pollMs), operator.stop)
     const lastAssessed = await holdAfterFailedStart(step.broker, first, {
       read: () => pause().then(() => this.#run.read()),
-      take: async (hold, assessed) => (await this.takeStep(hold, assessed, false)) === 'next',
+      take: async (hold, assessed) => (await this.#attempt(hold, assessed)) === 'next',
     })
     return { lastAssessed, turn: 'failed' }
   }
@@ -84,11 +94,11 @@ export class Driver<R extends AssessedCluster> {
       return 'byHand'
     }
     if (precedesDryRun(assessment) || step.kind === 'wait' || this.#run.awaited.has(step))
-      return this.takeStep(step, assessed, false)
-    if (step.kind === 'rewind') return this.takeStep(step, assessed, false)
+      return this.#attempt(step, assessed)
+    if (step.kind === 'rewind') return this.#attempt(step, assessed)
     const ports = this.#run.stepPortsAt(assessed)
     const beyond = await this.#run.approval.exceededBy(step, assessment, ports)
-    if (this.#run.approval.isGiven && beyond === null) return this.takeStep(step, assessed, false)
+    if (this.#run.approval.isGiven && beyond === null) return this.#attempt(step, assessed)
     // Questions and disk readings come before a dry run, because its forecast depends on their results.
     const inquiries = diskStepsDueNow(assessment)
     const [inquiry] = inquiries
@@ -96,7 +106,7 @@ export class Driver<R extends AssessedCluster> {
     // After a power loss most nodes need a remedy, so the dry run shows them all, unless a question depends on them.
     const areRemediesInDryRun =
       isNoBrokerUp(assessment.reading.snapshot) && inquiries.every(({ kind }) => kind === 'remedy')
-    if (inquiry !== undefined && !areRemediesInDryRun) return this.takeStep(inquiry, assessed, false)
+    if (inquiry !== undefined && !areRemediesInDryRun) return this.#attempt(inquiry, assessed)
     const why = beyond === null ? null : `${step.title} That needs your approval: ${beyond}.`
     const answer = await this.#run.approval.request(this.#run.operator, assessment, this.#run.session, ports, why)
     this.#isAuto = answer !== 'skip'
@@ -104,11 +114,10 @@ export class Driver<R extends AssessedCluster> {
   }
 
   /** Makes one attempt at a ready step, or waits briefly for its effect. `isNamed` means that the operator asked for this step. */
-  async takeStep(step: Step, assessed: R, isNamed = true): Promise<StepAttemptResult> {
+  async #attempt(step: Step, assessed: R, isNamed = false): Promise<StepAttemptResult> {
     const { operator, session } = this.#run
     const { assessment } = assessed
     const { action } = step
-    if (await this.#run.endSaveBefore(step)) return 'next'
     this.#run.announce(step, assessment)
     // An unattended run skips an early question about a disk's mount path. It is asked again if a later step needs the
     // disk.

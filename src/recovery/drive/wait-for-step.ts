@@ -3,6 +3,7 @@ import { isNoBrokerUp } from '../../kafka/cluster/snapshot.js'
 import type { DriveRun } from './drive-run.js'
 import type { AssessedCluster, StepAttemptResult } from './drive-session.js'
 import { untilStopped } from './operator.js'
+import { stopsEmptiedLeader } from './save-until-stopped.js'
 import { hasSameBrokers, pauseAfterReading, restDuringStart } from './step-waits.js'
 
 /** Whether the step is an awaited start during which full readings would slow the running brokers. */
@@ -26,6 +27,21 @@ export async function restUntilChange<R extends AssessedCluster>(
   return turn
 }
 
+/** Waits until the emptied leader that this step stops has stopped answering. A stop by hand may take any time to begin. */
+export async function waitUntilStopped<R extends AssessedCluster>(
+  run: DriveRun<R>,
+  step: Step,
+): Promise<StepAttemptResult> {
+  for (;;) {
+    await run.saves.settleBefore(step)
+    const assessed = await run.read()
+    const isDue = assessed.assessment.steps.some((next) => stopsEmptiedLeader(next) && next.broker === step.broker)
+    if (!isDue && !run.saves.isCopying) return 'next'
+    const turn = await waitForStep(run, step, assessed, false)
+    if (turn !== 'next') return turn
+  }
+}
+
 /** Reports progress and pauses, unless the awaited start has failed, or an unattended run has stalled or reached its limit. */
 export async function waitForStep<R extends AssessedCluster>(
   run: DriveRun<R>,
@@ -36,7 +52,7 @@ export async function waitForStep<R extends AssessedCluster>(
   const { operator, session } = run
   const { assessment } = assessed
   const ports = session.portsAt(assessed)
-  await run.saveDuring(step, assessed)
+  await run.saves.cover(step, assessment, run.stepPortsAt(assessed))
   const begunMs = performance.now()
   const start = step.kind === 'wait' ? undefined : await run.awaited.checkStart(step, assessment, () => ports)
   if (start?.kind === 'failed') return 'failed'
