@@ -8,7 +8,6 @@ import type { Hosts } from '../../hosts/hosts.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { alarmsAndPossiblyEmptiedLeaders, withRememberedAlarms } from '../../incident/detectors/alarms.js'
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
-import { unavailableReplicasOf } from '../../incident/detectors/led-to-read.js'
 import type { RememberedFacts } from '../../incident/detectors/remembered.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import {
@@ -28,21 +27,19 @@ import { observing, update } from '../../incident/update.js'
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
 import { type Capabilities, type Cluster, type PendingMove, takeSnapshot } from '../../kafka/cluster/cluster.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { Service } from '../../kafka/cluster/service.js'
 import {
   type Broker,
   type ClusterSnapshot,
   isNoBrokerUp,
   isZookeeperBlackout,
-  type PartitionState,
   partitionName,
-  passedOverIn,
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { type CheckedCluster, withCheckedReplicas } from './check-replicas.js'
 import { GroupFollower } from './group-follower.js'
+import { ledToRead } from './led-logs.js'
 import { missingFoldersOf } from './missing-salvages.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
 import type { GroupsCluster } from './read-groups.js'
@@ -145,8 +142,7 @@ export async function readAssessment(
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
     holdsNothing: (broker, state, leaderLog) => hasNothingToWipe(stored.progress, state, broker, leaderLog),
     alsoRead: (snapshot) => [
-      ...ledToRead(snapshot, stored.progress),
-      ...returnedOnEmptiedDisks(snapshot, { remembered: facts.before, progress: stored.progress }),
+      ...ledToRead(snapshot, { remembered: facts.before, progress: stored.progress }),
       ...(options.alsoRead?.(snapshot) ?? []),
     ],
   })
@@ -310,41 +306,4 @@ function withDiskLogs(reading: Reading, incident: Incident): Reading {
   const diskLogs = diskLogsIn(incident, reading.snapshot, reading.missingFolders)
   if (diskLogs === NO_DISK_LOGS) return reading
   return { ...reading, logs: new Map([...reading.logs].map(([name, evidence]) => [name, diskLogs(evidence)])) }
-}
-
-/**
- * The partitions with a leader whose logs are read: the watched ones, those whose fenced replica can still be read,
- * those whose only replica in sync could come back shorter while the others are unavailable, and those in which an
- * unclean election has passed over an unavailable replica.
- */
-function ledToRead(snapshot: ClusterSnapshot, { partitions }: Progress): PartitionState[] {
-  const { brokers } = clusterContext(snapshot)
-  const watched = new Map(partitions.map((partition) => [partitionName(partition), partition]))
-  return snapshot.partitions.filter((state) => {
-    if (state.leader === null) return false
-    const known = watched.size === 0 ? undefined : watched.get(partitionName(state))
-    if (known !== undefined && (known.logs.length > 0 || known.state?.leaderEpoch !== state.leaderEpoch)) return true
-    if (state.isr.length === state.replicas.length) return false
-    const away = unavailableReplicasOf(state, brokers)
-    return (
-      (away.length > 0 && (state.isr.length === 1 || away.some((id) => brokers.get(id) === 'fenced'))) ||
-      passedOverIn(snapshot, state).length > 0
-    )
-  })
-}
-
-/**
- * The partitions that are first seen after all their replicas have returned on emptied disks. That happens in ZooKeeper
- * mode, where no partition is known until a broker runs. They look healthy, and only their logs show the loss.
- */
-function returnedOnEmptiedDisks({ partitions }: ClusterSnapshot, { remembered, progress }: Incident): PartitionState[] {
-  const { emptied } = groupBrokersByDeclaration(remembered.declarations)
-  const returned = progress.brokers.flatMap(({ id, state }) => (state !== 'up' && emptied.has(id) ? id : []))
-  if (returned.length === 0) return []
-  return partitions.filter(
-    (state) =>
-      state.leader !== null &&
-      state.replicas.every((id) => returned.includes(id)) &&
-      findPartition(progress.partitions, state) === undefined,
-  )
 }
