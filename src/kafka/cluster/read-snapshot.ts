@@ -45,23 +45,31 @@ const BROKERS_AT_ONCE = 8
  * @throws NoBrokerReachableError, TransportError (the one broker that was reached broke off), ClusterChangedError
  */
 export async function readSnapshot(session: ClusterSession, options: SnapshotOptions): Promise<ClusterSnapshot> {
-  const beganMs = performance.now()
+  const { views } = session
+  const beganMs = systemClock.monotonicMs()
   for (;;) {
     // First: where a broker waits for a controller, nothing else that it is asked on that connection is answered.
     const usesZookeeper = (await session.quorum()).kind === 'notOffered'
     if (usesZookeeper) await chooseSourceInZookeeperMode(session)
     const snapshot = await readFromSource(session, options, true)
-    if (!usesZookeeper || !showsNoTopics(snapshot)) return snapshot
-    const waitedMs = session.timeIsUp ? Number.POSITIVE_INFINITY : performance.now() - beganMs
-    if (!lacksMetadata(snapshot) && waitedMs > FIRST_UPDATE_MS) return snapshot
-    if (lacksMetadata(snapshot) && waitedMs > session.requestTimeoutMs)
+    const nowMs = systemClock.monotonicMs()
+    const isEmpty = usesZookeeper && showsNoTopics(snapshot)
+    views.emptySinceMs = isEmpty && !lacksMetadata(snapshot) ? (views.emptySinceMs ?? nowMs) : null
+    if (!isEmpty) return snapshot
+    if (views.emptySinceMs !== null) {
+      if (session.timeIsUp || nowMs - views.emptySinceMs > FIRST_UPDATE_MS) return snapshot
+    } else if (session.timeIsUp || nowMs - beganMs > session.requestTimeoutMs)
       throw new NoBrokerReachableError([{ address: '', reason: NO_METADATA_YET, answered: true, isDown: false }])
     await systemClock.sleep(METADATA_POLL_MS)
   }
 }
 
 const METADATA_POLL_MS = 250
-/** A broker on an empty disk cannot show that its view lacks topics, so such a view has to last this long. */
+/**
+ * How long a view with brokers and without topics has to last before a client believes it. A new controller's first
+ * update names itself and the brokers, exactly as in a cluster without topics (KafkaController.onControllerFailover). No
+ * request shows whether more updates are queued, and a broker on an empty disk has no logs that contradict its view.
+ */
 const FIRST_UPDATE_MS = 3_000
 const NO_METADATA_YET =
   'no controller has sent the brokers their topics yet, so run this again; if that lasts, check that ZooKeeper still has /brokers/topics, and start no other broker'

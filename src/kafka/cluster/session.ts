@@ -35,6 +35,8 @@ interface ComparedViews {
   /** The broker to read from. Null: any will do that the quorum does not show to be behind. */
   source: number | null
   stale: ReadonlySet<number>
+  /** In ZooKeeper mode, the monotonic time since which every snapshot has shown a cluster without topics. */
+  emptySinceMs: number | null
 }
 
 /** What is kept between reads of one cluster. */
@@ -84,7 +86,7 @@ export class ClusterSession {
       controller: null,
       allAsked: null,
       heard: false,
-      views: { source: null, stale: new Set() },
+      views: { source: null, stale: new Set(), emptySinceMs: null },
       openRequests: new Set(),
       fencedButListed: new Set(),
       bootstrap: null,
