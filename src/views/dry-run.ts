@@ -101,10 +101,12 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
           : 'no partition',
     ],
     outageFact(steps),
-    ...totalFacts(totals, {
-      isUndecided: undecided !== null,
-      ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix the obstacle below' }),
-    }),
+    ...Object.values(
+      totalFacts(totals, {
+        isUndecided: undecided !== null,
+        ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix the obstacle below' }),
+      }),
+    ),
   )
   const time = sentences([path.offline && offlineTimeText(path.offline)])
   // The time of a short recovery matters less than a row of the table.

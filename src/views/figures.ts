@@ -24,8 +24,10 @@ export interface RecordFigures {
   readonly isOpen?: boolean
 }
 
-/** The figures with which every dry run and summary begins. A missing fact never reads as "nothing". */
-export function recordFacts(figures: RecordFigures): [truncated: Fact, saved: Fact, lost: Fact, unread: Fact] {
+export type RecordFacts = Readonly<Record<'truncated' | 'saved' | 'lost' | 'unread', Fact>>
+
+/** The figures with which every dry run and summary begins, in their order. A missing fact never reads as "nothing". */
+export function recordFacts(figures: RecordFigures): RecordFacts {
   const { truncated, truncatedIn, saved, lost, savedLater, lostEntirely, unknown, unread, isUndecided, isOpen } =
     figures
   const isDoubted = lostEntirely.length + unknown.length > 0 || unread.mayHoldMore
@@ -47,12 +49,13 @@ export function recordFacts(figures: RecordFigures): [truncated: Fact, saved: Fa
     truncated === 0 ? (noAmount ?? nothing) : saved < truncated && !savedLater ? `${nothing} so far` : nothing
   const noSave = isUndecided ? 'not known yet' : isDoubted || isOpen ? 'nothing' : 'not needed'
   const logs = unread.partitions === 0 ? 'logs' : counted(unread.partitions, 'partition')
-  return [
-    truncated === 0
-      ? ['Truncated', noAmount ?? nothing, noAmount === null ? 'plain' : 'unknown']
-      : ['Truncated', `${atLeast}${offsetsText(truncated)}${where}`],
-    ['Saved', truncated === 0 ? noSave : `${share}${savedLater ? `; ${savedLater}` : ''}`],
-    [
+  return {
+    truncated:
+      truncated === 0
+        ? ['Truncated', noAmount ?? nothing, noAmount === null ? 'plain' : 'unknown']
+        : ['Truncated', `${atLeast}${offsetsText(truncated)}${where}`],
+    saved: ['Saved', truncated === 0 ? noSave : `${share}${savedLater ? `; ${savedLater}` : ''}`],
+    lost: [
       'Lost',
       losses.join('; ') || noLoss,
       lostEntirely.length + lost > 0
@@ -61,10 +64,11 @@ export function recordFacts(figures: RecordFigures): [truncated: Fact, saved: Fa
           ? 'unknown'
           : 'plain',
     ],
-    unread.brokers.length === 0
-      ? ['Not read', isUndecided ? 'not known yet' : 'nothing']
-      : ['Not read', `${logs} on ${brokerList(unread.brokers)}`, 'unknown'],
-  ]
+    unread:
+      unread.brokers.length === 0
+        ? ['Not read', isUndecided ? 'not known yet' : 'nothing']
+        : ['Not read', `${logs} on ${brokerList(unread.brokers)}`, 'unknown'],
+  }
 }
 
 /** "Lost: nothing." */

@@ -27,17 +27,19 @@ function figuresOf({ totals, cameOnline, stillOffline, finishedAt }: IncidentSum
     stillOffline === 0
       ? ['Still offline', 'no partition']
       : ['Still offline', `${counted(stillOffline, 'partition')} at the last reading`, 'offline'],
-    ...recordFacts({
-      truncated: cut,
-      truncatedIn: partitions.filter((entry) => entry.cut > 0).length,
-      saved,
-      lost: offsetsGoneIn(totals),
-      lostEntirely,
-      unknown,
-      unread: { brokers, partitions: 0, mayHoldMore: false },
-      isUndecided: false,
-      isOpen: finishedAt === null,
-    }),
+    ...Object.values(
+      recordFacts({
+        truncated: cut,
+        truncatedIn: partitions.filter((entry) => entry.cut > 0).length,
+        saved,
+        lost: offsetsGoneIn(totals),
+        lostEntirely,
+        unknown,
+        unread: { brokers, partitions: 0, mayHoldMore: false },
+        isUndecided: false,
+        isOpen: finishedAt === null,
+      }),
+    ),
   ]
 }
 

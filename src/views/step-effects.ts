@@ -2,8 +2,8 @@ import type { PartitionEffect, Totals } from '../assessment/dry-run.js'
 import { notComparedText, partitionsText } from '../assessment/steps/text.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { brokerList, count, LOWER_BOUND, offsetsText } from '../lib/text/wording.js'
-import { type Document, type Fact, sentences, table } from './document.js'
-import { factSentence, recordFacts } from './figures.js'
+import { type Document, sentences, table } from './document.js'
+import { factSentence, type RecordFacts, recordFacts } from './figures.js'
 import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 
@@ -14,7 +14,7 @@ interface TotalWords {
 }
 
 /** Truncated means removed from a log. Lost means truncated and not saved, or on no disk any more. */
-export function totalFacts(totals: Totals, { savedLater, isUndecided = false }: TotalWords = {}): Fact[] {
+export function totalFacts(totals: Totals, { savedLater, isUndecided = false }: TotalWords = {}): RecordFacts {
   const { truncated, savedBySteps, lost, lostEntirely, unknowable, unsettled, unsettledOn, unread, unreadOn } = totals
   const later = savedLater === undefined ? 0 : savedBySteps
   return recordFacts({
@@ -35,10 +35,14 @@ export function totalFacts(totals: Totals, { savedLater, isUndecided = false }: 
 
 /** The same figures as one paragraph, for a single step, and what explains them. */
 export function totalSentences(totals: Totals, words?: TotalWords): Document {
-  const { truncated, lost, lostEntirely } = totals
-  const said = totalFacts(totals, words).filter(([label, , token]) =>
-    label === 'Saved' ? truncated > 0 : label !== 'Not read' || token === 'unknown',
-  )
+  const { truncated, lost, lostEntirely, unsettledOn, unreadOn } = totals
+  const facts = totalFacts(totals, words)
+  const said = [
+    facts.truncated,
+    ...(truncated > 0 ? [facts.saved] : []),
+    facts.lost,
+    ...(unsettledOn.length + unreadOn.length > 0 ? [facts.unread] : []),
+  ]
   return [
     ...sentences([said.map(factSentence).join(' ')], lost + lostEntirely.length > 0 ? 'danger' : 'plain'),
     ...truncationNotes(totals),
