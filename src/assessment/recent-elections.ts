@@ -2,7 +2,7 @@ import { isDuring, timesLedAgain } from '../incident/lifecycle.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { utcText } from '../lib/text/wording.js'
 import type { Assessment } from './assessment.js'
-import { partitionsText } from './steps/text.js'
+import { partitionsText } from './steps/words.js'
 
 const RECENT_MS = 12 * 3_600_000
 

@@ -1,4 +1,4 @@
-import { partitionsText } from '../assessment/steps/text.js'
+import { partitionsText } from '../assessment/steps/words.js'
 import type { Outcome } from '../incident/outcome.js'
 import { type IncidentTotals, lostWithoutConsent, type PartitionTotals, type TotalLoss } from '../incident/totals.js'
 import { INTERNAL_TOPICS, partitionName, someNames } from '../kafka/cluster/snapshot.js'

@@ -1,4 +1,4 @@
-import { partitionsText } from '../assessment/steps/text.js'
+import { partitionsText } from '../assessment/steps/words.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
 import type { Fact } from './document.js'

@@ -1,5 +1,6 @@
 import type { PartitionEffect, Totals } from '../assessment/dry-run.js'
-import { notComparedText, partitionsText } from '../assessment/steps/text.js'
+import { notComparedText } from '../assessment/steps/start-text.js'
+import { partitionsText } from '../assessment/steps/words.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { brokerList, count, LOWER_BOUND, offsetsText } from '../lib/text/wording.js'
 import { type Document, sentences, table } from './document.js'

@@ -1,6 +1,6 @@
 import type { Assessment } from '../assessment/assessment.js'
+import { electionAlternativeText } from '../assessment/steps/elect-text.js'
 import type { AssignmentChange, CopiedLog, Step } from '../assessment/steps/step.js'
-import { electionAlternativeText } from '../assessment/steps/text.js'
 import { brokerDisksLookup } from '../incident/disks.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { electionAlternativeText } from '../../src/assessment/steps/text.js'
+import { electionAlternativeText } from '../../src/assessment/steps/elect-text.js'
 import { scenarioOf } from '../simulator/client.js'
 import { accountOf } from './account.js'
 import { modelProgram } from './model-program.js'

@@ -2,8 +2,8 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { byTopicPartition, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
 import { startBlockersAssumingDisks } from '../steps/advise.js'
+import { blockersText } from '../steps/start-text.js'
 import type { LogDirChangedSinceLastRun } from '../steps/step.js'
-import { blockersText } from '../steps/text.js'
 
 /** What one partition says against the start of a broker. Other partitions may say more. */
 export interface StartCheck {

@@ -19,8 +19,8 @@ import { effectOfReturn, emptyLog, isHarmful } from '../../kafka/replication/ret
 import { addTo } from '../../lib/groups.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { Assessment } from '../assessment.js'
+import { CONTROLLER_ONLY_INSTRUCTIONS } from '../steps/node-text.js'
 import { countVoters, stopEndsQuorum, voterRunModesOf } from '../steps/quorum-rules.js'
-import { CONTROLLER_ONLY_INSTRUCTIONS } from '../steps/text.js'
 import { type AffectedPartition, logOn } from './affected-partitions.js'
 import type { Contents } from './contents.js'
 

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { partitionsText } from '../../assessment/steps/text.js'
+import { partitionsText } from '../../assessment/steps/words.js'
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import { surelyEmptiedLogsOfBroker } from '../../incident/detectors/seen-empty.js'
 import { recordDiskDeclaration } from '../../recovery/drive/declare.js'

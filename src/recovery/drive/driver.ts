@@ -1,7 +1,7 @@
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { partitionsText } from '../../assessment/steps/text.js'
+import { partitionsText } from '../../assessment/steps/words.js'
 import { isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { askQuestions } from './ask-questions.js'
 import { beginOnHost } from './begin-on-host.js'

@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
-import { partitionsText } from '../../assessment/steps/text.js'
+import { partitionsText } from '../../assessment/steps/words.js'
 import { type Inspection, inspectedLogsOf, isTorn } from '../../disks/inspection/inspection.js'
 import { leftBehindOnDisk } from '../../incident/deletions.js'
 import { logOfLeader } from '../../incident/detectors/held-logs.js'

@@ -1,4 +1,4 @@
-import { partitionsText } from '../../assessment/steps/text.js'
+import { partitionsText } from '../../assessment/steps/words.js'
 import type { IncidentEvent, PartitionRanges } from '../../incident/event.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'

@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { DISK_STATE_ANSWERS } from '../../assessment/steps/declare-text.js'
 import type { DiskStateQuestion, Step } from '../../assessment/steps/step.js'
-import { DISK_STATE_ANSWERS } from '../../assessment/steps/text.js'
 import { DISK_ANSWERS, type DiskAnswer } from '../../incident/detectors/declarations.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import { lookAt } from '../../incident/host-reads.js'

@@ -1,4 +1,4 @@
-import { partitionsText } from '../../assessment/steps/text.js'
+import { partitionsText } from '../../assessment/steps/words.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import type { ServiceFault } from '../../kafka/cluster/service.js'

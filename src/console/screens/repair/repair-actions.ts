@@ -5,7 +5,7 @@ import { declaredInstead, type Repair, type RepairTarget } from '../../../assess
 import { fillCommand, type RepairCommandName } from '../../../assessment/repair/repair-commands.js'
 import { electRefusal } from '../../../assessment/repair/run-refusal.js'
 import type { Step } from '../../../assessment/steps/step.js'
-import { partitionsText } from '../../../assessment/steps/text.js'
+import { partitionsText } from '../../../assessment/steps/words.js'
 import { commandExitText, commandSucceeded } from '../../../hosts/run-command.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../../lib/text/bytes.js'

@@ -1,0 +1,64 @@
+import type { DiskAnswer } from '../../incident/detectors/declarations.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { brokerList } from '../../lib/text/wording.js'
+import type { DiskStateQuestion } from './step.js'
+import { type ActionOf, partitionsText, type Words } from './words.js'
+
+export function declareWords(
+  { broker, question, logDir, copy, isEarly, unread = [] }: ActionOf<'declare'>,
+  partitions: readonly TopicPartition[],
+): Words {
+  const names = partitionsText(partitions)
+  const decides =
+    partitions.length === 0
+      ? 'The answer decides whether the broker can start.'
+      : `The answer decides how ${names} can be recovered.`
+  const offer =
+    unread.length === 0 ? '' : ` Add the disk's path to save what a start would truncate of ${partitionsText(unread)}.`
+  switch (question) {
+    case 'down':
+      return { title: `Declare the state of the disks of broker ${broker}.`, reason: decides + offer }
+    case 'directory':
+      return { title: `Declare the state of ${logDir} on broker ${broker}.`, reason: decides + offer }
+    case 'returned':
+      return {
+        title: `Declare whether broker ${broker} still has its original disks.`,
+        reason:
+          partitions.length === 0
+            ? 'The cluster contradicts the last declaration.'
+            : `Its logs of ${names} have no record from before the outage. Either none was written, or a disk was replaced.`,
+      }
+    case 'copy':
+      return {
+        title: `Name the log directories of broker ${broker}, to keep the original offsets.`,
+        reason: `The best logs of ${names} are on the disk of ${brokerList(copy?.sources ?? [])}. If they are copied to a surviving replica, they need no replay.`,
+      }
+    case 'mount':
+      return {
+        title: `Declare where this machine can read the disk of broker ${broker}.`,
+        reason: isEarly
+          ? `A later step can truncate records${partitions.length === 0 ? '' : ` of ${names}`} that only this disk holds. If it is read now, the steps can be ordered to keep them.`
+          : `The disk may hold the only copy of some records${partitions.length === 0 ? '' : ` of ${names}`}.`,
+      }
+  }
+}
+
+/** The possible answers to each question about the state of disks, each with the explanation that the operator sees. */
+export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Record<DiskAnswer, string>>>> = {
+  down: {
+    intact: 'it can start with its original data',
+    emptied: 'its disk was replaced or wiped, and it has not run since',
+    readable: 'it cannot start, and its disk can be read',
+    gone: 'neither broker nor data will return',
+    refilled: 'it has run on a new disk, which may hold new records',
+  },
+  directory: {
+    intact: 'the cause can be fixed, and the data stays',
+    emptied: 'the disk is replaced, and its data is lost',
+    readable: 'the disk is replaced, and the old one can be read',
+  },
+  returned: {
+    intact: 'it runs on no replaced or formatted disk',
+    emptied: 'it runs on a replaced or formatted disk',
+  },
+}
