@@ -2,8 +2,10 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Step } from '../../../src/assessment/steps/step.js'
 import type { DriveEvent, Operator } from '../../../src/recovery/drive/operator.js'
 import { GrowingLogs } from '../../../src/salvage/take/growing-logs.js'
+import { bin } from '../../cli/harness.js'
 import { runInProcess } from '../../cli/in-process.js'
 import { logTo, onePartition } from '../../cli/one-partition.js'
+import { startProgram } from '../../terminal/harness/screen-program.js'
 
 const PLACE = { topic: 't', partition: 0 }
 /** The simulator does no step for this operator, who stops brokers by hand or with a command. */
@@ -126,6 +128,27 @@ test.each([
   }
   const run = night.enter({ ...PERSON, progress, stop: interruption.signal }, profile)
   expect(await run.catch(() => 'interrupted')).toBe(turn)
+  await night.simulator.apply({ brokerDown: 1 })
+  await night.expectReplayed(25)
+})
+
+test('the console keeps saving after its stop command has returned', async () => {
+  const night = await emptiedLeader()
+  await night.walkToStop()
+  const args = [bin('kafka-recovery'), '--profile', await night.profileThatStopsWith('true')]
+  const screen = startProgram(process.execPath, args, { env: { KAFKA_RECOVERY_HOME: `${night.folder}/home` } })
+  onTestFinished(() => screen.dispose())
+  await screen.waitFor('Stop broker 1')
+  screen.send('!')
+  await screen.waitFor('enter do step')
+  screen.send('\r')
+  await screen.waitFor('Type: stop broker 1')
+  screen.send('stop broker 1\r')
+  await screen.waitFor('The program waits until the cluster shows the effect.')
+  await night.append()
+  // Ctrl-C ends the copy with a last fetch, so the test need not watch the copy in the other process.
+  screen.send('\x03')
+  await expect.poll(async () => (await night.json('incident', 'show')).folders).toHaveLength(2)
   await night.simulator.apply({ brokerDown: 1 })
   await night.expectReplayed(25)
 })
