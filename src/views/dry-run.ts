@@ -1,8 +1,8 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
+import { DISK_STATE_ANSWERS } from '../assessment/steps/declare-text.js'
 import { endsAtFirstBroker, endsAtQuorum } from '../assessment/steps/phases.js'
 import { STEP_RISK_CODES, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
-import { DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
 import { mayLackRecords } from '../incident/ledger.js'
 import { isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
 import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
@@ -101,10 +101,12 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
           : 'no partition',
     ],
     outageFact(steps),
-    ...totalFacts(totals, {
-      isUndecided: undecided !== null,
-      ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix the obstacle below' }),
-    }),
+    ...Object.values(
+      totalFacts(totals, {
+        isUndecided: undecided !== null,
+        ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix the obstacle below' }),
+      }),
+    ),
   )
   const time = sentences([path.offline && offlineTimeText(path.offline)])
   // The time of a short recovery matters less than a row of the table.
