@@ -43,10 +43,10 @@ export function readStrictJson(
     ? withQuotedNames(decoded)
     : { text: decoded, originalColumn: asItStands }
   if (text.trim() === '') throw new InputFileError(`${file}: the file is empty, JSON is expected`)
-  const fractions = checkSyntax(text, file, originalColumn)
+  const { value, fractions } = parsePlain(text) ?? parseChecked(text, file, originalColumn)
   return {
     file,
-    value: parseChecked(text, file),
+    value,
     isWrittenAsFraction: (path) => fractions.size > 0 && fractions.has(JSON.stringify(path)),
     errorAt: (path, what) =>
       new InputFileError(
@@ -155,13 +155,61 @@ const SYNTAX_FAULTS: Readonly<Record<string, string>> = {
   InvalidCharacter: 'this string holds a control character that has to be escaped',
 }
 
-function parseChecked(text: string, file: string): unknown {
+interface Parsed {
+  readonly value: unknown
+  /** See `checkSyntax`. */
+  readonly fractions: ReadonlySet<string>
+}
+
+function parseChecked(text: string, file: string, originalColumn: OriginalColumn): Parsed {
+  const fractions = checkSyntax(text, file, originalColumn)
   try {
-    return JSON.parse(text)
+    return { value: JSON.parse(text), fractions }
   } catch {
     // Only where jsonc-parser is more lenient than JSON; the engine's own message would repeat the file's text.
     throw new InputFileError(`${file}: not JSON`)
   }
+}
+
+/**
+ * Parses valid JSON that has neither a fraction nor a duplicate key, and returns null for any other text. `checkSyntax`
+ * would find nothing in such a text, and takes several times as long as JSON.parse.
+ */
+function parsePlain(text: string): Parsed | null {
+  const written = keysWrittenIn(text)
+  if (written === null) return null
+  try {
+    const value: unknown = JSON.parse(text)
+    // JSON.parse keeps only one of two equal keys.
+    return keysIn(value) === written ? { value, fractions: new Set() } : null
+  } catch {
+    return null
+  }
+}
+
+/** Counts the keys in valid JSON by their colons. Null if a number has a decimal point or an exponent. */
+function keysWrittenIn(text: string): number | null {
+  let keys = 0
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at)
+    if (code === QUOTE) {
+      for (at += 1; at < text.length && text.charCodeAt(at) !== QUOTE; at += 1) {
+        if (text.charCodeAt(at) === BACKSLASH) at += 1
+      }
+    } else if (code === COLON) keys += 1
+    else if (code === POINT || code === CAPITAL_E) return null
+    // `true` and `false` end with that letter too.
+    else if (code === SMALL_E && text.charCodeAt(at - 1) <= DIGIT_9) return null
+  }
+  return keys
+}
+
+/** Counts the keys of all objects in a value. `checkJsonLimits` has bounded the depth. */
+function keysIn(value: unknown): number {
+  let keys = 0
+  if (Array.isArray(value)) for (const member of value) keys += keysIn(member)
+  else if (isJsonObject(value)) for (const key in value) keys += 1 + keysIn(value[key])
+  return keys
 }
 
 /** Line and column of the value at `path`, or of the nearest thing around it that is there. Columns count UTF-16 units, from 1. */
@@ -182,6 +230,11 @@ function place(text: string, path: JSONPath, originalColumn: OriginalColumn): st
 const QUOTE = 0x22
 const BACKSLASH = 0x5c
 const COMMA = 0x2c
+const COLON = 0x3a
+const POINT = 0x2e
+const DIGIT_9 = 0x39
+const CAPITAL_E = 0x45
+const SMALL_E = 0x65
 const OPEN_LIST = 0x5b
 const CLOSE_LIST = 0x5d
 const OPEN_OBJECT = 0x7b
