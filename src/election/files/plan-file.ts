@@ -188,15 +188,19 @@ export function planFromDocument(document: PlanDocument): Plan {
   return { ...head, ...entries, createdAt: new Date(createdAt) }
 }
 
+/** A compiled schema is several times faster, and reports the same faults. Compiling pays from about this many entries. */
+const ENTRIES_WORTH_COMPILING = 200
+
 function entriesOf<Entry extends z.ZodType>(
   document: PlanDocument,
   key: string,
   entry: Entry,
   list: unknown[],
 ): z.output<Entry>[] {
+  const schema = list.length < ENTRIES_WORTH_COMPILING ? entry : z.compile(entry)
   return list.map((value, index) => {
     list[index] = null
-    return parsed(document, entry, value, [key, index])
+    return parsed(document, schema, value, [key, index])
   })
 }
 

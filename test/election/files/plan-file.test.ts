@@ -162,6 +162,22 @@ describe('a plan file', () => {
     )
   })
 
+  test('that is long enough for the compiled schemas is read back too, and its faults are named', async () => {
+    const many = <Entry extends { topic: string; partition: number }>(entry: fc.Arbitrary<Entry>, seed: number) =>
+      fc.sample(entry, { numRuns: 250, seed }).sort(byTopicPartition)
+    const [head] = fc.sample(plan, { numRuns: 1, seed: 7 })
+    const withLogs = skipped.filter(({ evidence }) => evidence !== null)
+    const written = { ...head!, partitions: many(planned, 1), skipped: many(withLogs, 1_000) }
+    const fileText = planFileText(written)
+    expect(await parseElectFile(Buffer.from(fileText), 'plan.json')).toEqual({ kind: 'plan', plan: written })
+
+    const file = JSON.parse(fileText)
+    file.partitions[249].electionOrder = []
+    await expect(parseElectFile(Buffer.from(JSON.stringify(file)), 'plan.json')).rejects.toThrow(
+      '(partitions[249].electionOrder): has other members',
+    )
+  })
+
   test('that names a partition twice, planned or skipped, is malformed', async () => {
     await fc.assert(
       fc.asyncProperty(plan, fc.nat(), async (written, at) => {
