@@ -14,11 +14,14 @@ export const MAX_STRUCTURES = 4_000_000
 /** Reads Kafka's primitive wire types from one message. Every read checks its bounds: a hostile length cannot allocate. */
 export class ByteReader {
   readonly #buffer: Buffer
+  /** For numbers. V8 compiles its methods to single loads, while those of a Buffer check again what `#advance` has. */
+  readonly #numbers: DataView
   #offset = 0
   #structures = 0
 
   constructor(buffer: Buffer) {
     this.#buffer = buffer
+    this.#numbers = new DataView(buffer.buffer, buffer.byteOffset, buffer.length)
   }
 
   /** Bytes not yet read. */
@@ -46,26 +49,23 @@ export class ByteReader {
   }
 
   int8(): number {
-    return this.#buffer.readInt8(this.#advance(1))
+    return this.#numbers.getInt8(this.#advance(1))
   }
 
   int16(): number {
-    return this.#buffer.readInt16BE(this.#advance(2))
+    return this.#numbers.getInt16(this.#advance(2))
   }
 
   uint16(): number {
-    return this.#buffer.readUInt16BE(this.#advance(2))
+    return this.#numbers.getUint16(this.#advance(2))
   }
 
   int32(): number {
-    return this.#buffer.readInt32BE(this.#advance(4))
+    return this.#numbers.getInt32(this.#advance(4))
   }
 
   int64(): bigint {
-    const at = this.#advance(8)
-    const low = this.#buffer.readInt32BE(at + 4)
-    // Most values fit 32 bits, and Node's own method makes four bigints for each.
-    return this.#buffer.readInt32BE(at) === low >> 31 ? BigInt(low) : this.#buffer.readBigInt64BE(at)
+    return this.#numbers.getBigInt64(this.#advance(8))
   }
 
   bool(): boolean {
@@ -76,7 +76,7 @@ export class ByteReader {
   unsignedVarint(): number {
     let value = 0
     for (let shift = 0; shift < 35; shift += 7) {
-      const byte = this.#buffer.readUInt8(this.#advance(1))
+      const byte = this.#numbers.getUint8(this.#advance(1))
       value += (byte & 0x7f) * 2 ** shift
       if ((byte & 0x80) === 0) {
         if (value > 0xffffffff) break
