@@ -97,14 +97,18 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const writtenOff = writtenOffIn(kept, state, knowledge)
     const lostOn = unknownOn.filter((broker) => hasLostDisk(broker, kept, state, evidence, knowledge))
     const lost = totalLossOf(kept, state, evidence, knowledge, reading.snapshot.readAt)
-    const withLosses: WatchedPartition = {
-      ...read,
-      unknownOn,
-      ...(writtenOff.length > 0 && { writtenOff }),
-      ...(lost && { lost }),
-      ...(lostOn.length > 0 && { lostOn }),
-      ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
-    }
+    // Most partitions have none of these, and need no second copy.
+    const isPlain = harmless.length + writtenOff.length + lostOn.length === 0 && lost === undefined && !unwritten
+    const withLosses: WatchedPartition = isPlain
+      ? read
+      : {
+          ...read,
+          unknownOn,
+          ...(writtenOff.length > 0 && { writtenOff }),
+          ...(lost && { lost }),
+          ...(lostOn.length > 0 && { lostOn }),
+          ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
+        }
     const after = withAcknowledgedProof(
       kept,
       withLossShownByCommits(kept, withTruncations(kept, withLosses, state, evidence, elections)),

@@ -259,6 +259,7 @@ function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, co
     replica.broker === broker ? leaders.some((id) => id !== broker) : replica.access !== 'away'
   const truncated = countsAnyLeader ? unsavedOffsetsLostIfElected(partition, leaders, broker) : []
   const unsaved = risksOfPartition(partition).unsaved.filter(follows).concat(truncated)
+  if (unsaved.length === 0) return []
   return [...new Set(unsaved.map(({ replica }) => replica))].map(({ source, broker: holder }) => ({
     code: source === null ? 'unreadDisk' : 'unsaved',
     holder,

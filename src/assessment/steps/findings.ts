@@ -35,8 +35,8 @@ export function risksOfPartition(partition: Partition): PartitionRisks {
     partition.findings = findingsWithLeader(partition)
     return partition.findings
   }
-  const unsaved =
-    exposures.length === 0 ? NONE : exposures.flatMap((exposure) => unsavedOf(partition, exposure) ?? NONE)
+  // This runs for each partition in each step of the forecast, and V8's flatMap is several times slower.
+  const unsaved = exposures.map((exposure) => unsavedOf(partition, exposure)).filter((one) => one !== null)
   partition.findings = unsaved.length === 0 ? common : withUnsaved(common, unsaved)
   return partition.findings
 }
@@ -125,7 +125,7 @@ function offlineFindings(partition: Partition): PartitionClassRisks {
     exposed: exposed.map(({ broker }) => broker),
     starts: [...returning.keys()].map((replica) => startEffect(replica, partition, contest)),
   }
-  const exposures = replicas.flatMap((replica) => exposureOf(replica, partition, contest) ?? [])
+  const exposures = replicas.map((replica) => exposureOf(replica, partition, contest)).filter((one) => one !== null)
   return { common, exposures: exposures.filter((exposure) => unsavedOf(partition, exposure) !== null) }
 }
 

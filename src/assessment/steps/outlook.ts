@@ -193,8 +193,11 @@ export function mayStopLastLeaderAfterUncleanReturn(
 function sharedOutlook(world: World, partition: Partition): ElectOrWaitCosts {
   const { classes } = world
   const known = outlooksByRoles.get(classes) ?? new Map<string, ElectOrWaitCosts>()
-  const empty = partition.replicas.map(({ log }) => log !== null && isEmptyLog(log))
-  const key = `${replicaStateKey(partition)} ${risksOfPartition(partition).live} ${empty} ${mayStopLastLeaderAfterUncleanReturn(world, lastLeader(partition.state))}`
+  const codes = replicaStateKey(partition)
+  for (const { log } of partition.replicas) codes.push(Number(log !== null && isEmptyLog(log)))
+  codes.push(Number(mayStopLastLeaderAfterUncleanReturn(world, lastLeader(partition.state))))
+  // One character for each code, because printing some 70 numbers takes longer than all the rest.
+  const key = `${String.fromCharCode(...codes)}${risksOfPartition(partition).live}`
   const outlook = known.get(key) ?? newOutlook(world, partition)
   outlooksByRoles.set(classes, known.set(key, outlook))
   return outlook

@@ -27,7 +27,7 @@ function bytesOf({ sizeBytes, logStartOffset, logEndOffset }: ReplicaLog): numbe
  * of their share to the others. Example: beside 10,000 logs of 1 kB, one large log gets 54 MiB instead of 6 kB.
  */
 export function precautionShareOf(replicas: readonly (Replica | null)[]): number {
-  const sizes = Float64Array.from(replicas, (replica) => (replica?.log == null ? 0 : bytesOf(replica.log))).sort()
+  const sizes = new Float64Array(replicas.map((replica) => (replica?.log == null ? 0 : bytesOf(replica.log)))).sort()
   let left = PRECAUTION_BYTES
   for (const [index, size] of sizes.entries()) {
     const share = left / (sizes.length - index)

@@ -1,9 +1,9 @@
 import { rangesToReplay, salvagesOf, savedRangesLackedBy, withTruncated } from '../../incident/ledger.js'
 import type { WatchedPartition } from '../../incident/record.js'
 import { isLeftOutOfReplay } from '../../incident/recovery-options.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { knownLeader, partitionName } from '../../kafka/cluster/snapshot.js'
+import { knownLeader } from '../../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { rankOrder } from '../../kafka/replication/rank.js'
 import { type Partition, replicaOnBroker, standingOf } from './partition.js'
@@ -22,19 +22,19 @@ export function produce({
     (watched) => salvagesOf(watched, reading.missingFolders).length > 0,
   )
   if (salvaged.length + topicsWithSavedTruncation.size === 0) return null
-  const forecast = new Map(partitions.map((partition) => [partitionName(partition.state), partition]))
+  const forecast = byPartition(partitions)
   // Skip deleted topics, since their records cannot be replayed.
   const existing = salvaged.flatMap((watched) => {
     const state = findPartition(reading.snapshot.partitions, watched)
     return state === undefined || isLeftOutOfReplay(incident.progress, watched.topic) ? [] : [{ watched, state }]
   })
   const due = existing
-    .filter(({ watched }) => forecast.get(partitionName(watched))?.state.leader !== null)
+    .filter(({ watched }) => forecast.get(watched)?.state.leader !== null)
     .map(({ watched }) => ({ watched, ranges: rangesToReplay(watched, reading.missingFolders) }))
     .filter(({ ranges }) => ranges.length > 0)
   const awaitsReplayOnceLed = ({ watched, state }: (typeof existing)[number]): boolean => {
     if (state.leader !== null) return false
-    const log = expectedLeaderLog(forecast.get(partitionName(state)), watched)
+    const log = expectedLeaderLog(forecast.get(state), watched)
     if (log === null) return false
     const led = withTruncated(watched, savedRangesLackedBy(log, watched, reading.missingFolders))
     return rangesToReplay(led, reading.missingFolders).length > 0
