@@ -114,8 +114,12 @@ const EFFECT_COLUMNS: readonly Column<PartitionEffect>[] = [
     title: 'COMMITTED',
     align: 'right',
     drop: 1,
-    // A high watermark lags, so the other truncated offsets may be committed too.
-    cell: (effect) => `${part(effect.committed, effect)}${effect.committed < effect.truncated ? ' + ?' : ''}`,
+    cell: (effect) => {
+      const { committed, truncated, unknownOn } = effect
+      // A high watermark lags, so the other truncated offsets may be committed too, and so may those that are unknown.
+      const isExact = truncated === 0 || (committed === truncated && unknownOn.length === 0)
+      return `${part(committed, effect)}${isExact ? '' : ' + ?'}`
+    },
   },
   { title: 'SAVED', align: 'right', cell: (effect) => part(effect.truncated - effect.lost, effect) },
   {
