@@ -1,6 +1,22 @@
 import { byTopicPartition, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { newlyWatched } from './observe-partitions.js'
+import { NONE } from '../lib/shared-lists.js'
 import type { Progress, WatchedPartition } from './record.js'
+
+export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
+  return {
+    topic,
+    partition,
+    state: null,
+    logs: NONE,
+    held: NONE,
+    cut: NONE,
+    saved: NONE,
+    givenUp: NONE,
+    produced: NONE,
+    producedRecords: 0,
+    unknownOn: NONE,
+  }
+}
 
 /** The watched partitions with each of `entries` applied to its own; those that are not watched yet are added. */
 export function changed<Entry extends TopicPartition>(

@@ -3,9 +3,9 @@ import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import type { TopicPartition } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
+import { newlyWatched } from './change-watched.js'
 import type { PartitionRanges } from './event.js'
 import { ledgerOf, preservedIn, rangesToReplay, savedRangesLackedBy, withSalvage, withTruncated } from './ledger.js'
-import { newlyWatched } from './observe-partitions.js'
 import type { Progress, WatchedPartition } from './record.js'
 
 /** What one step adds to a partition's ledger, in offsets. */

@@ -13,6 +13,7 @@ import {
   type Truncation,
 } from './truncation.js'
 import { withLossShownByCommits } from './unknown-losses.js'
+import { withUnwitnessedLogsDoubted } from './unwitnessed-logs.js'
 
 /** The partitions whose groups matter: those that are offline, and those with a truncation whose effect is still open. */
 export function partitionsToFollow({ partitions }: Progress): WatchedPartition[] {
@@ -43,6 +44,7 @@ export function observeGroups(progress: Progress, reading: GroupsReading): Progr
       watched.truncations?.some((one) => !one.isChecked) ? coordinatedBy(watched) : [],
     ),
   )
+  const shortened = new Set<number>()
   const partitions = progress.partitions.map((watched): WatchedPartition => {
     const read = reading.partitions.get(watched)
     if (read === undefined || (watched.state !== null && !sameTopic(watched.state, read.state.topicId))) return watched
@@ -58,9 +60,11 @@ export function observeGroups(progress: Progress, reading: GroupsReading): Progr
     const commits = isOffline ? [...byGroup([...(watched.commits ?? []), ...read.commits]).values()] : NONE
     if (truncations === undefined && commits.length === 0) return watched
     const after = { ...watched, ...(truncations && { truncations }), ...(commits.length > 0 && { commits }) }
-    return withLossShownByCommits(watched, after)
+    const doubted = withLossShownByCommits(watched, after)
+    if (doubted !== after) for (const broker of doubted.unknownOn) shortened.add(broker)
+    return doubted
   })
-  return { ...progress, partitions, groupsNotRead: reading.notRead }
+  return withUnwitnessedLogsDoubted({ ...progress, partitions, groupsNotRead: reading.notRead }, shortened)
 }
 
 function byGroup<Entry extends Commit>(entries: readonly Entry[]): Map<string, Entry> {

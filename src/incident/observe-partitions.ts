@@ -14,38 +14,24 @@ import {
 import { allRangesOf, rangesBelowHistories, rangesOf } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
-import { groupBy } from '../lib/groups.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
 import { withAcknowledgedProof } from './acknowledged.js'
+import { newlyWatched } from './change-watched.js'
 import { withDeletions } from './deletions.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import { type Knowledge, knowledgeOf } from './disk-knowledge.js'
+import { type LedAgain, withLedAgain } from './led-again.js'
 import { ofThisIncident, securedRangesOf } from './ledger.js'
 import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
 import type { Reading } from './reading.js'
-import { type Incident, isExact, logsSeenIn, type Progress, type SeenLog, type WatchedPartition } from './record.js'
+import { type Incident, isExact, logsSeenIn, type SeenLog, type WatchedPartition } from './record.js'
 import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
 import { passedOver, withLossShownByCommits } from './unknown-losses.js'
-
-export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
-  return {
-    topic,
-    partition,
-    state: null,
-    logs: NONE,
-    held: NONE,
-    cut: NONE,
-    saved: NONE,
-    givenUp: NONE,
-    produced: NONE,
-    producedRecords: 0,
-    unknownOn: NONE,
-  }
-}
+import { leaderThatLostItsTail, unwitnessedBrokerOf, withUnwitnessedLogsDoubted } from './unwitnessed-logs.js'
 
 /** Partitions between two points at which the caller may pause. */
 const STRIDE = 64
@@ -56,7 +42,8 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   const knowledge = knowledgeOf(incident, reading)
   const owed: UnreadDisk[] = []
   const wiped: WipedPartition[] = []
-  const ledAgain: WatchedPartition[] = []
+  const ledAgain: LedAgain[] = []
+  const shortened = new Set<number>()
   const unused = new Set<string>()
   const watched = new Map<string, WatchedPartition>()
   for (const before of toWatch(progress.partitions, reading)) {
@@ -108,13 +95,15 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
           ...(lostOn.length > 0 && { lostOn }),
           ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
         }
-    const after = withAcknowledgedProof(
-      kept,
-      withLossShownByCommits(kept, withTruncations(kept, withLosses, state, evidence, elections)),
-      state,
-      knowledge,
-    )
-    if (kept.state?.leader === null && state.leader !== null) ledAgain.push(after)
+    const truncated = withTruncations(kept, withLosses, state, evidence, elections)
+    const doubtedByCommits = withLossShownByCommits(kept, truncated)
+    if (doubtedByCommits !== truncated) for (const broker of doubtedByCommits.unknownOn) shortened.add(broker)
+    const after = withAcknowledgedProof(kept, doubtedByCommits, state, knowledge)
+    if (kept.state?.leader === null && state.leader !== null) {
+      ledAgain.push({ watched: after, unwitnessedOn: unwitnessedBrokerOf(kept, after) })
+      const leader = leaderThatLostItsTail(kept, after)
+      if (leader !== undefined) shortened.add(leader)
+    }
     const wipe = unseenWipe(kept, after, knowledge)
     if (wipe !== null) wiped.push(wipe)
     if (after.isUnwritten) unused.add(name)
@@ -137,10 +126,10 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   })
   return {
     remembered: withWipedPartitions({ ...remembered, unreadDisks }, wiped, unused),
-    progress: {
-      ...withLedAgain(progress, ledAgain, reading),
-      partitions: [...watched.values()].sort(byTopicPartition),
-    },
+    progress: withUnwitnessedLogsDoubted(
+      { ...withLedAgain(progress, ledAgain, reading), partitions: [...watched.values()].sort(byTopicPartition) },
+      shortened,
+    ),
   }
 }
 
@@ -149,23 +138,6 @@ function withoutVerdicts(watched: WatchedPartition): WatchedPartition {
   if ((watched.lost ?? watched.isUnwritten ?? watched.lostOn) === undefined) return watched
   const { lost: _, isUnwritten: __, lostOn: ___, ...rest } = watched
   return rest
-}
-
-/** Keeps only each partition's last time, so that a broker which comes and goes does not grow the incident state. */
-function withLedAgain(progress: Progress, partitions: readonly WatchedPartition[], { snapshot }: Reading): Progress {
-  if (partitions.length === 0) return progress
-  const isLedNow = new Set(partitions.map(partitionName))
-  const earlier = (progress.ledAgain ?? [])
-    .map((entry) => ({ ...entry, partitions: entry.partitions.filter((name) => !isLedNow.has(name)) }))
-    .filter((entry) => entry.partitions.length > 0)
-  const unproven = new Set(progress.ledAgain?.flatMap((entry) => (entry.wasAcknowledgedRead ? [] : entry.partitions)))
-  const byProof = groupBy(partitions, (one) => one.wasAcknowledgedRead === true && !unproven.has(partitionName(one)))
-  const now = [...byProof].map(([wasAcknowledgedRead, some]) => ({
-    at: snapshot.readAt,
-    partitions: some.map(partitionName),
-    ...(wasAcknowledgedRead && { wasAcknowledgedRead }),
-  }))
-  return { ...progress, ledAgain: [...earlier, ...now] }
 }
 
 /** Whether the operator has given the log up, and its disk has not appeared since. */

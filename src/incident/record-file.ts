@@ -267,7 +267,16 @@ const progressFields = {
       ),
     })
     .exactOptional(),
-  ledAgain: z.array(z.object({ at: date, partitions: z.array(z.string()), wasAcknowledgedRead: flag })).exactOptional(),
+  ledAgain: z
+    .array(
+      z.object({
+        at: date,
+        partitions: z.array(z.string()),
+        wasAcknowledgedRead: flag,
+        unwitnessedOn: z.int().exactOptional(),
+      }),
+    )
+    .exactOptional(),
   voters: z.array(voter).exactOptional(),
   holds: z.array(hold).exactOptional(),
   looks: z.array(look).exactOptional(),

@@ -60,6 +60,8 @@ export interface Progress extends NodeRecords {
     readonly partitions: readonly string[]
     /** As in `WatchedPartition`, for each of their outages. */
     readonly wasAcknowledgedRead?: true
+    /** The broker that has their only replicas, and whose disk was not read. See unwitnessed-logs.ts. */
+    readonly unwitnessedOn?: number
   }[]
   /** What the last check for lost transaction markers has left. Absent: there was none. See transaction-checks.ts. */
   readonly transactions?: { readonly checkedAt: Date; readonly findings: readonly TransactionFinding[] }

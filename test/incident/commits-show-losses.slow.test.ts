@@ -41,6 +41,36 @@ test('a commit at the end of the returned log is no doubt', async () => {
   expect(await statusAfterStart(10, 0)).toContain('all is well:')
 })
 
+test.each([
+  ['a commit', { offset: 31, followerEnd: 10 }, true],
+  ['a follower', { offset: 10, followerEnd: 31 }, true],
+  ['nothing', { offset: 10, followerEnd: 10 }, false],
+])('if %s shows that a broker lost the end of one log, its only replicas are in doubt', async (_, ends, isDoubted) => {
+  const offline = { partition: 0, leader: -1, leaderEpoch: 1, isr: [], elr: [3], lastKnownElr: [3] }
+  const { run, simulator } = await played({
+    clusterId: 'SIMULATED-unwitnessed',
+    brokers: [
+      { id: 1, logDirs: ['/d'] },
+      { id: 3, logDirs: ['/d'], state: 'down', stopped: 'kill' },
+    ],
+    topics: [
+      {
+        name: 't',
+        partitions: [{ ...offline, assignment: [3, 1], logs: { 3: logTo(10), 1: logTo(ends.followerEnd) } }],
+      },
+      { name: 'only', partitions: [{ ...offline, assignment: [3], logs: { 3: logTo(10) } }] },
+      OFFSETS,
+    ],
+    groups: [{ id: 'reader', offsets: [{ topic: 't', partition: 0, offset: ends.offset, leaderEpoch: 0 }] }],
+  })
+  await run('declare', '--broker', '3', '--disks', 'intact')
+  await run('recover', '--dry-run')
+  await simulator.apply({ brokerUp: 3 })
+  await run(...RECOVER)
+  const { stdout } = await run('incident', 'show')
+  expect(/^only-0 .* broker 3: not read/m.test(stdout), stdout).toBe(isDoubted)
+})
+
 test('before a readable disk is read, a dry run gives neither a loss nor a number of repeated records', async () => {
   const { simulator, folder, run } = await killedWithCommit(5, 0)
   await simulator.writeDisk(3, '/d', join(folder, 'disk'))

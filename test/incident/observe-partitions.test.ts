@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { newlyWatched } from '../../src/incident/change-watched.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
-import { newlyWatched } from '../../src/incident/observe-partitions.js'
 import type { Reading } from '../../src/incident/reading.js'
 import { type Incident, NO_PROGRESS, type WatchedPartition } from '../../src/incident/record.js'
 import { update } from '../../src/incident/update.js'

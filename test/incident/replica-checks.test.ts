@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { newlyWatched } from '../../src/incident/observe-partitions.js'
+import { newlyWatched } from '../../src/incident/change-watched.js'
 import { differencesAmong, offsetsToCompare } from '../../src/incident/replica-checks.js'
 import { emptyLog } from '../../src/kafka/replication/return-effect.js'
 import { ACCEPT, logTo, onePartition, RECOVER } from '../cli/one-partition.js'
