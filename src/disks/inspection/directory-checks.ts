@@ -14,6 +14,7 @@ import {
   moveAsideChange,
   type Remedy,
   remedyAutomaticIfProven,
+  replaceFileChanges,
   type StartCheck,
   sameReactionInAllKafkaVariants,
 } from './check.js'
@@ -91,21 +92,24 @@ export const LOG_DIR_CHECKS = {
     reactions: sameReactionInAllKafkaVariants('offline'),
     is: 'is damaged',
     remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
+    cost: reappearingRecordsText,
     find(dir, facts) {
       const isAtRisk = dir.logs.some((log) => isCurrentLogWithRecords(log) && mayRevealDeletedRecords(log, facts))
-      return checkpointHits(dir, true, isAtRisk ? { accept: 'deletedRecords' } : {})
+      const hits = checkpointHits(dir, true, isAtRisk ? { accept: 'deletedRecords' } : {})
+      return dir.logs.some(beginsWithinSegment)
+        ? hits.map((hit) => ({ ...hit, remedy: withoutLogStarts(dir, facts) }))
+        : hits
     },
   },
   noLogStart: {
     reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is missing or empty, and records that DeleteRecords had removed are still in a segment',
-    byHand: ({ logs }) => {
-      const starts = logs.filter(beginsWithinSegment).map((log) => `${partitionName(log)} below ${log.firstEpochStart}`)
-      return `They reappear at the start: ${starts.slice(0, 3).join(', ')}${starts.length > 3 ? ' and more' : ''}. Go on without this step, and delete them again with kafka-delete-records before consumers read them.`
-    },
-    find({ path, checkpoints, logs, isScanned }) {
-      const isLost = checkpoints.every(({ name, state }) => name !== LOG_START_CHECKPOINT || state === 'empty')
-      return faultIf(isScanned && isLost && logs.some(beginsWithinSegment), join(path, LOG_START_CHECKPOINT), null)
+    remedy: 'Write one without entries, so that each log starts at its first segment.',
+    cost: reappearingRecordsText,
+    find(dir, facts) {
+      const isLost = dir.checkpoints.every(({ name, state }) => name !== LOG_START_CHECKPOINT || state === 'empty')
+      const isFound = dir.isScanned && isLost && dir.logs.some(beginsWithinSegment)
+      return faultIf(isFound, join(dir.path, LOG_START_CHECKPOINT), withoutLogStarts(dir, facts))
     },
   },
   checkpoint: {
@@ -183,6 +187,25 @@ function beginsWithinSegment(log: LogFacts): boolean {
     log.offsets?.sizeBytes !== 0 &&
     (log.firstEpochStart ?? 0) > (log.offsets?.firstSegmentOffset ?? 0)
   )
+}
+
+/**
+ * Writes a log start checkpoint without entries. The starts that the epoch histories suggest are not written, because
+ * Kafka would delete what lies below them, and a history also begins late after its own file was lost.
+ */
+function withoutLogStarts({ path, checkpoints }: LogDirFacts, facts: BrokerFacts): Remedy {
+  const exists = checkpoints.some(({ name }) => name === LOG_START_CHECKPOINT)
+  return {
+    changes: replaceFileChanges(join(path, LOG_START_CHECKPOINT), '0\n0\n', exists, facts),
+    accept: 'deletedRecords',
+  }
+}
+
+function reappearingRecordsText({ logs }: LogDirFacts): string | null {
+  const starts = logs.filter(beginsWithinSegment).map((log) => `${partitionName(log)} below ${log.firstEpochStart}`)
+  if (starts.length === 0) return null
+  const named = `${starts.slice(0, PATHS_SHOWN).join(', ')}${starts.length > PATHS_SHOWN ? ' and more' : ''}`
+  return `After the start, delete ${named} again with kafka-delete-records, before consumers read them.`
 }
 
 function checkpointHits(

@@ -501,14 +501,22 @@ describe('a log-start checkpoint that is lost', () => {
       return [
         [`is no fault if nothing was deleted (${JSON.stringify(text)})`, { b: lost }, 'starts'],
         [
-          `holds the start if deleted records would reappear (${JSON.stringify(text)})`,
+          `is replaced at a named risk if deleted records would reappear (${JSON.stringify(text)})`,
           { b: { ...lost, [EPOCHS]: checkpoint('5 4') } },
           'unknown',
-          'noLogStart: unknown: no remedy',
+          'noLogStart: unknown: deletedRecords',
         ],
       ]
     }),
   )
+
+  test.each([null, '', zeros()])('leaves no fault once its remedy is done (%#)', async (text) => {
+    const deleted = { [EPOCHS]: checkpoint('5 4') }
+    const { findings } = await judged({ b: { ...deleted, 'log-start-offset-checkpoint': text } })
+    const written = findings.flatMap(({ changes }) => changes ?? []).find((change) => change.kind === 'write')
+    const { start, faults } = await judged({ b: { ...deleted, 'log-start-offset-checkpoint': written!.text } })
+    expect([start, ...faults]).toEqual(['starts'])
+  })
 })
 
 describe('the cache of remote indexes', () => {
