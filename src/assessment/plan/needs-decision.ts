@@ -31,7 +31,7 @@ export function doubtsAbout(
 
 function emptyDoubt(
   chosen: ReplicaLog,
-  { state, replicas }: PartitionEvidence,
+  { state, replicas, seemsUnwritten }: PartitionEvidence,
   { eligible }: Ranking,
   { emptyBrokers }: Pick<PlanningContext, 'emptyBrokers'>,
 ): Doubt[] {
@@ -49,7 +49,7 @@ function emptyDoubt(
       },
     ]
   }
-  if (allEmpty) return []
+  if (allEmpty || seemsUnwritten) return []
   const records = logs.filter((log) => !isEmptyLog(log)).map(({ broker }) => broker)
   const unread = state.replicas.filter((id) => !logs.some(({ broker }) => broker === id))
   const doubt = diskLogsOf({ replicas }).some(({ log }) => unread.includes(log.broker))
