@@ -6,7 +6,7 @@ import { ledgerOf, preservedIn } from './ledger.js'
 import { concernsGroups } from './observe-groups.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { isLeftOutOfReplay } from './recovery-options.js'
-import type { FollowedGroup, GroupOutcome } from './truncation.js'
+import { type FollowedGroup, type GroupOutcome, groupsFirstAffectedBy } from './truncation.js'
 
 /** A group that had committed beyond a truncation of one partition, or may have. */
 export interface AffectedGroup extends TopicPartition {
@@ -75,13 +75,9 @@ function replayable(progress: Progress, watched: WatchedPartition, missingFolder
   return offsetsIn(preservedIn(ledgerOf(watched, missingFolders)))
 }
 
-/** Whether a lower truncation says the same of this group. A disk that is read late can show that the logs parted earlier. */
-function isListedBelow({ truncations = [] }: WatchedPartition, offset: number, own: FollowedGroup): boolean {
-  return truncations
-    .flatMap((lower) => (lower.offset !== null && lower.offset < offset ? lower.groups : []))
-    .some(
-      ({ group, committed, outcome }) => group === own.group && committed === own.committed && outcome === own.outcome,
-    )
+/** What an earlier incident has replayed of a truncation that has passed to this one, because a group is still beyond it. */
+function replayedEarlier({ earlier }: WatchedPartition, offset: number, leaderEpoch: number): number {
+  return offsetsIn(earlier?.replayed.filter(({ from, epoch }) => from >= offset && (epoch ?? 0) <= leaderEpoch) ?? [])
 }
 
 /** What the incident's truncations so far mean for consumers. `toReplay`: the offsets that later steps replay. */
@@ -98,20 +94,16 @@ export function consumerReportOf(
   const causes = groupsNotRead.length > 0 ? groupsNotRead : [`the groups of ${someNames(unchecked)} have not been read`]
   return {
     groups: partitions.flatMap((watched) =>
-      (watched.truncations ?? []).flatMap(({ offset, groups }) =>
-        offset === null
-          ? []
-          : groups
-              .filter((group) => !isListedBelow(watched, offset, group))
-              .flatMap((group) =>
-                affectedGroup(
-                  watched,
-                  group,
-                  offset,
-                  Math.max(replayable(progress, watched, missingFolders), toReplay?.get(watched) ?? 0),
-                ),
-              ),
-      ),
+      (watched.truncations ?? []).flatMap((truncation, _, all) => {
+        const { offset } = truncation
+        if (offset === null) return []
+        const replayed =
+          Math.max(replayable(progress, watched, missingFolders), toReplay?.get(watched) ?? 0) +
+          replayedEarlier(watched, offset, truncation.leaderEpoch)
+        return groupsFirstAffectedBy(truncation, all).flatMap((group) =>
+          affectedGroup(watched, group, offset, replayed),
+        )
+      }),
     ),
     lostCommits: partitions.flatMap(({ topic, partition, truncations = [] }) =>
       topic === OFFSETS_TOPIC && truncations.some(({ isUnclean }) => isUnclean)

@@ -55,6 +55,30 @@ export function isProvenByCommit({ groups }: Truncation): boolean {
   return groups.some(({ outcome, committed }) => outcome !== 'unaffected' && committed !== null)
 }
 
+/**
+ * The groups of a truncation, without those of which a lower or older one among `all` says the same. A disk that is read
+ * late can show that the logs parted earlier, and a group that no one has moved is still beyond the log's end at the
+ * next outage. Example: the log was truncated to 900, and a group rests at 950. If that log later goes offline and
+ * returns with its 900 records, the group shows no second loss.
+ */
+export function groupsFirstAffectedBy(
+  { offset, leaderEpoch, groups }: Truncation,
+  all: readonly Truncation[],
+): readonly FollowedGroup[] {
+  const precedes = (other: Truncation): boolean =>
+    offset !== null &&
+    other.offset !== null &&
+    (other.offset < offset || (other.offset === offset && other.leaderEpoch < leaderEpoch))
+  const listed = all.filter(precedes).flatMap((other) => other.groups)
+  return groups.filter(
+    (own) =>
+      !listed.some(
+        ({ group, committed, outcome }) =>
+          group === own.group && committed === own.committed && outcome === own.outcome,
+      ),
+  )
+}
+
 /** Whether a commit is known to refer to the log that ended with `leaderEpoch`. `log` is the present leader's. */
 export function refersToOldLog(
   commit: Commit,

@@ -6,7 +6,7 @@ import { logReadFromBroker } from './detectors/held-logs.js'
 import type { Knowledge } from './disk-knowledge.js'
 import { hasLostItsLog } from './log-origin.js'
 import type { SeenLog, WatchedPartition } from './record.js'
-import { isProvenByCommit, type Truncation } from './truncation.js'
+import { groupsFirstAffectedBy, isProvenByCommit, type Truncation } from './truncation.js'
 
 /**
  * Whether a replica of an offline partition may hold more than its next leader. If that leader has all committed
@@ -85,8 +85,10 @@ export function withLossShownByCommits(before: WatchedPartition, after: WatchedP
   if (truncations === undefined || leader === null || unknownOn.length > 0 || lost !== undefined) return after
   const known = new Set(before.truncations?.filter(isProvenByCommit).map(({ leaderEpoch }) => leaderEpoch))
   const seenEnd = cut.reduce((end, { to }) => Math.max(end, to + 1), 0)
-  const isUnexplained = ({ leaderEpoch, groups }: Truncation): boolean =>
-    !known.has(leaderEpoch) &&
-    groups.some(({ outcome, committed }) => outcome !== 'unaffected' && (committed ?? 0) > seenEnd)
+  const isUnexplained = (truncation: Truncation): boolean =>
+    !known.has(truncation.leaderEpoch) &&
+    groupsFirstAffectedBy(truncation, truncations).some(
+      ({ outcome, committed }) => outcome !== 'unaffected' && (committed ?? 0) > seenEnd,
+    )
   return truncations.some(isUnexplained) ? { ...after, unknownOn: [leader] } : after
 }

@@ -124,7 +124,9 @@ export function skippingGroupsText({ incident: { progress }, reading }: Assessme
     ? consumerReportOf(progress, reading.missingFolders).groups
     : []
   const names = groups.flatMap(({ group, skips }) => (skips > 0 ? group : []))
-  return names.length === 0 ? '' : `${groupNames(names)} may SKIP records (see incident show)`
+  return names.length === 0
+    ? ''
+    : `${groupNames(names)} may SKIP records (see incident show; recover --rewind-consumers moves stopped groups back)`
 }
 
 /** Every affected group and partition. */
