@@ -71,7 +71,9 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     }
     const passed = elections.map(({ broker }) => broker)
     const doubted = unwritten ? null : knowledge.origins.doubtedLeaderOf(kept, state, evidence)
-    const unknown = (unwritten ? NONE : kept.unknownOn).concat(passed, doubted ?? NONE)
+    // A broker on which a lost partition was recreated has an empty log, and never had another.
+    const isNewHolder = doubted !== null && kept.lost !== undefined && !kept.lost.brokers.includes(doubted)
+    const unknown = (unwritten ? NONE : kept.unknownOn).concat(passed, isNewHolder ? NONE : (doubted ?? NONE))
     const noted =
       unknown.length + kept.unknownOn.length === 0
         ? kept

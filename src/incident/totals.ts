@@ -17,6 +17,7 @@ import { isUntruncated, type Progress, type WatchedPartition } from './record.js
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 import { isLostEntirely } from './total-losses.js'
+import { unwitnessedLookup } from './unwitnessed-logs.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
 interface Totals {
@@ -35,6 +36,8 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly unknownOn: readonly number[]
   /** Of those, the brokers that lost their disk. Absent: none. */
   readonly lostOn?: readonly number[]
+  /** Its only replica has returned unread, and its broker shows signs of a loss. Absent otherwise. */
+  readonly isUnwitnessed?: true
   /** Offsets of `cut` that are gone, and that no one has given up. Absent: none. */
   readonly lost?: number
   /** Offsets of `cut` that are not saved, and were given up or lost with their disks. Absent: none. */
@@ -125,7 +128,11 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
   const costly = watched.filter((entry) => isInTotals(entry, missingFolders))
   const acknowledged =
     progress.finishedAt === null ? undefined : acknowledgedRecordsOf(progress, costly, missingFolders)
-  const partitions = costly.map((entry) => partitionTotalsOf(entry, missingFolders))
+  const isUnwitnessed = unwitnessedLookup(progress)
+  const partitions = costly.map((entry): PartitionTotals => {
+    const totals = partitionTotalsOf(entry, missingFolders)
+    return isUnwitnessed(entry) ? { ...totals, isUnwitnessed: true } : totals
+  })
   const ofUnknownBranch = watched.flatMap((entry) => {
     const { topic, partition } = entry
     const ranges = leftBehindIn(entry)

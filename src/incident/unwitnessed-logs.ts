@@ -1,4 +1,4 @@
-import { lastLeader, partitionNamed } from '../kafka/cluster/snapshot.js'
+import { lastLeader, partitionName, partitionNamed } from '../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
 import { changed } from './change-watched.js'
 import type { Progress, WatchedPartition } from './record.js'
@@ -39,4 +39,14 @@ export function withUnwitnessedLogsDoubted(progress: Progress, brokers: Readonly
     watched.unknownOn.includes(broker) ? watched : { ...watched, unknownOn: [...watched.unknownOn, broker] },
   )
   return { ...progress, partitions }
+}
+
+/** Builds the test whether the doubt about a partition is one about its unwitnessed log. */
+export function unwitnessedLookup({ ledAgain = [] }: Progress): (watched: WatchedPartition) => boolean {
+  const brokers = new Map(
+    ledAgain.flatMap(({ unwitnessedOn, partitions }) =>
+      unwitnessedOn === undefined ? [] : partitions.map((name) => [name, unwitnessedOn] as const),
+    ),
+  )
+  return (watched) => brokers.size > 0 && watched.unknownOn.some((id) => id === brokers.get(partitionName(watched)))
 }

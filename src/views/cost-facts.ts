@@ -251,7 +251,12 @@ function unknownPartitionTexts(totals: IncidentTotals): string[] {
   return [
     ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
     ...mayHaveLost(
-      (entry) => (entry.lostOn === undefined ? entry.unknownOn : []),
+      (entry) => (entry.lostOn === undefined && entry.isUnwitnessed ? entry.unknownOn : []),
+      ': the log on % has no other replica, and that broker has returned with logs that are shortened or damaged',
+      ': the logs on % have no other replica, and those brokers have returned with logs that are shortened or damaged',
+    ),
+    ...mayHaveLost(
+      (entry) => (entry.lostOn === undefined && !entry.isUnwitnessed ? entry.unknownOn : []),
       ': the log on % was not read, or is damaged',
       ': the logs on % were not read, or are damaged',
     ),

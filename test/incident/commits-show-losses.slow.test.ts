@@ -37,6 +37,20 @@ test.each([0, undefined])('a commit beyond the returned log is a doubt, with lea
   expect(status).toContain('all is well apart from that doubt')
 })
 
+test('a group that no one has moved shows no second loss at the next outage, and is listed once', async () => {
+  const { run, simulator } = await killedWithCommit(31, undefined)
+  for (const isSecond of [false, true]) {
+    if (isSecond) await simulator.apply({ brokerDown: 3 })
+    await run('declare', '--broker', '3', '--disks', 'intact')
+    await run('recover', '--dry-run')
+    await simulator.apply({ brokerUp: 3 })
+    await run(...RECOVER)
+    const { totals } = JSON.parse((await run('incident', 'show', '--json')).stdout)
+    expect([totals.unknown, totals.consumers.groups.length]).toEqual([isSecond ? 0 : 1, 1])
+  }
+  expect(unwrapped((await run('status')).stdout)).toContain('recover --rewind-consumers')
+})
+
 test('a commit at the end of the returned log is no doubt', async () => {
   expect(await statusAfterStart(10, 0)).toContain('all is well:')
 })
@@ -68,7 +82,8 @@ test.each([
   await simulator.apply({ brokerUp: 3 })
   await run(...RECOVER)
   const { stdout } = await run('incident', 'show')
-  expect(/^only-0 .* broker 3: not read/m.test(stdout), stdout).toBe(isDoubted)
+  expect(/^only-0 +unknown /m.test(stdout), stdout).toBe(isDoubted)
+  expect(unwrapped(stdout).includes('the log on broker 3 has no other replica'), stdout).toBe(isDoubted)
 })
 
 test('before a readable disk is read, a dry run gives neither a loss nor a number of repeated records', async () => {

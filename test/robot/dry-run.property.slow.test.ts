@@ -25,6 +25,7 @@ function disagreements({ assessment, steps: [first] }: DryRun): string[] {
     const name = partitionName(effect)
     if ((loss.known === null) !== effect.unknownOn.length > 0)
       return [`${name}: the plan knows ${loss.known}, and the dry run does not know brokers [${effect.unknownOn}]`]
+    if (effect.isLostEntirely && !loss.all) return [`${name}: only the dry run says that all is lost`]
     return effect.truncated >= loss.atLeast
       ? []
       : [`${name}: the dry run truncates ${effect.truncated}, the plan ${loss.atLeast}`]

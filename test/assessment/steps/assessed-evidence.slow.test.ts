@@ -113,3 +113,20 @@ test('the history reports no total loss of a partition that the steps take for u
   await run(...RECOVER)
   expect((await lastElection()).lost.predicted).toEqual({ known: null, atLeast: 0 })
 })
+
+test('a plan wants no acknowledgement for a partition that the steps take for unwritten', async () => {
+  const { run, json } = await onePartition({ 1: logTo(0, {}), 2: logTo(0, {}), 3: logTo(0, {}) })
+  expect((await json('plan', 't-0')).skipped).toMatchObject([{ code: 'empty' }])
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  expect((await json('plan', 't-0')).partitions).toHaveLength(1)
+})
+
+test('the summary does not blame the emptied broker on which a lost partition was recreated', async () => {
+  const { run, json, simulator } = await onePartition({ 3: logTo(30) }, { brokers: [1, 3] })
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  await run('declare', '--broker', '1', '--disks', 'emptied')
+  await run('recover', '--yes', '--accept', 'recreateEmpty')
+  await expect.poll(() => contentsOf(simulator)[0]?.isr).toEqual([1])
+  await run('status')
+  expect((await json('incident', 'show')).partitions).toMatchObject([{ unknownOn: [3], lostOn: [3] }])
+})
