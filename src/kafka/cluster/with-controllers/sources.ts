@@ -15,6 +15,12 @@ import { type NodesRead, type ReadElections, type ReadNodes, type ReadOnDisks, r
 /** One reading makes several calls, and hosts without power would cost each a timeout. ms */
 const ASK_BROKERS_AGAIN_MS = 1_000
 
+/**
+ * A hung broker accepts connections and never answers, so each attempt waits out its timeout. Once one has, the next
+ * ones get this long. Otherwise every question of every reading would wait again, and delay that broker's stop. ms
+ */
+const ASK_HUNG_BROKERS_MS = 3_000
+
 /** What the controllers show while no broker answers. */
 export interface Outage {
   readonly clusterId: string
@@ -30,6 +36,8 @@ interface Silence {
   readonly error: NoBrokerReachableError
   /** Monotonic. ms */
   readonly at: number
+  /** Whether it was waited out, instead of being refused at once. */
+  readonly hasHung: boolean
   /** The brokers that were unfenced then. Null: the registered addresses were not tried. */
   readonly unfenced: string | null
 }
@@ -109,12 +117,13 @@ export class Sources {
     for (let isLastTry = false; ; isLastTry = true) {
       const outage = this.#silence === null ? null : await this.#outage(session, this.#silence)
       if (outage !== null) return fromControllers(outage)
+      const began = performance.now()
       try {
         this.#brokersId = await session.clusterId()
         this.#refuseTwoClusters()
         return await fromBrokers()
       } catch (error) {
-        this.#silence = { error: onlyIfAllDown(await causeOf(session, error)), at: performance.now(), unfenced: null }
+        this.#silence = silenceSince(began, await causeOf(session, error), null)
         if (isLastTry) throw error
       }
     }
@@ -220,12 +229,20 @@ async function askBrokers(
 ): Promise<Silence | null> {
   const unfenced = image?.brokers.flatMap(({ id, fenced }) => (fenced ? [] : [id])).join() ?? null
   if (unfenced === before.unfenced && performance.now() - before.at < ASK_BROKERS_AGAIN_MS) return before
+  const unfencedMs = before.hasHung ? ASK_HUNG_BROKERS_MS : requestTimeoutMs
+  const began = performance.now()
   try {
-    await connections.bootstrap(unfenced === '' ? Math.min(PROBE_TIMEOUT_MS, requestTimeoutMs) : requestTimeoutMs)
+    await connections.bootstrap(Math.min(unfenced === '' ? PROBE_TIMEOUT_MS : unfencedMs, requestTimeoutMs))
     return null
   } catch (error) {
-    return { error: onlyIfAllDown(error), at: performance.now(), unfenced }
+    return silenceSince(began, error, unfenced)
   }
+}
+
+/** @throws the error itself, unless it says that every broker is down */
+function silenceSince(began: number, error: unknown, unfenced: string | null): Silence {
+  const at = performance.now()
+  return { error: onlyIfAllDown(error), at, hasHung: at - began > PROBE_TIMEOUT_MS, unfenced }
 }
 
 /** The listeners of the brokers' registrations that this program would connect to. */
