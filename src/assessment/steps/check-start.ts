@@ -334,6 +334,10 @@ export function uncleanElectionTopics(world: World, stopped: readonly (readonly 
     typeof controller === 'number' &&
     !world.hosts.has(controller) &&
     world.incident.progress.isUncleanOffByDefault !== true
+  // The settings of a voter whose host is lost cannot be read. Once it is declared not to return, it elects no one.
+  const isOffOnRemainingVoters = snapshot.nodes?.every(
+    ({ id, isVoter, hasUncleanOff }) => !isVoter || hasUncleanOff || world.hosts.get(id)?.disks.returns === false,
+  )
   const switchedOff = new Set(world.settings.map(({ topic }) => topic))
   const on: string[] = []
   const unknown: string[] = []
@@ -347,6 +351,7 @@ export function uncleanElectionTopics(world: World, stopped: readonly (readonly 
     if (isUnread && switchedOff.has(topic)) continue
     const { uncleanLeaderElection = null, uncleanLeaderElectionOfBroker } = snapshot.topicConfigs.get(topic) ?? {}
     if (uncleanLeaderElection === true) on.push(topic)
+    else if (isOffOnRemainingVoters && snapshot.topicConfigs.has(topic) && !snapshot.usesZookeeper) continue
     else if (mayStart && (uncleanLeaderElection === null || (uncleanLeaderElectionOfBroker && isDefaultUnknown))) {
       unknown.push(topic)
     }

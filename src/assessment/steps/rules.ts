@@ -1,5 +1,5 @@
 import { nodeStatesOf, SILENCE_MS } from '../../incident/node-state.js'
-import { isZookeeperBlackout, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isNoBrokerUp, isZookeeperBlackout, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
@@ -34,7 +34,7 @@ type Rule = (world: World) => ProposedStep | readonly ProposedStep[] | null
 const RULES: readonly Rule[] = [
   fixRecord,
   // These rules have priority, because records can be lost at any moment until their steps are done.
-  disableUnclean,
+  disableUncleanAtOnce,
   stopBrokerThatEndangersRecords,
   saveReadableRecordsFirst,
   acknowledgeWiped,
@@ -48,6 +48,7 @@ const RULES: readonly Rule[] = [
   askWhereDisksAreMounted,
   inspectViaMountOrProfileCommand,
   // These bring the partitions back online.
+  disableUnclean,
   moveLeadersOffDamagedLogs,
   electWhereWaitingGainsNothing,
   saveFromDisk,
@@ -65,6 +66,16 @@ const RULES: readonly Rule[] = [
   awaitFreshView,
   awaitCoordinators,
 ]
+
+/**
+ * No one is elected while no broker runs. The setting of a voter whose host cannot be read may then wait for the question
+ * about that node, since it does not matter if the node is gone.
+ */
+function disableUncleanAtOnce(world: World): ReturnType<Rule> {
+  const { snapshot } = world.reading
+  const hasUnreadVoter = snapshot.nodes?.some(({ isVoter, process }) => isVoter && process === null)
+  return hasUnreadVoter && isNoBrokerUp(snapshot) ? null : disableUnclean(world)
+}
 
 /** The order while no broker answers in ZooKeeper mode. */
 const UNTIL_FIRST_BROKER: readonly Rule[] = [

@@ -29,6 +29,8 @@ export interface NodeOnHost {
   readonly metadataDir: string | null
   /** The server.properties in which its roles can be changed. Null: none is known, or its command line overrides them. */
   readonly rolesFile: string | null
+  /** Present if it is known to elect no unclean leader by default, should it be the active controller. */
+  readonly hasUncleanOff?: true
 }
 
 /** Orders metadata logs as Raft does: by the epoch of the last batch, and then by length. No log is the worst. */

@@ -267,6 +267,7 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   const image = best?.log.image ?? null
   const leads = [...voters, ...leadsOf(best ?? witness)]
   const ids = new Set([...leads, ...found.filter((node) => image === null && hasBrokerRole(node))].map(({ id }) => id))
+  const staticOf = staticSettingsOf(found)
   const nodes = [...ids].map((id): NodeOnHost => {
     const node = found.find((one) => one.id === id)
     const registered = image?.brokers.find((broker) => broker.id === id)
@@ -284,28 +285,32 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
       problem: node === undefined ? (problems.get(id) ?? 'its host is not known') : problemOf(node),
       metadataDir: node?.metadataDir ?? null,
       rolesFile: isOwn && node.metadataDir !== null ? node.settings.file : null,
+      ...(image?.configs.uncleanOf([id], staticOf) === false && { hasUncleanOff: true as const }),
     }
     return { ...seen, isCurrent: hasWholeLog(seen) && byLogEnd(end, best?.log.end ?? null) >= 0 }
   })
   // A voter whose host cannot be read may run, and become the active controller.
   const electing = nodes.filter((node) => node.isVoter && (node.process === null || node.problem === null))
-  return { clusterId, nodes: nodes.sort((a, b) => a.id - b.id), ...withStaticSettings(image, electing, found) }
+  return { clusterId, nodes: nodes.sort((a, b) => a.id - b.id), ...withStaticSettings(image, electing, staticOf) }
 }
 
-/** Completes the metadata log's settings with the nodes' files. Without that log, a file's value may be overridden. */
-function withStaticSettings(
-  image: MetadataImage | null,
-  voters: readonly NodeOnHost[],
-  found: readonly Found[],
-): Pick<NodesRead, 'image' | 'uncleanLeaderElection'> {
-  if (image === null) return { image, uncleanLeaderElection: null }
-  const staticOf: StaticSetting = (node, key) => {
+function staticSettingsOf(found: readonly Found[]): StaticSetting {
+  return (node, key) => {
     const settings = found.find(({ id }) => id === node)?.settings
     if (settings?.file == null) return null
     const value = settings.values.get(key)?.trim() ?? (key === UNCLEAN_SETTING ? 'false' : null)
     // Only the node's own process can resolve the reference of a config provider.
     return value?.includes('${') ? null : value
   }
+}
+
+/** Completes the metadata log's settings with the nodes' files. Without that log, a file's value may be overridden. */
+function withStaticSettings(
+  image: MetadataImage | null,
+  voters: readonly NodeOnHost[],
+  staticOf: StaticSetting,
+): Pick<NodesRead, 'image' | 'uncleanLeaderElection'> {
+  if (image === null) return { image, uncleanLeaderElection: null }
   const [voterIds, brokerIds] = [voters.map(({ id }) => id), image.brokers.map(({ id }) => id)]
   const unclean = image.configs.uncleanOf(voterIds, staticOf)
   const topicConfigs = image.configs.topicConfigs([...image.topicConfigs.keys()], unclean, brokerIds, staticOf)

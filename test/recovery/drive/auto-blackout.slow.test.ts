@@ -82,3 +82,20 @@ test('leaders that no quorum has fenced yet do not make a reading repeat itself'
   expect((await run('recover', '--dry-run')).stdout).toContain('controller only')
   expect(read).toHaveBeenCalledTimes(1)
 })
+
+test.each([
+  ['gone', false],
+  ['intact', true],
+])('the unclean election setting of an unreadable voter that is %s needs a step: %s', async (disks, isNeeded) => {
+  const { run, walk, folder } = await blackout()
+  rmSync(join(folder, 'server-1.properties'))
+  const steps = async (): Promise<string[]> =>
+    JSON.parse((await run('status', '--json')).stdout).steps.map(({ kind }: { kind: string }) => kind)
+  await walk(async ({ kind, broker }) => kind === 'wait' || (broker !== null && broker !== 1 && kind !== 'start'))
+  const before = await steps()
+  expect(before.indexOf('disableUnclean')).toBeGreaterThan(before.indexOf('inspect'))
+  expect(before.indexOf('disableUnclean')).toBeLessThan(before.indexOf('start'))
+  await run('declare', '--broker', '1', '--disks', disks)
+  const after = await steps()
+  expect([after.includes('start'), after.includes('disableUnclean')]).toEqual([true, isNeeded])
+})
