@@ -31,8 +31,8 @@ test('a partition that keeps losing and regaining its leader is noted once, with
     incident,
   )
   expect(progress.ledAgain).toEqual([
-    { at: readings[0]?.snapshot.readAt, partitions: ['t-1'] },
-    { at: readings[4]?.snapshot.readAt, partitions: ['t-0'] },
+    { at: readings[0]?.snapshot.readAt, partitions: ['t-1'], unwitnessedOn: 2 },
+    { at: readings[4]?.snapshot.readAt, partitions: ['t-0'], unwitnessedOn: 1 },
   ])
 })
 

@@ -34,7 +34,7 @@ type Rule = (world: World) => ProposedStep | readonly ProposedStep[] | null
 const RULES: readonly Rule[] = [
   fixRecord,
   // These rules have priority, because records can be lost at any moment until their steps are done.
-  disableUncleanAtOnce,
+  disableUnclean,
   stopBrokerThatEndangersRecords,
   saveReadableRecordsFirst,
   acknowledgeWiped,
@@ -48,7 +48,7 @@ const RULES: readonly Rule[] = [
   askWhereDisksAreMounted,
   inspectViaMountOrProfileCommand,
   // These bring the partitions back online.
-  disableUnclean,
+  disableUncleanAfterQuestions,
   moveLeadersOffDamagedLogs,
   electWhereWaitingGainsNothing,
   saveFromDisk,
@@ -66,16 +66,6 @@ const RULES: readonly Rule[] = [
   awaitFreshView,
   awaitCoordinators,
 ]
-
-/**
- * No one is elected while no broker runs. The setting of a voter whose host cannot be read may then wait for the question
- * about that node, since it does not matter if the node is gone.
- */
-function disableUncleanAtOnce(world: World): ReturnType<Rule> {
-  const { snapshot } = world.reading
-  const hasUnreadVoter = snapshot.nodes?.some(({ isVoter, process }) => isVoter && process === null)
-  return hasUnreadVoter && isNoBrokerUp(snapshot) ? null : disableUnclean(world)
-}
 
 /** The order while no broker answers in ZooKeeper mode. */
 const UNTIL_FIRST_BROKER: readonly Rule[] = [
@@ -125,6 +115,22 @@ function fixRecord(world: World): ProposedStep | null {
 }
 
 function disableUnclean(world: World): ProposedStep | null {
+  return mayUncleanSettingWait(world) ? null : disableUncleanStep(world)
+}
+
+function disableUncleanAfterQuestions(world: World): ProposedStep | null {
+  return mayUncleanSettingWait(world) ? disableUncleanStep(world) : null
+}
+
+/**
+ * No one is elected while no broker runs. The setting of a voter whose host cannot be read may then wait for the question
+ * about that node, since it does not matter if the node is gone.
+ */
+function mayUncleanSettingWait({ reading: { snapshot } }: World): boolean {
+  return snapshot.nodes?.some(({ isVoter, process }) => isVoter && process === null) === true && isNoBrokerUp(snapshot)
+}
+
+function disableUncleanStep(world: World): ProposedStep | null {
   const repaired = runningBrokersWithFailedLogDirs(world).filter(({ disks }) => disks.pending.length > 0)
   const copy = pendingLogCopy(world)
   const hung = nodeStatesOf(world).filter(({ phase }) => phase === 'hung')

@@ -112,7 +112,7 @@ class LeaderCopy {
     await answeredWithin(FIRST_FETCH_MS, this.#firstFetch)
   }
 
-  /** The time is limited, and is given only once, because nobody may have stopped the broker. */
+  /** The time is limited, and is given only once, because it may be that no one has stopped the broker. */
   async awaitShutdown(): Promise<void> {
     if (this.isOver || this.#wasShutdownAwaited) return
     this.#wasShutdownAwaited = true
