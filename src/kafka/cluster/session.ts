@@ -52,6 +52,8 @@ interface SessionState {
   readonly unvouched: Map<number, string>
   clusterId: string | null
   controller: number | null
+  /** No broker answered the last attempt, and the controllers or the hosts stand in for them. */
+  isSilent: boolean
   /** Every server that was named has been asked for its cluster. */
   allAsked: Promise<void> | null
   /** Those that were tried at first have had their time to answer. */
@@ -84,6 +86,7 @@ export class ClusterSession {
       unvouched: new Map(),
       clusterId: null,
       controller: null,
+      isSilent: false,
       allAsked: null,
       heard: false,
       views: { source: null, stale: new Set(), emptySinceMs: null },
@@ -182,6 +185,15 @@ export class ClusterSession {
   /** When a controller was last heard, in this session; null: never. */
   get controllerHeardAt(): Date | null {
     return this.#state.quorum.heardAt
+  }
+
+  /** While no broker answers, a question to one of them fails at once. A hung one would hold up each of them again. */
+  get isSilent(): boolean {
+    return this.#state.isSilent
+  }
+
+  set isSilent(isSilent: boolean) {
+    this.#state.isSilent = isSilent
   }
 
   setBrokerState(id: number, state: BrokerState): void {
@@ -341,6 +353,7 @@ export class ClusterSession {
 
   /** Who is at the other end of a broker's connection; asked once for each connection. @throws TransportError */
   async identity(id: number, link: BrokerLink): Promise<Identity> {
+    if (this.isSilent) throw new TransportError('timeout', `broker ${id} does not answer`, false)
     const known = this.#state.identities.get(id)
     if (known?.link === link) return known.identity
     const identity = this.clusterId().then((clusterId) => identify(link, id, clusterId, this.requestTimeoutMs))

@@ -141,6 +141,7 @@ export class Sources {
     const image = typeof answer === 'string' ? null : answer.image
     const listeners = image === null ? null : introduce(session, image)
     this.#silence = await askBrokers(session, image, before)
+    session.isSilent = this.#silence !== null
     if (this.#silence === null) {
       this.#onHosts = null
       return null

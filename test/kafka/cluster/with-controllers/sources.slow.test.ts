@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Step } from '../../../../src/assessment/steps/step.js'
 import { loadNamedScenario } from '../../../../src/simulator/scenarios/named.js'
+import { logTo } from '../../../cli/one-partition.js'
 import { played } from '../../../cli/played.js'
 
 test('with named controllers, a blackout still starts every voter, and changes no setting', async () => {
@@ -20,4 +21,22 @@ test('the hosts show the default that the controllers of combined nodes do not r
   const kinds: string[] = []
   await walk(async ({ kind }) => kinds.push(kind) > 0 && !['start', 'disableUnclean'].includes(kind))
   expect(kinds.at(-1)).toBe('start')
+})
+
+test('if the only listed broker hangs, status gives steps from the controllers without asking it for logs', async () => {
+  const logs = { 1: logTo(9), 2: logTo(9) }
+  const scenario = {
+    clusterId: 'SIMULATED-hung',
+    bootstrapController: true,
+    brokers: [
+      { id: 1, logDirs: ['/d'] },
+      { id: 2, logDirs: ['/d'], state: 'down', stopped: 'kill' },
+    ],
+    topics: [
+      { name: 't', partitions: [{ partition: 0, assignment: [1, 2], leader: 1, leaderEpoch: 3, isr: [1], logs }] },
+    ],
+    faults: [{ broker: 1, delayMs: 600_000 }],
+  }
+  const { run } = await played(scenario, '--request-timeout-ms', '1500')
+  expect((await run('status')).stdout).toMatch(/broker 1 UNREACHABLE.*STEPS/s)
 })
