@@ -18,6 +18,26 @@ export function newlyWatched({ topic, partition }: TopicPartition): WatchedParti
   }
 }
 
+/** A partition's log on one broker. */
+export interface LogOnBroker extends TopicPartition {
+  readonly broker: number
+}
+
+/** The partition, of which these brokers may hold or have held more than is known. */
+export function withUnknownLossOn(watched: WatchedPartition, brokers: readonly number[]): WatchedPartition {
+  if (brokers.every((broker) => watched.unknownOn.includes(broker))) return watched
+  return { ...watched, unknownOn: [...new Set([...watched.unknownOn, ...brokers])].sort((a, b) => a - b) }
+}
+
+/** The record with an unknown loss in each of these logs. */
+export function withUnknownLosses(progress: Progress, logs: readonly LogOnBroker[]): Progress {
+  if (logs.length === 0) return progress
+  return {
+    ...progress,
+    partitions: changed(progress, logs, (watched, { broker }) => withUnknownLossOn(watched, [broker])),
+  }
+}
+
 /** The watched partitions with each of `entries` applied to its own; those that are not watched yet are added. */
 export function changed<Entry extends TopicPartition>(
   { partitions }: Progress,

@@ -3,7 +3,7 @@ import { lastLeader, partitionName, type TopicPartition } from '../kafka/cluster
 import { rangesOf } from '../kafka/replication/loss.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
-import { changed } from './change-watched.js'
+import { changed, withUnknownLossOn } from './change-watched.js'
 import { dirsOfTarget } from './copies.js'
 import { afterRunOnNewDisks } from './detectors/declarations.js'
 import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
@@ -47,7 +47,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
       // leader held too.
       if (log === null && isRecreated && state.leader === null && (lastLeader(state) ?? broker) !== broker)
         return watched
-      if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
+      if (log === null) return withUnknownLossOn(watched, [broker])
       const others = watched.logs.filter((seen) => seen.log.broker !== broker)
       // No other replica can vouch for the torn end of a log that an election has passed over.
       const isPassedOver =

@@ -2,7 +2,7 @@ import { findPartition } from '../kafka/cluster/partition-map.js'
 import { type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { type LostRange, mergeRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
-import { changed } from './change-watched.js'
+import { changed, withUnknownLossOn } from './change-watched.js'
 import type { ElectionFacts } from './event.js'
 import { withTruncated } from './ledger.js'
 import { timesLedAgain } from './lifecycle.js'
@@ -60,13 +60,13 @@ export function withReportedElections(progress: Progress, reported: readonly Rep
     const isRecorded = (watched.state?.leaderEpoch ?? -1) > leaderEpoch || (ledAt !== undefined && ledAt > readAt)
     const unknownOn = isRecorded ? NONE : unreadOn.filter((broker) => !readBrokers.has(broker))
     const isNewSalvage = salvage !== null && !watched.saved.some(({ folder }) => folder === salvage.folder)
-    return {
+    const elected = {
       ...(isEmptied && !isRecorded && { lost: { at, leaderEpoch, brokers: [] } }),
       ...withElectionFacts(watched, election),
       state: watched.state ?? state,
       saved: isNewSalvage ? [...watched.saved, { ...salvage, leaderEpoch }] : watched.saved,
-      unknownOn: [...new Set([...watched.unknownOn, ...unknownOn])].sort((a, b) => a - b),
     }
+    return withUnknownLossOn(elected, unknownOn)
   })
   return { ...progress, partitions }
 }

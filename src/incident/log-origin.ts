@@ -81,7 +81,8 @@ export class LogOrigins {
     evidence: PartitionEvidence | undefined,
   ): number | null {
     const log = leadingLog(state, evidence, watched?.logs ?? [])
-    if (log === null) return null
+    // A broker on which a lost partition was recreated has an empty log, and never had another.
+    if (log === null || watched?.lost?.brokers.includes(log.broker) === false) return null
     return isPassedOverWhileUp(log, state, evidence) || this.of(log.broker, log, state, watched) !== 'original'
       ? log.broker
       : null

@@ -10,9 +10,8 @@ import {
   lastLeader,
   type PartitionState,
   partitionName,
-  type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
-import { changed } from './change-watched.js'
+import { type LogOnBroker, withUnknownLosses } from './change-watched.js'
 import { afterTargetsStarted } from './copies.js'
 import type { AlarmCode } from './detectors/alarm.js'
 import type { Declaration } from './detectors/declarations.js'
@@ -113,12 +112,14 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
   return {
     remembered: declarations.length === 0 ? remembered : { ...remembered, declarations },
     progress: {
-      ...afterTargetsStarted(progress, new Set([...started, ...ranUnseen])),
+      ...afterTargetsStarted(
+        withUnknownLosses(progress, tornLogsOfStarted(progress, states)),
+        new Set([...started, ...ranUnseen]),
+      ),
       brokers:
         reading.isLive || snapshot.nodes !== undefined ? withKnownAddresses(snapshot, progress) : progress.brokers,
       failedDirs,
       disks,
-      ...tornLogsOfStarted(progress, states),
       ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !hasRun(broker)) }),
       nodes,
       asked: done.some(({ id }) => id === progress.asked?.step.id) ? null : progress.asked,
@@ -128,30 +129,15 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
 }
 
 /** A broker that has started before any partition was known is never read again, so its torn logs are noted now. */
-function tornLogsOfStarted(
-  progress: Progress,
-  states: ReadonlyMap<number, BrokerState>,
-): Partial<Pick<Progress, 'partitions'>> {
-  const torn = progress.brokers
+function tornLogsOfStarted(progress: Progress, states: ReadonlyMap<number, BrokerState>): LogOnBroker[] {
+  return progress.brokers
     .filter(({ id, state }) => state !== 'up' && states.get(id) === 'up')
     .flatMap(
-      ({ id }) =>
+      ({ id: broker }) =>
         progress.looks
-          ?.find((look) => look.broker === id && look.logs)
-          ?.logs?.flatMap((log) => (log.isTorn ? { ...log, id } : [])) ?? [],
+          ?.find((look) => look.broker === broker && look.logs)
+          ?.logs?.flatMap((log) => (log.isTorn ? { ...log, broker } : [])) ?? [],
     )
-  return torn.length === 0 ? {} : { partitions: withTornLogs(progress, torn) }
-}
-
-/** The watched partitions, with an unknown loss for each of these logs that broker `id` has started with. */
-export function withTornLogs(
-  progress: Progress,
-  torn: readonly (TopicPartition & { readonly id: number })[],
-): Progress['partitions'] {
-  return changed(progress, torn, (watched, { id }) => ({
-    ...watched,
-    unknownOn: [...new Set([...watched.unknownOn, id])],
-  }))
 }
 
 function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {

@@ -1,7 +1,7 @@
 import { OFFSETS_TOPIC } from '../kafka/cluster/consumers.js'
 import { INTERNAL_TOPICS, sameTopic, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { NONE } from '../lib/shared-lists.js'
-import { changed } from './change-watched.js'
+import { changed, withUnknownLossOn } from './change-watched.js'
 import type { GroupMove, GroupsReading, PartitionCommits } from './group-events.js'
 import type { Progress, WatchedPartition } from './record.js'
 import {
@@ -12,7 +12,7 @@ import {
   refersToOldLog,
   type Truncation,
 } from './truncation.js'
-import { withLossShownByCommits } from './unknown-losses.js'
+import { leaderShortenedByCommits } from './unknown-losses.js'
 import { withUnwitnessedLogsDoubted } from './unwitnessed-logs.js'
 
 /** The partitions whose groups matter: those that are offline, and those with a truncation whose effect is still open. */
@@ -60,9 +60,9 @@ export function observeGroups(progress: Progress, reading: GroupsReading): Progr
     const commits = isOffline ? [...byGroup([...(watched.commits ?? []), ...read.commits]).values()] : NONE
     if (truncations === undefined && commits.length === 0) return watched
     const after = { ...watched, ...(truncations && { truncations }), ...(commits.length > 0 && { commits }) }
-    const doubted = withLossShownByCommits(watched, after)
-    if (doubted !== after) for (const broker of doubted.unknownOn) shortened.add(broker)
-    return doubted
+    const leaders = leaderShortenedByCommits(watched, after)
+    for (const broker of leaders) shortened.add(broker)
+    return withUnknownLossOn(after, leaders)
   })
   return withUnwitnessedLogsDoubted({ ...progress, partitions, groupsNotRead: reading.notRead }, shortened)
 }

@@ -16,7 +16,7 @@ import type { LostRange } from '../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
 import { withAcknowledgedProof } from './acknowledged.js'
-import { newlyWatched } from './change-watched.js'
+import { newlyWatched, withUnknownLossOn } from './change-watched.js'
 import { withDeletions } from './deletions.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
@@ -30,7 +30,7 @@ import type { Reading } from './reading.js'
 import { type Incident, isExact, logsSeenIn, type SeenLog, type WatchedPartition } from './record.js'
 import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
-import { passedOver, withLossShownByCommits } from './unknown-losses.js'
+import { leaderShortenedByCommits, passedOver } from './unknown-losses.js'
 import { leaderThatLostItsTail, unwitnessedBrokerOf, withUnwitnessedLogsDoubted } from './unwitnessed-logs.js'
 
 /** Partitions between two points at which the caller may pause. */
@@ -71,13 +71,8 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     }
     const passed = elections.map(({ broker }) => broker)
     const doubted = unwritten ? null : knowledge.origins.doubtedLeaderOf(kept, state, evidence)
-    // A broker on which a lost partition was recreated has an empty log, and never had another.
-    const isNewHolder = doubted !== null && kept.lost !== undefined && !kept.lost.brokers.includes(doubted)
-    const unknown = (unwritten ? NONE : kept.unknownOn).concat(passed, isNewHolder ? NONE : (doubted ?? NONE))
-    const noted =
-      unknown.length + kept.unknownOn.length === 0
-        ? kept
-        : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
+    const earlier = unwritten && kept.unknownOn.length > 0 ? { ...kept, unknownOn: NONE } : kept
+    const noted = withUnknownLossOn(earlier, passed.concat(doubted ?? NONE))
     const read = withoutVerdicts(withLogs(noted, state, evidence, knowledge))
     const harmless: readonly number[] =
       read.unknownOn.length === 0 ? NONE : brokersWithHarmlessTears(read, state, reading.snapshot.controllers?.history)
@@ -95,12 +90,12 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
           ...(writtenOff.length > 0 && { writtenOff }),
           ...(lost && { lost }),
           ...(lostOn.length > 0 && { lostOn }),
-          ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
+          ...(unwritten && noted.unknownOn.length === 0 && { isUnwritten: true }),
         }
     const truncated = withTruncations(kept, withLosses, state, evidence, elections)
-    const doubtedByCommits = withLossShownByCommits(kept, truncated)
-    if (doubtedByCommits !== truncated) for (const broker of doubtedByCommits.unknownOn) shortened.add(broker)
-    const after = withAcknowledgedProof(kept, doubtedByCommits, state, knowledge)
+    const byCommits = leaderShortenedByCommits(kept, truncated)
+    for (const broker of byCommits) shortened.add(broker)
+    const after = withAcknowledgedProof(kept, withUnknownLossOn(truncated, byCommits), state, knowledge)
     if (kept.state?.leader === null && state.leader !== null) {
       ledAgain.push({ watched: after, unwitnessedOn: unwitnessedBrokerOf(kept, after) })
       const leader = leaderThatLostItsTail(kept, after)

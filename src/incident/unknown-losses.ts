@@ -2,6 +2,7 @@ import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log
 import { hasRole, knownLeader, lastLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
 import { lossOf } from '../kafka/replication/loss.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
+import { NONE } from '../lib/shared-lists.js'
 import { logReadFromBroker } from './detectors/held-logs.js'
 import type { Knowledge } from './disk-knowledge.js'
 import { hasLostItsLog } from './log-origin.js'
@@ -73,22 +74,29 @@ function wasHandedOn(
 }
 
 /**
- * Doubts the leader's log once a commit shows that consumers have read records which no log was seen with. `before` and
- * `after` are the partition without and with a reading.
+ * The leader, once a commit shows that consumers have read records which no log was seen with. `before` and `after` are
+ * the partition without and with a reading.
  *
  * Example: the only replica loses offsets 10-30 in a power loss, and starts without its disk being read. Nothing in
  * Kafka shows that, except for a group that had committed offset 31 while the old log now ends at 10.
  */
-export function withLossShownByCommits(before: WatchedPartition, after: WatchedPartition): WatchedPartition {
-  const { state, truncations, cut, unknownOn, lost } = after
+export function leaderShortenedByCommits(before: WatchedPartition, after: WatchedPartition): readonly number[] {
+  const { state, truncations, unknownOn, lost } = after
   const leader = knownLeader(state?.leader ?? null)
-  if (truncations === undefined || leader === null || unknownOn.length > 0 || lost !== undefined) return after
+  if (truncations === undefined || leader === null || unknownOn.length > 0 || lost !== undefined) return NONE
   const known = new Set(before.truncations?.filter(isProvenByCommit).map(({ leaderEpoch }) => leaderEpoch))
-  const seenEnd = cut.reduce((end, { to }) => Math.max(end, to + 1), 0)
-  const isUnexplained = (truncation: Truncation): boolean =>
-    !known.has(truncation.leaderEpoch) &&
-    groupsFirstAffectedBy(truncation, truncations).some(
-      ({ outcome, committed }) => outcome !== 'unaffected' && (committed ?? 0) > seenEnd,
-    )
-  return truncations.some(isUnexplained) ? { ...after, unknownOn: [leader] } : after
+  return truncations.some((one) => !known.has(one.leaderEpoch) && unseenOffsetsOf(one, after) > 0) ? [leader] : NONE
+}
+
+/** The most offsets that the commits of groups show one truncation to have removed, beyond all that were seen in a log. */
+export function offsetsShownOnlyByCommits(watched: WatchedPartition): number {
+  return Math.max(0, ...(watched.truncations ?? NONE).map((one) => unseenOffsetsOf(one, watched)))
+}
+
+function unseenOffsetsOf(truncation: Truncation, { truncations = NONE, cut }: WatchedPartition): number {
+  const seenEnd = cut.reduce((end, { to }) => Math.max(end, to + 1), truncation.offset ?? Number.POSITIVE_INFINITY)
+  return groupsFirstAffectedBy(truncation, truncations).reduce(
+    (most, { outcome, committed }) => (outcome === 'unaffected' ? most : Math.max(most, (committed ?? 0) - seenEnd)),
+    0,
+  )
 }

@@ -1,6 +1,6 @@
 import { lastLeader, partitionName, partitionNamed } from '../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
-import { changed } from './change-watched.js'
+import { withUnknownLosses } from './change-watched.js'
 import type { Progress, WatchedPartition } from './record.js'
 
 /**
@@ -34,11 +34,7 @@ export function withUnwitnessedLogsDoubted(progress: Progress, brokers: Readonly
   const logs = (progress.ledAgain ?? []).flatMap(({ unwitnessedOn: broker, partitions }) =>
     broker !== undefined && brokers.has(broker) ? partitions.map((name) => ({ ...partitionNamed(name), broker })) : [],
   )
-  if (logs.length === 0) return progress
-  const partitions = changed(progress, logs, (watched, { broker }) =>
-    watched.unknownOn.includes(broker) ? watched : { ...watched, unknownOn: [...watched.unknownOn, broker] },
-  )
-  return { ...progress, partitions }
+  return withUnknownLosses(progress, logs)
 }
 
 /** Builds the test whether the doubt about a partition is one about its unwitnessed log. */

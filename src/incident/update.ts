@@ -2,7 +2,7 @@ import { isCountedOn, isZookeeperBlackout, partitionName } from '../kafka/cluste
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
-import { changed } from './change-watched.js'
+import { changed, withUnknownLosses } from './change-watched.js'
 import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './copies.js'
 import { detected, sighted } from './detect.js'
 import type { Declaration } from './detectors/declarations.js'
@@ -25,7 +25,7 @@ import { withSalvage } from './ledger.js'
 import { begun, finished, stillReported, withLossesReported } from './lifecycle.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
 import { changedNodes } from './node-records.js'
-import { isUneventful, observeBrokers, withTornLogs } from './observe-brokers.js'
+import { isUneventful, observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
 import { observeGroups, withGroupMoves } from './observe-groups.js'
 import { advisedNodes } from './observe-nodes.js'
@@ -102,12 +102,12 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     case 'diskRead':
       return applyDiskRead(incident, event)
     case 'tearsFound':
-      return withProgress({
-        partitions: withTornLogs(
+      return withProgress(
+        withUnknownLosses(
           progress,
-          event.partitions.map((one) => ({ ...one, id: event.broker })),
+          event.partitions.map((one) => ({ ...one, broker: event.broker })),
         ),
-      })
+      )
     case 'hostRead':
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':
