@@ -17,6 +17,7 @@ import { isUntruncated, type Progress, type WatchedPartition } from './record.js
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 import { isLostEntirely } from './total-losses.js'
+import { offsetsShownOnlyByCommits } from './unknown-losses.js'
 import { unwitnessedLookup } from './unwitnessed-logs.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
@@ -38,6 +39,8 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly lostOn?: readonly number[]
   /** Its only replica has returned unread, and its broker shows signs of a loss. Absent otherwise. */
   readonly isUnwitnessed?: true
+  /** Offsets outside `cut` that the leader lacks, as a group's commit shows. A lower bound of the unknown loss. Absent: none. */
+  readonly shownByCommits?: number
   /** Offsets of `cut` that are gone, and that no one has given up. Absent: none. */
   readonly lost?: number
   /** Offsets of `cut` that are not saved, and were given up or lost with their disks. Absent: none. */
@@ -178,6 +181,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
   const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
   const lostOn = (watched.lostOn ?? NONE).filter((broker) => unknownOn.includes(broker))
+  const shownByCommits = unknownOn.length === 0 ? 0 : offsetsShownOnlyByCommits(watched)
   const mayHoldMore = unknownOn.length > 0 || (cut.length === 0 && watched.lost !== undefined)
   return {
     topic,
@@ -188,6 +192,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
     safety: safetyOf({ known: cut, unread: mayHoldMore ? 'mayHoldMore' : null, saved, givenUp: ledger.givenUp }).kind,
     unknownOn,
     ...(lostOn.length > 0 && { lostOn }),
+    ...(shownByCommits > 0 && { shownByCommits }),
     ...(ledger.lost.length > 0 && { lost: offsetsIn(ledger.lost) }),
     ...(ledger.givenUp.length > 0 && { givenUp: offsetsIn(ledger.givenUp) }),
     ...(ledger.onDisk.length > 0 && {

@@ -42,6 +42,7 @@ export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
           ...transactionFacts(totals),
           ...servedAgainFacts(totals),
           ...leftOutFacts(totals),
+          ...shownByCommitsFacts(totals),
           ...(doubts.length > 0 ? acknowledgedFacts(totals) : []),
           ...doubts,
         ]
@@ -94,6 +95,7 @@ export function costFacts(totals: IncidentTotals): Fact[] {
     ...transactionFacts(totals),
     ...servedAgainFacts(totals),
     ...leftOutFacts(totals),
+    ...shownByCommitsFacts(totals),
     ...agreementFacts(totals),
     ...acknowledgedFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
@@ -115,6 +117,14 @@ function leftOutFacts(totals: IncidentTotals): Fact[] {
     ]),
     ...unknownBranchFacts(totals),
   ]
+}
+
+function shownByCommitsFacts(totals: IncidentTotals): Fact[] {
+  return offsetsFact(uncertainOf(totals), ({ shownByCommits = 0 }) => shownByCommits, [
+    'Missing',
+    ', which a consumer group had consumed. No log that was read has them',
+    'danger',
+  ])
 }
 
 function unknownBranchFacts({ ofUnknownBranch }: IncidentTotals): Fact[] {

@@ -18,10 +18,14 @@ export interface RecordFigures {
   readonly unknown: readonly TopicPartition[]
   /** `partitions`: 0 if they are not counted. `mayHoldMore`: something suggests that they have records which the leaders lack. */
   readonly unread: { readonly brokers: readonly number[]; readonly partitions: number; readonly mayHoldMore: boolean }
+  /** The brokers whose logs of the `unknown` partitions went with a disk. They were not read, and never will be. */
+  readonly lostOn: readonly number[]
   /** Whether the leaders are still to be chosen, so that no amount is known. */
   readonly isUndecided: boolean
   /** Set for a summary while steps are left, which may still need a save. */
   readonly isOpen?: boolean
+  /** Set for a summary with a salvage, whether or not its records were truncated. */
+  readonly hasSalvage?: boolean
 }
 
 export type RecordFacts = Readonly<Record<'truncated' | 'saved' | 'lost' | 'unread', Fact>>
@@ -47,8 +51,13 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
   ].filter(Boolean)
   const noLoss =
     truncated === 0 ? (noAmount ?? nothing) : saved < truncated && !savedLater ? `${nothing} so far` : nothing
-  const noSave = isUndecided ? 'not known yet' : isDoubted || isOpen ? 'nothing' : 'not needed'
+  const noNeed = isDoubted || isOpen ? 'nothing' : 'not needed'
+  const noSave = isUndecided ? 'not known yet' : figures.hasSalvage ? 'only as a precaution' : noNeed
   const logs = unread.partitions === 0 ? 'logs' : counted(unread.partitions, 'partition')
+  const notRead = [
+    unread.brokers.length > 0 && `${logs} on ${brokerList(unread.brokers)}`,
+    figures.lostOn.length > 0 && `the lost logs of ${brokerList(figures.lostOn)}`,
+  ].filter(Boolean)
   return {
     truncated:
       truncated === 0
@@ -65,9 +74,9 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
           : 'plain',
     ],
     unread:
-      unread.brokers.length === 0
+      notRead.length === 0
         ? ['Not read', isUndecided ? 'not known yet' : 'nothing']
-        : ['Not read', `${logs} on ${brokerList(unread.brokers)}`, 'unknown'],
+        : ['Not read', notRead.join('; '), 'unknown'],
   }
 }
 

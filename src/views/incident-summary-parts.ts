@@ -18,10 +18,12 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
 }
 
 /** The figures with which a summary begins. They are those of the dry run, as they have come true. */
-function figuresOf({ totals, cameOnline, stillOffline, finishedAt }: IncidentSummary): Fact[] {
+function figuresOf({ totals, cameOnline, stillOffline, finishedAt, folders }: IncidentSummary): Fact[] {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
   const unknown = uncertainOf(totals)
-  const brokers = [...new Set([...unreadBrokers, ...unknown.flatMap(unreadOn)])].sort((a, b) => a - b)
+  const ascending = (brokers: readonly number[]): number[] => [...new Set(brokers)].sort((a, b) => a - b)
+  const lostOn = ascending(unknown.flatMap((entry) => entry.lostOn ?? []))
+  const brokers = ascending([...unreadBrokers.filter((id) => !lostOn.includes(id)), ...unknown.flatMap(unreadOn)])
   return [
     ['Came online', cameOnline === 0 ? 'no partition that was seen offline' : counted(cameOnline, 'partition')],
     stillOffline === 0
@@ -36,8 +38,10 @@ function figuresOf({ totals, cameOnline, stillOffline, finishedAt }: IncidentSum
         lostEntirely,
         unknown,
         unread: { brokers, partitions: 0, mayHoldMore: false },
+        lostOn,
         isUndecided: false,
         isOpen: finishedAt === null,
+        hasSalvage: folders.length > 0,
       }),
     ),
   ]

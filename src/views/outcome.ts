@@ -13,32 +13,32 @@ export function shownOutcomeLines(assessment: Assessment): string[] {
 
 /** What "all is well" has to leave out, the gravest first. */
 const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
-  ['failed', ' apart from that loss'],
-  ['lost', ' apart from that loss'],
-  ['differs', ' apart from that difference'],
-  ['unknown', ' apart from that doubt'],
-  ['replayOwed', ' apart from those saved records'],
-  ['servesAborted', ' apart from those transactions'],
-  ['servesDeleted', ' apart from those deleted records'],
-  ['leftOut', ' apart from those old records'],
+  ['failed', 'that loss'],
+  ['lost', 'that loss'],
+  ['differs', 'that difference'],
+  ['unknown', 'that doubt'],
+  ['replayOwed', 'those saved records'],
+  ['servesAborted', 'those transactions'],
+  ['servesDeleted', 'those deleted records'],
+  ['leftOut', 'those old records'],
 ]
 
 /** The last line about a healthy cluster. It refers to `shownOutcomeLines`. */
 export function allIsWellText(assessment: Assessment): string {
   const { current, earlier } = shownOutcomes(assessment)
   const kinds = [current, ...earlier].map(({ kind }) => kind)
-  const exception = EXCEPTIONS.find(([kind]) => kinds.includes(kind))?.[1] ?? otherException(assessment)
-  const { partitions, brokers } = assessment.reading.snapshot
+  const { snapshot, service } = assessment.reading
+  const exceptions = [
+    EXCEPTIONS.find(([kind]) => kinds.includes(kind))?.[1],
+    skippingGroupsText(assessment) !== '' && 'those groups',
+    nearlyFullDirsOf(snapshot).length > 0 && 'the disk space',
+    Boolean(service?.notes.length) && 'those notes',
+  ].filter(Boolean)
+  const unchecked = service?.notChecked.length ? ' as far as checked' : ''
+  const exception = exceptions.length === 0 ? unchecked : ` apart from ${exceptions.join(' and ')}`
+  const { partitions, brokers } = snapshot
   const verdict = kinds.includes('blocked')
     ? 'the brokers serve, but those clients are blocked'
     : `all is well${exception}`
   return `${verdict}: ${counted(partitions.length, 'partition')} on ${counted(brokers.length, 'broker')}`
-}
-
-function otherException(assessment: Assessment): string {
-  const { snapshot, service } = assessment.reading
-  if (skippingGroupsText(assessment) !== '') return ' apart from those groups'
-  if (nearlyFullDirsOf(snapshot).length > 0) return ' apart from the disk space'
-  if (service?.notes.length) return ' apart from those notes'
-  return service?.notChecked.length ? ' as far as checked' : ''
 }

@@ -30,6 +30,7 @@ export function totalFacts(totals: Totals, { savedLater, isUndecided = false }: 
       partitions: unsettled.length + unread.length,
       mayHoldMore: unsettled.length > 0,
     },
+    lostOn: totals.lostOn,
     isUndecided,
   })
 }

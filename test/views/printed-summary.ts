@@ -59,6 +59,8 @@ export interface PrintedSummary {
   readonly notSaved: NamedOffsets
   readonly notSavedYet: NamedOffsets
   readonly givenUp: NamedOffsets
+  /** Offsets beside `truncated`, of which only a group's commit tells. */
+  readonly missing: NamedOffsets
   readonly lostEntirely: NamedBrokers
   /** The partitions that "may have lost" their newest records. */
   readonly unknown: NamedBrokers
@@ -90,7 +92,9 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['truncated', '(?<open>unknown)|nothing(?: in the logs that were read)?'],
     ['truncated', `(?<open>at least )?(?<offsets>${NUMBER}) offsets? in (?<partitions>${NUMBER}) partitions?`],
   ],
-  Saved: [['saved', `not needed|nothing|none of them|all (?<all>${NUMBER})|(?<some>${NUMBER}) of them`]],
+  Saved: [
+    ['saved', `not needed|nothing|only as a precaution|none of them|all (?<all>${NUMBER})|(?<some>${NUMBER}) of them`],
+  ],
   Lost: [
     ['lost', 'nothing(?<doubt> in the logs that were read)?(?: so far)?'],
     [
@@ -98,7 +102,9 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
       `(?=.)(?:ALL records of ${NAMES}(?:; |$))?(?:(?:at least )?(?<offsets>${NUMBER}) offsets?(?:; |$))?(?:unknown in (?:(?<many>${NUMBER}) partitions|(?<few>${NAME}(?: and ${NAME})?)))?`,
     ],
   ],
-  'Not read': [['notRead', `nothing|logs on ${BROKERS}`]],
+  'Not read': [
+    ['notRead', `nothing|(?<lists>(?:(?:logs on|the lost logs of) ${BROKERS.replace('?<brokers>', '')}(?:; )?)+)`],
+  ],
   Replayed: [
     ['replayed', `(?<records>${NUMBER}) records?(?:; (?<needless>${NUMBER}) saved offsets? needed no replay .*)?`],
   ],
@@ -109,6 +115,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   Expired: [['notReplayed', `${OFFSETS_OF}, saved and not replayed, because retention.ms has passed`]],
   'Left out': [['notReplayed', `${OFFSETS_OF}, saved and not replayed, because they seem to have been deleted`]],
   'Left behind': [['notReplayed', `${OFFSETS_OF} lay below the new leader's log start`]],
+  Missing: [['missing', `${OFFSETS_OF}, which a consumer group had consumed`]],
   'Given up': [['givenUp', OFFSETS_OF]],
   'Not replayed': [
     ['notReplayed', String.raw`${OFFSETS_OF} \(.*?\)`],
@@ -190,7 +197,7 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
       unknown: lost.few?.split(' and ').length ?? numberOf(lost.many),
       isDoubted: (lost.doubt ?? lost.names ?? lost.few ?? lost.many) !== undefined,
     },
-    notRead: idsIn(only('notRead').brokers ?? ''),
+    notRead: idsIn(only('notRead').lists ?? ''),
     truncated: numberOf(truncated.offsets),
     isExact: truncated.open === undefined,
     truncatedPartitions: numberOf(truncated.partitions),
@@ -201,6 +208,7 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
     notSaved: offsets('notSaved'),
     notSavedYet: offsets('notSavedYet'),
     givenUp: offsets('givenUp'),
+    missing: offsets('missing'),
     lostEntirely: { ...named('lostEntirely'), brokers: brokers('lostEntirely') },
     unknown: { ...named('unknown'), brokers: brokers('unknown') },
     notCompared: brokers('notCompared'),
@@ -217,6 +225,7 @@ export function contradictedFigures(summary: PrintedSummary): string[] {
   const holds = {
     'lost offsets': lost.offsets === truncated - saved - notSavedYet.offsets,
     'lost entirely': lost.entirely === lostEntirely.count,
+    'missing in doubt': summary.missing.count <= unknown.count,
     'unknown loss': lost.unknown === unknown.count,
     'nothing lost': lost.offsets > 0 || lost.isDoubted || notRead.length === 0,
     'not read': notCompared.every((broker) => notRead.includes(broker)),

@@ -124,6 +124,11 @@ test.for<[keyof Verdict, string, Change]>([
   ['true', 'hides lost records', HIDDEN_LOSS],
   ['true', 'too few truncated offsets', HIDDEN_LOSS],
   ['true', 'too many truncated offsets', summary(ALL_SAVED, 2, '3  2  2  -')],
+  [
+    'true',
+    'too many missing offsets',
+    summary(ALL_SAVED, 2, '2  2  2  -', ['Missing', '1 offset of orders-0, which a consumer group had consumed']),
+  ],
   ['true', 'too many saved offsets', { saved: OLD.slice(5) }],
   ['true', 'miscounts the replay', summary(ALL_SAVED, 0, '2  2  0  -')],
   ['true', 'miscounts the replay', UNREPLAYED],

@@ -109,6 +109,9 @@ function summaryFaults({ fates, summary, postMortem, stuck }: Case): Faults {
       'the summary counts too many truncated offsets',
       (row, { truncated: { most } }) => row.truncated > most && `${row.truncated} for ${most}`,
     ),
+    (postMortem?.missing.offsets ?? 0) >
+      sum(fates, (one) => Math.max(0, one.truncated.most - rowOf(postMortem, one).truncated)) &&
+      'the summary counts too many missing offsets',
     eachRow(
       'the summary counts too many saved offsets',
       (row, { mostSaved }) => row.saved > mostSaved && `${row.saved} for ${mostSaved}`,
