@@ -6,7 +6,7 @@ import { rangesLackedBy } from '../incident/log-ranges.js'
 import { isLeftOutOfReplay } from '../incident/recovery-options.js'
 import { hasBegunAgain } from '../incident/total-losses.js'
 import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
-import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
+import type { ReplicaLog, UnknownLossCause } from '../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS, knownLeader, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { distinctOffsets, rangesOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange } from '../kafka/replication/ranges.js'
@@ -20,7 +20,7 @@ import { worldAfter } from './steps/forecast.js'
 import { type Partition, type Replica, replicaOnBroker } from './steps/partition.js'
 import { offsetRangesToSave } from './steps/save-rules.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from './steps/step.js'
-import { brokersWithUnknownLoss, lacksEpochs } from './steps/unknown-loss.js'
+import { brokersWithUnknownLoss, unknownLossCauseOf } from './steps/unknown-loss.js'
 import { buildWorldInSlices, lazyWorldOf, type World } from './steps/world.js'
 
 /** Offsets that leave the log. Unread replicas may add to each. */
@@ -296,11 +296,8 @@ function effectOf(
     hasBegunAgain(findPartition(incident.progress.partitions, state)) &&
     replicaOnBroker(replicas, leader)?.fate === 'kept'
   const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
-  const lostOn = unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.hasLostDisk)
-  const tornOn = unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.tear === 'unknownLoss')
-  const uncomparedOn = unknownOn.filter((broker) =>
-    lacksEpochs(leaderLog, replicaOnBroker(replicas, broker)?.log ?? null),
-  )
+  const unknownFor = (...causes: UnknownLossCause[]): number[] =>
+    unknownOn.filter((broker) => causes.includes(unknownLossCauseOf(replicaOnBroker(replicas, broker), leaderLog)))
   return {
     topic: state.topic,
     partition: state.partition,
@@ -318,10 +315,10 @@ function effectOf(
     savedBySteps,
     lost,
     unknownOn,
-    lostOn,
-    tornOn,
-    uncomparedOn,
-    unsettledOn: unknownOn.filter((broker) => ![lostOn, tornOn, uncomparedOn].some((some) => some.includes(broker))),
+    lostOn: unknownFor('diskLost'),
+    tornOn: unknownFor('damaged'),
+    uncomparedOn: unknownFor('uncompared'),
+    unsettledOn: unknownFor('unread', 'doubted'),
     isLostEntirely: beginsAgain && (truncated === 0 ? !isSameLoss : lost > 0),
   }
 }

@@ -1,20 +1,15 @@
 import { brokersToStopForAlarms } from '../incident/detectors/alarm.js'
-import { emptiedBrokersUnsafeToStart } from '../incident/detectors/seen-empty.js'
-import { awaitedStrayHolders } from '../incident/stray-logs.js'
 import type { Capabilities } from '../kafka/cluster/cluster.js'
-import { findPartition } from '../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
 import { decisiveCriterion, eligibleLogs } from '../kafka/replication/rank.js'
-import { brokerList } from '../lib/text/wording.js'
 import { type Assessment, rankedEvidenceOf } from './assessment.js'
-import { betterMissingBrokers, betterMissingWarning } from './plan/better-missing.js'
+import { missingWarningsBy } from './missing-replicas.js'
 import { electionsBy, type MethodChoice } from './plan/election-method.js'
-import { type LostLogs, lostLogs } from './plan/election-policy.js'
 import { leadershipOf, NO_PLACEMENT } from './plan/equal-logs.js'
 import { makePlan } from './plan/make-plan.js'
-import type { DecidedPartition, Placement, Plan, PlannedPartition, Warning } from './plan/plan.js'
+import type { DecidedPartition, Placement, Plan, PlannedPartition } from './plan/plan.js'
 import { type LeaderChoice, skippedAsLed } from './plan/plan-partition.js'
 import { standingReason } from './plan/rank-reason.js'
 import { type Selection, selectPartitions } from './plan/select-partitions.js'
@@ -114,26 +109,6 @@ function draftedLeaders({ choices, verdicts }: Assessment): [string, LeaderChoic
   )
 }
 
-/**
- * The logs that hold no more than the others, whatever their role: those that went with their disk, and those that are
- * `repaired` with an empty one. The steps ask for no `betterMissing` about them either.
- */
-export function lostLogsOf(assessment: Assessment, repaired: LostLogs = new Map()): LostLogs {
-  const { incident, verdicts } = assessment
-  const lost = new Map([...seenEmptyLogsOf(assessment, repaired)].map(([broker, names]) => [broker, new Set(names)]))
-  if ((incident.remembered.declarations ?? []).every(({ disks }) => disks === 'intact')) return lost
-  for (const { state, replicas } of verdicts.all) {
-    for (const { broker, fate } of replicas) {
-      if (fate === 'lost') lost.set(broker, (lost.get(broker) ?? new Set<string>()).add(partitionName(state)))
-    }
-  }
-  return lost
-}
-
-function seenEmptyLogsOf({ reading, incident }: Assessment, repaired?: LostLogs): LostLogs {
-  return lostLogs(emptiedBrokersUnsafeToStart(incident.remembered.seenEmpty, reading.snapshot), repaired)
-}
-
 /** The plan with the assessment's warnings and verdicts. */
 export function wordedPlan(plan: Plan, assessment: Assessment): Plan {
   const worded = wordedBy(assessment)
@@ -150,35 +125,15 @@ export function wordedPlan(plan: Plan, assessment: Assessment): Plan {
  */
 export function wordedBy(assessment: Assessment): (planned: PlannedPartition) => PlannedPartition {
   const alarmed = brokersToStopForAlarms(assessment.reading.alarms)
-  const seenEmpty = seenEmptyLogsOf(assessment)
-  const hasDeclarations = (assessment.incident.remembered.declarations ?? []).length > 0
-  const strays = awaitedStrayHolders(assessment.reading, assessment.incident).filter(({ isKnown }) => isKnown)
-  const missingWarnings = (planned: PlannedPartition, warning: Warning): Warning[] => {
-    const holders = strays.filter(({ partitions }) => findPartition(partitions, planned)).map(({ broker }) => broker)
-    if (holders.length > 0) {
-      const text = `${warning.text}; a stray log on ${brokerList(holders)} may have these records, so follow the steps of kafka-recovery status first`
-      return [{ ...warning, text }]
-    }
-    const missing = betterMissingBrokers(planned)
-    const empty = missing.filter((broker) => seenEmpty.get(broker)?.has(partitionName(planned)))
-    const replicas = hasDeclarations ? (assessment.verdicts.of(planned)?.replicas ?? []) : []
-    const gone = replicas.filter(({ returns, fate }) => !returns || fate === 'lost').map(({ broker }) => broker)
-    if (empty.length + gone.length === 0) return [warning]
-    const better = missing.filter((broker) => !empty.includes(broker))
-    const [is, was] = empty.length === 1 ? ['is', 'was'] : ['are', 'were']
-    const text = `${brokerList(empty)} ${is} not read now, and ${was} seen with an EMPTY log before`
-    return [
-      ...(better.length === 0 ? [] : [betterMissingWarning(better, planned.evidence, planned.designatedLeader, gone)]),
-      ...(empty.length === 0 ? [] : [{ code: 'seenEmpty', text } as const]),
-    ]
-  }
+  const missingWarnings = missingWarningsBy(assessment)
   return (planned) => {
     const { designatedLeader } = planned
-    if (!alarmed.has(designatedLeader) && seenEmpty.size + strays.length === 0 && !hasDeclarations) return planned
     const warnings = planned.warnings.flatMap((one) =>
       one.code === 'betterMissing' ? missingWarnings(planned, one) : one,
     )
-    if (!alarmed.has(designatedLeader)) return { ...planned, warnings }
+    const isSame =
+      warnings.length === planned.warnings.length && warnings.every((one) => planned.warnings.includes(one))
+    if (!alarmed.has(designatedLeader)) return isSame ? planned : { ...planned, warnings }
     const text = `its leader would be broker ${designatedLeader}, which has to be stopped: then it is offline again unless another is in ISR by that time`
     return { ...planned, warnings: [{ code: 'alarmedLeader', text }, ...warnings] }
   }

@@ -9,7 +9,7 @@ import {
   partitionName,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
-import { brokersWithUnseenRecords } from '../kafka/replication/loss.js'
+import { unknownLossesOf } from '../kafka/replication/loss.js'
 import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
 import { RefusedError } from '../lib/refused.js'
 import { brokerList } from '../lib/text/wording.js'
@@ -79,8 +79,8 @@ export function savedPlanOf(
 /** An earlier version's plan does not say why a loss is unknown although every log was read. The incident does. */
 function evidenceOf(saved: PlannedPartition, assessment: Assessment): PartitionEvidence {
   const { evidence, loss } = saved
-  if (loss.known !== null || brokersWithUnseenRecords(saved).length > 0) return evidence
-  const unknownOn = rankedEvidenceOf(assessment, saved)?.unknownOn?.filter(({ brokers }) => brokers.length > 0)
+  if (loss.known !== null || unknownLossesOf(saved).length > 0) return evidence
+  const unknownOn = rankedEvidenceOf(assessment, saved)?.unknownOn?.filter(({ replicas }) => replicas.length > 0)
   return unknownOn?.length ? { ...evidence, unknownOn } : evidence
 }
 

@@ -1,7 +1,7 @@
-import { holdersOfMore, type LostLogs } from '../assessment/plan/election-policy.js'
+import { ruledOutBy } from '../assessment/missing-replicas.js'
+import { holdersOfMore, type IsRuledOut } from '../assessment/plan/election-policy.js'
 import type { Plan, PlannedPartition, SkippedPartition } from '../assessment/plan/plan.js'
 import type { Planned } from '../assessment/plan-of.js'
-import { lostLogsOf } from '../assessment/plan-of.js'
 import type { Alarm } from '../incident/detectors/alarm.js'
 import { anyStartMayLoseRecords } from '../incident/detectors/alarm.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
@@ -22,10 +22,10 @@ export interface HeldPartition {
 /** What of a plan waits for missing replicas (the acknowledgement `betterMissing`), and the plan without it. */
 export function holdForBetter(
   plan: Plan,
-  lost: LostLogs,
+  isRuledOut: IsRuledOut,
 ): { readonly now: Plan; readonly held: readonly HeldPartition[] } {
   const held = plan.partitions.flatMap((planned): HeldPartition[] => {
-    const brokers = holdersOfMore(planned, lost)
+    const brokers = holdersOfMore(planned, isRuledOut)
     return brokers.length === 0 ? [] : [{ planned, brokers }]
   })
   const waiting = new Set(held.map(({ planned }) => planned))
@@ -92,7 +92,7 @@ export async function untilBetterAnswers(
 
 /** Null: every partition still waits. */
 function answerOf(held: readonly HeldPartition[], planned: Planned): Answer | null {
-  const lost = lostLogsOf(planned.assessment)
+  const isRuledOut = ruledOutBy(planned.assessment)
   const again = new Map(planned.plan.partitions.map((one) => [partitionName(one), one]))
   const left = new Map(planned.plan.skipped.map((one) => [partitionName(one), one]))
   const partitions: PlannedPartition[] = []
@@ -107,7 +107,7 @@ function answerOf(held: readonly HeldPartition[], planned: Planned): Answer | nu
       return false
     }
     const now = again.get(name)
-    if (now === undefined || holdersOfMore(now, lost).length > 0 || !isNoWorse(now, one)) return true
+    if (now === undefined || holdersOfMore(now, isRuledOut).length > 0 || !isNoWorse(now, one)) return true
     partitions.push(now)
     return false
   })

@@ -10,8 +10,8 @@ import {
   type SkippedPartition,
 } from '../assessment/plan/plan.js'
 import { equalLogsText } from '../assessment/plan/rank-reason.js'
+import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
-import { NOT_WHOLE, unknownLossCauses } from '../kafka/replication/loss.js'
 import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted, lossText, offsetsText } from '../lib/text/wording.js'
@@ -104,14 +104,11 @@ function savedFact({ expected: { offsets, brokers, bytes, notSaved }, folder, ho
 export function unknownFact(partitions: Partitions, verb = 'may lose'): Fact | null {
   const unknown = partitions.filter(({ loss }) => loss.known === null && !(loss.all && loss.atLeast === 0))
   if (unknown.length === 0) return null
-  const { unread, damaged, emptied } = unknownLossCauses(unknown)
-  const causes = [
-    ...(unread.length === 0 ? [] : [`${brokerList(unread)} ${unread.length === 1 ? 'was' : 'were'} not read`]),
-    ...(damaged.length === 0 ? [] : [`on ${brokerList(damaged)}, ${NOT_WHOLE}`]),
-    ...(emptied.length === 0 ? [] : [`the log of ${brokerList(emptied)} was emptied`]),
+  return [
+    'Unknown',
+    `${counted(unknown.length, 'partition')} ${verb} more (?): ${unknownLossText(unknown, 'why')}`,
+    'unknown',
   ]
-  const why = causes.join('; ') || 'records without leader epochs cannot be compared'
-  return ['Unknown', `${counted(unknown.length, 'partition')} ${verb} more (?): ${why}`, 'unknown']
 }
 
 /** Each risk that electing accepts, in words. */

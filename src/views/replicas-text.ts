@@ -1,9 +1,9 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { type Comparison, comparisonIn } from '../assessment/comparison/comparison.js'
 import { checkStarts } from '../assessment/comparison/starts.js'
+import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
-import { unknownLossText } from '../kafka/replication/loss.js'
 import { groupBy } from '../lib/groups.js'
 import { count, counted } from '../lib/text/wording.js'
 import {

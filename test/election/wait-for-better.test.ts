@@ -65,7 +65,7 @@ async function waitingFor(
   onTestFinished(() => cluster.close())
   const options = { durationMs: 10_000, strategy: 'rank', method: 'auto', accepted: new Set<never>() } as const
   const first = await planRecovery(cluster, { kind: 'allOffline' }, options)
-  const { held, now } = holdForBetter(first.plan, new Map())
+  const { held, now } = holdForBetter(first.plan, () => false)
   expect([held.map(({ brokers }) => brokers), now.partitions]).toEqual([[[1], [5]], []])
 
   const partitions = held.map(({ planned }) => planned)

@@ -2,10 +2,14 @@ import { expect, test } from 'vitest'
 import { Approval } from '../../src/assessment/approval.js'
 import type { Assessment } from '../../src/assessment/assessment.js'
 import { type DryRun, dryRunning, dryRunningIfKilled } from '../../src/assessment/dry-run.js'
+import { ruledOutBy } from '../../src/assessment/missing-replicas.js'
+import { holdersOfMore } from '../../src/assessment/plan/election-policy.js'
+import { isPlanned } from '../../src/assessment/plan/plan.js'
+import { wordedBy } from '../../src/assessment/plan-of.js'
 import { diskStepsDueNow, precedesDryRun } from '../../src/assessment/steps/phases.js'
 import { worldOf } from '../../src/assessment/steps/world.js'
 import { totalsOf } from '../../src/incident/totals.js'
-import { partitionName } from '../../src/kafka/cluster/snapshot.js'
+import { hasRole, partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../src/lib/slices.js'
 import { type Account, accountOf } from './account.js'
 import { type Incident, incidentOf, UNWRITTEN } from './incident.js'
@@ -29,6 +33,19 @@ function disagreements({ assessment, steps: [first] }: DryRun): string[] {
     return effect.truncated >= loss.atLeast
       ? []
       : [`${name}: the dry run truncates ${effect.truncated}, the plan ${loss.atLeast}`]
+  })
+}
+
+/** `elect` waits for a replica with a role exactly if the step does, unless that replica was seen empty. */
+function otherMissingReplicas({ assessment, steps: [first] }: DryRun): string[] {
+  return (first?.step.kind === 'elect' ? first.effects : []).flatMap((effect) => {
+    const { plan, accept, state } = assessment.verdicts.of(effect)!
+    if (plan === null || !isPlanned(plan)) return []
+    if (wordedBy(assessment)(plan).warnings.some(({ code }) => code === 'seenEmpty')) return []
+    const awaited = holdersOfMore(plan, ruledOutBy(assessment)).filter((broker) => hasRole(broker, state))
+    return awaited.length > 0 === accept.includes('betterMissing')
+      ? []
+      : [`${partitionName(effect)}: the plan waits for brokers [${awaited}], and the step accepts [${accept}]`]
   })
 }
 
@@ -143,6 +160,7 @@ test('a recovery truncates no more than its dry run showed, and no view contradi
     found.push(
       ...[
         ...runs.flatMap(disagreements),
+        ...runs.flatMap(otherMissingReplicas),
         ...runs.flatMap(emptyRows),
         ...runs.flatMap(falseTotalLosses),
         ...(surprising ?? []),

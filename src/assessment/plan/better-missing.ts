@@ -10,7 +10,7 @@ import { isPlanned } from './plan.js'
 /**
  * The replicas that cannot be elected and may hold more than `leader`, in the order of the assignment. A replica in the
  * ISR, ELR or last known ELR is assumed to hold more, unless the log on its disk was read and settles the question.
- * Steps decide this separately (`electionRisksToAcknowledge`), since they also use declarations and must work on a forecast.
+ * The incident can rule more of them out (assessment/missing-replicas.ts).
  * @param leader null if no leader is chosen
  */
 export function missingWithMore(

@@ -1,5 +1,4 @@
 import { type Alarm, brokersToStopForAlarms } from '../../incident/detectors/alarm.js'
-import type { BrokerSeenEmpty } from '../../incident/detectors/seen-empty.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { brokerList } from '../../lib/text/wording.js'
@@ -18,11 +17,13 @@ import { plannedDuringMove } from './warnings.js'
  * it. `noCandidate`, `blocked` and `reassigning` are decided where a partition is planned; what forbids every election is in election-refusal.ts.
  */
 
+/** Whether the incident shows that a broker, which cannot be elected, holds nothing to wait for. See missing-replicas.ts. */
+export type IsRuledOut = (planned: PlannedPartition, broker: number) => boolean
+
 /** What the policy depends on, beside the plan. */
 export interface PolicyGround {
   readonly alarms: readonly Alarm[]
-  /** Logs that are known to be lost: a replica that was seen empty, or is repaired with an empty disk, holds no more than the others. */
-  readonly lost: LostLogs
+  readonly isRuledOut: IsRuledOut
   /** KIP-1275's tool is made for scripts: it wants no acknowledgement that the KIP does not know. */
   readonly tool: 'kafka-recovery' | 'kafka-unclean-recovery'
 }
@@ -83,7 +84,7 @@ export function salvageTerms({ partitions }: Pick<Plan, 'partitions'>): Election
 /** The acknowledgements that electing this one wants, in their order. */
 export function acknowledgementsOf(
   planned: PlannedPartition,
-  { lost, tool }: Pick<PolicyGround, 'lost' | 'tool'>,
+  { isRuledOut, tool }: Pick<PolicyGround, 'isRuledOut' | 'tool'>,
 ): readonly AcknowledgedCode[] {
   const wants = (code: AcknowledgedCode): boolean => {
     switch (code) {
@@ -93,7 +94,7 @@ export function acknowledgementsOf(
       case 'contested':
         return planned.warnings.some(({ overruled }) => overruled === code)
       case 'betterMissing':
-        return tool === 'kafka-recovery' && holdersOfMore(planned, lost).length > 0
+        return tool === 'kafka-recovery' && holdersOfMore(planned, isRuledOut).length > 0
       case 'internalTopic':
       case 'committedLoss':
         return tool === 'kafka-recovery' && planned.warnings.some((warning) => warning.code === code)
@@ -111,10 +112,9 @@ export function acknowledgementReason(code: AcknowledgedCode, planned: PlannedPa
   return warning?.text ?? code
 }
 
-/** Brokers whose absence `betterMissing` is about: replicas that were not read, have a role, and are not known to have lost their log of it. */
-export function holdersOfMore(planned: PlannedPartition, lost: LostLogs): number[] {
-  const name = lost.size === 0 ? '' : partitionName(planned)
-  return betterMissingBrokers(planned).filter((broker) => lost.get(broker)?.has(name) !== true)
+/** The brokers whose absence `betterMissing` is about. */
+export function holdersOfMore(planned: PlannedPartition, isRuledOut: IsRuledOut): number[] {
+  return betterMissingBrokers(planned).filter((broker) => !isRuledOut(planned, broker))
 }
 
 /** Looks up why an alarm forbids electing a partition; null: none does. */
@@ -267,17 +267,4 @@ export function refusedText(refused: readonly RefusedPartition[]): string | null
   const brokers = [...new Set(refused.flatMap(({ alarm }) => alarm.broker ?? []))].sort((a, b) => a - b)
   const many = refused.length === 1
   return `an ALARM is active for ${brokerList(brokers)}, and ${many ? '1 partition' : `${refused.length} partitions`} (${partitionName(first.planned)}${many ? '' : ', ...'}) would depend on it: follow the recovery steps first`
-}
-
-/** By broker, partitionName of those whose log there is known to be lost. */
-export type LostLogs = ReadonlyMap<number, ReadonlySet<string>>
-
-/** A log that was seen empty is lost as one is that a repair takes away: nothing waits for it. */
-export function lostLogs(seenEmpty: readonly BrokerSeenEmpty[], repaired: LostLogs = new Map()): LostLogs {
-  if (seenEmpty.length === 0) return repaired
-  const all = new Map(repaired)
-  for (const { broker, partitions } of seenEmpty) {
-    all.set(broker, new Set([...(all.get(broker) ?? []), ...partitions.map(partitionName)]))
-  }
-  return all
 }

@@ -7,7 +7,6 @@ import {
   holderText,
   type Loss,
   lackedElsewhere,
-  NOT_WHOLE,
   rangesBelowHistories,
 } from '../../kafka/replication/loss.js'
 import type { AcceptableCode, PlanningContext } from '../../kafka/replication/planning-context.js'
@@ -19,6 +18,7 @@ import { betterMissingWarning, missingWithMore } from './better-missing.js'
 import type { ElectionRoute } from './election-order.js'
 import type { Doubt } from './needs-decision.js'
 import type { PlannedPartition, Warning } from './plan.js'
+import { NOT_WHOLE } from './unknown-loss-text.js'
 
 interface Chosen {
   readonly chosen: ReplicaLog

@@ -2,16 +2,17 @@ import { ofThisIncident, savedRangesOutside } from '../../incident/ledger.js'
 import { seemsUnwritten } from '../../incident/log-origin.js'
 import { compactedGaps } from '../../incident/log-ranges.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { knownLog, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { knownLog, type PartitionEvidence, type UnknownLoss } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { committedIn } from '../../kafka/replication/committed.js'
-import { brokersWithUnseenRecords, rangesOf } from '../../kafka/replication/loss.js'
+import { rangesOf, unknownLossesOf } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { SharedParts } from '../../kafka/replication/shared-parts.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { committedRanges } from './cost.js'
-import { mayReturnWithRecords, type Partition } from './partition.js'
+import { mayReturnWithRecords, type Partition, replicaOnBroker } from './partition.js'
 import { withStanding } from './ranking.js'
-import { brokersWithUnknownLoss } from './unknown-loss.js'
+import { brokersWithUnknownLoss, unknownLossCauseOf } from './unknown-loss.js'
 import type { World } from './world.js'
 
 /**
@@ -31,15 +32,25 @@ export function assessedEvidence(world: World, partition: Partition, evidence: P
     : ranked
 }
 
+const unknownLosses = new SharedParts<NonNullable<PartitionEvidence['unknownOn']>[number]>()
+
 function withUnknownLosses(partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
-  const unknownOn = partition.replicas.flatMap((leader) => {
-    if (leader.access !== 'live' || partition.state.leader !== null) return []
-    const brokers = brokersWithUnknownLoss(partition, leader)
-    const unseen = brokersWithUnseenRecords({ evidence, designatedLeader: leader.broker })
-    const isSame = brokers.length === unseen.length && brokers.every((broker) => unseen.includes(broker))
-    return isSame ? [] : { leader: leader.broker, brokers }
+  const unknownOn = partition.replicas.flatMap((candidate) => {
+    const { access, broker: leader, log } = candidate
+    if (access !== 'live' || partition.state.leader !== null) return []
+    const replicas = brokersWithUnknownLoss(partition, candidate).map((broker) => ({
+      broker,
+      cause: unknownLossCauseOf(replicaOnBroker(partition.replicas, broker), log),
+    }))
+    const key = keyOf(replicas)
+    if (key === keyOf(unknownLossesOf({ evidence, designatedLeader: leader }))) return []
+    return unknownLosses.of(`${leader} ${key}`, () => ({ leader, replicas }))
   })
-  return unknownOn.length === 0 ? evidence : { ...evidence, unknownOn }
+  return unknownOn.length === 0 ? evidence : { ...evidence, unknownOn: unknownLosses.list(unknownOn) }
+}
+
+function keyOf(losses: readonly UnknownLoss[]): string {
+  return losses.map(({ broker, cause }) => `${broker} ${cause}`).join()
 }
 
 function withCommittedEarlier({ state, replicas }: Partition, evidence: PartitionEvidence): PartitionEvidence {

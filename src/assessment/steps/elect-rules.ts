@@ -13,7 +13,7 @@ import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
 import { assessedEvidence, hasNothingToLose } from './assessed-evidence.js'
 import { partitionsByRisk, unsavedOffsetsLostIfElected } from './findings.js'
 import { electionCandidateOf } from './outlook.js'
-import { lacksRecordsOf, mayReturnWithRecords, type Partition, type Replica } from './partition.js'
+import { mayHoldMoreThan, mayReturnWithRecords, type Partition, type Replica } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import { missingPermissionText } from './permission.js'
 import { saveBeforeTruncation } from './save-rules.js'
@@ -85,26 +85,17 @@ export function electionRisksToAcknowledge(
   const { state, replicas } = partition
   const plan = plannedElection(world, partition, leader.broker)
   if (plan !== null && !isPlanned(plan)) return null
-  const codes = new Set<StepRiskCode>(plan && acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
+  const codes = new Set<StepRiskCode>(
+    plan && acknowledgementsOf(plan, { isRuledOut: () => true, tool: 'kafka-recovery' }),
+  )
   if (plan === null ? leader.log?.logEndOffset === 0 : plan.loss.all === true) codes.add('empty')
   if (hasNothingToLose(world, partition)) codes.delete('empty')
   if (plan === null && partition.isInternal) codes.add('internalTopic')
   if (replicas.some(({ access }) => access === 'silent')) codes.add('unread')
-  // This replaces the plan's own betterMissing (plan/better-missing.ts), because a step also knows the declarations.
-  // Example: broker 1 is in the ELR and down. The plan assumes that it holds more, even if its disk was declared
-  // emptied.
-  const isBetterMissing = replicas.some(
-    (replica) => replica.access === 'away' && hasRole(replica.broker, state) && mayHoldMoreThan(leader, replica),
-  )
-  return orNone(STEP_RISK_CODES.filter((code) => (code === 'betterMissing' ? isBetterMissing : codes.has(code))))
-}
-
-/** Whether an unavailable replica may hold records that `leader` lacks. Only a comparison of both logs rules that out. */
-function mayHoldMoreThan({ log }: Replica, replica: Replica): boolean {
-  if (log === null) return true
-  // The broker will not use a readable old disk again, so the records on that disk are in `held`, not in `log`.
-  if (replica.fate === 'readable') return !replica.isExact || lacksRecordsOf(log, { ...replica, log: replica.held })
-  return replica.log === null || replica.mayHaveGrown || lacksRecordsOf(log, replica)
+  // A forecast has no plan to list the missing replicas. One without a role needs no acknowledgement, since a step saves it.
+  const missing = replicas.filter(({ access, broker }) => access === 'away' && hasRole(broker, state))
+  if (missing.some((replica) => mayHoldMoreThan(leader, replica))) codes.add('betterMissing')
+  return orNone(STEP_RISK_CODES.filter((code) => codes.has(code)))
 }
 
 /**

@@ -269,6 +269,15 @@ export function lacksRecordsOf(log: ReplicaLog, other: Replica): boolean {
   return isEmptyLog(other.log) ? other.log.logEndOffset > log.logEndOffset : rangesLackedBy(log, other.log).length > 0
 }
 
+/** Whether an unavailable replica may hold records that `leader` lacks. Only a comparison of both logs rules that out. */
+export function mayHoldMoreThan({ log }: Replica, replica: Replica): boolean {
+  if (log === null) return true
+  if (replica.fate === 'lost') return false
+  // The broker will not use a readable old disk again, so the records on that disk are in `held`, not in `log`.
+  if (replica.fate === 'readable') return !replica.isExact || lacksRecordsOf(log, { ...replica, log: replica.held })
+  return replica.log === null || replica.mayHaveGrown || lacksRecordsOf(log, replica)
+}
+
 type ReplicaWithLog = Replica & { readonly log: ReplicaLog }
 
 /**

@@ -1,7 +1,7 @@
 import { mayBeAheadOfLeader } from '../../incident/unknown-losses.js'
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { ReplicaLog, UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import { isInIsrOrElr, lastLeader } from '../../kafka/cluster/snapshot.js'
-import { lossOf } from '../../kafka/replication/loss.js'
+import { lacksEpochs } from '../../kafka/replication/loss.js'
 import type { Partition, Replica } from './partition.js'
 
 /**
@@ -35,6 +35,11 @@ export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: R
     .map(({ broker }) => broker)
 }
 
-export function lacksEpochs(leaderLog: ReplicaLog | null, log: ReplicaLog | null): boolean {
-  return leaderLog !== null && log !== null && log !== leaderLog && lossOf(leaderLog, log).offsets === null
+/** Why the loss on one of those brokers is unknown. `replica` is null if the broker no longer has one. */
+export function unknownLossCauseOf(replica: Replica | null, leaderLog: ReplicaLog | null): UnknownLossCause {
+  if (replica === null) return 'unread'
+  if (replica.hasLostDisk) return 'diskLost'
+  if (replica.tear === 'unknownLoss') return 'damaged'
+  if (lacksEpochs(leaderLog, replica.held)) return 'uncompared'
+  return replica.source === 'broker' ? 'doubted' : 'unread'
 }

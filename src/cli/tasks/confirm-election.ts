@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { type BrokerLogs, ruledOutBy } from '../../assessment/missing-replicas.js'
 import {
   confirmedName,
   type ElectionTerms,
@@ -10,7 +11,6 @@ import {
 } from '../../assessment/plan/election-policy.js'
 import type { Plan } from '../../assessment/plan/plan.js'
 import type { Planned } from '../../assessment/plan-of.js'
-import { lostLogsOf } from '../../assessment/plan-of.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { counted, isTyped } from '../../lib/text/wording.js'
@@ -37,17 +37,17 @@ export interface Terms extends ElectionTerms {
 
 /**
  * What electing wants.
- * `lost`: logs that are known to be lost, beside those that were seen empty.
+ * `repaired`: logs that are lost with the directory that a repair replaces.
  */
 export function termsOf(
   { plan, assessment }: Pick<Planned, 'plan' | 'assessment'>,
   { accept = [] }: AcceptOption,
   {
     tool = 'kafka-recovery',
-    lost = new Map(),
-  }: { readonly tool?: PolicyGround['tool']; readonly lost?: PolicyGround['lost'] } = {},
+    repaired = [],
+  }: { readonly tool?: PolicyGround['tool']; readonly repaired?: readonly BrokerLogs[] } = {},
 ): Terms {
-  const ground = { alarms: assessment.reading.alarms, lost: lostLogsOf(assessment, lost), tool }
+  const ground = { alarms: assessment.reading.alarms, isRuledOut: ruledOutBy(assessment, repaired), tool }
   const given = new Set<string>(accept)
   return {
     ...electionTerms(plan, ground),

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
+import { ruledOutBy } from '../../assessment/missing-replicas.js'
 import type { Plan } from '../../assessment/plan/plan.js'
-import { lostLogsOf, type Planned } from '../../assessment/plan-of.js'
+import type { Planned } from '../../assessment/plan-of.js'
 import {
   DANGEROUS_TO_WAIT,
   type HeldPartition,
@@ -45,7 +46,7 @@ export async function electWhenBetter<Given extends ElectionOptions>(
   electOnce: (planned: Planned, options: Given) => Promise<number>,
 ): Promise<number> {
   const { output } = context
-  const begun = holdForBetter(first.plan, lostLogsOf(first.assessment))
+  const begun = holdForBetter(first.plan, ruledOutBy(first.assessment))
   if (begun.held.length === 0) return electOnce(first, options)
   await refuseElection(first, connected, options)
   if (isDangerousToWait(first.assessment.reading.alarms)) {

@@ -5,7 +5,6 @@ import { fillCommand } from '../../assessment/repair/repair-commands.js'
 import { electRefusal } from '../../assessment/repair/run-refusal.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import { commandExitText, commandSucceeded } from '../../hosts/run-command.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -58,8 +57,7 @@ export async function electForRepair(
   const planned = await planFor(context, connected, { kind: 'named', partitions }, recovery)
   const { plan, snapshot } = planned
   // What the broker held of these is lost with the directory: it is none that is waited for.
-  const lost = new Map([[repair.broker, new Set(partitions.map(partitionName))]])
-  const terms = termsOf(planned, options, { lost })
+  const terms = termsOf(planned, options, { repaired: [{ broker: repair.broker, partitions }] })
   const all = options.all === true
   const shown = { width: output.columns, all }
   if (options.dryRun === true) {

@@ -8,6 +8,7 @@ import type {
   ReplicaLog,
   ReplicaRead,
 } from '../../kafka/cluster/replica-log.js'
+import { UNKNOWN_LOSS_CAUSES } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { markTotalLoss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
@@ -92,7 +93,9 @@ const evidence = z.object({
   replicas: z.array(replica),
   elsewhere: ranges.exactOptional(),
   committedEarlier: ranges.exactOptional(),
-  unknownOn: z.array(z.object({ leader: id, brokers })).exactOptional(),
+  unknownOn: z
+    .array(z.object({ leader: id, replicas: z.array(z.object({ broker: id, cause: z.enum(UNKNOWN_LOSS_CAUSES) })) }))
+    .exactOptional(),
   seemsUnwritten: z.literal(true).exactOptional(),
   standing: z.object({ emptied: brokers, leastHarmful: brokers }).exactOptional(),
   readAt: when,

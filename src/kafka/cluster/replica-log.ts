@@ -128,6 +128,22 @@ export interface LogStart {
   readonly epoch: number | null
 }
 
+/**
+ * Why a replica may hold, or have held, more records than are known.
+ * - unread: its log was not read, or may have grown since.
+ * - diskLost: its old log went with its disk.
+ * - damaged: its disk was read, and the log there is not whole.
+ * - uncompared: its log cannot be compared with the leader's, because leader epochs are missing.
+ * - doubted: its broker reports a log that may be emptied or shortened.
+ */
+export const UNKNOWN_LOSS_CAUSES = ['unread', 'diskLost', 'damaged', 'uncompared', 'doubted'] as const
+export type UnknownLossCause = (typeof UNKNOWN_LOSS_CAUSES)[number]
+
+export interface UnknownLoss {
+  readonly broker: number
+  readonly cause: UnknownLossCause
+}
+
 /** A partition with every replica of its assignment, in assignment order. */
 export interface PartitionEvidence {
   readonly state: import('./snapshot.js').PartitionState
@@ -141,10 +157,10 @@ export interface PartitionEvidence {
   /** Added by the assessment: the offsets that only an earlier reading of a stopped replica shows to be committed. */
   readonly committedEarlier?: NonNullable<PartitionEvidence['elsewhere']>
   /**
-   * Added by the assessment: the brokers whose loss is unknown under a leader, where these are not simply the replicas
-   * that `mayHoldUnseen`. An emptied last leader is among them although it was read.
+   * Added by the assessment: why the loss is unknown under a leader, where the logs alone suggest something else. An
+   * emptied last leader is listed although it was read. Ask `unknownLossesOf`.
    */
-  readonly unknownOn?: readonly { readonly leader: number; readonly brokers: readonly number[] }[]
+  readonly unknownOn?: readonly { readonly leader: number; readonly replicas: readonly UnknownLoss[] }[]
   /** Added by the assessment: nothing suggests that the partition ever had a record, and no unread replica will return. */
   readonly seemsUnwritten?: true
 }

@@ -1,6 +1,5 @@
 import { groupBy } from '../../lib/groups.js'
 import { NONE } from '../../lib/shared-lists.js'
-import { brokerList, unreadText } from '../../lib/text/wording.js'
 import {
   diskLog,
   knownLog,
@@ -8,7 +7,8 @@ import {
   mayHoldUnseen,
   type PartitionEvidence,
   type ReplicaLog,
-  type ReplicaRead,
+  reportedLog,
+  type UnknownLoss,
 } from '../cluster/replica-log.js'
 import { type LostRange, within } from './ranges.js'
 import { SharedParts } from './shared-parts.js'
@@ -161,9 +161,7 @@ export function lossUnder(
 export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[], evidence: PartitionEvidence): Loss {
   const loss = lossUnder(leader, answeredLogs(eligible, evidence), evidence.state.replicas, diskLogsOf(evidence))
   const atLeast = loss.atLeast + distinctOffsets(lackedElsewhere(leader, evidence))
-  const assessed = evidence.unknownOn?.find((entry) => entry.leader === leader.broker)
-  const isKnown = assessed === undefined ? loss.known !== null : assessed.brokers.length === 0
-  const known = isKnown ? atLeast : null
+  const known = unknownLossesOf({ evidence, designatedLeader: leader.broker }).length === 0 ? atLeast : null
   return markTotalLoss({ ...loss, known, atLeast }, leader, evidence)
 }
 
@@ -179,17 +177,14 @@ export function markTotalLoss(loss: Loss, leader: ReplicaLog, { seemsUnwritten }
     : loss
 }
 
-/** The logs that an election may cut: those that can be elected, and those of fenced brokers. */
+/** The logs that an election may cut: those that can be elected, and those that other brokers have reported, such as fenced ones. */
 export function answeredLogs(
   eligible: readonly ReplicaLog[],
   evidence: Pick<PartitionEvidence, 'replicas'>,
 ): ReplicaLog[] {
-  const fenced = evidence.replicas.flatMap((replica) => (replica.kind === 'notRead' ? (replica.shown ?? []) : []))
-  return [...eligible, ...fenced]
+  const others = evidence.replicas.filter(({ broker }) => !eligible.some((log) => log.broker === broker))
+  return [...eligible, ...others.flatMap((replica) => reportedLog(replica) ?? [])]
 }
-
-/** Why a log on a disk gives only a lower bound, one clause. */
-export const NOT_WHOLE = 'the log on disk is damaged or was emptied'
 
 /** An offline partition, and the replica that is to lead it. */
 export interface Election {
@@ -197,45 +192,23 @@ export interface Election {
   readonly designatedLeader: number
 }
 
-/** The brokers that may hold, or have held, records that an election's loss does not count. */
-export function brokersWithUnseenRecords({ evidence, designatedLeader }: Election): readonly number[] {
+/** The replicas that may hold, or have held, records which an election's loss does not count. */
+export function unknownLossesOf({ evidence, designatedLeader }: Election): readonly UnknownLoss[] {
   const assessed = evidence.unknownOn?.find(({ leader }) => leader === designatedLeader)
-  return assessed?.brokers ?? evidence.replicas.filter(mayHoldUnseen).map(({ broker }) => broker)
+  if (assessed !== undefined) return assessed.replicas
+  const leaderLog = knownLog(evidence.replicas.find(({ broker }) => broker === designatedLeader)) ?? null
+  return evidence.replicas.flatMap((replica): UnknownLoss | readonly never[] => {
+    const { broker } = replica
+    if (mayHoldUnseen(replica)) return { broker, cause: diskLog(replica) === undefined ? 'unread' : 'damaged' }
+    return lacksEpochs(leaderLog, knownLog(replica) ?? null) ? { broker, cause: 'uncompared' } : NONE
+  })
 }
 
-type UnknownLossCause = 'unread' | 'damaged' | 'emptied'
-
-/** The brokers because of which a loss is not `known`, by cause and ascending. None: records have no leader epochs. */
-export function unknownLossCauses(elections: readonly Election[]): Readonly<Record<UnknownLossCause, number[]>> {
-  const found = { unread: new Set<number>(), damaged: new Set<number>(), emptied: new Set<number>() }
-  for (const election of elections) {
-    for (const broker of brokersWithUnseenRecords(election)) {
-      const cause = unknownLossCauseOn(broker, election)
-      if (cause !== null) found[cause].add(broker)
-    }
-  }
-  const sorted = (cause: UnknownLossCause): number[] => [...found[cause]].sort((a, b) => a - b)
-  return { unread: sorted('unread'), damaged: sorted('damaged'), emptied: sorted('emptied') }
-}
-
-function unknownLossCauseOn(broker: number, { evidence, designatedLeader }: Election): UnknownLossCause | null {
-  const readOf = (id: number): ReplicaRead | undefined => evidence.replicas.find((replica) => replica.broker === id)
-  const [log, disk, leader] = [knownLog(readOf(broker)), diskLog(readOf(broker)), knownLog(readOf(designatedLeader))]
-  if (log === undefined) return 'unread'
-  if (disk?.isWhole === false) return 'damaged'
-  if (leader !== undefined && leader !== log && lossOf(leader, log).offsets === null) return null
-  return disk === undefined ? 'emptied' : 'damaged'
-}
-
-/** What the `?` stands for in the losses of elections that are not `known`, one clause. */
-export function unknownLossText(elections: readonly Election[]): string {
-  const { unread, damaged, emptied } = unknownLossCauses(elections)
-  const parts = [
-    ...(unread.length === 0 ? [] : [unreadText(unread)]),
-    ...(damaged.length === 0 ? [] : [`? is what ${brokerList(damaged)} may have held: ${NOT_WHOLE}`]),
-    ...(emptied.length === 0 ? [] : [`? is what ${brokerList(emptied)} held before its log was emptied`]),
-  ]
-  return parts.length === 0 ? '? is what cannot be compared: records without epochs' : parts.join('; ')
+/** Whether two known logs cannot be compared, because records have no leader epochs. */
+export function lacksEpochs(leaderLog: ReplicaLog | null, log: ReplicaLog | null): boolean {
+  if (leaderLog === null || log === null || log === leaderLog) return false
+  const hasAllEpochs = (one: ReplicaLog): boolean => epochsKnownFrom(one) === one.logStartOffset
+  return !(hasAllEpochs(leaderLog) && hasAllEpochs(log)) && lossOf(leaderLog, log).offsets === null
 }
 
 export interface ReplicaLoss {

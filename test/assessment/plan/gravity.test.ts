@@ -56,6 +56,6 @@ it('the warnings of a partition name committed loss before a missing replica, as
   const both = planned('both', [90, 100], { replicas: [1, 2, 7], elr: [7], offlineReplicas: [7] }, 95)
   const named = both.warnings.map(({ code }) => code).filter((code) => GRAVEST_WARNINGS.includes(code))
   expect(named).toEqual(['committedLoss', 'betterMissing'])
-  const acknowledged = acknowledgementsOf(both, { lost: new Map(), tool: 'kafka-recovery' })
+  const acknowledged = acknowledgementsOf(both, { isRuledOut: () => false, tool: 'kafka-recovery' })
   expect(acknowledged).toEqual(['committedLoss', 'betterMissing'])
 })

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest'
 import type { PlannedPartition, SkippedPartition } from '../../../src/assessment/plan/plan.js'
 import { isPlanned } from '../../../src/assessment/plan/plan.js'
 import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
+import { unknownLossText } from '../../../src/assessment/plan/unknown-loss-text.js'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import type { PartitionState, TopicConfig } from '../../../src/kafka/cluster/snapshot.js'
-import { unknownLossText } from '../../../src/kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
 import { acceptableAsLeader, predictedWinner } from '../../../src/kafka/replication/predicted-winner.js'
 import { rankReplicas } from '../../../src/kafka/replication/rank.js'
@@ -42,9 +42,14 @@ it('does not know what is lost where the last leader came back with a new disk: 
     replicas: [replicaLog(1, { logStartOffset: logEndOffset, logEndOffset, epochs: [] })],
     readAt: new Date(0),
   })
-  const emptied = planned(planPartition({ ...evidenceOf(0), unknownOn: [{ leader: 1, brokers: [1] }] }, context))
+  const emptied = planned(
+    planPartition(
+      { ...evidenceOf(0), unknownOn: [{ leader: 1, replicas: [{ broker: 1, cause: 'diskLost' }] }] },
+      context,
+    ),
+  )
   expect(emptied.loss).toMatchObject({ known: null, atLeast: 0 })
-  expect(unknownLossText([emptied])).toBe('? is what broker 1 held before its log was emptied')
+  expect(unknownLossText([emptied])).toBe('? is what broker 1 held before that data was lost')
   // All of its records have expired: nothing is lost.
   expect(planned(planPartition(evidenceOf(7), context)).loss).toMatchObject({ known: 0 })
 })

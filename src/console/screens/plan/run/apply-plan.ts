@@ -1,8 +1,8 @@
 import type { Assessment } from '../../../../assessment/assessment.js'
+import { ruledOutBy } from '../../../../assessment/missing-replicas.js'
 import { electionTerms, electText, refusedText } from '../../../../assessment/plan/election-policy.js'
 import { worstFirst } from '../../../../assessment/plan/gravity.js'
 import type { Plan, PlannedPartition } from '../../../../assessment/plan/plan.js'
-import { lostLogsOf } from '../../../../assessment/plan-of.js'
 import { countsInWords, isDone } from '../../../../election/apply/report.js'
 import { readingDanger } from '../../../../kafka/cluster/failed-directories.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
@@ -51,11 +51,9 @@ type Control = ConsoleControl<ConsoleData>
 /** The risks of electing these partitions of the open plan. Its confirmation accepts them, and nothing before that. */
 export function termsIn(assessment: Assessment | null, { scope }: OpenedPlan, plan: Plan): ElectionJob['terms'] {
   // In the plan for a repair, as on the command line, the broker's logs are lost with its directory.
-  const repaired = new Map(
-    scope.whileDown === undefined ? [] : [[scope.whileDown, new Set(scope.partitions.map(partitionName))]],
-  )
-  const lost = assessment === null ? repaired : lostLogsOf(assessment, repaired)
-  const terms = electionTerms(plan, { alarms: assessment?.reading.alarms ?? [], lost, tool: 'kafka-recovery' })
+  const repaired = scope.whileDown === undefined ? [] : [{ broker: scope.whileDown, partitions: scope.partitions }]
+  const isRuledOut = ruledOutBy(assessment, repaired)
+  const terms = electionTerms(plan, { alarms: assessment?.reading.alarms ?? [], isRuledOut, tool: 'kafka-recovery' })
   return { ...terms, isAccepted: () => false }
 }
 
