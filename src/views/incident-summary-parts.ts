@@ -22,7 +22,10 @@ function figuresOf({ totals, cameOnline, stillOffline, finishedAt, folders }: In
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
   const unknown = uncertainOf(totals)
   const ascending = (brokers: readonly number[]): number[] => [...new Set(brokers)].sort((a, b) => a - b)
-  const lostOn = ascending(unknown.flatMap((entry) => entry.lostOn ?? []))
+  const lostOn = ascending([
+    ...unknown.flatMap((entry) => entry.lostOn ?? []),
+    ...lostEntirely.flatMap((loss) => loss.brokers),
+  ])
   const brokers = ascending([...unreadBrokers.filter((id) => !lostOn.includes(id)), ...unknown.flatMap(unreadOn)])
   return [
     ['Came online', cameOnline === 0 ? 'no partition that was seen offline' : counted(cameOnline, 'partition')],
