@@ -14,11 +14,10 @@ export interface Proof {
 const MIN_ISR_2 = { 'min.insync.replicas': '2' }
 const ON_REQUEST = { mountsOnRequest: true, ignoresOffers: true }
 
-/** The model has no batches, coordinators, pending moves or lost voters. Each of these rules has a test of its own, which needs its step. */
+/** The model has no batches, coordinators or pending moves. Each of these rules has a test of its own, which needs its step. */
 export const RULES_TESTED_ELSEWHERE = {
   moveLeadersOffDamagedLogs: ['test/real-brokers/hosts/service.test.ts', 'Move the leadership'],
   cancelMovesToGoneBrokers: ['test/real-brokers/hosts/service.test.ts', 'Cancel the reassignment'],
-  disableUncleanAfterQuestions: ['test/recovery/drive/auto-blackout.slow.test.ts', 'of an unreadable voter'],
   awaitCoordinators: ['test/cli/service.slow.test.ts', 'Wait for the coordinators'],
 } as const
 

@@ -6,6 +6,7 @@ import { awaitedStrayHolders } from '../../incident/stray-logs.js'
 import { isReadDenied } from '../../kafka/cluster/replica-log.js'
 import {
   hasRole,
+  isNoBrokerUp,
   lastLeader,
   type PartitionState,
   partitionName,
@@ -27,7 +28,7 @@ import {
   type StartRisk,
   type UnsavedOffsets,
 } from './partition.js'
-import { cheapestRecoveryOf } from './path.js'
+import { cheapestRecoveryOf, downBrokersToAskAbout } from './path.js'
 import type { BrokerWithDisks, World } from './world.js'
 
 /** Why a broker must not start yet. */
@@ -334,10 +335,7 @@ export function uncleanElectionTopics(world: World, stopped: readonly (readonly 
     typeof controller === 'number' &&
     !world.hosts.has(controller) &&
     world.incident.progress.isUncleanOffByDefault !== true
-  // The settings of a voter whose host is lost cannot be read. Once it is declared not to return, it elects no one.
-  const isOffOnRemainingVoters = snapshot.nodes?.every(
-    ({ id, isVoter, hasUncleanOff }) => !isVoter || hasUncleanOff || world.hosts.get(id)?.disks.returns === false,
-  )
+  const isDefaultHarmless = isUncleanDefaultHarmless(world)
   const switchedOff = new Set(world.settings.map(({ topic }) => topic))
   const on: string[] = []
   const unknown: string[] = []
@@ -351,10 +349,23 @@ export function uncleanElectionTopics(world: World, stopped: readonly (readonly 
     if (isUnread && switchedOff.has(topic)) continue
     const { uncleanLeaderElection = null, uncleanLeaderElectionOfBroker } = snapshot.topicConfigs.get(topic) ?? {}
     if (uncleanLeaderElection === true) on.push(topic)
-    else if (isOffOnRemainingVoters && snapshot.topicConfigs.has(topic) && !snapshot.usesZookeeper) continue
+    else if (isDefaultHarmless && snapshot.topicConfigs.has(topic)) continue
     else if (mayStart && (uncleanLeaderElection === null || (uncleanLeaderElectionOfBroker && isDefaultUnknown))) {
       unknown.push(topic)
     }
   }
   return { on: on.sort(), unknown: unknown.sort() }
+}
+
+/**
+ * Whether the voters' default needs no step now, although it may be unknown. The settings of a voter whose host is lost
+ * can never be read, but they do not matter if that node is gone. No one is elected while no broker runs, so the question
+ * about the node can come first.
+ */
+function isUncleanDefaultHarmless(world: World): boolean {
+  const { snapshot } = world.reading
+  if (snapshot.nodes === undefined || !isNoBrokerUp(snapshot)) return false
+  const mayBeGone = (id: number): boolean =>
+    world.hosts.get(id)?.disks.returns === false || downBrokersToAskAbout(world).some((host) => host.id === id)
+  return snapshot.nodes.every(({ id, isVoter, hasUncleanOff }) => !isVoter || hasUncleanOff || mayBeGone(id))
 }

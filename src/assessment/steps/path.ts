@@ -29,6 +29,14 @@ export function neededDownOrFencedBrokers({ hosts, reading, incident }: World): 
   return missing.filter(({ id }) => isAsked(id) || hasReplicas(reading.snapshot, id))
 }
 
+/** The needed brokers that are down, and whose disks the operator has yet to be asked about. */
+export function downBrokersToAskAbout(world: World): BrokerWithDisks[] {
+  return neededDownOrFencedBrokers(world).filter(
+    ({ id, state, disks }) =>
+      state === 'down' && disks.pending.length === 0 && !world.settled.has(`declare-${id}-down`),
+  )
+}
+
 /**
  * The cheapest plan that gives every offline partition a leader: an order of starts, in which each partition is either
  * elected at its best moment or left to Kafka. Partitions that a log copy can restore cost nothing, and are left out.

@@ -1,5 +1,5 @@
 import { nodeStatesOf, SILENCE_MS } from '../../incident/node-state.js'
-import { isNoBrokerUp, isZookeeperBlackout, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isZookeeperBlackout, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
@@ -18,7 +18,7 @@ import {
 import { partitionsByRisk } from './findings.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { brokersToInspect, inspectViaMountOrProfileCommand } from './inspect-rules.js'
-import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
+import { downBrokersToAskAbout, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
 import { holdRestartingNodes } from './restart-rules.js'
 import { saveAtRiskRecordsFirst, saveFromDisk } from './save-rules.js'
@@ -48,7 +48,6 @@ const RULES: readonly Rule[] = [
   askWhereDisksAreMounted,
   inspectViaMountOrProfileCommand,
   // These bring the partitions back online.
-  disableUncleanAfterQuestions,
   moveLeadersOffDamagedLogs,
   electWhereWaitingGainsNothing,
   saveFromDisk,
@@ -115,22 +114,6 @@ function fixRecord(world: World): ProposedStep | null {
 }
 
 function disableUnclean(world: World): ProposedStep | null {
-  return mayUncleanSettingWait(world) ? null : disableUncleanStep(world)
-}
-
-function disableUncleanAfterQuestions(world: World): ProposedStep | null {
-  return mayUncleanSettingWait(world) ? disableUncleanStep(world) : null
-}
-
-/**
- * No one is elected while no broker runs. The setting of a voter whose host cannot be read may then wait for the question
- * about that node, since it does not matter if the node is gone.
- */
-function mayUncleanSettingWait({ reading: { snapshot } }: World): boolean {
-  return snapshot.nodes?.some(({ isVoter, process }) => isVoter && process === null) === true && isNoBrokerUp(snapshot)
-}
-
-function disableUncleanStep(world: World): ProposedStep | null {
   const repaired = runningBrokersWithFailedLogDirs(world).filter(({ disks }) => disks.pending.length > 0)
   const copy = pendingLogCopy(world)
   const hung = nodeStatesOf(world).filter(({ phase }) => phase === 'hung')
@@ -188,7 +171,7 @@ function awaitFreshView({ reading, isForecast }: World): ProposedStep | null {
 
 /** Asks about the disks of brokers that are down or may have returned emptied, and about failed log directories. */
 function declare(world: World): ProposedStep[] {
-  const { hosts, reading, incident, declared, settled } = world
+  const { hosts, reading, incident, declared } = world
   const ask = (
     broker: number,
     question: DiskQuestion,
@@ -204,9 +187,7 @@ function declare(world: World): ProposedStep[] {
     },
     partitions,
   })
-  const down = neededDownOrFencedBrokers(world).filter(
-    ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
-  )
+  const down = downBrokersToAskAbout(world)
   const due = { inspected: brokersToInspect(world).map(({ id }) => id), asked: down.map(({ id }) => id) }
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()
   for (const partition of partitionsByRisk(world).doubtful)

@@ -12,8 +12,8 @@ import { logOn } from '../../hosts/on-hosts.js'
 
 const VOTERS = 'restoreQuorum-1 restoreQuorum-2 restoreQuorum-3 wait-fenced'
 
-async function blackout() {
-  const night = await played(loadNamedScenario('blackout'))
+async function blackout(changes: object = {}) {
+  const night = await played({ ...loadNamedScenario('blackout'), ...changes })
   /** Runs Auto for a person who confirms everything. `meanwhile` happens during each confirmation, counted from 1. */
   async function recover(meanwhile: (confirmation: number) => void = () => {}) {
     const [asked, shown]: [string[], string[]] = [[], []]
@@ -98,4 +98,14 @@ test.each([
   await run('declare', '--broker', '1', '--disks', disks)
   const after = await steps()
   expect([after.includes('start'), after.includes('disableUnclean')]).toEqual([true, isNeeded])
+})
+
+test('a topic that is known to allow unclean elections does not wait for the question about an unreadable voter', async () => {
+  const config = { 'unclean.leader.election.enable': 'true' }
+  const topics = loadNamedScenario('blackout').topics.map((topic) => ({ ...topic, config }))
+  const { walk, folder } = await blackout({ topics })
+  rmSync(join(folder, 'server-1.properties'))
+  const kinds: string[] = []
+  await walk(async ({ kind, broker }) => kinds.push(kind) > 0 && kind !== 'disableUnclean' && broker !== 1)
+  expect(kinds.at(-1)).toBe('disableUnclean')
 })
