@@ -103,7 +103,8 @@ function isVoter({ scenario }: Stage, id: number): boolean {
 
 async function writeProperties(stage: Stage, id: number, roles: string): Promise<void> {
   const dirs = brokerOf(stage, id).logDirs.map((path) => hostDisk(stage, id, path))
-  const voters = (stage.scenario.quorum?.voters ?? []).map((voter) => `${voter}@127.0.0.1:9093`)
+  const addresses = stage.simulator.bootstrapControllers?.split(',') ?? []
+  const voters = (stage.scenario.quorum?.voters ?? []).map((voter, index) => `${voter}@${addresses[index]}`)
   const settings = `process.roles=${roles}\nnode.id=${id}\ncontroller.quorum.voters=${voters}\nlog.dirs=${dirs}\n`
   await writeFile(hostFile(stage, id, 'properties'), settings)
 }

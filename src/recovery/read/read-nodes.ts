@@ -10,11 +10,12 @@ import { HostError, NoShellError, nullIfUnreadable, unusable } from '../../hosts
 import { nodeIdIn } from '../../hosts/find-node.js'
 import { type Hosts, UNNAMED_NODE } from '../../hosts/hosts.js'
 import { listOf, type NodeConfig, type NodeSettings } from '../../hosts/layout.js'
+import { isLoopback, parseListener, protocolOf } from '../../hosts/supervisors/listeners.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
 import { byLogEnd, hasWholeLog, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { UNCLEAN_SETTING } from '../../kafka/cluster/override-requests.js'
-import type { Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
+import type { ControllerListener, Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import { ConfigError } from '../../kafka/config/config-error.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { zookeeperClusterOf } from './zookeeper-nodes.js'
@@ -291,7 +292,28 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   })
   // A voter whose host cannot be read may run, and become the active controller.
   const electing = nodes.filter((node) => node.isVoter && (node.process === null || node.problem === null))
-  return { clusterId, nodes: nodes.sort((a, b) => a.id - b.id), ...withStaticSettings(image, electing, staticOf) }
+  return {
+    clusterId,
+    nodes: nodes.sort((a, b) => a.id - b.id),
+    listener: controllerListenerOf(best ?? witness),
+    ...withStaticSettings(image, electing, staticOf),
+  }
+}
+
+/** A loopback address in the settings of another machine is left out, because it would lead to this one. */
+export function controllerListenerOf({
+  host,
+  settings: { values },
+}: Pick<Found, 'host'> & { readonly settings: Pick<NodeSettings, 'values'> }): ControllerListener {
+  const [name = 'PLAINTEXT'] = listOf(values.get('controller.listener.names'))
+  const addresses = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
+    .flatMap((key) => listOf(values.get(key)))
+    .map((entry) => parseListener(`://${entry.replace(/^\d+@/, '')}`))
+    .filter((at) => at.port > 0 && at.host !== '' && (!isLoopback(at.host) || isLoopback(host ?? '')))
+  const protocol = protocolOf(parseListener(`${name}://:0`), values)
+  // Without a map of protocols, Kafka gives PLAINTEXT to a controller listener that is not named after a protocol.
+  const isDefault = !values.has('listener.security.protocol.map') && !/^(SSL|SASL_SSL|SASL_PLAINTEXT)$/.test(protocol)
+  return { addresses, protocol: isDefault ? 'PLAINTEXT' : protocol }
 }
 
 function staticSettingsOf(found: readonly Found[]): StaticSetting {

@@ -98,6 +98,8 @@ test.each([
   await run('declare', '--broker', '1', '--disks', disks)
   const after = await steps()
   expect([after.includes('start'), after.includes('disableUnclean')]).toEqual([true, isNeeded])
+  const said = await walk(async ({ kind }) => kind !== 'start')
+  expect(said.includes('Switched unclean leader election off for 1 topic'), said).toBe(isNeeded)
 })
 
 test('a topic that is known to allow unclean elections does not wait for the question about an unreadable voter', async () => {

@@ -1,7 +1,6 @@
 import type { AclOperation, AllowedOperations, Permissions, RefreshedSnapshot } from '../answers.js'
 import type { Capabilities, Cluster, PartitionsRead, PendingMove, SnapshotOptions } from '../cluster.js'
 import { type ConnectedCluster, clusterOf, type FoundCluster, recordsOf } from '../connect.js'
-import { NoBrokerReachableError } from '../connections.js'
 import type { Controllers, ControllersRead } from '../controllers/reader/controllers.js'
 import { pickPartitions } from '../read-partitions.js'
 import { operationsOf } from '../read-permissions.js'
@@ -19,6 +18,7 @@ import {
   type TopicPartition,
 } from '../snapshot.js'
 import { ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
+import { askFoundControllers } from './found-controllers.js'
 import { fromDisksText, type ReadElections, type ReadNodes } from './from-hosts.js'
 import { withRegisteredAddresses } from './registered-address.js'
 import { type Outage, Sources } from './sources.js'
@@ -83,13 +83,8 @@ function decorated(
       (outage) => snapshotOf(outage, options),
     )
   }
-  const named = (): Controllers => {
-    if (controllers !== null) return controllers
-    throw new NoBrokerReachableError(
-      [],
-      'this step needs a broker or the controllers: name them with --bootstrap-controller',
-    )
-  }
+  const askControllers = <T>(outage: Outage, ask: (controllers: Controllers) => Promise<T>): Promise<T> =>
+    controllers === null ? askFoundControllers(session.options, outage, ask) : ask(controllers)
   const pendingMoves: Cluster['pendingMoves'] = (partitions) =>
     either(
       () => brokers.pendingMoves(partitions),
@@ -131,12 +126,12 @@ function decorated(
     uncleanOverrides: (topics) =>
       either(
         () => brokers.uncleanOverrides(topics),
-        () => named().uncleanOverrides(topics),
+        (outage) => askControllers(outage, (asked) => asked.uncleanOverrides(topics)),
       ),
     alterUncleanOverrides: (values, timeoutMs) =>
       either(
         () => brokers.alterUncleanOverrides(values, timeoutMs),
-        () => named().alterUncleanOverrides(values, timeoutMs),
+        (outage) => askControllers(outage, (asked) => asked.alterUncleanOverrides(values, timeoutMs)),
       ),
     refuseMixedClusters: () => either(brokers.refuseMixedClusters, () => undefined),
     async close(): Promise<void> {

@@ -1,10 +1,18 @@
 import { brokerList } from '../../../lib/text/wording.js'
+import type { BrokerAddress } from '../../protocol/transport/address.js'
 import type { UncleanElection } from '../controllers/facts.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage } from '../controllers/replay/image.js'
 import { ReplayedConfigs } from '../controllers/replay/replayed-configs.js'
 import { brokersToFence, hasMajorityRunning, isRunning, majorityOf, type NodeOnHost } from '../nodes.js'
 import { type ClusterSnapshot, type ReadProblem, withoutLeader } from '../snapshot.js'
+
+/** Where the controllers listen, according to a voter's settings. */
+export interface ControllerListener {
+  readonly addresses: readonly BrokerAddress[]
+  /** The security protocol, such as SASL_SSL. */
+  readonly protocol: string
+}
 
 /** A cluster as the disks of its nodes show it. */
 export interface NodesRead {
@@ -15,6 +23,8 @@ export interface NodesRead {
   readonly image: MetadataImage | null
   /** The voters' default for unclean.leader.election.enable. Null: unknown. */
   readonly uncleanLeaderElection: boolean | null
+  /** Absent in ZooKeeper mode. */
+  readonly listener?: ControllerListener | undefined
   /** The brokers as their settings describe them. Present only in ZooKeeper mode. */
   readonly zookeeperBrokers?: MetadataImage['brokers']
 }
@@ -32,9 +42,7 @@ export type ReadNodes = (leads: readonly Lead[]) => Promise<NodesRead | string>
 export type ReadElections = (snapshot: ClusterSnapshot) => Promise<readonly UncleanElection[] | null>
 
 /** The controllers' answer as their disks give it. */
-export interface ReadOnDisks extends ControllersRead {
-  readonly nodes: readonly NodeOnHost[]
-}
+export interface ReadOnDisks extends ControllersRead, Pick<NodesRead, 'nodes' | 'listener'> {}
 
 /** A string: why the disks cannot stand in for the controllers. */
 export function readOnDisks({
@@ -42,6 +50,7 @@ export function readOnDisks({
   nodes,
   image,
   uncleanLeaderElection,
+  listener,
   zookeeperBrokers,
 }: NodesRead): ReadOnDisks | string {
   if (zookeeperBrokers !== undefined)
@@ -83,6 +92,7 @@ export function readOnDisks({
   return {
     clusterId,
     nodes,
+    listener,
     active: null,
     quorum: { leader: hasMajority ? 'unknown' : null, highWatermark, voters: votes, observers: new Map() },
     authorizedOperations: null,

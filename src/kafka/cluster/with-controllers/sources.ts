@@ -288,6 +288,6 @@ function noListenerText(brokers: readonly RegisteredBroker[], login: Pick<Transp
     : `the brokers have no ${protocolOf(login)} listener, only ${[...offered].join(', ')}: give their login as --command-config`
 }
 
-function protocolOf({ tls, sasl }: Pick<TransportSettings, 'tls' | 'sasl'>): string {
+export function protocolOf({ tls, sasl }: Pick<TransportSettings, 'tls' | 'sasl'>): string {
   return `${sasl === null ? '' : 'SASL_'}${tls === null ? 'PLAINTEXT' : 'SSL'}`
 }

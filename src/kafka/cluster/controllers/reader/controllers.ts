@@ -52,6 +52,8 @@ export interface Controllers {
    * @throws NoControllerReachableError
    */
   read(expectedClusterId?: string): Promise<ControllersRead>
+  /** Null: the login may not ask for it. @throws NoControllerReachableError */
+  clusterId(): Promise<string | null>
   /** As Cluster.uncleanOverrides. @throws NoControllerReachableError, TransportError */
   uncleanOverrides(topics: readonly string[]): Promise<ReadonlyMap<string, OverrideRead>>
   /** As Cluster.alterUncleanOverrides. @throws RequestFailedError */
@@ -84,6 +86,10 @@ class ControllerReader implements Controllers {
     const read = this.#lastRead.then(() => this.#read(expectedClusterId ?? this.#clusterId, 1))
     this.#lastRead = read.catch(() => undefined)
     return read
+  }
+
+  async clusterId(): Promise<string | null> {
+    return (await this.#links.find()).clusterId
   }
 
   async uncleanOverrides(topics: readonly string[]): Promise<ReadonlyMap<string, OverrideRead>> {
