@@ -92,7 +92,7 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
     directories: async (broker) => {
       const link = session.connections.link(broker)
       if (link === null) return { kind: 'error', text: `the address of broker ${broker} is not known` }
-      if (session.isSilent) return { kind: 'error', text: `broker ${broker} does not answer` }
+      session.refuseWhileSilent(broker)
       return readLogDirs(link, broker, null, true, session.requestTimeoutMs)
     },
     replicationThrottles: (replicas) => readThrottles(session, replicas),

@@ -4,7 +4,7 @@ import type { TransportSettings } from '../protocol/transport/settings.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import { ClusterQuorum, QUORUM_SOON_MS } from './cluster-quorum.js'
-import { BrokerConnections } from './connections.js'
+import { BrokerConnections, type NoBrokerReachableError } from './connections.js'
 import { ForgottenEpochs } from './forgotten-epochs.js'
 import { type Identity, identify } from './identity.js'
 import { isInSync, withoutFenced } from './migration.js'
@@ -39,6 +39,17 @@ interface ComparedViews {
   emptySinceMs: number | null
 }
 
+/** The last attempt to reach a broker, which failed. */
+export interface Silence {
+  readonly error: NoBrokerReachableError
+  /** Monotonic. ms */
+  readonly at: number
+  /** Whether it was waited out, instead of being refused at once. */
+  readonly hasHung: boolean
+  /** The brokers that were unfenced then. Null: the registered addresses were not tried. */
+  readonly unfenced: string | null
+}
+
 /** What is kept between reads of one cluster. */
 interface SessionState {
   readonly connections: BrokerConnections
@@ -52,8 +63,7 @@ interface SessionState {
   readonly unvouched: Map<number, string>
   clusterId: string | null
   controller: number | null
-  /** No broker answered the last attempt, and the controllers or the hosts stand in for them. */
-  isSilent: boolean
+  silence: Silence | null
   /** Every server that was named has been asked for its cluster. */
   allAsked: Promise<void> | null
   /** Those that were tried at first have had their time to answer. */
@@ -86,7 +96,7 @@ export class ClusterSession {
       unvouched: new Map(),
       clusterId: null,
       controller: null,
-      isSilent: false,
+      silence: null,
       allAsked: null,
       heard: false,
       views: { source: null, stale: new Set(), emptySinceMs: null },
@@ -187,13 +197,18 @@ export class ClusterSession {
     return this.#state.quorum.heardAt
   }
 
-  /** While no broker answers, a question to one of them fails at once. A hung one would hold up each of them again. */
-  get isSilent(): boolean {
-    return this.#state.isSilent
+  /** Present while no broker answers, and the controllers or the hosts stand in for them. */
+  get silence(): Silence | null {
+    return this.#state.silence
   }
 
-  set isSilent(isSilent: boolean) {
-    this.#state.isSilent = isSilent
+  set silence(silence: Silence | null) {
+    this.#state.silence = silence
+  }
+
+  /** Fails a question at once while no broker answers. A hung one would hold up each question again. @throws TransportError */
+  refuseWhileSilent(broker: number): void {
+    if (this.silence !== null) throw new TransportError('timeout', `broker ${broker} does not answer`, false)
   }
 
   setBrokerState(id: number, state: BrokerState): void {
@@ -353,7 +368,7 @@ export class ClusterSession {
 
   /** Who is at the other end of a broker's connection; asked once for each connection. @throws TransportError */
   async identity(id: number, link: BrokerLink): Promise<Identity> {
-    if (this.isSilent) throw new TransportError('timeout', `broker ${id} does not answer`, false)
+    this.refuseWhileSilent(id)
     const known = this.#state.identities.get(id)
     if (known?.link === link) return known.identity
     const identity = this.clusterId().then((clusterId) => identify(link, id, clusterId, this.requestTimeoutMs))

@@ -77,7 +77,7 @@ function decorated(
     return nodes === undefined ? read : { ...read, nodes }
   }
   const snapshot: Cluster['snapshot'] = (options) => {
-    sources.renew()
+    sources.renew(session)
     return either(
       async () => sources.withElections(await withNodes(withFacts(await brokers.snapshot(options), await beside()))),
       (outage) => snapshotOf(outage, options),
@@ -96,7 +96,7 @@ function decorated(
     async refresh(previous): Promise<RefreshedSnapshot> {
       const whole = { logDirs: previous.logDirs !== null, elr: true, configs: true, quorum: true, previous }
       if (fromControllersText(previous) !== null) return { snapshot: await snapshot(whole), fullReadNeeded: false }
-      sources.renew()
+      sources.renew(session)
       return either(
         async () => {
           const refreshed = refreshedWith(await brokers.refresh(previous), await beside())

@@ -7,7 +7,7 @@ import type { MetadataImage, RegisteredBroker } from '../controllers/replay/imag
 import type { NodeOnHost } from '../nodes.js'
 import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
 import { MixedClustersError } from '../servers-by-cluster.js'
-import type { ClusterSession } from '../session.js'
+import type { ClusterSession, Silence } from '../session.js'
 import type { Broker, ClusterSnapshot } from '../snapshot.js'
 import { type ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
 import { type NodesRead, type ReadElections, type ReadNodes, type ReadOnDisks, readOnDisks } from './from-hosts.js'
@@ -31,20 +31,8 @@ export interface Outage {
   readonly isConfirmed: boolean
 }
 
-/** The last attempt to reach a broker, which failed. */
-interface Silence {
-  readonly error: NoBrokerReachableError
-  /** Monotonic. ms */
-  readonly at: number
-  /** Whether it was waited out, instead of being refused at once. */
-  readonly hasHung: boolean
-  /** The brokers that were unfenced then. Null: the registered addresses were not tried. */
-  readonly unfenced: string | null
-}
-
 /** Decides whether the brokers, the controllers or the voters' disks answer a question, and keeps them from being two clusters. */
 export class Sources {
-  #silence: Silence | null = null
   #brokersId: string | undefined
   #controllersId: string | undefined
 
@@ -60,10 +48,10 @@ export class Sources {
   ) {}
 
   /** Begins a reading, all of whose questions get the same answer from the hosts. Connecting is part of the first. */
-  renew(): void {
+  renew(session: ClusterSession): void {
     if (this.#hasBegun && this.#onHosts !== null) {
       this.#onHosts = null
-      this.#silence &&= { ...this.#silence, at: Number.NEGATIVE_INFINITY }
+      session.silence &&= { ...session.silence, at: Number.NEGATIVE_INFINITY }
     }
     this.#hasBegun = true
   }
@@ -115,7 +103,7 @@ export class Sources {
     fromControllers: (outage: Outage) => T | Promise<T>,
   ): Promise<T> {
     for (let isLastTry = false; ; isLastTry = true) {
-      const outage = this.#silence === null ? null : await this.#outage(session, this.#silence)
+      const outage = session.silence === null ? null : await this.#outage(session, session.silence)
       if (outage !== null) return fromControllers(outage)
       const began = performance.now()
       try {
@@ -123,7 +111,7 @@ export class Sources {
         this.#refuseTwoClusters()
         return await fromBrokers()
       } catch (error) {
-        this.#silence = silenceSince(began, await causeOf(session, error), null)
+        session.silence = silenceSince(began, await causeOf(session, error), null)
         if (isLastTry) throw error
       }
     }
@@ -140,13 +128,12 @@ export class Sources {
     const answer = this.#checked(await this.#answer(session))
     const image = typeof answer === 'string' ? null : answer.image
     const listeners = image === null ? null : introduce(session, image)
-    this.#silence = await askBrokers(session, image, before)
-    session.isSilent = this.#silence !== null
-    if (this.#silence === null) {
+    session.silence = await askBrokers(session, image, before)
+    if (session.silence === null) {
       this.#onHosts = null
       return null
     }
-    const { attempts } = this.#silence.error
+    const { attempts } = session.silence.error
     if (typeof answer === 'string' || answer.clusterId === null || image === null || listeners === null) {
       throw new NoBrokerReachableError(attempts, troubleOf(answer) ?? undefined)
     }

@@ -16,6 +16,7 @@ async function timeoutsIf(doesHang: boolean): Promise<number[]> {
   }
   const session = {
     requestTimeoutMs: REQUEST_TIMEOUT_MS,
+    silence: null,
     connections: { bootstrap },
     clusterId: () => bootstrap(REQUEST_TIMEOUT_MS),
   }
