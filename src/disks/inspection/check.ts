@@ -32,7 +32,7 @@ export interface StartCheck {
   /** Describes the fault in words that follow the path in a sentence, such as "is damaged". */
   readonly is: string
   /** Describes the remedy to the operator. It is absent if the program never has one for this fault. */
-  readonly remedy?: string
+  readonly remedy?: MessageText
   /** An unproven remedy assumes a cause for the fault. This text says what goes wrong if that assumption is false. */
   readonly risk?: MessageText
   /** Describes the side effects that the remedy has even when it is right. */

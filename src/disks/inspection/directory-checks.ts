@@ -24,6 +24,8 @@ import type { LogDirFacts, LogFacts } from './start-facts.js'
 /** Maximum paths that a risk names. */
 const PATHS_SHOWN = 3
 
+const WRITE_LOG_STARTS_TEXT = 'Write one without entries, so that each log starts at its first segment.'
+
 /** With less free space, a disk counts as full, as Kafka must write checkpoints and the metadata log to start. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
 
@@ -91,20 +93,17 @@ export const LOG_DIR_CHECKS = {
   logStartCheckpoint: {
     reactions: sameReactionInAllKafkaVariants('offline'),
     is: 'is damaged',
-    remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
+    remedy: ({ logs }) =>
+      logs.some(beginsWithinSegment)
+        ? `${MOVE_OUT_OF_LOG_DIR_TEXT} ${WRITE_LOG_STARTS_TEXT}`
+        : MOVE_OUT_OF_LOG_DIR_TEXT,
     cost: reappearingRecordsText,
-    find(dir, facts) {
-      const isAtRisk = dir.logs.some((log) => isCurrentLogWithRecords(log) && mayRevealDeletedRecords(log, facts))
-      const hits = checkpointHits(dir, true, isAtRisk ? { accept: 'deletedRecords' } : {})
-      return dir.logs.some(beginsWithinSegment)
-        ? hits.map((hit) => ({ ...hit, remedy: withoutLogStarts(dir, facts) }))
-        : hits
-    },
+    find: (dir, facts) => checkpointHits(dir, true, (path) => damagedLogStartRemedy(path, dir, facts)),
   },
   noLogStart: {
     reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is missing or empty, and records that DeleteRecords had removed are still in a segment',
-    remedy: 'Write one without entries, so that each log starts at its first segment.',
+    remedy: WRITE_LOG_STARTS_TEXT,
     cost: reappearingRecordsText,
     find(dir, facts) {
       const isLost = dir.checkpoints.every(({ name, state }) => name !== LOG_START_CHECKPOINT || state === 'empty')
@@ -117,7 +116,7 @@ export const LOG_DIR_CHECKS = {
     is: 'is damaged',
     remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
     cost: 'Kafka rebuilds this file. The next start, or the first replication or compaction after it, may take longer.',
-    find: (dir) => checkpointHits(dir, false, {}),
+    find: (dir) => checkpointHits(dir, false, (path) => ({ changes: [moveAsideChange(path)] })),
   },
   cachedIndex: {
     reactions: sameReactionInAllKafkaVariants('unknown'),
@@ -201,6 +200,13 @@ function withoutLogStarts({ path, checkpoints }: LogDirFacts, facts: BrokerFacts
   }
 }
 
+/** The file is replaced where its absence would be the fault `noLogStart`, and otherwise only moved. */
+function damagedLogStartRemedy(path: string, dir: LogDirFacts, facts: BrokerFacts): Remedy {
+  if (dir.logs.some(beginsWithinSegment)) return withoutLogStarts(dir, facts)
+  const isAtRisk = dir.logs.some((log) => isCurrentLogWithRecords(log) && mayRevealDeletedRecords(log, facts))
+  return { changes: [moveAsideChange(path)], ...(isAtRisk && { accept: 'deletedRecords' }) }
+}
+
 function reappearingRecordsText({ logs }: LogDirFacts): string | null {
   const starts = logs.filter(beginsWithinSegment).map((log) => `${partitionName(log)} below ${log.firstEpochStart}`)
   if (starts.length === 0) return null
@@ -211,7 +217,7 @@ function reappearingRecordsText({ logs }: LogDirFacts): string | null {
 function checkpointHits(
   { checkpoints, logs }: LogDirFacts,
   isOfLogStart: boolean,
-  risk: Omit<Remedy, 'changes'>,
+  remedyOf: (path: string) => Remedy,
 ): FaultyPath[] {
   return checkpoints
     .filter(({ name, state }) => (name === LOG_START_CHECKPOINT) === isOfLogStart && isDamagedCheckpoint(state))
@@ -219,12 +225,7 @@ function checkpointHits(
       // Kafka reads replication-offset-checkpoint only if the directory has a replica. In a directory without logs,
       // damage to that file is therefore not certain to cause a failure.
       const isReadAtOnce = !name.startsWith('replication') || logs.length > 0
-      return faultIf(
-        true,
-        path,
-        { changes: [moveAsideChange(path)], ...risk },
-        state === 'refused' && isReadAtOnce ? undefined : 'unknown',
-      )
+      return faultIf(true, path, remedyOf(path), state === 'refused' && isReadAtOnce ? undefined : 'unknown')
     })
 }
 

@@ -131,6 +131,14 @@ describe('a damaged log start', () => {
       'logStartCheckpoint: offline: deletedRecords',
     ],
   ])
+
+  test.each([
+    [{}, ['aside'], /^Move it out of the log directory\.$/],
+    [{ [EPOCHS]: checkpoint('5 4') }, ['aside', 'write'], /^Move it out.* Write one without entries/],
+  ])('has a remedy whose text names each change (%#)', async (files, kinds, text) => {
+    const { findings } = await judged({ b: { ...lost, ...files } })
+    expect(findings).toMatchObject([{ changes: kinds.map((kind) => ({ kind })), remedy: expect.stringMatching(text) }])
+  })
 })
 
 describe('a topic id', () => {
