@@ -19,6 +19,8 @@ export interface LiveLoad {
   readonly aborted: ReadonlyMap<string, readonly number[]>
   /** The distinct exceptions of the clients. */
   readonly errors: ReadonlySet<string>
+  /** The errors, and the last connection warning of each client with its age. A client that only retries has no error. */
+  complaints(): string[]
   /** Until so many further records of each partition are acknowledged, and the group has got as far. */
   untilFlowing(records?: number): Promise<void>
   /** Ends the clients once they have caught up, and judges the leaders' logs. Every partition has to take writes. */
@@ -63,6 +65,7 @@ export async function launchLoad(
   )
   const aborted = new Map([...ledgers.keys()].map((name): [string, number[]] => [name, []]))
   const errors = new Set<string>()
+  const warnings = new Map<string, { readonly text: string; readonly at: number }>()
   let isFlushed = false
 
   const main = await javaProgram(CLIENT_VERSION, 'LiveLoad')
@@ -72,6 +75,7 @@ export async function launchLoad(
   const options = [
     ...JVM_OPTIONS,
     '-Dorg.slf4j.simpleLogger.defaultLogLevel=off',
+    '-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients.NetworkClient=warn',
     `-Dslowdown=${slowdown}`,
     `-DfirstValue=${firstValue}`,
     ...(valuesPerKey === undefined ? [] : [`-DvaluesPerKey=${valuesPerKey}`]),
@@ -79,7 +83,11 @@ export async function launchLoad(
   const java = execa('java', [...options, ...main, kafka.bootstrapServers, ...sizes], {
     buffer: false,
     reject: false,
-    stderr: 'inherit',
+  })
+  createInterface({ input: java.stderr }).on('line', (line) => {
+    const [, text, client] = / WARN \S+ - (\[(.+?)\] .*)/.exec(line) ?? []
+    if (text === undefined || client === undefined) process.stderr.write(`${line}\n`)
+    else warnings.set(client, { text, at: Date.now() })
   })
   createInterface({ input: java.stdout }).on('line', (line) => {
     const [event, partition = '', ...figures] = line.split(' ')
@@ -95,10 +103,15 @@ export async function launchLoad(
   }
   onTestFinished(end)
 
+  function complaints(): string[] {
+    const aged = [...warnings.values()].map(({ text, at }) => `${Math.round((Date.now() - at) / 1_000)} s ago: ${text}`)
+    return [...errors, ...aged]
+  }
+
   function untilEach(what: string, holds: (ledger: Ledger, name: string) => boolean): Promise<void> {
     return until(what, () => {
       const behind = [...ledgers].filter(([name, ledger]) => !holds(ledger, name)).map(([name]) => name)
-      return behind.length === 0 ? { done: undefined } : { seen: { behind, errors: [...errors] } }
+      return behind.length === 0 ? { done: undefined } : { seen: { behind, complaints: complaints() } }
     })
   }
 
@@ -128,7 +141,7 @@ export async function launchLoad(
     return judge(finished)
   }
 
-  return { ledgers, aborted, errors, untilFlowing, finish }
+  return { ledgers, aborted, errors, complaints, untilFlowing, finish }
 }
 
 function cleanupOf(config: Settings = {}): Pick<FinishedLedger, 'cleanup'> {

@@ -47,7 +47,7 @@ export async function checkClients(
 
   const stalled = await untilAcknowledged(load, 1, RESUME_MS).then(
     () => null,
-    (error: Error) => `the running producers ${[error.message, ...load.errors].join('; ')}`,
+    (error: Error) => `the running producers ${[error.message, ...load.complaints()].join('; ')}`,
   )
   const acknowledged = ledger()
   const brokers = kafka.brokers.filter(({ id }) => view.serving.has(id))

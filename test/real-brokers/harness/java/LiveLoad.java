@@ -29,6 +29,12 @@ public final class LiveLoad {
     private static final int SLOWDOWN = Integer.getInteger("slowdown", 1);
     private static final int FIRST_VALUE = Integer.getInteger("firstValue", 0);
     private static final int PAUSE_MS = 20 * SLOWDOWN;
+    private static final int RETRY_MS = Math.min(100 * SLOWDOWN, 1_000);
+    /**
+     * This has to exceed the pause between retries. A client returns to its bootstrap servers only while every broker that it knows is in its reconnect
+     * backoff, and a producer that looks for its transaction coordinator checks that only after the pause.
+     */
+    private static final int RECONNECT_MS = Math.max(500, 2 * RETRY_MS);
     /** Longer than any incident, so that the clients never give up. */
     private static final int PATIENCE_MS = 900_000;
 
@@ -42,8 +48,8 @@ public final class LiveLoad {
             List<TopicPartition> list = parts.length > 2 ? transactional : partitions;
             for (int index = 0; index < Integer.parseInt(parts[1]); index++) list.add(new TopicPartition(parts[0], index));
         }
-        Map<String, Object> common = Map.of("bootstrap.servers", args[0], "reconnect.backoff.max.ms", 500, "request.timeout.ms", 10_000,
-            "retry.backoff.ms", Math.min(100 * SLOWDOWN, 1_000));
+        Map<String, Object> common = Map.of("bootstrap.servers", args[0], "reconnect.backoff.max.ms", RECONNECT_MS, "request.timeout.ms", 10_000,
+            "retry.backoff.ms", RETRY_MS);
         new Thread(() -> produce(new HashMap<>(common), partitions)).start();
         new Thread(() -> consume(new HashMap<>(common), partitions)).start();
         if (!transactional.isEmpty()) new Thread(() -> transact(new HashMap<>(common), transactional)).start();
