@@ -18,13 +18,23 @@ export interface OnePartition extends Played {
 /** By default t-0 is offline, and its last leader, broker 3, was killed. `down` says how brokers have stopped. */
 export async function onePartition(
   logs: Record<number, object>,
-  { config = {}, state = {}, down = { 3: 'kill' } as Record<number, string>, brokers = [1, 2, 3] } = {},
+  {
+    config = {},
+    state = {},
+    down = { 3: 'kill' } as Record<number, string>,
+    brokers = [1, 2, 3],
+    reachesHosts = false,
+  } = {},
 ): Promise<OnePartition> {
   const assignment = Object.keys(logs).map(Number)
   const partition = { partition: 0, assignment, leader: -1, leaderEpoch: 6, isr: [], elr: [3], lastKnownElr: [3], logs }
   const night = await played({
     clusterId: 'SIMULATED-one',
-    brokers: brokers.map((id) => ({ id, logDirs: ['/d'], ...(id in down && { state: 'down', stopped: down[id] }) })),
+    brokers: brokers.map((id) => ({
+      id,
+      logDirs: ['/d'],
+      ...(id in down && { state: 'down', stopped: down[id], ...(reachesHosts && { startFaults: [] }) }),
+    })),
     topics: [{ name: 't', config, partitions: [{ ...partition, ...state }] }],
   })
   return {

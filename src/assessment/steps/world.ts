@@ -2,7 +2,14 @@ import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../inci
 import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
-import { givenUpRangesOf, leftBehindIn, salvagesOf, securedRangesOf, truncatedBelow } from '../../incident/ledger.js'
+import {
+  givenUpRangesOf,
+  leftBehindIn,
+  salvagesOf,
+  savedRangesOf,
+  securedRangesOf,
+  truncatedBelow,
+} from '../../incident/ledger.js'
 import { LogOrigins } from '../../incident/log-origin.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
@@ -19,7 +26,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, type LostRange } from '../../kafka/replication/ranges.js'
 import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
@@ -272,12 +279,13 @@ function replicaOf(
     hasLostDisk: origin.hasLostDisk,
     mayBeAnotherLog: origin.mayBeAnotherLog,
     hasFollowed: isAway && held === null && disks.wasOnline(state),
-    // A refilled log that was still growing counts too, because producers may have written to it after its last save.
+    // A refilled log that was still growing counts too, because no copy is sure to get a broker's last writes.
     isOwed:
       isAway &&
       fate !== 'lost' &&
       !isOnDisk &&
-      ((facts.owed.size > 0 && facts.owed.has(`${broker} ${name}`)) || (origin.isRefilled && seen?.isGrowing === true)),
+      ((facts.owed.size > 0 && facts.owed.has(`${broker} ${name}`)) ||
+        (origin.isRefilled && wasGrowing(seen, watched, facts))),
     mayHaveGrown:
       reported === null && seen?.source === 'broker' && seen.leaderEpoch < state.leaderEpoch && hasRole(broker, state),
     stop: isAway ? disks.stop : null,
@@ -285,6 +293,16 @@ function replicaOf(
     isPartlyChecked: reported === null && fate === 'kept' && stored?.isPartlyChecked === true,
     awaitsRepair: isAway && disks.failedDirs.length > 0,
   }
+}
+
+/**
+ * Whether producers were writing to a log when its broker last served it. Two readings show that, and so does a save
+ * that reaches beyond the last one. Example: broker 1 was read with an empty log, and 0-19 were copied during its stop.
+ */
+function wasGrowing(seen: SeenLog | undefined, watched: WatchedPartition | undefined, { reading }: Facts): boolean {
+  if (seen?.source !== 'broker' || watched === undefined) return false
+  const isLater = ({ epoch, to }: LostRange): boolean => epoch === seen.leaderEpoch && to >= seen.log.logEndOffset
+  return seen.isGrowing === true || savedRangesOf(watched, reading.missingFolders).some(isLater)
 }
 
 function rangesPassedByRetention(

@@ -64,6 +64,7 @@ export const WRITTEN: Readonly<Record<string, Incident>> = {
     outages: [[{ kind: 'replace', broker: 1 }]],
   },
   // The emptied broker 3 leads pair-0 alone. Its shutdown takes 15 s, in which it accepts writes, and its disk cannot be read.
+  // A record that it acknowledges after the copy's last fetch is therefore lost, and fails the run.
   'slow-stop': {
     ...USUAL,
     version: '3.9.2',

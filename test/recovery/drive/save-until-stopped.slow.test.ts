@@ -12,11 +12,11 @@ const PLACE = { topic: 't', partition: 0 }
 const PERSON = { onHost: undefined, takesTimeToAnswer: true } as unknown as Partial<Operator>
 const NO_DISK = { ask: async (questions: readonly unknown[]) => questions.map(() => ({ disks: null, paths: [] })) }
 
-/** Broker 1 leads with 5 records on an emptied disk, which cannot be read once it has stopped. */
-async function emptiedLeader() {
+/** Broker 1 leads with some records on an emptied disk. */
+async function emptiedLeader({ records = 5, reachesHosts = false } = {}) {
   const night = await onePartition(
-    { 1: logTo(5, { 6: 0 }), 2: logTo(100) },
-    { state: { leader: 1, isr: [1], elr: [], lastKnownElr: [] }, down: { 2: 'kill' } },
+    { 1: logTo(records, { 6: 0 }), 2: logTo(100) },
+    { state: { leader: 1, isr: [1], elr: [], lastKnownElr: [] }, down: { 2: 'kill' }, reachesHosts },
   )
   const { simulator, run, json } = night
   vi.stubEnv('KAFKA_RECOVERY_HOLD_MS', '0')
@@ -27,7 +27,7 @@ async function emptiedLeader() {
   const fetches = vi.spyOn(GrowingLogs.prototype, 'catchUp')
   onTestFinished(() => fetches.mockRestore())
   const lastCopied = () => (fetches.mock.contexts as GrowingLogs[]).at(-1)?.rangesOf(PLACE).at(-1)?.to
-  let logEnd = 5
+  let logEnd = records
   /** Accepts 20 records, and waits until they are copied, unless the run is over. */
   async function accept(isRunOver = () => false): Promise<void> {
     await append()
@@ -42,6 +42,20 @@ async function emptiedLeader() {
     async shutDown(isRunOver?: () => boolean): Promise<void> {
       for (let round = 0; round < 3; round += 1) await accept(isRunOver)
       await simulator.apply({ brokerDown: 1 })
+    },
+    /** During its stop the broker accepts `copied` records that the copy gets, and then 20 after the copy's last fetch. */
+    outrunCopy(copied: 0 | 20): void {
+      const apply = simulator.apply.bind(simulator)
+      vi.spyOn(simulator, 'apply').mockImplementation(async (event) => {
+        if ('brokerDown' in event && logEnd === records) {
+          if (copied > 0) await accept()
+          fetches.mockClear().mockResolvedValue(false)
+          await expect.poll(() => fetches.mock.calls.length, { interval: 5 }).toBeGreaterThan(0)
+          await append()
+          logEnd += 20
+        }
+        return apply(event)
+      })
     },
     async profileThatStopsWith(command: string): Promise<string> {
       const add = ['profiles', 'add', 'night', ...night.server, '--repair-stop', command]
@@ -89,6 +103,36 @@ test.each([
   expect(await ended).toBe(turn)
   await night.expectReplayed(65)
 })
+
+/** Each of these logs is known to take writes, because a reading or the copy has seen a record in it. */
+const OUTRUN = [
+  { records: 5, copied: 20 },
+  { records: 5, copied: 0 },
+  { records: 0, copied: 20 },
+] as const
+
+test.each([
+  ...OUTRUN.flatMap((one) => [true, false].map((reachesHosts) => ({ ...one, reachesHosts }))),
+  { records: 0, copied: 0, reachesHosts: true } as const,
+])(
+  'what the copy misses is saved from the disk: $records read, $copied copied, host access $reachesHosts',
+  async ({ copied, ...leader }) => {
+    const night = await emptiedLeader(leader)
+    night.outrunCopy(copied)
+    await night.auto()
+    await night.expectReplayed(leader.records + copied + 20)
+  },
+)
+
+test.each(OUTRUN)(
+  'a disk that cannot be read is given up by name: $records read, $copied copied',
+  async ({ records, copied }) => {
+    const night = await emptiedLeader({ records })
+    night.outrunCopy(copied)
+    const { said } = await night.auto(NO_DISK)
+    expect(said).toContain('Gave up what only the disk of broker 1 holds of t-0')
+  },
+)
 
 test('the copy goes on during other steps, and leaves out what they have saved', async () => {
   const night = await emptiedLeader()
