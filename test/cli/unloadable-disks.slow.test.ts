@@ -12,8 +12,14 @@ const STRAY = `t-0.${'a'.repeat(32)}-stray`
 const log = (logEndOffset: number) => ({ logDir: '/a', logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
 
 /** Broker 1 was killed as the last leader of t-0 and t-1. Its logs end at `own`, those of broker 2 at 80. */
-async function outage({ own = 100, logDirs = ['/a'], bootstrapController = false, policy = 'delete' } = {}) {
-  const offline = { assignment: [1, 2], leader: -1, leaderEpoch: 1, isr: [], elr: [1], lastKnownElr: [1] }
+async function outage({
+  own = 100,
+  logDirs = ['/a'],
+  bootstrapController = false,
+  policy = 'delete',
+  state = {},
+} = {}) {
+  const offline = { assignment: [1, 2], leader: -1, leaderEpoch: 1, isr: [], elr: [1], lastKnownElr: [1], ...state }
   const night = await played({
     clusterId: 'SIMULATED-unloadable',
     bootstrapController,
@@ -107,6 +113,16 @@ describe.each(['mounted', 'imported'] as const)('a disk that is declared intact,
     rmSync(join(night.disk, 't-0', 'partition.metadata'))
     expect(await night.reads[how]()).not.toMatch(/It is not intact|has no topic id/)
     expect(await night.endOnDisk()).toBe(0)
+  })
+
+  test.each([
+    ['was out of sync', { leader: 2, isr: [2], elr: [], lastKnownElr: [] }, false],
+    ['led last', {}, true],
+  ])('has a folder without any file, which is a loss only with a role: it %s', async (_, state, isLoss) => {
+    const night = await outage({ own: 0, state })
+    rmSync(join(night.disk, 't-0'), { recursive: true })
+    mkdirSync(join(night.disk, 't-0'))
+    expect((await night.reads[how]()).includes('It is not intact')).toBe(isLoss)
   })
 
   test('ends where its batches do, whatever its checkpoint says', async () => {

@@ -187,8 +187,11 @@ function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (r
     if (!state.replicas.includes(broker) || hasRole(broker, state)) return false
     const watched = findPartition(incident.progress.partitions, state)
     if (watched?.logs.some(({ log }) => log.broker === broker && log.logEndOffset > 0)) return false
-    // A folder with another topic id is left from the deleted topic. One without an id may be this very log.
-    if (rejected.length > 0) return rejected.every(({ topicId }) => topicId !== null)
+    // A folder with another topic id is left from the deleted topic. One without an id may be this very log, unless the
+    // broker was killed while it created the folder, which then has no bytes, and no checkpoint above 0.
+    const isUnused = ({ topicId, offsets }: Folder): boolean =>
+      topicId !== null || (offsets?.logEndOffset === 0 && offsets.sizeBytes === 0)
+    if (rejected.length > 0) return rejected.every(isUnused)
     // A blank directory, a checkpoint entry or a renamed folder suggests that the log existed and was lost.
     return !isAnyBlank && !missing.has(partitionName(state)) && aside.length === 0
   }
