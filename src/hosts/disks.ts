@@ -1,7 +1,7 @@
 import type { NodeProcess } from '../kafka/cluster/nodes.js'
 import type { SupervisedState } from '../kafka/cluster/supervision.js'
 import type { Files } from './files.js'
-import type { Layout, NodeSettings } from './layout.js'
+import type { Layout, LogSources, NodeSettings } from './layout.js'
 import type { Shell } from './shell.js'
 
 /**
@@ -10,6 +10,8 @@ import type { Shell } from './shell.js'
  */
 export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
+  /** That part of the layout. It is known also if the log directories are not. */
+  logSourcesOf(broker: number): Promise<LogSources>
   settingsOf(broker: number): Promise<NodeSettings>
   processOf(broker: number): Promise<NodeProcess>
   /** What the node's supervisor reports, or null if none does. */

@@ -6,7 +6,7 @@ import type { Disks, ShellLine } from './disks.js'
 import { type Files, NoShellError, unusable } from './files.js'
 import { findSettings } from './find-node.js'
 import { knownNodesFile } from './known-nodes.js'
-import { assumedText, layoutOf, type NodeSettings } from './layout.js'
+import { assumedText, layoutOf, logSourcesOf, type NodeSettings } from './layout.js'
 import { localFiles } from './local-files.js'
 import { processOf, runsAsController } from './node-process.js'
 import { prefixSupervisor } from './prefix.js'
@@ -112,6 +112,7 @@ export class Hosts {
         return remote === null ? real : hostPath(remote.broker, real)
       },
       layoutOf: async (broker) => layoutOf(broker, await disks.settingsOf(broker), accessTo(broker)),
+      logSourcesOf: async (broker) => logSourcesOf(broker, (await disks.settingsOf(broker)).found, accessTo(broker)),
       settingsOf(broker) {
         const settings = nodes.get(broker) ?? find(broker)
         nodes.set(broker, settings)

@@ -27,6 +27,8 @@ export interface Layout {
   readonly otherLogs?: { readonly files: readonly string[]; readonly journal: readonly string[] | null }
 }
 
+export type LogSources = Pick<Layout, 'serverLog' | 'logCommand' | 'otherLogs'>
+
 /** The settings of server.properties that decide what Kafka does with a disk. */
 export interface NodeConfig {
   /** Null if the file has neither process.roles nor zookeeper.connect, so that the start script must set them. */
@@ -133,7 +135,7 @@ export function layoutOf(
   { file, values: config, found }: NodeSettings,
   settings: HostSettings,
 ): Layout {
-  const { hostLogDirs, serverLog } = settings
+  const { hostLogDirs } = settings
   const placed = (path: string): string => {
     const base = path.startsWith('/') ? '/' : found?.cwd
     if (base !== undefined && !path.includes('${')) return hostPath(broker, resolve(base, path))
@@ -160,15 +162,23 @@ export function layoutOf(
     ...(isOn('zookeeper.metadata.migration.enable') && { isMigrating: true }),
     hasNodeId: Number(config.get('node.id') ?? config.get('broker.id') ?? -1) >= 0,
   }
-  // The unit's name passes through the host's shell, so only a plain name is used.
-  const unit = /^\w[\w@.-]*$/.exec(found?.unit ?? '')?.[0]
-  const journal = unit === undefined ? null : [...settings.hostPrefix, ...JOURNAL, unit]
   return {
     logDirs: [...new Set([...dataDirs, ...ownDirs])],
     isComplete,
     config: file === null ? null : node,
-    serverLog: serverLog === undefined ? (found?.log ?? null) : hostPath(broker, serverLog),
     user: found?.user ?? null,
+    ...logSourcesOf(broker, found, settings),
+  }
+}
+
+/** Where a node's server log is read. It does not depend on the log directories, which may be unknown. */
+export function logSourcesOf(broker: number, found: NodeSettings['found'], settings: HostSettings): LogSources {
+  const { serverLog } = settings
+  // The unit's name passes through the host's shell, so only a plain name is used.
+  const unit = /^\w[\w@.-]*$/.exec(found?.unit ?? '')?.[0]
+  const journal = unit === undefined ? null : [...settings.hostPrefix, ...JOURNAL, unit]
+  return {
+    serverLog: serverLog === undefined ? (found?.log ?? null) : hostPath(broker, serverLog),
     logCommand: settings.serverLogCommand ?? ((serverLog ?? found?.log) == null ? journal : null),
     ...(found?.log != null && { otherLogs: { files: found.otherLogs, journal } }),
   }

@@ -124,6 +124,7 @@ export class ModelHosts extends Hosts {
         serverLog: null,
         logCommand: null,
       }),
+      logSourcesOf: async () => ({ serverLog: null, logCommand: null }),
       settingsOf: async () => ({ file: null, values: new Map(), overridden: [], isControllerOnly: false }),
       processOf: async (broker) => (world.broker(broker).isUp ? 'serving' : 'stopped'),
       stateOf: async (broker) => supervisedState(world, broker),

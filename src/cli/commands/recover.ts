@@ -23,7 +23,7 @@ import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
-import { holdUnreadNodes } from '../tasks/hold-unread-nodes.js'
+import { holdUnnamedNodes, holdUnreadNodes } from '../tasks/hold-unread-nodes.js'
 import { readWithOptions } from '../tasks/incident-options.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
@@ -58,7 +58,8 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   if (options.dryRun === true && options.takeBack === true) {
     throw new CliError(EXIT.usage, '--take-back changes the incident state, and does not go with --dry-run')
   }
-  return withOperator(context, options, (operator) => {
+  return withOperator(context, options, async (operator) => {
+    if (options.step === undefined) await holdUnnamedNodes(context, operator, options)
     const groups = groupFollowerOf(options, operator)
     return withSession(context, options, (session) => drive(context, session, operator, options), undefined, {
       groups,

@@ -32,11 +32,18 @@ export async function deploymentOf(context: CommandContext, options: GivenOption
   if (typeof place.docker !== 'string')
     context.output.note(`using ${connectionWords(found.options).join(' ')}: ${found.containers.join(', ')}`)
   for (const warning of found.warnings) context.output.note(`warning: ${warning}`)
+  if (found.unnamed.length > 0) await (await import('./unreached-nodes.js')).noteUnnamedNodes(context, found.unnamed)
   return found
 }
 
+/** Makes the next `deploymentOf` search again, after a change that shows more of the cluster. */
+export function forgetDeployment(context: CommandContext): void {
+  deployments.get(context)?.found.supervisor.close()
+  deployments.delete(context)
+}
+
 /** A profile that cannot be read is reported together with the other problems of the connection. */
-async function profileNamed(name: string): Promise<StoredProfile> {
+export async function profileNamed(name: string): Promise<StoredProfile> {
   return new Profiles(stateFolders().profiles).get(name, '--profile').catch(() => ({}))
 }
 

@@ -60,13 +60,7 @@ export class TargetGuard {
     if (own.length > 0) this.#ports = own.some(({ isRunning }) => isRunning) ? 'running' : 'stopped'
 
     const isNamedByPort = own.length > 0 && hasPublishedPorts !== true
-    if (deployment.doubt === null || isNamedByPort || confirmed.has(deployment)) return
-    const guess = `The cluster ${deployment.name} is only a guess, because ${deployment.doubt}.`
-    if (this.#writes && this.context.output.canAsk) {
-      this.context.output.note(guess)
-      await confirm(this.context, deployment.name, false)
-    } else this.#object(`${guess} If you mean it, give ${connectionWords(deployment.options).join(' ')}`)
-    confirmed.add(deployment)
+    if (!isNamedByPort) await settleDoubt(this.context, deployment, this.#writes)
   }
 
   /**
@@ -146,9 +140,24 @@ export class TargetGuard {
     return `${fact}, but the nodes of ${words} belong to ${foreign === null ? 'another cluster' : `cluster ${foreign}`}. ${advice}`
   }
 
-  /** Refuses a run that may write, and warns any other. */
   #object(text: string): void {
-    if (this.#writes) throw new RefusedError('otherCluster', text)
-    this.context.output.note(`warning: ${text}`)
+    object(this.context, text, this.#writes)
   }
+}
+
+/** Asks before a write to a cluster whose containers or pods were only guessed. @throws RefusedError, CliError */
+export async function settleDoubt(context: CommandContext, deployment: Deployment, writes: boolean): Promise<void> {
+  if (deployment.doubt === null || confirmed.has(deployment)) return
+  const guess = `The cluster ${deployment.name} is only a guess, because ${deployment.doubt}.`
+  if (writes && context.output.canAsk) {
+    context.output.note(guess)
+    await confirm(context, deployment.name, false)
+  } else object(context, `${guess} If you mean it, give ${connectionWords(deployment.options).join(' ')}`, writes)
+  confirmed.add(deployment)
+}
+
+/** Refuses a run that may write, and warns any other. */
+function object({ output }: CommandContext, text: string, writes: boolean): void {
+  if (writes) throw new RefusedError('otherCluster', text)
+  output.note(`warning: ${text}`)
 }

@@ -1,5 +1,8 @@
-import type { Hosts } from '../../hosts/hosts.js'
+import { type Hosts, localDisks } from '../../hosts/hosts.js'
+import type { UnnamedNode } from '../../hosts/supervisors/deployment.js'
 import { answeredWithin } from '../../lib/deadline.js'
+import { failureWithExit } from '../../recovery/drive/last-failure.js'
+import { readLastStartFromServerLog } from '../../recovery/drive/read-last-start.js'
 import { RestartTracker } from '../../recovery/supervision/restart-tracker.js'
 import { sightNode } from '../../recovery/supervision/sight-node.js'
 import { HOST_PATIENCE_MS } from '../../recovery/supervision/supervision-reader.js'
@@ -14,4 +17,24 @@ export async function noteUnreachedNodes({ output, interruption }: CommandContex
     return sighting === null ? [] : supervisedSentences(broker, new RestartTracker().after(sighting, Date.now(), null))
   })
   for (const sentence of (await interruption.whileReading(Promise.all(described))).flat()) output.note(sentence)
+}
+
+/** Warns of each node whose id is unknown, with the cause of its last failure and what would show the id. */
+export async function noteUnnamedNodes(
+  { output, interruption }: CommandContext,
+  nodes: readonly UnnamedNode[],
+): Promise<void> {
+  const described = nodes.map(async ({ state, logCommand, wayOn }) => {
+    const last = await readLastStartFromServerLog(localDisks, { serverLog: null, logCommand })
+    const failure = failureWithExit(typeof last === 'string' ? null : (last?.failureIfRetried ?? null), state.lastExit)
+    return [
+      `warning: Nothing shows the node id of ${state.name}.`,
+      failure?.text,
+      state.obstacle,
+      typeof wayOn === 'string' ? wayOn : 'The command recover offers to hold it, and then reads the id on its disk.',
+      ...state.marks.map(({ undo }) => `This program has changed it. To undo that by hand: ${undo}`),
+    ]
+  })
+  for (const sentences of await interruption.whileReading(Promise.all(described)))
+    output.note(sentences.filter(Boolean).join(' '))
 }

@@ -36,6 +36,27 @@ show_running_settings() {
   return 0
 }
 
+# Prints the node id and the path of each log directory in or below these folders, an empty line, and the settings in a
+# file. It runs in a pod.
+show_stored_node() {
+  local file="$1" dir
+  shift
+  for dir; do show_node_ids "${dir%/}" 2; done
+  echo
+  [ ! -r "$file" ] || { cat "$file" && echo; } | drop_credentials
+}
+
+# Searches so many levels below a folder. It does not descend into a log directory, which may have thousands of folders.
+show_node_ids() {
+  local dir="$1" levels="$2" line below
+  if [ -r "$dir/meta.properties" ]; then
+    line=$(grep -aE -m 1 '^(node|broker)\.id=[0-9]' "$dir/meta.properties" | tr -cd '0-9')
+    [ -z "$line" ] || printf '%s %s\n' "$line" "$dir"
+  elif [ "$levels" -gt 0 ]; then
+    for below in "$dir"/*/; do show_node_ids "${below%/}" $((levels - 1)); done
+  fi
+}
+
 # Copies a properties file without its comments and the values of its credentials, so that those never leave the pod.
 drop_credentials() {
   local line key is_continued='' is_dropped=''

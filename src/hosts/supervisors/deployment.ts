@@ -1,8 +1,9 @@
+import type { SupervisedState } from '../../kafka/cluster/supervision.js'
 import type { Endpoint } from '../../kafka/config/endpoint.js'
 import type { SupervisorOptions } from '../../kafka/config/host-settings.js'
 import type { Routes } from '../../kafka/config/routes.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import type { Supervisor } from '../supervisor.js'
+import type { Argv, NodeChange, Supervisor } from '../supervisor.js'
 
 /** A cluster that was found in Docker or Kubernetes, with all that a command needs to work on it. */
 export interface Deployment extends Routes {
@@ -16,12 +17,32 @@ export interface Deployment extends Routes {
   ownerOf?(server: Endpoint): Promise<ServerOwner>
   /** The names of its containers or pods. */
   readonly containers: readonly string[]
+  /** Those of them that `supervisor` does not list, since nothing shows their node id. */
+  readonly unnamed: readonly UnnamedNode[]
   readonly warnings: readonly string[]
   /** Names the network of its addresses, if that is not this machine's. */
   readonly network?: string
   readonly supervisor: Supervisor
   /** Absent if the supervisor has no permissions of its own. @throws HostError */
   checkPermissions?(): Promise<SupervisorPermission[]>
+}
+
+/** A container or pod that runs a node of unknown id. */
+export interface UnnamedNode {
+  readonly state: SupervisedState
+  /** Prints the end of its log. */
+  readonly logCommand: Argv
+  /** The hold after which its disk can show the id, or else a sentence that says what to do. */
+  readonly wayOn: NodeChange | string
+}
+
+/** The routes of a cluster in which no node id is known. Only servers that the operator names lead to it. */
+export function noRoutesTo(cluster: string): Routes {
+  return {
+    findBrokers() {
+      throw new InputFileError(`No node id of ${cluster} is known, so none of its nodes can be reached or read yet.`)
+    },
+  }
 }
 
 /** Whether an address is a published port of this cluster, or of another one under the same supervisor. */

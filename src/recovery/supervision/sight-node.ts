@@ -79,7 +79,7 @@ async function readProgress(
 ): Promise<Pick<NodeSighting, 'process' | 'logged' | 'isLoading' | 'undatedFailure'>> {
   // A pod whose container has exited gives no shell, but its log still shows why.
   const before = await disks.processOf(node).catch(nullIfUnreadable)
-  const log = await readServerLogEnd(disks, await disks.layoutOf(node))
+  const log = await readServerLogEnd(disks, await disks.logSourcesOf(node))
   const text = Buffer.isBuffer(log) ? String(log) : ''
   const logged = runsInServerLog(text)
   // A broker that began to load while its log was read would pass for one that was killed while it loaded.

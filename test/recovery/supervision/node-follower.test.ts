@@ -7,7 +7,7 @@ test('a slow host is asked again at once while it shows the hold that a start is
   let [nowMs, questions] = [0, 0]
   const disks = {
     processOf: async () => 'stopped',
-    layoutOf: async () => ({ serverLog: null }),
+    logSourcesOf: async () => ({ serverLog: null }),
     async stateOf() {
       nowMs += 2_000
       questions += 1

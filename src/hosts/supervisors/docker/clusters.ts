@@ -1,16 +1,18 @@
 import type { HostSettings } from '../../../kafka/config/host-settings.js'
 import { groupBy, linkedGroups } from '../../../lib/groups.js'
-import { APACHE, imageLayoutOf } from '../../image-layouts.js'
+import { APACHE, imageLayoutOf, settingsInVariables } from '../../image-layouts.js'
 import { isLoopback, quorumAddressesIn } from '../listeners.js'
 import { projectOf } from './compose-project.js'
 import { type Container, hostNamesOf } from './container.js'
-import { type DockerNode, readNode } from './node.js'
+import { type Candidate, type DockerNode, hasId, readCandidate, runsKafka } from './node.js'
 import { OWN_LABEL } from './own-containers.js'
 
 export interface DockerCluster {
   /** What --docker takes: the Compose project if this is its only cluster, and else the first container. */
   readonly name: string
   readonly nodes: readonly DockerNode[]
+  /** The containers whose node id is not known. */
+  readonly unnamed: readonly Container[]
 }
 
 /** Swarm and Kubernetes replace a container that is stopped, so theirs cannot be held. */
@@ -38,36 +40,50 @@ export async function findClusters(
   )
   const read = candidates
     .filter(({ container }) => meant.map(projectOf).includes(projectOf(container)))
-    .map(({ container, layout }) => readNode(container, layout, given))
-  const nodes = (await Promise.all(read)).filter((node) => node !== null)
+    .map(({ container, layout }) => readCandidate(container, layout, given))
+  const nodes = (await Promise.all(read)).filter((one) => isNode(one) || one.container.name === wanted)
   const clusters = [...groupBy(nodes, ({ container }) => projectOf(container))].flatMap(([project, members]) =>
     byQuorum(members.filter((node) => !isJob(node, members))).map((group, _, { length }) => ({
       name: (length === 1 && project) || (group[0]?.container.name ?? ''),
-      nodes: group,
+      nodes: group.filter(hasId),
+      unnamed: group.flatMap(({ id, container }) => (id === null ? container : [])),
     })),
   )
   const exact = clusters.filter((cluster) => cluster.name === wanted)
   return (exact.length > 0 ? exact : clusters)
-    .filter((cluster) => cluster.nodes.some(({ container }) => meant.includes(container)))
+    .filter((cluster) => containersOf(cluster).some((container) => meant.includes(container)))
     .sort((a, b) => a.name.localeCompare(b.name))
 }
 
+export function containersOf({ nodes, unnamed }: DockerCluster): Container[] {
+  return [...nodes.map(({ container }) => container), ...unnamed]
+}
+
+/** Every image with Kafka's files has a sample of the settings, so without an id only the command or the variables count. */
+function isNode(candidate: Candidate): boolean {
+  const variables = settingsInVariables(candidate.layout, candidate.container.environment)
+  const isSetUp =
+    /^(zookeeper\.connect|process\.roles)=/m.test(variables) && /^(advertised\.|listeners=)/m.test(variables)
+  return hasId(candidate) || isSetUp || runsKafka(candidate)
+}
+
 /** A job that formats a disk or creates topics may share a node's variables, but has a command of its own. */
-function isJob(node: DockerNode, others: readonly DockerNode[]): boolean {
-  const runsKafka = ({ container, layout }: DockerNode) => container.command.join(' ').includes(layout.runScript)
-  return !runsKafka(node) && others.some((other) => other.id === node.id && runsKafka(other) && follows(node, other))
+function isJob(node: Candidate, others: readonly Candidate[]): boolean {
+  const isModel = (other: Candidate) => other.id === (node.id ?? other.id) && runsKafka(other) && follows(node, other)
+  return !runsKafka(node) && others.some(isModel)
 }
 
 /**
  * Splits a project into clusters, each ordered by id. The cluster id cannot do that: Compose files copy it from one
  * example, and a wrong one is a fault to report.
  */
-function byQuorum(nodes: readonly DockerNode[]): DockerNode[][] {
-  return linkedGroups(nodes, follows).map((group) => group.sort((a, b) => a.id - b.id))
+function byQuorum(nodes: readonly Candidate[]): Candidate[][] {
+  const rankOf = ({ id }: Candidate): number => id ?? Number.MAX_SAFE_INTEGER
+  return linkedGroups(nodes, follows).map((group) => group.sort((a, b) => rankOf(a) - rankOf(b)))
 }
 
 /** Whether a node names the other one as a controller, or shares a controller or a ZooKeeper path with it. */
-function follows(node: DockerNode, other: DockerNode): boolean {
+function follows(node: Candidate, other: Candidate): boolean {
   const [own, theirs] = [quorumOf(node), quorumOf(other)]
   // If a whole project has lost its voters setting, only the distinct ids show that it is one cluster.
   if (own.length + theirs.length === 0) return node.id !== other.id && projectOf(node.container) !== ''
@@ -76,7 +92,7 @@ function follows(node: DockerNode, other: DockerNode): boolean {
   return own.some((address) => theirs.includes(address) || names.includes(address.replace(/:\d+$/, '')))
 }
 
-function quorumOf({ values, container }: DockerNode): string[] {
+function quorumOf({ values, container }: Candidate): string[] {
   const addresses = quorumAddressesIn(values)
   const loopback = container.hostConfig.NetworkMode === 'host' ? 'host' : container.id
   return addresses.map((address) => (isLoopback(address.replace(/:\d+.*/, '')) ? `${loopback} ${address}` : address))

@@ -6,17 +6,20 @@ import {
   chooseCluster,
   type Deployment,
   namingAdvice,
+  noRoutesTo,
   refuseSharedIds,
   type ServerOwner,
+  type UnnamedNode,
 } from '../deployment.js'
 import { allContainers, findDaemon } from './client.js'
-import { type DockerCluster, findClusters } from './clusters.js'
+import { containersOf, type DockerCluster, findClusters } from './clusters.js'
 import { type ComposeProject, composeProjectAt, projectOf } from './compose-project.js'
 import type { Container } from './container.js'
 import { brokersOf, publishes } from './endpoints.js'
 import { noVolumeText } from './node.js'
-import { OWN_LABEL, removeLeftovers } from './own-containers.js'
+import { logCommandOf, OWN_LABEL, removeLeftovers } from './own-containers.js'
 import { tunnelThroughEngine } from './relays.js'
+import { supervisedState } from './state.js'
 import { dockerSupervisor } from './supervisor.js'
 
 const OPTION = '--docker '
@@ -43,12 +46,23 @@ export async function findDeployment(
     options: { docker: cluster.name },
     doubt: proven.length === 0 && clusters.length === 1 ? doubtOf(cluster, project, all) : null,
     ownerOf: (server) => ownerOf(server, cluster, all, daemon.host),
-    containers: cluster.nodes.map(({ container }) => container.name),
+    containers: containersOf(cluster).map((container) => container.name),
+    unnamed: cluster.unnamed.map((container) => unnamedNodeOf(container, Date.now() + daemon.clockOffsetMs)),
     warnings: cluster.nodes.flatMap((node) => noVolumeText(node) ?? []),
     findBrokers: ({ protocol }) => brokersOf(cluster.nodes, protocol, daemon.host, all),
+    ...(cluster.nodes.length === 0 && noRoutesTo(cluster.name)),
     network: `docker/${daemon.host}`,
     tunnel: tunnelThroughEngine(cluster.nodes),
     supervisor: dockerSupervisor(cluster, daemon, given),
+  }
+}
+
+/** Docker copies files out of a stopped container too, so a hold would show nothing more. */
+function unnamedNodeOf(container: Container, daemonNow: number): UnnamedNode {
+  return {
+    state: supervisedState({ container, hold: null, twin: null }, null, daemonNow),
+    logCommand: logCommandOf(container),
+    wayOn: 'If its settings are not at the usual path, give --server-properties, with the path inside it.',
   }
 }
 
@@ -58,12 +72,11 @@ export async function findDeployment(
  * Outside every Compose project, --docker means the containers that are outside every project too. If all of those are
  * nodes of the cluster, nothing else can be meant. Any other one may be a broker whose image is not recognised.
  */
-function doubtOf({ nodes }: DockerCluster, project: ComposeProject | null, all: readonly Container[]): string | null {
+function doubtOf(cluster: DockerCluster, project: ComposeProject | null, all: readonly Container[]): string | null {
+  const own = containersOf(cluster)
   if (project !== null) return 'it was created from another folder or Compose file'
-  if (nodes.some(({ container }) => projectOf(container) !== '')) return 'this folder is not in its Compose project'
-  const other = all.find(
-    (one) => projectOf(one) === '' && !(OWN_LABEL in one.labels) && !nodes.some(({ container }) => container === one),
-  )
+  if (own.some((container) => projectOf(container) !== '')) return 'this folder is not in its Compose project'
+  const other = all.find((one) => projectOf(one) === '' && !(OWN_LABEL in one.labels) && !own.includes(one))
   return other === undefined ? null : `Docker has other containers, such as ${other.name}`
 }
 

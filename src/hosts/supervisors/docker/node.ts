@@ -6,9 +6,10 @@ import { logDirsIn, type NodeSettings, valuesIn } from '../../layout.js'
 import { fileIn } from './client.js'
 import { type Container, storageOf } from './container.js'
 
-/** A Kafka node in a container. Its settings include passwords, so they are never stored or printed. */
-export interface DockerNode {
-  readonly id: number
+/** A container that may run a Kafka node. Its settings include passwords, so they are never stored or printed. */
+export interface Candidate {
+  /** Null if neither its settings nor its disks give one. */
+  readonly id: number | null
   readonly container: Container
   readonly layout: ImageLayout
   /** The path of its settings in the container. */
@@ -16,20 +17,35 @@ export interface DockerNode {
   /** Its settings as a properties file, in ISO-8859-1. */
   readonly text: string
   readonly values: NodeSettings['values']
+  /** Set if only the defaults of a layout that the container may not have name its log directory. */
+  readonly hasGuessedDirs: boolean
+}
+
+export interface DockerNode extends Candidate {
+  readonly id: number
+}
+
+export function hasId(candidate: Candidate): candidate is DockerNode {
+  return candidate.id !== null
+}
+
+/** Whether the container's command is the one that starts Kafka in its layout. */
+export function runsKafka({ container, layout }: Pick<Candidate, 'container' | 'layout'>): boolean {
+  return container.command.join(' ').includes(layout.runScript)
 }
 
 /**
- * Reads a container's settings. Returns null if neither they nor its disk give a node id.
+ * Reads a container's settings.
  *
  * The generated file alone is not enough. A crash loop rewrites it at each start, so it may be read half written, and
  * a start that fails early leaves the image's sample file in its place. The variables therefore override it, unless
  * the image prefers a mounted file, or a command of the operator's may have changed them before the start.
  */
-export async function readNode(
+export async function readCandidate(
   container: Container,
   layout: ImageLayout,
   given: Partial<HostSettings>,
-): Promise<DockerNode | null> {
+): Promise<Candidate> {
   const variables = Buffer.from(settingsInVariables(layout, container.environment)).toString('latin1')
   const named = given.hostPrefix === undefined ? given.serverProperties : undefined
   const file =
@@ -41,11 +57,12 @@ export async function readNode(
   const variablesWin = named === undefined && layout.variablesWin && container.command.includes(layout.runScript)
   const defaults = layout.logDir === null ? '' : `log.dir=${layout.logDir}`
   const text = [defaults, ...(variablesWin ? [content, variables] : [variables, content])].join('\n\n')
-  const node = { container, layout, file, text, values: valuesIn(text, `${container.name}:${file}`) }
+  const hasGuessedDirs = content === null && !runsKafka({ container, layout }) && !/^log\.dirs?=/m.test(variables)
+  const node = { container, layout, file, text, values: valuesIn(text, `${container.name}:${file}`), hasGuessedDirs }
   const id = layout.isUnproven
     ? ((await idOnDisk(node)) ?? idInPlainVariable(container))
     : (nodeIdIn(node.values) ?? (await idOnDisk(node)))
-  return id === undefined ? null : { ...node, id }
+  return { ...node, id: id ?? null }
 }
 
 function idInPlainVariable({ environment }: Container): number | undefined {
@@ -53,22 +70,27 @@ function idInPlainVariable({ environment }: Container): number | undefined {
   return /^\d+$/.test(text) ? Number(text) : undefined
 }
 
-/** In ZooKeeper mode, a broker may have generated its id. */
-async function idOnDisk(node: Omit<DockerNode, 'id'>): Promise<number | undefined> {
-  const path = `${logDirsOf(node)[0]}/meta.properties`
-  return nodeIdIn(valuesIn((await fileIn(node.container, path)) ?? '', `${node.container.name}:${path}`))
+/** In ZooKeeper mode, a broker may have generated its id. Any of its directories may be the one that was emptied. */
+async function idOnDisk(node: Omit<Candidate, 'id'>): Promise<number | undefined> {
+  for (const path of logDirsOf(node).map((dir) => `${dir}/meta.properties`)) {
+    const id = nodeIdIn(valuesIn((await fileIn(node.container, path)) ?? '', `${node.container.name}:${path}`))
+    if (id !== undefined) return id
+  }
+  return undefined
 }
 
 /** The directory of the metadata log comes first. */
-export function logDirsOf({ container, values }: Omit<DockerNode, 'id'>): string[] {
+export function logDirsOf({ container, values }: Omit<Candidate, 'id'>): string[] {
   return logDirsIn(values, container.workingDir)
 }
 
 /** Says that a log directory is on no volume, where a helper would find it empty. Null if all are on volumes. */
-export function noVolumeText(node: DockerNode, dirs: readonly string[] = logDirsOf(node)): string | null {
+export function noVolumeText(node: DockerNode, givenDirs?: readonly string[]): string | null {
   const { container } = node
-  const dir = dirs.find((one) => storageOf(container, one) !== 'volume')
+  const dir = (givenDirs ?? logDirsOf(node)).find((one) => storageOf(container, one) !== 'volume')
   if (dir === undefined) return null
+  if (givenDirs === undefined && node.hasGuessedDirs)
+    return `The log directories of container ${container.name} are not known. Give --server-properties, with the path inside it.`
   const fact = `${dir} of container ${container.name} is on no volume, so this program cannot read it`
   return storageOf(container, dir) === 'memory'
     ? `${fact}. It is in memory, and a stop deletes its records.`

@@ -43,6 +43,11 @@ export function scriptCall(name: string, ...args: readonly string[]): Argv {
   return ['sh', '-c', scriptSource('hosts/scripts/docker.sh'), 'kafka-recovery', name, ...args]
 }
 
+/** Prints the end of a node's log, and then that of its twin. */
+export function logCommandOf(container: Container): Argv {
+  return scriptCall('show_container_logs', container.name, ownName(container, 'controller'))
+}
+
 /** The prefix of a shell on a container's volumes. */
 export function helperPrefix(container: Container): Argv {
   const { appArmorProfile, image } = container

@@ -12,8 +12,8 @@ import { planChange } from './changes.js'
 import { ANSWER_MS, type Daemon, inspectContainers, previousExitOf } from './client.js'
 import type { DockerCluster } from './clusters.js'
 import type { Container } from './container.js'
-import { type DockerNode, noVolumeText, readNode } from './node.js'
-import { helperPrefix, OWN_LABEL, ownName, scriptCall } from './own-containers.js'
+import { type DockerNode, hasId, noVolumeText, readCandidate } from './node.js'
+import { helperPrefix, logCommandOf, OWN_LABEL, ownName } from './own-containers.js'
 import { type NodeContainers, runIdOf, supervisedState } from './state.js'
 
 /** The containers of one cluster. @param given the operator's options, which replace what Docker shows */
@@ -36,9 +36,9 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
     if (now === undefined) throw new HostError(`Container ${name} no longer exists.`)
     const known = nodeOf(broker)
     const isSameRun = now.container.id === known.container.id && runIdOf(now.container) === runIdOf(known.container)
-    const read = isSameRun ? known : await readNode(now.container, known.layout, given)
+    const read = isSameRun ? known : await readCandidate(now.container, known.layout, given)
     // A file that a start is just rewriting names no node.
-    const node = read ?? (now.container.id === known.container.id ? known : null)
+    const node = hasId(read) ? read : now.container.id === known.container.id ? known : null
     if (node?.id !== broker) throw new HostError(`Container ${name} no longer runs node ${broker}.`)
     nodes.set(broker, { ...node, container: now.container })
     return { ...node, ...now }
@@ -49,8 +49,7 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
     if (given.hostPrefix !== undefined && !nodes.has(address.broker)) return own
     const node = nodeOf(address.broker)
     const { container } = node
-    const serverLogCommand = scriptCall('show_container_logs', container.name, ownName(container, 'controller'))
-    const access = { ...(own.serverLog === undefined && { serverLogCommand }), ...own }
+    const access = { ...(own.serverLog === undefined && { serverLogCommand: logCommandOf(container) }), ...own }
     return given.hostPrefix === undefined ? { ...access, hostPrefix: helperPrefix(container) } : access
   }
 

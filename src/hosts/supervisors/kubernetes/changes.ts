@@ -18,7 +18,7 @@ import {
 } from './held-pod.js'
 import { annotationsOfHold, annotationsOfRelease } from './hold-annotations.js'
 import { KubectlError, kubectlArgv, type Scope } from './kubectl.js'
-import { type KubernetesNode, logDirsOf, mountOf } from './node.js'
+import { claimPathsOf, type Described, type KubernetesNode, logDirsOf, mountOf } from './node.js'
 import { subPathText } from './own-containers.js'
 import { recoverLogs, runController } from './own-runs.js'
 import { imagePatch, PodEditor } from './pod-editor.js'
@@ -36,13 +36,8 @@ export function planChange(
 ): NodeChange | string {
   const perform = async (context: ChangeContext): Promise<void> => {
     const now = await readAgain()
-    const refusal = refusalOf(kind, now)
-    if (refusal !== null) throw new HostError(`${refusal}.`)
-    const editor =
-      now.pod && !now.pod.metadata.deletionTimestamp ? new PodEditor(scope, now, now.pod, readAgain, context) : null
+    const editor = editorOf(kind, scope, now, readAgain, context)
     if (editor !== null) await CHANGES[kind](editor)
-    else if (!isRelease(kind))
-      throw new HostError(`Pod ${now.name} is deleted. Run this again once its owner has created it.`)
     if (kind !== 'start' && kind !== 'restart') return
     await context.waitFor(async () => pendingStart(editor?.node ?? now, await readAgain()))
     // The helper of a pod that has waited for its machine or its volumes starts only now.
@@ -51,11 +46,35 @@ export function planChange(
   return refusalOf(kind, node) ?? { ...previewOf(kind, scope, node), perform }
 }
 
+/** Plans the hold of a pod whose node id is not known. No other change is made to such a pod. */
+export function planHold(scope: Scope, pod: Described, readAgain: () => Promise<Described>): NodeChange | string {
+  const perform = async (context: ChangeContext): Promise<void> => {
+    const editor = editorOf('hold', scope, await readAgain(), readAgain, context)
+    if (editor !== null) await hold(editor)
+  }
+  return refusalOf('hold', pod) ?? { ...previewOf('hold', scope, pod), perform }
+}
+
+/** Null if the pod is gone, and so needs no release. @throws HostError if the change is no longer possible */
+function editorOf<Node extends Described>(
+  kind: ChangeKind,
+  scope: Scope,
+  now: Node,
+  readAgain: () => Promise<Node>,
+  context: ChangeContext,
+): PodEditor<Node> | null {
+  const refusal = refusalOf(kind, now)
+  if (refusal !== null) throw new HostError(`${refusal}.`)
+  if (now.pod && !now.pod.metadata.deletionTimestamp) return new PodEditor(scope, now, now.pod, readAgain, context)
+  if (isRelease(kind)) return null
+  throw new HostError(`Pod ${now.name} is deleted. Run this again once its owner has created it.`)
+}
+
 function isRelease(kind: ChangeKind): boolean {
   return kind === 'start' || kind === 'release'
 }
 
-function refusalOf(kind: ChangeKind, node: KubernetesNode): string | null {
+function refusalOf(kind: ChangeKind, node: Described): string | null {
   if (isRelease(kind) && isHeld(node.pod)) return null
   const stranger = unknownOwnerOf(node)
   if (stranger !== null) {
@@ -65,9 +84,12 @@ function refusalOf(kind: ChangeKind, node: KubernetesNode): string | null {
   if (isRelease(kind)) return null
   if (node.pod === null && awaitsLowerOrdinal(node))
     return `Pod ${node.name} does not exist, and cannot be held. If you skip this step, it starts as soon as the pods before it are ready`
-  const unmounted = logDirsOf(node).find((dir) => mountOf(node, dir) === null)
+  // A container that has exited has lost its own files already, and only a helper can find the directories on its claims.
+  const isSought = (dir: string) =>
+    !isKnown(dir) && !containerStatusOf(node)?.state?.running && claimPathsOf(node).length > 0
+  const unmounted = logDirsOf(node).find((dir) => mountOf(node, dir) === null && !isSought(dir))
   if (unmounted !== undefined)
-    return `${unmounted} of pod ${node.name} is on no known volume, so a stop could delete its records`
+    return `${isKnown(unmounted) ? unmounted : 'The log directory'} of pod ${node.name} is on no known volume, so a stop could delete its records`
   if (kind !== 'startController') return null
   const [bound = [], advertised = []] = ['listeners', 'advertised.listeners'].map((key) =>
     listenersIn(node.values, key, true),
@@ -78,14 +100,14 @@ function refusalOf(kind: ChangeKind, node: KubernetesNode): string | null {
 }
 
 /** Another operator may react to a held pod in any way, also if it manages the pod through a StatefulSet. */
-function unknownOwnerOf(node: KubernetesNode): string | null {
+function unknownOwnerOf(node: Described): string | null {
   if (strimziClusterOf(node) !== undefined) return null
   const [above] = (node.owner ?? node.pod)?.metadata.ownerReferences ?? []
   if (above !== undefined) return `${above.kind} ${above.name}`
   return node.owner?.kind === 'StatefulSet' ? null : 'no StatefulSet'
 }
 
-function previewOf(kind: ChangeKind, scope: Scope, node: KubernetesNode): Omit<NodeChange, 'perform'> {
+function previewOf(kind: ChangeKind, scope: Scope, node: Described): Omit<NodeChange, 'perform'> {
   const { name, definition } = node
   const strimzi = strimziClusterOf(node)
   const held = [
@@ -106,7 +128,7 @@ function previewOf(kind: ChangeKind, scope: Scope, node: KubernetesNode): Omit<N
     hold: [...held, 'If a temporary controller or broker runs in the pod, it is stopped.'],
     release: [released],
     start: started,
-    startController: [...held, `Another ephemeral container runs node ${node.id} with the controller role only.`],
+    startController: [...held, `Another ephemeral container runs its node with the controller role only.`],
     restart: [...held, 'Then its image is restored.', ...started],
   }
   const paused = `Strimzi's reconciliation of ${strimzi} is paused for as long as one of its pods is held.`
@@ -144,7 +166,7 @@ const CHANGES: Record<ChangeKind, (editor: PodEditor) => Promise<void>> = {
  * a held one without end. Of the pod, the image is changed first and restored last, so that wherever a run is killed,
  * the next one finds a node that is down.
  */
-async function hold(editor: PodEditor): Promise<void> {
+async function hold(editor: PodEditor<Described>): Promise<void> {
   if (!isHeld(editor.pod)) {
     // A broker must not be stopped for work on its disks that a policy then prevents.
     await editor.checkAdmission('helper')
@@ -168,7 +190,7 @@ async function hold(editor: PodEditor): Promise<void> {
  * then starts Kafka, which would vote and lead until the grace period ends. So the signal is repeated, which does not
  * disturb a shutdown. A preStop hook has to finish before any signal, and only the kubelet knows when it has.
  */
-function awaitKafkaExit(editor: PodEditor): Promise<void> {
+function awaitKafkaExit(editor: PodEditor<Described>): Promise<void> {
   let signalledAtMs = performance.now()
   return editor.waitFor(async (node) => {
     if (!isHeld(node.pod)) throw undoneError(node)

@@ -2,7 +2,7 @@ import { batched } from '../../../lib/batched.js'
 import { HostError, nullIfUnreadable } from '../../files.js'
 import { Forwards } from './forwards.js'
 import type { Scope } from './kubectl.js'
-import { membersIn } from './members.js'
+import { membersNamed } from './members.js'
 import { type ObjectEvent, readEvents, readObjects } from './namespace.js'
 import { type KubernetesNode, setNameOf } from './node.js'
 import type { PodSettingsReader } from './settings-reader.js'
@@ -56,10 +56,10 @@ export class ClusterReader {
   async #readAll(ids: readonly number[]): Promise<(KubernetesNode | undefined)[]> {
     const objects = await readObjects(this.scope)
     const sets = [...this.#nodes.values()].map(setNameOf)
-    const members = membersIn(objects).filter((member) => sets.includes(setNameOf(member)))
+    const members = membersNamed(objects, sets)
     const isTroubled = members.map(containerStatusOf).some((status) => !status?.ready || status.restartCount > 0)
-    const [nodes, events] = await Promise.all([
-      this.settings.nodes(members),
+    const [{ nodes }, events] = await Promise.all([
+      this.settings.read(members),
       isTroubled ? readEvents(this.scope).catch(nullIfUnreadable) : null,
     ])
     const now = new Map<number, KubernetesNode>()

@@ -1,12 +1,12 @@
 import { linkedGroups } from '../../../lib/groups.js'
 import { isLoopback, quorumAddressesIn } from '../listeners.js'
+import { membersNamed } from './members.js'
 import { STRIMZI_CLUSTER_LABEL } from './namespace.js'
-import { type Member, type PodSettings, setNameOf } from './node.js'
+import { type Described, type Member, setNameOf } from './node.js'
+import type { Objects } from './objects.js'
 import { isKnown } from './variables.js'
 
 const RELEASE_LABEL = 'app.kubernetes.io/instance'
-
-type Described = Member & PodSettings
 
 interface PodCluster {
   /** Strimzi's name of the cluster, or else its Helm release if that has no other, or else its first set. */
@@ -42,6 +42,12 @@ export function findClusters(pods: readonly Described[], wanted: string | null):
     members.some((one) => one.name === wanted || setNameOf(one) === wanted),
   )
   return (exact.length > 0 ? exact : byMember).sort((a, b) => a.name.localeCompare(b.name))
+}
+
+/** The set or pod of this name as a cluster, on the operator's word alone. Empty if there is none. */
+export function clustersNamed(objects: Objects, name: string): PodCluster[] {
+  const members = membersNamed(objects, [name])
+  return members.slice(0, 1).map((first) => ({ name: setNameOf(first), members }))
 }
 
 /** Whether a set with these labels is of the Helm release of one of these pods. */

@@ -22,8 +22,15 @@ export function configMapNamesOf({ definition: { spec }, container }: Member): s
  * The settings that a pod's objects declare. A container that does not run allows no exec, and has lost the file that
  * it generated, so nothing else shows them in a crash loop.
  * @param namedFile the value of --server-properties
+ * @param generated the settings file as it was read from the pod's volume
  */
-export function declaredSettings(member: Member, namespace: string, maps: ConfigMaps, namedFile?: string): PodSettings {
+export function declaredSettings(
+  member: Member,
+  namespace: string,
+  maps: ConfigMaps,
+  namedFile?: string,
+  generated?: string,
+): PodSettings {
   const { container, layout } = member
   const read = (path: string): string | undefined => mountedFile(member, container, path, maps)
   const given = variablesOf(member, container, namespace, maps)
@@ -32,7 +39,7 @@ export function declaredSettings(member: Member, namespace: string, maps: Config
   const start = words.findIndex((word) => /kafka-server-start(\.sh)?$/.test(word))
   const ownFile = namedFile ?? (start < 0 ? undefined : words[start + 1])
   const paths = ownFile === undefined ? [layout.mountedFile, layout.settingsFile] : [ownFile]
-  const mounted = paths.map(read).find((text) => text !== undefined)
+  const mounted = paths.map(read).find((text) => text !== undefined) ?? generated
   const content = mounted ?? (layout === BITNAMI ? chartSettings(member, namespace, maps) : undefined)
   const isIgnored = ownFile !== undefined && mounted !== undefined
   const fromVariables = isIgnored ? '' : settingsInVariables(layout, variables)

@@ -3,10 +3,16 @@ import type { HostSettings } from '../../../kafka/config/host-settings.js'
 import { printable } from '../../../kafka/config/printable.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { nullIfUnreadable } from '../../files.js'
-import { STRIMZI } from '../../image-layouts.js'
-import { type ChooseCluster, chooseCluster, type Deployment, namingAdvice, refuseSharedIds } from '../deployment.js'
+import {
+  type ChooseCluster,
+  chooseCluster,
+  type Deployment,
+  namingAdvice,
+  noRoutesTo,
+  refuseSharedIds,
+} from '../deployment.js'
 import { ClusterReader } from './cluster-reader.js'
-import { findClusters, sharesRelease } from './clusters.js'
+import { clustersNamed, findClusters, sharesRelease } from './clusters.js'
 import { KubectlError, kubectlJson, type Scope } from './kubectl.js'
 import { kafkaContainerOf, membersIn } from './members.js'
 import { readObjects } from './namespace.js'
@@ -15,7 +21,9 @@ import type { Objects, Owner } from './objects.js'
 import { checkPermissions } from './permissions.js'
 import { routesTo } from './routes.js'
 import { PodSettingsReader } from './settings-reader.js'
+import { strimziClusterOf } from './strimzi-pause.js'
 import { kubernetesSupervisor } from './supervisor.js'
+import { unnamedNodeOf } from './unnamed-pods.js'
 
 /**
  * Finds the cluster that --kubernetes means.
@@ -58,39 +66,33 @@ async function deploymentIn(
   const objects = await readObjects(scope)
   const settings = new PodSettingsReader(scope, given.hostPrefix === undefined ? given.serverProperties : undefined)
   const pods = await settings.declared(membersIn(objects))
-  const all = findClusters(pods, null)
-  if (all.length === 0) throw new InputFileError(noNodeText(scope, objects))
-  const [place, option, fitting] = [placeText(scope), `--kubernetes ${namespace}/`, findClusters(pods, wanted)]
+  const [place, option] = [placeText(scope), `--kubernetes ${namespace}/`]
+  const [all, recognised] = [findClusters(pods, null), findClusters(pods, wanted)]
+  const fitting = recognised.length > 0 || wanted === null ? recognised : clustersNamed(objects, wanted)
+  if (all.length + fitting.length === 0) throw new InputFileError(noNodeText(scope, objects))
   if (fitting.length === 0)
     throw new InputFileError(`${place} has no Kafka cluster named ${wanted}: ${namingAdvice(option, all)}`)
   const { name, members } = await chooseCluster(fitting, { place, option }, choose)
   // A cluster without pods is not found, so the only one that is found need not be the only one of the namespace.
   const idle = idleSetsIn(objects).find(({ metadata }) => !sharesRelease(metadata.labels, members))
   const isGuess = idle !== undefined && wanted === null && fitting.length === 1
-  const nodes = await settings.nodes(members)
+  const { nodes, unnamed } = await settings.read(members)
   refuseSharedIds(nodes, 'Pods', '--kubernetes')
-  const unnamed = members.flatMap((member) =>
-    nodes.some((node) => node.name === member.name)
-      ? []
-      : `Neither the objects nor a running Kafka show the node id of pod ${member.name}. Follow docs/kubernetes.md for that pod.`,
-  )
-  if (nodes.length === 0) throw new InputFileError(unnamed[0])
   const cluster = new ClusterReader(scope, name, nodes, settings)
+  const isStrimzi = members.some(strimziClusterOf)
   const kubernetes = `${namespace}/${name}`
   return {
     name: context === null ? kubernetes : `${kubernetes} in ${context}`,
     options: { kubernetes, ...(context !== null && { kubeContext: context }) },
     doubt: isGuess ? `the namespace also has StatefulSet ${idle.metadata.name}, which is scaled to 0` : null,
-    containers: nodes.map((node) => node.name),
-    warnings: [...unnamed, ...nodes.flatMap((node) => noClaimText(node) ?? [])],
+    containers: [...nodes, ...unnamed].map((node) => node.name),
+    unnamed: unnamed.map((pod) => unnamedNodeOf(scope, pod, settings)),
+    warnings: nodes.flatMap((node) => noClaimText(node) ?? []),
     network: `${context ?? ''}/${namespace}`,
     ...routesTo(nodes, namespace, (id, port) => cluster.forwards.to(cluster.last(id).name, port)),
-    supervisor: kubernetesSupervisor(cluster, given),
-    checkPermissions: () =>
-      checkPermissions(
-        scope,
-        nodes.some(({ layout }) => layout === STRIMZI),
-      ),
+    ...(nodes.length === 0 && noRoutesTo(kubernetes)),
+    supervisor: kubernetesSupervisor(cluster, given, isStrimzi),
+    checkPermissions: () => checkPermissions(scope, isStrimzi),
   }
 }
 
@@ -108,7 +110,7 @@ function noNodeText(scope: Scope, objects: Objects): string {
   const [idle] = idleSetsIn(objects)
   const advice = idle
     ? `StatefulSet ${idle.metadata.name} is scaled to 0. To read its claims before a start, see docs/kubernetes.md.`
-    : 'Check the namespace, and "kubectl config get-contexts".'
+    : `If its image is not recognised, give --kubernetes ${scope.namespace}/POD. Check the namespace, and "kubectl config get-contexts".`
   return `${placeText(scope)} has no pod of a Kafka node. ${advice}`
 }
 

@@ -1,18 +1,34 @@
 import { UNCLEAN_SETTING } from '../../../kafka/cluster/override-requests.js'
 import { nodeIdIn } from '../../find-node.js'
 import { listOf } from '../../layout.js'
-import { type KubernetesNode, type Member, ordinalOf, type PodSettings, setNameOf } from './node.js'
+import {
+  claimPathsOf,
+  type Described,
+  type KubernetesNode,
+  logDirsOf,
+  type Member,
+  ordinalOf,
+  type PodSettings,
+  setNameOf,
+} from './node.js'
+import type { StoredNode } from './stored-node.js'
 import { isKnown, unknown } from './variables.js'
-
-type Described = Member & PodSettings
 
 const ID_KEYS = ['node.id', 'broker.id']
 
 /**
- * Completes a pod's declared settings from the running pods of its set. Returns null if nothing shows its node id.
+ * Completes a pod's declared settings from its volumes, and from the running pods of its set. The result has an `id` if
+ * anything shows that.
  * @param running pods with the settings that their Kafka was seen to run with. The pod's own earlier run may be one.
  */
-export function inferNode(pod: Described, running: readonly Described[]): KubernetesNode | null {
+export function inferNode(
+  declared: Described,
+  running: readonly Described[],
+  stored?: StoredNode,
+): Described & Partial<KubernetesNode> {
+  // Kafka needs one of these keys, so settings without them are completed by something that the objects do not show.
+  const hasMode = declared.values.has('process.roles') || declared.values.has('zookeeper.connect')
+  const pod = { ...declared, isComplete: declared.isComplete && hasMode }
   const own = running.filter(({ name }) => name === pod.name)
   const models = own.length > 0 ? own : running.filter((other) => setNameOf(other) === setNameOf(pod))
   const values = new Map(pod.values)
@@ -27,13 +43,32 @@ export function inferNode(pod: Described, running: readonly Described[]): Kubern
     const quorum = values.has('controller.quorum.bootstrap.servers') ? [] : ['controller.quorum.voters']
     for (const key of ['log.dir', UNCLEAN_SETTING, ...quorum]) values.set(key, values.get(key) ?? unknown(key))
   }
-  const declared = nodeIdIn(new Map([...values].filter(([, value]) => isKnown(value))))
+  const onlyDir = stored && onlyLogDirOf(pod, stored)
+  if (onlyDir !== undefined && !isKnown(values.get('log.dirs') ?? values.get('log.dir') ?? ''))
+    values.set('log.dirs', onlyDir)
+  const given = nodeIdIn(new Map([...values].filter(([, value]) => isKnown(value))))
+  // The disk may be that of another node, which is a fault to report, so it never overrules the settings.
+  const onDisk = given === undefined ? storedIdOf({ ...pod, values }, stored) : undefined
   // Bitnami's chart prefers the id on the disk to the one that it declares, which only the running pods show.
-  const id = (pod.isComplete ? declared : undefined) ?? voterIdOf(pod, values) ?? idByOrdinal(pod, models) ?? declared
-  if (id === undefined) return null
-  const keys = ID_KEYS.filter((key) => values.has(key))
+  const id =
+    (pod.isComplete ? given : undefined) ?? voterIdOf(pod, values) ?? onDisk ?? idByOrdinal(pod, models) ?? given
+  if (id === undefined) return { ...pod, values }
+  // With -1, a broker in ZooKeeper mode generates its id.
+  const keys = ID_KEYS.filter((key) => values.has(key) && values.get(key) !== '-1')
   for (const key of keys.length === 0 && values.has('process.roles') ? ['node.id'] : keys) values.set(key, String(id))
   return { ...pod, id, values }
+}
+
+/** The id in the pod's log directories, or anywhere on its claims if those are not known. Several ids show none. */
+export function storedIdOf(pod: Described, stored: StoredNode | undefined): number | undefined {
+  const dirs = logDirsOf(pod)
+  const ids = [...(stored?.ids ?? [])].flatMap(([dir, id]) => (dirs.includes(dir) || !dirs.every(isKnown) ? id : []))
+  return new Set(ids).size === 1 ? ids[0] : undefined
+}
+
+/** A second claim without meta.properties may be an emptied log directory, which must not be overlooked. */
+function onlyLogDirOf(pod: Member, { ids }: StoredNode): string | undefined {
+  return ids.size === 1 && claimPathsOf(pod).length === 1 ? [...ids.keys()][0] : undefined
 }
 
 /** A directory or an advertised address may be computed from the model's number, in a way that is not known. */

@@ -1,18 +1,40 @@
 import { APACHE, BITNAMI, CONFLUENT, type ImageLayout, STRIMZI } from '../../image-layouts.js'
-import { commandOf, type Member } from './node.js'
+import { commandOf, type Member, setNameOf } from './node.js'
 import type { Container, Objects, Owner, PodDefinition } from './objects.js'
 
 /** The pods that may run a Kafka node, and those that their owners have yet to create. Only their settings prove it. */
 export function membersIn(objects: Objects): Member[] {
+  return placesIn(objects).flatMap((place) => {
+    const kafka = kafkaContainerOf(place.definition.spec)
+    return kafka === null ? [] : { ...place, ...kafka }
+  })
+}
+
+/** The pods of the sets that are known to run nodes, whatever their image. A pod's name stands for its set. */
+export function membersNamed(objects: Objects, names: readonly string[]): Member[] {
+  const places = placesIn(objects)
+  const sets = [...names, ...places.filter(({ name }) => names.includes(name)).map(setNameOf)]
+  return places
+    .filter((place) => sets.includes(setNameOf(place)))
+    .flatMap((place) => {
+      const { spec } = place.definition
+      const kafka =
+        kafkaContainerOf(spec) ?? likeliestOf(spec.containers.map((container) => ({ container, layout: APACHE })))
+      return kafka === null ? [] : { ...place, ...kafka }
+    })
+}
+
+type KafkaContainer = Pick<Member, 'container' | 'layout'>
+
+function placesIn(objects: Objects): Omit<Member, keyof KafkaContainer>[] {
   const defined = objects.owners.flatMap((owner) => definitionsOf(owner).map((definition) => ({ owner, definition })))
   const pods = objects.pods.filter(({ metadata }) => !metadata.ownerReferences?.some(({ kind }) => kind === 'Job'))
   const names = new Set([...defined.map(({ definition }) => definition), ...pods].map(({ metadata }) => metadata.name))
-  return [...names].flatMap((name): Member[] => {
+  return [...names].flatMap((name) => {
     const pod = pods.find(({ metadata }) => metadata.name === name) ?? null
     const wanted = defined.find(({ definition }) => definition.metadata.name === name)
     const definition = pod ?? wanted?.definition
-    const kafka = definition && kafkaContainerOf(definition.spec)
-    return definition && kafka ? [{ name, pod, owner: wanted?.owner ?? null, definition, ...kafka, objects }] : []
+    return definition ? { name, pod, owner: wanted?.owner ?? null, definition, objects } : []
   })
 }
 
@@ -36,12 +58,16 @@ function definitionsOf(owner: Owner): PodDefinition[] {
   })
 }
 
-/** A sidecar may share the broker's variables or volumes, so a container with a broker's usual name comes first. */
-export function kafkaContainerOf({ containers }: PodDefinition['spec']): Pick<Member, 'container' | 'layout'> | null {
+export function kafkaContainerOf({ containers }: PodDefinition['spec']): KafkaContainer | null {
   const found = containers.flatMap((container) => {
     const layout = layoutOf(container)
     return layout === null ? [] : { container, layout }
   })
+  return likeliestOf(found)
+}
+
+/** A sidecar may share the broker's variables or volumes, so a container with a broker's usual name comes first. */
+function likeliestOf(found: readonly KafkaContainer[]): KafkaContainer | null {
   return found.find(({ container }) => /(kafka|broker)$/.test(container.name)) ?? found[0] ?? null
 }
 
@@ -56,7 +82,9 @@ function layoutOf(container: Container): ImageLayout | null {
   if (byCommand !== undefined) return byCommand
   const variable = NODE_VARIABLE.exec([command, ...env.map(({ name }) => name)].join(' '))
   if (variable?.[1] !== undefined || mounts('/bitnami/kafka')) return BITNAMI
-  const isBrokerImage = /(^|\/)(kafka|cp-kafka|cp-server)([:@][^/]*)?$/.test(image)
+  // Kafka's image also has ZooKeeper, whose pods have claims as well.
+  const isBrokerImage =
+    /(^|\/)(kafka|cp-kafka|cp-server)([:@][^/]*)?$/.test(image) && !/zookeeper[-_](server-start|run)/.test(command)
   const runsKafka = variable !== null || mounts('/mnt/shared/config') || command.includes('kafka-server-start')
   if (!runsKafka && !isBrokerImage) return null
   if (command.includes(CONFLUENT.runScript) || /\bcp-(kafka|server)\b/.test(image)) return CONFLUENT

@@ -29,7 +29,10 @@ export interface PodSettings {
   readonly isComplete: boolean
 }
 
-export interface KubernetesNode extends Member, PodSettings {
+/** A member with its settings, which need not show its node id. */
+export interface Described extends Member, PodSettings {}
+
+export interface KubernetesNode extends Described {
   readonly id: number
 }
 
@@ -44,7 +47,7 @@ export function ordinalOf({ name }: Member): number {
 }
 
 /** The name of the pod's set or Deployment. It comes from the pod's name, since a set can be deleted without its pods. */
-export function setNameOf({ name, definition }: Member): string {
+export function setNameOf({ name, definition }: Pick<Member, 'name' | 'definition'>): string {
   return name.replace(definition.metadata.labels?.['pod-template-hash'] ? /(-[^-]+){2}$/ : /-\d+$/, '')
 }
 
@@ -68,12 +71,23 @@ export function mountOf({ definition, container }: Pick<Member, 'definition' | '
 }
 
 /** The directory of the metadata log comes first. */
-export function logDirsOf({ values, container }: KubernetesNode): string[] {
+export function logDirsOf({ values, container }: Described): string[] {
   return logDirsIn(values, container.workingDir ?? '/')
 }
 
+/** The paths at which the container mounts a whole claim. */
+export function claimPathsOf(member: Member): string[] {
+  return (member.container.volumeMounts ?? []).flatMap((mount) =>
+    !isPartial(mount) && mountOf(member, mount.mountPath)?.volume?.persistentVolumeClaim ? mount.mountPath : [],
+  )
+}
+
+export function isPartial({ subPath, subPathExpr }: NonNullable<Container['volumeMounts']>[number]): boolean {
+  return Boolean(subPath || subPathExpr)
+}
+
 /** Says that a log directory may not outlast its pod. Null if all do. */
-export function noClaimText(node: KubernetesNode, dirs: readonly string[] = logDirsOf(node)): string | null {
+export function noClaimText(node: Described, dirs: readonly string[] = logDirsOf(node)): string | null {
   for (const dir of dirs) {
     const { volume } = mountOf(node, dir) ?? {}
     if (volume !== undefined && !volume.emptyDir && !volume.ephemeral) continue

@@ -1,29 +1,24 @@
 import { posix } from 'node:path'
 import { asControllerOnly } from '../../controller-only.js'
+import { nodeIdIn } from '../../find-node.js'
 import { listenersIn } from '../../layout.js'
 import { TWIN_SETTINGS } from '../../node-process.js'
 import { originalImageOf, ownScriptCall, type Purpose } from './held-pod.js'
-import { commandOf, type KubernetesNode, logDirsOf, mountOf } from './node.js'
+import { commandOf, type Described, isPartial, logDirsOf, mountOf } from './node.js'
 import type { Container } from './objects.js'
 
 /** An ephemeral container may not mount a part of a volume, so it gets such a volume whole, below this folder. */
 const WHOLE_VOLUMES = '/mnt/kafka-recovery'
 const MEMORY_VARIABLE = 'RECOVERY_MEMORY_LIMIT'
 
-type Mount = NonNullable<Container['volumeMounts']>[number]
-
-export function isPartial({ subPath, subPathExpr }: Mount): boolean {
-  return Boolean(subPath || subPathExpr)
-}
-
 /** Says that a helper would miss a log directory. Null if it has them all. */
-export function subPathText(node: KubernetesNode): string | null {
+export function subPathText(node: Described): string | null {
   const dir = logDirsOf(node).find((one) => (pathOnVolume(node, one) ?? one) !== one)
   return dir === undefined ? null : `${dir} of pod ${node.name} is on a subPath, which no ephemeral container may mount`
 }
 
 /** It has the security context of the Kafka container, so it passes every level of Pod Security that the pod passes. */
-export function ownContainer(node: KubernetesNode, purpose: Purpose, name: string): Container {
+export function ownContainer(node: Described, purpose: Purpose, name: string): Container {
   const { securityContext, workingDir, envFrom, volumeMounts = [] } = node.container
   const command = commandOf(node.container)
   const partial = new Set(volumeMounts.filter(isPartial).map((mount) => mount.name))
@@ -44,7 +39,7 @@ export function ownContainer(node: KubernetesNode, purpose: Purpose, name: strin
   }
 }
 
-const CALLS: Record<Purpose, (node: KubernetesNode) => [name: string, ...args: string[]]> = {
+const CALLS: Record<Purpose, (node: Described) => [name: string, ...args: string[]]> = {
   helper: () => ['run_pod_helper'],
   controller(node) {
     const { startScript, variablePrefix, mountedFile } = node.layout
@@ -58,7 +53,7 @@ const CALLS: Record<Purpose, (node: KubernetesNode) => [name: string, ...args: s
       TWIN_SETTINGS,
       variablePrefix ?? '',
       ...files,
-      `${roles}node.id=${node.id}`,
+      `${roles}node.id=${nodeIdIn(node.values)}`,
     ]
   },
   loader({ values }) {
@@ -68,7 +63,7 @@ const CALLS: Record<Purpose, (node: KubernetesNode) => [name: string, ...args: s
 }
 
 /** Where an ephemeral container finds a file of the Kafka container. Null if it has only the image's sample there. */
-function pathOnVolume(node: KubernetesNode, path: string): string | null {
+export function pathOnVolume(node: Described, path: string): string | null {
   const found = mountOf(node, path)
   return found && (isPartial(found.mount) ? posix.join(WHOLE_VOLUMES, found.mount.name, found.inVolume) : path)
 }

@@ -14,8 +14,7 @@ import {
   undoneError,
 } from './held-pod.js'
 import { kubectlArgv, kubectlJson } from './kubectl.js'
-import { logDirsOf } from './node.js'
-import { isPartial } from './own-containers.js'
+import { isPartial, logDirsOf } from './node.js'
 import type { PodEditor } from './pod-editor.js'
 import { isKnown } from './variables.js'
 

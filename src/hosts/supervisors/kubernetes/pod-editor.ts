@@ -3,7 +3,7 @@ import type { ChangeContext, PendingChange } from '../../supervisor.js'
 import { liveContainersOf, nextNameOf, ownContainersOf, ownScriptCall, type Purpose } from './held-pod.js'
 import type { AnnotationChanges } from './hold-annotations.js'
 import { KubectlError, kubectl, type Scope } from './kubectl.js'
-import type { KubernetesNode, Member } from './node.js'
+import type { Described, KubernetesNode, Member } from './node.js'
 import type { Pod } from './objects.js'
 import { ownContainer } from './own-containers.js'
 import { STARTING_REASONS } from './state.js'
@@ -19,18 +19,18 @@ export function imagePatch({ name, container }: Member, image: string, metadata?
 }
 
 /** The writes to one pod. Each change of the object names its uid, so that none can reach a successor of the same name. */
-export class PodEditor {
+export class PodEditor<Node extends Described = KubernetesNode> {
   /** @param node is renewed by every write and wait, as is `pod` */
   constructor(
     readonly scope: Scope,
-    public node: KubernetesNode,
+    public node: Node,
     public pod: Pod,
-    private readonly readAgain: () => Promise<KubernetesNode>,
+    private readonly readAgain: () => Promise<Node>,
     readonly context: ChangeContext,
   ) {}
 
   /** Reads the pod again until `pending` returns null. @throws HostError if the pod is deleted meanwhile */
-  waitFor(pending: (node: KubernetesNode) => PendingChange | null | Promise<PendingChange | null>): Promise<void> {
+  waitFor(pending: (node: Node) => PendingChange | null | Promise<PendingChange | null>): Promise<void> {
     return this.context.waitFor(async () => pending(await this.#refresh()))
   }
 
@@ -128,11 +128,11 @@ export class PodEditor {
     return name
   }
 
-  async #refresh(): Promise<KubernetesNode> {
+  async #refresh(): Promise<Node> {
     const node = await this.readAgain()
     if (node.pod?.metadata.uid !== this.pod.metadata.uid || node.pod.metadata.deletionTimestamp)
       throw new HostError(
-        `Something else has deleted pod ${node.name}, so node ${node.id} is not held. Pause what deletes it, and run this again.`,
+        `Something else has deleted pod ${node.name}, so it is not held. Pause what deletes it, and run this again.`,
       )
     this.node = node
     this.pod = node.pod

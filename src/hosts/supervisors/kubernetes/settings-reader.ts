@@ -2,13 +2,15 @@ import { nullIfUnreadable } from '../../files.js'
 import { nodeIdIn } from '../../find-node.js'
 import { valuesIn } from '../../layout.js'
 import { configMapNamesOf, declaredSettings } from './declared-settings.js'
-import { inferNode } from './inferred-settings.js'
+import { shellContainerOf } from './held-pod.js'
+import { inferNode, storedIdOf } from './inferred-settings.js'
 import { kubectl, type Scope } from './kubectl.js'
 import { type ConfigMaps, readConfigMaps } from './namespace.js'
-import type { KubernetesNode, Member, PodSettings } from './node.js'
+import { type Described, type KubernetesNode, logDirsOf, type Member } from './node.js'
 import { scriptCall } from './script.js'
 import { allowsExec, containerStatusOf, runIdOf } from './state.js'
-import { unknown } from './variables.js'
+import { parseStoredNode, type StoredNode, storedNodeArgs } from './stored-node.js'
+import { isKnown, unknown } from './variables.js'
 
 /** An exec hangs if the pod's machine has just failed. The declared settings then have to do. */
 const EXEC_MS = 15_000
@@ -18,7 +20,9 @@ export class PodSettingsReader {
   #configMaps: ConfigMaps = new Map()
   readonly #declaredRuns = new Map<string, string>()
   readonly #askedRuns = new Map<string, string>()
-  readonly #running = new Map<string, Member & PodSettings>()
+  readonly #askedVolumes = new Map<string, string>()
+  readonly #stored = new Map<string, StoredNode>()
+  readonly #running = new Map<string, Described>()
 
   /** @param namedFile the value of --server-properties */
   constructor(
@@ -27,32 +31,61 @@ export class PodSettingsReader {
   ) {}
 
   /** Reads objects only, and runs nothing in a pod. */
-  async declared(members: readonly Member[]): Promise<(Member & PodSettings)[]> {
+  async declared(members: readonly Member[]): Promise<Described[]> {
     const changed = members.filter((member) => this.#declaredRuns.get(member.name) !== stageOf(member))
     const read = await readConfigMaps(this.scope, changed.flatMap(configMapNamesOf))
     this.#configMaps = new Map([...this.#configMaps, ...read])
     for (const member of changed) this.#declaredRuns.set(member.name, stageOf(member))
-    return members.map((member) => ({
-      ...member,
-      ...declaredSettings(member, this.scope.namespace, this.#configMaps, this.namedFile),
-    }))
+    return members.map((member) => this.#describe(member))
   }
 
-  /** The members whose node id is known, ordered by it. */
-  async nodes(members: readonly Member[]): Promise<KubernetesNode[]> {
+  #describe(member: Member, stored?: StoredNode): Described {
+    const { namespace } = this.scope
+    return { ...member, ...declaredSettings(member, namespace, this.#configMaps, this.namedFile, stored?.settings) }
+  }
+
+  /** The members whose node id is known, ordered by it, and the others. */
+  async read(members: readonly Member[]): Promise<{ nodes: KubernetesNode[]; unnamed: Described[] }> {
     const [declared] = await Promise.all([this.declared(members), ...members.map((member) => this.#ask(member))])
-    const nodes = declared.flatMap((pod) => {
-      const running = this.#running.get(pod.name)
-      const id = nodeIdIn(running?.values)
-      if (running === undefined || id === undefined || runIdOf(running) !== runIdOf(pod))
-        return inferNode(pod, [...this.#running.values()]) ?? []
-      // A ConfigMap may have gained settings since the start, which Kafka does not use yet.
-      const unread = [...pod.values].filter(
-        ([key]) => key === 'cluster.id' || running.values.get(key) === unknown('withheld'),
-      )
-      return { ...pod, id, file: running.file, values: new Map([...running.values, ...unread]) }
-    })
-    return nodes.sort((a, b) => a.id - b.id)
+    const pods = await Promise.all(
+      declared.map(async (pod) => {
+        const known = this.#completed(pod)
+        if (known.id !== undefined && known.isComplete && logDirsOf(known).every(isKnown)) return known
+        await this.#askVolumes(known)
+        const stored = this.#stored.get(pod.name)
+        return this.#completed(this.#describe(pod, stored), stored)
+      }),
+    )
+    return {
+      nodes: pods.flatMap(({ id, ...pod }) => (id === undefined ? [] : { ...pod, id })).sort((a, b) => a.id - b.id),
+      unnamed: pods.filter(({ id }) => id === undefined),
+    }
+  }
+
+  #completed(pod: Described, stored?: StoredNode): ReturnType<typeof inferNode> {
+    const running = this.#running.get(pod.name)
+    const id = running && (nodeIdIn(running.values) ?? storedIdOf(running, stored))
+    if (running === undefined || id === undefined || runIdOf(running) !== runIdOf(pod))
+      return inferNode(pod, [...this.#running.values()], stored)
+    // A ConfigMap may have gained settings since the start, which Kafka does not use yet.
+    const unread = [...pod.values].filter(
+      ([key]) => key === 'cluster.id' || running.values.get(key) === unknown('withheld'),
+    )
+    return { ...pod, id, file: running.file, values: new Map([...running.values, ...unread]), isComplete: true }
+  }
+
+  /** Asks each container once. What the volumes have shown stays known while the pod restarts. */
+  async #askVolumes(pod: Described): Promise<void> {
+    const [args, stage] = [storedNodeArgs(pod), `${stageOf(pod)} ${shellContainerOf(pod)}`]
+    if (args === null || this.#askedVolumes.get(pod.name) === stage) return
+    this.#askedVolumes.set(pod.name, stage)
+    const output = await this.#exec(args)
+    if (output !== null) this.#stored.set(pod.name, parseStoredNode(output))
+  }
+
+  async #exec(args: readonly string[]): Promise<string | null> {
+    const output = await kubectl(this.scope, args, { timeoutMs: EXEC_MS }).catch(nullIfUnreadable)
+    return output?.toString('latin1') ?? null
   }
 
   async #ask(member: Member): Promise<void> {
@@ -60,8 +93,7 @@ export class PodSettingsReader {
     if (!allowsExec(member) || this.#askedRuns.get(name) === stageOf(member)) return
     this.#askedRuns.set(name, stageOf(member))
     const args = ['exec', name, '-c', container.name, '--', ...scriptCall('show_running_settings', '/proc')]
-    const output = await kubectl(this.scope, args, { timeoutMs: EXEC_MS }).catch(nullIfUnreadable)
-    const [file, ...lines] = output?.toString('latin1').split('\n') ?? []
+    const [file, ...lines] = (await this.#exec(args))?.split('\n') ?? []
     if (file)
       this.#running.set(name, {
         ...member,

@@ -3,7 +3,7 @@ import type { NodeMark } from '../../../kafka/cluster/supervision.js'
 import { isHeld } from './held-pod.js'
 import { kubectl, kubectlArgv, kubectlJson, type Scope } from './kubectl.js'
 import { STRIMZI_CLUSTER_LABEL } from './namespace.js'
-import type { Member } from './node.js'
+import type { Described, Member } from './node.js'
 import type { PodEditor } from './pod-editor.js'
 
 const KAFKAS = 'kafkas.kafka.strimzi.io'
@@ -26,7 +26,7 @@ function readKafka(scope: Scope, name: string) {
 }
 
 /** Pauses Strimzi, whose roller deletes a pod that does not answer. A pause that someone else has set stays theirs. */
-export async function pauseStrimzi(editor: PodEditor): Promise<void> {
+export async function pauseStrimzi(editor: PodEditor<Described>): Promise<void> {
   const [{ scope }, name] = [editor, strimziClusterOf(editor.node)]
   if (name === undefined) return
   const before = (await readKafka(scope, name)).metadata.annotations[PAUSE] ?? ''

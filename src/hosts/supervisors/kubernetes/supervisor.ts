@@ -5,20 +5,24 @@ import { nullIfUnreadable } from '../../files.js'
 import { keyOf } from '../../key.js'
 import type { FoundNode } from '../../layout.js'
 import { filledSettings } from '../../prefix.js'
-import type { NodeAddress, Supervisor } from '../../supervisor.js'
+import type { Argv, NodeAddress, Supervisor } from '../../supervisor.js'
 import { planChange } from './changes.js'
 import type { ClusterReader } from './cluster-reader.js'
 import { isHeld, isHoldInEffect, lastOwnRunOf, liveContainersOf, shellContainerOf, undoneError } from './held-pod.js'
 import { withOwnChanges } from './held-state.js'
-import { ANSWER_MS, kubectlArgv } from './kubectl.js'
-import type { KubernetesNode } from './node.js'
+import { ANSWER_MS, kubectlArgv, type Scope } from './kubectl.js'
+import type { KubernetesNode, Member } from './node.js'
 import { subPathText } from './own-containers.js'
 import { scriptCall } from './script.js'
 import { allowsExec, supervisedState } from './state.js'
-import { pauseMarksOf, strimziClusterOf } from './strimzi-pause.js'
+import { pauseMarksOf } from './strimzi-pause.js'
 
 /** The pods of one cluster. @param given the operator's options, which replace what Kubernetes shows */
-export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<HostSettings>): Supervisor {
+export function kubernetesSupervisor(
+  cluster: ClusterReader,
+  given: Partial<HostSettings>,
+  isStrimzi: boolean,
+): Supervisor {
   const { scope } = cluster
   const has = (broker: number): boolean => cluster.ids.includes(broker)
 
@@ -27,9 +31,8 @@ export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<Host
     if (given.hostPrefix !== undefined && !has(address.broker)) return own
     const node = cluster.last(address.broker)
     const { name, container } = node
-    const logs = kubectlArgv(scope, 'logs', name, '-c', (lastOwnRunOf(node) ?? container).name, '--tail', '5000')
     return {
-      ...(own.serverLog === undefined && { serverLogCommand: scriptCall('show_pod_logs', ...logs) }),
+      ...(own.serverLog === undefined && { serverLogCommand: logCommandOf(scope, node) }),
       ...own,
       ...(given.hostPrefix === undefined && {
         hostPrefix: kubectlArgv(scope, 'exec', '-i', name, '-c', shellContainerOf(node) ?? container.name, '--'),
@@ -40,7 +43,7 @@ export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<Host
   return {
     key: keyOf(['kubernetes', scope, cluster.name, given]),
     shellStartMs: ANSWER_MS,
-    ...(cluster.ids.some((id) => strimziClusterOf(cluster.last(id))) && { risk: 'untestedStrimzi' }),
+    ...(isStrimzi && { risk: 'untestedStrimzi' }),
     findNodes: async () => cluster.ids.map((broker) => ({ broker, host: cluster.last(broker).name })),
     accessTo,
     holdGivesShell: true,
@@ -89,6 +92,12 @@ export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<Host
     },
     close: () => cluster.forwards.stop(),
   }
+}
+
+/** Prints the end of the log of the container that has last run Kafka in the pod. */
+export function logCommandOf(scope: Scope, member: Member): Argv {
+  const { name } = lastOwnRunOf(member) ?? member.container
+  return scriptCall('show_pod_logs', ...kubectlArgv(scope, 'logs', member.name, '-c', name, '--tail', '5000'))
 }
 
 /** Null if the image chooses the user. The files of a volume belong to `fsGroup`, so that group decides about access. */

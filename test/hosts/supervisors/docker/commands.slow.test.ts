@@ -58,8 +58,38 @@ test('an unknown image is a node if its disk says so, under the id on that disk'
   expect([containers, await supervisor.findNodes()]).toMatchObject([['broker'], [{ broker: 1001 }]])
 })
 
-test('the cause of a crash loop is shown although the logs are on no volume', async () => {
-  const node = container('kafka', '/etc/kafka/docker/run', 'KAFKA_NODE_ID=1')
+test('the id is found in any log directory', async () => {
+  mkdirSync(path('second'))
+  writeFileSync(path('second/meta.properties'), 'version=0\nbroker.id=1002\n')
+  replay([container('broker', '/entrypoint.sh', home('two', `${path('emptied')},${path('second')}`))], { shells: '' })
+  expect(await (await findDeployment('shop', {}, async () => null)).supervisor.findNodes()).toMatchObject([
+    { broker: 1002 },
+  ])
+})
+
+test.each(['KAFKA_NODE_ID=1', 'KAFKA_CFG_NODE_ID=1'])(
+  'a layout that is guessed from %s raises no alarm',
+  async (id) => {
+    replay([container('kafka', '/own.sh', id)])
+    expect((await findDeployment('shop', {}, async () => null)).warnings).toEqual([
+      expect.stringContaining('are not known'),
+    ])
+  },
+)
+
+const SET_UP = [
+  'KAFKA_HOME=/nonexistent',
+  'KAFKA_ZOOKEEPER_CONNECT=zk.invalid:2181',
+  'KAFKA_ADVERTISED_HOST_NAME=kafka',
+]
+
+test.each([
+  ['the logs are on no volume', 'shop', '/etc/kafka/docker/run', ['KAFKA_NODE_ID=1']],
+  ['a known image has no id', 'shop', '/etc/confluent/docker/run', []],
+  ['an unknown image has no id', 'shop', '/own.sh', SET_UP],
+  ['only its name makes the container a node', 'kafka', '/own.sh', []],
+])('the cause of a crash loop is shown although %s', async (_, name, command, variables) => {
+  const node = container('kafka', command, ...variables)
   const State = { ...node.State, Running: true, Status: 'restarting' }
   const logs = [
     '[2020-01-01 00:00:00,000] INFO [BrokerServer id=1] Transition from SHUTDOWN to STARTING (kafka.server.BrokerServer)',
@@ -67,5 +97,5 @@ test('the cause of a crash loop is shown although the logs are on no volume', as
     'java.lang.IllegalStateException: a cause of our own',
   ].join('\n')
   replay([{ ...node, State }], { logs })
-  expect(unwrapped((await recovery('status', '--docker', 'shop')).stderr)).toContain('a cause of our own')
+  expect(unwrapped((await recovery('status', '--docker', name)).stderr)).toContain('a cause of our own')
 })

@@ -32,7 +32,7 @@ it.each([
   ['if [ -f /a ]; then export KAFKA_NODE_ID=1; else export KAFKA_NODE_ID=2; fi', undefined],
   ['echo KAFKA_NODE_ID=1', undefined],
 ])('the script %j gives the third pod the id %s', (script, id) => {
-  expect(inferNode(brokers(script)[2]!, [])?.id).toBe(id)
+  expect(inferNode(brokers(script)[2]!, []).id).toBe(id)
 })
 
 it.each([
@@ -44,7 +44,7 @@ it.each([
     inferNode(
       pods[2]!,
       ids.map((one, index) => running(pods[index]!, { 'node.id': one })),
-    )?.id,
+    ).id,
   ).toBe(id)
 })
 
@@ -55,7 +55,7 @@ it.each([
 ])('the computed directory %s of a running pod gives the third pod %s', (dir, expected) => {
   const pods = brokers('export KAFKA_LOG_DIRS=$(cat /dirs)')
   const node = inferNode(pods[2]!, [running(pods[0]!, { 'node.id': '10', 'log.dirs': dir })])
-  expect(logDirsOf(node!).find(isKnown)).toBe(expected)
+  expect(logDirsOf(node).find(isKnown)).toBe(expected)
 })
 
 it('does not take a computed list of voters for a quorum of one', () => {
@@ -66,7 +66,7 @@ it('does not take a computed list of voters for a quorum of one', () => {
 
 it('assumes no default for settings that a Secret may hold', () => {
   const container = { envFrom: [{ secretRef: { name: 'settings' } }] }
-  const node = inferNode(described(confluent('shop', { container, settings: { 'log.dirs': '' } }))[0]!, [])!
+  const node = inferNode(described(confluent('shop', { container, settings: { 'log.dirs': '' } }))[0]!, [])
   expect(noClaimText(node)).toContain('do not show its log directories')
   expect(node.values.get('unclean.leader.election.enable')).toContain('${')
 })
@@ -80,6 +80,6 @@ it("reads the file and the overrides of the operator's own command", () => {
       file: 'log.dirs=/tmp/a',
     }),
   ])
-  const node = inferNode(pod!, [])!
+  const node = inferNode(pod!, [])
   expect([node.id, noClaimText(node)]).toEqual([71, expect.stringContaining('/tmp/a of pod kafka-1 is on no lasting')])
 })

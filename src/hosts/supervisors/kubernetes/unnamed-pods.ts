@@ -1,0 +1,30 @@
+import { HostError } from '../../files.js'
+import type { UnnamedNode } from '../deployment.js'
+import { planHold } from './changes.js'
+import { shellContainerOf } from './held-pod.js'
+import { withOwnChanges } from './held-state.js'
+import type { Scope } from './kubectl.js'
+import { membersNamed } from './members.js'
+import { readObjects } from './namespace.js'
+import type { Described } from './node.js'
+import type { PodSettingsReader } from './settings-reader.js'
+import { allowsExec, supervisedState } from './state.js'
+import { logCommandOf } from './supervisor.js'
+
+/** A pod whose node id nothing shows. In a crash loop its volumes can be read only once it is held, by its name. */
+export function unnamedNodeOf(scope: Scope, pod: Described, settings: PodSettingsReader): UnnamedNode {
+  async function readAgain(): Promise<Described> {
+    const members = membersNamed(await readObjects(scope), [pod.name]).filter(({ name }) => name === pod.name)
+    const { nodes, unnamed } = await settings.read(members)
+    const [now] = [...nodes, ...unnamed]
+    if (now === undefined) throw new HostError(`Pod ${pod.name} no longer exists.`)
+    return now
+  }
+  const isReadable = allowsExec(pod) || shellContainerOf(pod) !== undefined
+  const hold = isReadable || pod.pod === null ? null : planHold(scope, pod, readAgain)
+  return {
+    state: withOwnChanges(supervisedState(pod, [], Date.now()), scope, pod, Date.now()),
+    logCommand: logCommandOf(scope, pod),
+    wayOn: typeof hold === 'string' ? `${hold}.` : (hold ?? 'Follow docs/kubernetes.md for that pod.'),
+  }
+}
