@@ -17,6 +17,8 @@ export interface ImageLayout {
   readonly variablesWin: boolean
   /** The log directory that the image sets if the operator names none. */
   readonly logDir: string | null
+  /** The script with which `runScript` makes key and trust stores, and their folder. Each run gives them a new password. */
+  readonly stores?: readonly [script: string, folder: string]
   /** The container may only have Kafka's files, as one of Kafka Connect has, so its settings prove no node. */
   readonly isUnproven?: true
 }
@@ -60,6 +62,7 @@ export const STRIMZI: ImageLayout = {
   variablePrefix: null,
   variablesWin: false,
   logDir: null,
+  stores: ['/opt/kafka/kafka_tls_prepare_certificates.sh', '/tmp/kafka'],
 }
 
 /**

@@ -81,11 +81,21 @@ show_variable_settings() {
   done
 }
 
+# Makes the key and trust stores as Strimzi's start script does. Those of an earlier run have a password that is lost.
+prepare_stores() {
+  local script="$1" folder="$2"
+  [ -x "$script" ] || return 0
+  CERTS_STORE_PASSWORD=$(head -c 4096 /dev/urandom | LC_ALL=C tr -dc A-Za-z0-9 | cut -c 1-32)
+  export CERTS_STORE_PASSWORD
+  rm -rf "$folder" && mkdir -p "$folder" && (cd "${script%/*}" && "$script")
+}
+
 # Runs the node as a controller only. Its settings are joined here, so that those from Secrets never leave the pod.
 run_pod_controller() {
   local start_script="$1" prefix="$3" mounted="$4" generated="$5" roles="$6"
   pod_settings="$2"
   await_start_request
+  prepare_stores "${7:-}" "${8:-}" || return
   (
     umask 077
     {

@@ -42,7 +42,7 @@ export function ownContainer(node: Described, purpose: Purpose, name: string): C
 const CALLS: Record<Purpose, (node: Described) => [name: string, ...args: string[]]> = {
   helper: () => ['run_pod_helper'],
   controller(node) {
-    const { startScript, variablePrefix, mountedFile } = node.layout
+    const { startScript, variablePrefix, mountedFile, stores = [] } = node.layout
     // Where variables win, the file must not be read again after them.
     const generated = node.layout.variablesWin && node.file === mountedFile ? '' : node.file
     const roles = asControllerOnly('', { ...node, overridden: [], isControllerOnly: false }, logDirsOf(node)[0] ?? '')
@@ -54,6 +54,7 @@ const CALLS: Record<Purpose, (node: Described) => [name: string, ...args: string
       variablePrefix ?? '',
       ...files,
       `${roles}node.id=${nodeIdIn(node.values)}`,
+      ...stores,
     ]
   },
   loader({ values }) {
