@@ -62,6 +62,8 @@ export interface NodeChange {
   readonly notes: readonly string[]
   /** Set if the operator has not asked for this supervisor, so that only a person may approve the change. */
   readonly needsPerson?: true
+  /** Asks the supervisor whether it would admit the change, and changes nothing. @throws InputFileError in one line */
+  verify?(): Promise<void>
   /** @throws InputFileError in one line */
   perform(context: ChangeContext): Promise<void>
 }

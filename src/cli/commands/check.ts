@@ -33,7 +33,14 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = async (cont
     const disks = brokerDiskAccess(connected.hosts, assessment)
     const onHosts = (connected.hosts.key === null ? [] : snapshot.brokers).map((broker) => {
       const host = lastKnownHostname(broker.id, assessment.reading, assessment.incident.progress)
-      return checkHost(disks, snapshot, { ...broker, host }, connected.repairCommands, connected.hosts.supervisor)
+      return checkHost(
+        disks,
+        snapshot,
+        { ...broker, host },
+        connected.repairCommands,
+        connected.hosts.supervisor,
+        readOnly,
+      )
     })
     const hosts = (await context.interruption.whileReading(Promise.all(onHosts))).flat()
     if (output.json)

@@ -57,7 +57,9 @@ export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context
   if (deployment !== null) noteWait(context, `Connecting to ${deployment.name}`)
   const name = options.profile
   const profile = name === undefined ? null : await new Profiles(stateFolders().profiles).get(name, '--profile')
-  return whileConnected(context, options, (connected) =>
+  const connect =
+    deployment === null ? whileConnected : (await import('../tasks/hold-unread-nodes.js')).whileConnectedOrHeld
+  return connect(context, options, (connected) =>
     consoleOn(context, connected, options, placeOf(connected, options, profile)),
   )
 }

@@ -2,6 +2,7 @@ import { abortLines } from '../../assessment/consumers/impact-lines.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
 import type { IncidentTotals } from '../../incident/totals.js'
+import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { previewDryRun } from '../../recovery/drive/ceremony.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
@@ -29,6 +30,7 @@ import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
 import { failsForOutcome, recoverExit } from '../tasks/recover-exit.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
+import { noteHolds } from '../tasks/unreached-nodes.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly dryRun?: boolean
@@ -61,7 +63,14 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   return withOperator(context, options, async (operator) => {
     if (options.step === undefined) await holdUnnamedNodes(context, operator, options)
     const groups = groupFollowerOf(options, operator)
-    return withSession(context, options, (session) => drive(context, session, operator, options), undefined, {
+    const use = (session: Session): Promise<number> =>
+      drive(context, session, operator, options).catch(async (error: unknown) => {
+        // The session itself describes each node if no broker answers.
+        if (context.interruption.exit === null && !(error instanceof NoBrokerReachableError))
+          await noteHolds(context, session.target.hosts)
+        throw error
+      })
+    return withSession(context, options, use, undefined, {
       groups,
       hostPatienceMs: HOST_PATIENCE_MS.performed,
     })

@@ -19,6 +19,19 @@ export async function noteUnreachedNodes({ output, interruption }: CommandContex
   for (const sentence of (await interruption.whileReading(Promise.all(described))).flat()) output.note(sentence)
 }
 
+export const RELEASE_RISK =
+  'Released nodes restart in any order. One with a damaged or emptied log can then lead, and the others truncate their records.'
+
+/** Prints the commands that undo what a run leaves behind when it cannot go on. */
+export async function noteHolds({ output, interruption }: CommandContext, hosts: Hosts): Promise<void> {
+  const described = (await hosts.supervisor.findNodes()).map(async ({ broker, host }) => {
+    const state = await answeredWithin(HOST_PATIENCE_MS.shown, hosts.disks(() => host).stateOf(broker))
+    return supervisedSentences(broker, { marks: state?.marks ?? [] })
+  })
+  const sentences = (await interruption.whileReading(Promise.all(described))).flat()
+  for (const sentence of sentences.length === 0 ? [] : [...sentences, RELEASE_RISK]) output.note(sentence)
+}
+
 /** Warns of each node whose id is unknown, with the cause of its last failure and what would show the id. */
 export async function noteUnnamedNodes(
   { output, interruption }: CommandContext,

@@ -8,6 +8,7 @@ import { assumedText } from '../../hosts/layout.js'
 import { pathWord } from '../../hosts/shell.js'
 import type { Supervisor } from '../../hosts/supervisor.js'
 import { isChange, withCommands } from '../../hosts/supervisors/commands.js'
+import { verifyRecovery } from '../../hosts/supervisors/preflight.js'
 import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
@@ -31,6 +32,7 @@ export async function checkHost(
   { id: broker, host, state }: Broker,
   commands: RepairCommands | null,
   supervisor: Supervisor,
+  readOnly = false,
 ): Promise<HostCheck[]> {
   const checks: HostCheck[] = []
   const test = async (name: HostCheck['name'], run: () => Promise<Result>): Promise<boolean> => {
@@ -72,7 +74,8 @@ export async function checkHost(
       if (change === null) return [null, isFound && supervised === null ? `${byHand}. No systemd unit runs it` : byHand]
       if (typeof change === 'string') return [null, `${byHand}. ${change}`]
       const optIn = change.needsPerson ? '; an unattended run needs --systemd' : ''
-      return [true, `through ${supervised?.name ?? 'its supervisor'}${optIn}`]
+      const limit = name === 'stop' && !readOnly ? await verifyRecovery(supervisor, disks, place) : null
+      return [true, `through ${supervised?.name ?? 'its supervisor'}${optIn}${limit === null ? '' : `. ${limit}`}`]
     })
   }
   return checks

@@ -17,7 +17,7 @@ if [ "$verb" = exec ]; then
 else
   PATH=${PATH#*:} kubectl "$@" || exit
 fi
-case "$verb $7" in
-*dryRun*) ;;
+case "$verb $*" in
+replace*dryRun* | patch*--dry-run=server*) ;;
 exec* | patch* | replace* | delete* | annotate*) [ ! -e "$folder/mortal" ] || echo "$verb" >"$folder/killed" ;;
 esac

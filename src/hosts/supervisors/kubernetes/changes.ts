@@ -22,6 +22,7 @@ import { claimPathsOf, type Described, type KubernetesNode, logDirsOf, mountOf }
 import { subPathText } from './own-containers.js'
 import { recoverLogs, runController } from './own-runs.js'
 import { imagePatch, PodEditor } from './pod-editor.js'
+import { verifyController, verifyHoldable } from './preflight.js'
 import { awaitsLowerOrdinal, isReplaceable } from './replacement.js'
 import { allowsExec, containerStatusOf, hasCondition } from './state.js'
 import { pauseStrimzi, resumeStrimzi, strimziClusterOf } from './strimzi-pause.js'
@@ -43,7 +44,7 @@ export function planChange(
     // The helper of a pod that has waited for its machine or its volumes starts only now.
     if (editor !== null && !isHeld(editor.pod)) await editor.stop('helper')
   }
-  return refusalOf(kind, node) ?? { ...previewOf(kind, scope, node), perform }
+  return refusalOf(kind, node) ?? { ...previewOf(kind, scope, node), verify: verifierOf(kind, scope, node), perform }
 }
 
 /** Plans the hold of a pod whose node id is not known. No other change is made to such a pod. */
@@ -52,7 +53,16 @@ export function planHold(scope: Scope, pod: Described, readAgain: () => Promise<
     const editor = editorOf('hold', scope, await readAgain(), readAgain, context)
     if (editor !== null) await hold(editor)
   }
-  return refusalOf('hold', pod) ?? { ...previewOf('hold', scope, pod), perform }
+  return refusalOf('hold', pod) ?? { ...previewOf('hold', scope, pod), verify: verifierOf('hold', scope, pod), perform }
+}
+
+/** A pod that does not exist cannot be tested. Its change says so when it is performed. */
+function verifierOf(kind: ChangeKind, scope: Scope, node: Described): () => Promise<void> {
+  return async () => {
+    const { pod } = node
+    if (pod === null || isRelease(kind)) return
+    await (kind === 'startController' ? verifyController : verifyHoldable)({ scope, node, pod })
+  }
 }
 
 /** Null if the pod is gone, and so needs no release. @throws HostError if the change is no longer possible */
@@ -151,6 +161,7 @@ const CHANGES: Record<ChangeKind, (editor: PodEditor) => Promise<void>> = {
     if (!(await replace(editor))) await release(editor)
   },
   async startController(editor) {
+    await verifyController(editor)
     await hold(editor)
     await editor.stop('loader')
     await runController(editor)
@@ -168,8 +179,7 @@ const CHANGES: Record<ChangeKind, (editor: PodEditor) => Promise<void>> = {
  */
 async function hold(editor: PodEditor<Described>): Promise<void> {
   if (!isHeld(editor.pod)) {
-    // A broker must not be stopped for work on its disks that a policy then prevents.
-    await editor.checkAdmission('helper')
+    await verifyHoldable(editor)
     // The helper of an earlier hold would pass for proof that the kubelet has seen this one.
     await editor.stop('controller', 'loader', 'helper')
     await pauseStrimzi(editor)

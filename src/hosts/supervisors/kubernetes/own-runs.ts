@@ -1,4 +1,3 @@
-import { z } from 'zod'
 import { propertyText } from '../../controller-only.js'
 import { HostError, nullIfUnreadable } from '../../files.js'
 import { BITNAMI } from '../../image-layouts.js'
@@ -13,16 +12,14 @@ import {
   shellContainerOf,
   undoneError,
 } from './held-pod.js'
-import { kubectlArgv, kubectlJson } from './kubectl.js'
+import { kubectlArgv } from './kubectl.js'
 import { isPartial, logDirsOf } from './node.js'
 import type { PodEditor } from './pod-editor.js'
+import { requirePublishedName } from './preflight.js'
 import { isKnown } from './variables.js'
-
-const serviceSchema = z.object({ spec: z.object({ publishNotReadyAddresses: z.boolean().optional() }) }).nullable()
 
 /** Runs a held node as a controller only. */
 export async function runController(editor: PodEditor): Promise<void> {
-  await requirePublishedName(editor)
   const lines = [...editor.node.values]
     .filter(([, value]) => isKnown(value))
     .map(([key, value]) => `${key}=${propertyText(value)}\n`)
@@ -78,17 +75,4 @@ async function startKafka(editor: PodEditor, purpose: 'controller' | 'loader', s
   if (!isHoldInEffect(editor.node)) throw undoneError(editor.node)
   await editor.call(name, ['request_start'], `${settings}#end\n`)
   return name
-}
-
-/** A held pod is never ready, and by default only ready pods have a name in DNS. */
-async function requirePublishedName({ scope, pod, node }: PodEditor): Promise<void> {
-  const { subdomain } = pod.spec
-  const voters = node.values.get('controller.quorum.voters') ?? node.values.get('controller.quorum.bootstrap.servers')
-  if (subdomain === undefined || voters?.includes(`.${subdomain}`) === false) return
-  const args = ['get', 'service', subdomain, '--ignore-not-found']
-  const service = await kubectlJson(scope, args, serviceSchema)
-  if (service === null || service.spec.publishNotReadyAddresses === true) return
-  throw new HostError(
-    `The other voters cannot find the held pod ${node.name}. Set publishNotReadyAddresses to true in service ${subdomain}, which restarts nothing, and run this again.`,
-  )
 }

@@ -8,6 +8,8 @@ interface Permission extends Pick<SupervisorPermission, 'purpose' | 'access'> {
   readonly resource: string
   readonly verbs: readonly string[]
   readonly needsOnlyOne?: true
+  /** The verb without which a hold could be neither used nor undone, and that no dry run of the hold tests. */
+  readonly verbOfHold?: string
 }
 
 /**
@@ -29,7 +31,13 @@ export const PERMISSIONS: readonly Permission[] = [
   { resource: 'events', verbs: ['list'], purpose: 'to see failed probes and mounts', access: 'read' },
   { resource: 'pods/log', verbs: ['get'], purpose: 'to see why a start failed', access: 'read' },
   { resource: 'pods/portforward', verbs: ['create'], purpose: 'to connect to Kafka', access: 'read' },
-  { resource: 'pods/exec', verbs: ['get', 'create'], purpose: 'to read the disks', access: 'read' },
+  {
+    resource: 'pods/exec',
+    verbs: ['get', 'create'],
+    verbOfHold: 'create',
+    purpose: 'to read the disks',
+    access: 'read',
+  },
   { resource: 'pods', verbs: ['patch'], purpose: 'to hold and start a node', access: 'write' },
   { resource: 'pods', verbs: ['delete'], purpose: 'to start a held node in a new pod', access: 'write' },
   {
@@ -47,14 +55,31 @@ export const PERMISSIONS: readonly Permission[] = [
     purpose: 'to see a pause of Strimzi',
     access: 'read',
   },
-  { group: 'kafka.strimzi.io', resource: 'kafkas', verbs: ['patch'], purpose: 'to pause Strimzi', access: 'write' },
+  {
+    group: 'kafka.strimzi.io',
+    resource: 'kafkas',
+    verbs: ['patch'],
+    verbOfHold: 'patch',
+    purpose: 'to pause Strimzi',
+    access: 'write',
+  },
 ]
 
+/** The names of the permissions that a hold needs beyond its own writes, and that the operator lacks. @throws HostError */
+export async function missingForHold(scope: Scope, isStrimzi: boolean): Promise<string[]> {
+  const needed = PERMISSIONS.flatMap((one) => (one.verbOfHold ? { ...one, verbs: [one.verbOfHold] } : []))
+  return (await checkPermissions(scope, isStrimzi, needed)).flatMap(({ name, granted }) => (granted ? [] : name))
+}
+
 /** Asks the API server what the operator may do, as `kubectl auth can-i` does. It stores no review. @throws HostError */
-export async function checkPermissions(scope: Scope, isStrimzi: boolean): Promise<SupervisorPermission[]> {
-  const wanted = PERMISSIONS.filter(({ group }) => isStrimzi || !group?.endsWith('strimzi.io')).flatMap((permission) =>
-    permission.verbs.map((verb) => ({ ...permission, verb })),
-  )
+export async function checkPermissions(
+  scope: Scope,
+  isStrimzi: boolean,
+  permissions = PERMISSIONS,
+): Promise<SupervisorPermission[]> {
+  const wanted = permissions
+    .filter(({ group }) => isStrimzi || !group?.endsWith('strimzi.io'))
+    .flatMap((permission) => permission.verbs.map((verb) => ({ ...permission, verb })))
   const items = wanted.map(({ group, resource: path, verb }) => {
     const [resource, subresource] = path.split('/')
     const resourceAttributes = { namespace: scope.namespace, group, resource, subresource, verb }

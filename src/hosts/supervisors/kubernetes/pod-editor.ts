@@ -18,6 +18,65 @@ export function imagePatch({ name, container }: Member, image: string, metadata?
   ]
 }
 
+/** A pod that exists, as it was last read. */
+export interface PodTarget {
+  readonly scope: Scope
+  readonly node: Described
+  readonly pod: Pod
+}
+
+/** The arguments of kubectl that change the image of this pod, and of no successor. */
+export function imageChange({ node, pod }: PodTarget, image: string, annotations: AnnotationChanges): string[] {
+  return imagePatch(node, image, { uid: pod.metadata.uid, annotations })
+}
+
+function urlOf({ namespace }: Scope, { name }: Member): string {
+  return `/api/v1/namespaces/${namespace}/pods/${name}`
+}
+
+/**
+ * Adds one of this program's containers, and returns its name.
+ *
+ * Variables can hold passwords, so they go through stdin, from which every kubectl takes a `replace`. The server reads
+ * only the list of ephemeral containers from it, and refuses a list that lacks one. So no resource version is needed,
+ * which each report of the kubelet would outdate.
+ *
+ * A Role for `kubectl debug` allows only a patch, which only a recent kubectl sends to this subresource.
+ */
+export async function addContainer(
+  { scope, node, pod: now }: PodTarget,
+  purpose: Purpose,
+  isDryRun = false,
+): Promise<string> {
+  const { metadata, spec } = now
+  const name = nextNameOf(now, purpose)
+  const ephemeralContainers = [...(spec.ephemeralContainers ?? []), ownContainer(node, purpose, name)]
+  const pod = {
+    ...now,
+    metadata: { ...metadata, resourceVersion: undefined },
+    spec: { ...spec, ephemeralContainers },
+  }
+  const args = [
+    'replace',
+    '--raw',
+    `${urlOf(scope, node)}/ephemeralcontainers${isDryRun ? '?dryRun=All' : ''}`,
+    '-f',
+    '-',
+  ]
+  await kubectl(scope, args, { input: JSON.stringify(pod) }).catch(async (refusal: unknown) => {
+    if (!(refusal instanceof KubectlError) || refusal.reason !== 'Forbidden') throw refusal
+    const patch = ['patch', 'pod', node.name, '--subresource=ephemeralcontainers', '--patch-file=/dev/stdin']
+    const input = JSON.stringify({
+      metadata: { uid: metadata.uid },
+      spec: { ephemeralContainers: ephemeralContainers.slice(-1) },
+    })
+    await kubectl(scope, patch.concat(isDryRun ? '--dry-run=server' : []), { input, needsPipe: true }).catch(() =>
+      Promise.reject(refusal),
+    )
+  })
+  return name
+}
+
 /** The writes to one pod. Each change of the object names its uid, so that none can reach a successor of the same name. */
 export class PodEditor<Node extends Described = KubernetesNode> {
   /** @param node is renewed by every write and wait, as is `pod` */
@@ -35,23 +94,20 @@ export class PodEditor<Node extends Described = KubernetesNode> {
   }
 
   async setImage(image: string, annotations: AnnotationChanges): Promise<void> {
-    await kubectl(this.scope, imagePatch(this.node, image, { uid: this.pod.metadata.uid, annotations }))
+    await kubectl(this.scope, imageChange(this, image, annotations))
     await this.#refresh()
   }
 
   async delete(): Promise<void> {
     const options = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid: this.pod.metadata.uid } }
-    await kubectl(this.scope, ['delete', '--raw', this.#url, '-f', '-'], { input: JSON.stringify(options) })
-  }
-
-  /** Changes nothing. @throws HostError if the permissions or an admission policy forbid such a container */
-  async checkAdmission(purpose: Purpose): Promise<void> {
-    await this.#add(purpose, true)
+    await kubectl(this.scope, ['delete', '--raw', urlOf(this.scope, this.node), '-f', '-'], {
+      input: JSON.stringify(options),
+    })
   }
 
   /** Adds a container unless the pod has a live one for this purpose, and returns its name. */
   async ensure(purpose: Purpose): Promise<string> {
-    return liveContainersOf(this.node, [purpose])[0]?.name ?? this.#add(purpose)
+    return liveContainersOf(this.node, [purpose])[0]?.name ?? addContainer(this, purpose)
   }
 
   awaitRunning(name: string): Promise<void> {
@@ -91,41 +147,6 @@ export class PodEditor<Node extends Described = KubernetesNode> {
         return { text: `${text} It does not answer.` }
       }
     })
-  }
-
-  get #url(): string {
-    return `/api/v1/namespaces/${this.scope.namespace}/pods/${this.node.name}`
-  }
-
-  /**
-   * Variables can hold passwords, so they go through stdin, from which every kubectl takes a `replace`. The server reads
-   * only the list of ephemeral containers from it, and refuses a list that lacks one. So no resource version is needed,
-   * which each report of the kubelet would outdate.
-   *
-   * A Role for `kubectl debug` allows only a patch, which only a recent kubectl sends to this subresource.
-   */
-  async #add(purpose: Purpose, isDryRun = false): Promise<string> {
-    const { metadata, spec } = this.pod
-    const name = nextNameOf(this.pod, purpose)
-    const ephemeralContainers = [...(spec.ephemeralContainers ?? []), ownContainer(this.node, purpose, name)]
-    const pod = {
-      ...this.pod,
-      metadata: { ...metadata, resourceVersion: undefined },
-      spec: { ...spec, ephemeralContainers },
-    }
-    const args = ['replace', '--raw', `${this.#url}/ephemeralcontainers${isDryRun ? '?dryRun=All' : ''}`, '-f', '-']
-    await kubectl(this.scope, args, { input: JSON.stringify(pod) }).catch(async (refusal: unknown) => {
-      if (!(refusal instanceof KubectlError) || refusal.reason !== 'Forbidden') throw refusal
-      const patch = ['patch', 'pod', this.node.name, '--subresource=ephemeralcontainers', '--patch-file=/dev/stdin']
-      const input = JSON.stringify({
-        metadata: { uid: metadata.uid },
-        spec: { ephemeralContainers: ephemeralContainers.slice(-1) },
-      })
-      await kubectl(this.scope, patch.concat(isDryRun ? '--dry-run=server' : []), { input, needsPipe: true }).catch(
-        () => Promise.reject(refusal),
-      )
-    })
-    return name
   }
 
   async #refresh(): Promise<Node> {

@@ -1,9 +1,6 @@
 import { expect, test } from 'vitest'
 import { Hosts } from '../../../../src/hosts/hosts.js'
-import { ownFolder } from '../../../cli/harness.js'
 import { playNamespace, type Scene } from './played-namespace.js'
-
-ownFolder()
 
 const META = 'version=0\nbroker.id=100ORDINAL\ncluster.id=AAAAAAAAAAAAAAAAAAAAAQ\n'
 const ZOOKEEPER = { KAFKA_ZOOKEEPER_CONNECT: 'zk.invalid:2181', KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka-0:9092' }

@@ -6,6 +6,7 @@ import { onTestFinished, vi } from 'vitest'
 import { findDeployment } from '../../../../src/hosts/supervisors/kubernetes/deployment.js'
 import type { Container } from '../../../../src/hosts/supervisors/kubernetes/objects.js'
 import { recovery } from '../../../cli/harness.js'
+import { contextOf } from '../../../cli/in-process.js'
 import { unwrapped } from '../../../cli/played.js'
 
 /** The set `kafka` of the namespace `shop`. In texts, `DATA` and `CONFIG` stand for a pod's claim and its emptyDir. */
@@ -84,6 +85,7 @@ export function playNamespace(scene: Scene) {
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), JSON.stringify(content))
   writeFileSync(join(folder, 'writes'), '')
   vi.stubEnv('PLAYED', folder)
+  vi.stubEnv('KAFKA_RECOVERY_HOME', join(folder, 'home'))
   vi.stubEnv('PATH', `${resolve('test/hosts/supervisors/kubernetes/played')}:${process.env.PATH}`)
   onTestFinished(() => {
     vi.unstubAllEnvs()
@@ -95,6 +97,13 @@ export function playNamespace(scene: Scene) {
     async run(...words: string[]): Promise<string> {
       const { stdout, stderr } = await recovery(...words, '--kubernetes', 'shop', '--kube-context', 'played')
       return unwrapped(stderr + stdout).replace(/\/\S*-volumes\//g, '')
+    },
+    /** The context of a command on a terminal, whose operator gives these answers. */
+    terminal(...answers: string[]) {
+      const lines: string[] = []
+      const context = contextOf('kafka-recovery', false, lines, lines)
+      const output = { ...context.output, canAsk: true, ask: async () => answers.shift() ?? '' }
+      return { context: { ...context, output }, printed: () => unwrapped(lines.join(' ')) }
     },
     /** Each change of an object so far, such as `patch kafka-0`. */
     writes: (): string[] => readFileSync(join(folder, 'writes'), 'utf8').split('\n').filter(Boolean),

@@ -1,0 +1,53 @@
+import { z } from 'zod'
+import { HostError, nullIfUnreadable } from '../../files.js'
+import { HELD_SUFFIX, isHeld, liveContainersOf, originalImageOf } from './held-pod.js'
+import { annotationsOfHold } from './hold-annotations.js'
+import { kubectl, kubectlJson } from './kubectl.js'
+import { missingForHold } from './permissions.js'
+import { addContainer, imageChange, type PodTarget } from './pod-editor.js'
+import { strimziClusterOf } from './strimzi-pause.js'
+
+// These tests change nothing. Each throws a HostError that says what a change would fail for.
+
+const serviceSchema = z.object({ spec: z.object({ publishNotReadyAddresses: z.boolean().optional() }) }).nullable()
+
+/**
+ * A broker must not be stopped for work on its disks that a policy then prevents, nor Strimzi be paused for a hold that
+ * is refused. The API server runs both writes through its admission without storing them.
+ */
+export async function verifyHoldable(target: PodTarget): Promise<void> {
+  const { scope, node, pod } = target
+  if (isHeld(pod)) return
+  const holding = imageChange(target, originalImageOf(node) + HELD_SUFFIX, annotationsOfHold(pod, false))
+  const [missing] = await Promise.all([
+    // An API server that reviews no permissions must not prevent a recovery.
+    missingForHold(scope, strimziClusterOf(node) !== undefined).catch(nullIfUnreadable),
+    addContainer(target, 'helper', true),
+    kubectl(scope, [...holding, '--dry-run=server']),
+  ]).catch((error: unknown) => {
+    throw error instanceof HostError ? new HostError(`Pod ${node.name} cannot be held: ${error.message}`) : error
+  })
+  if (missing?.length)
+    throw new HostError(
+      `Pod ${node.name} cannot be held without the permission ${missing.join(' and ')}. docs/kubernetes.md has the Role.`,
+    )
+}
+
+/** Unlike the helper, this container has the variables of Kafka's, which a policy may forbid. */
+export async function verifyController(target: PodTarget): Promise<void> {
+  await requirePublishedName(target)
+  if (liveContainersOf(target.node, ['controller']).length === 0) await addContainer(target, 'controller', true)
+}
+
+/** A held pod is never ready, and by default only ready pods have a name in DNS. */
+export async function requirePublishedName({ scope, pod, node }: PodTarget): Promise<void> {
+  const { subdomain } = pod.spec
+  const voters = node.values.get('controller.quorum.voters') ?? node.values.get('controller.quorum.bootstrap.servers')
+  if (subdomain === undefined || voters?.includes(`.${subdomain}`) === false) return
+  const args = ['get', 'service', subdomain, '--ignore-not-found']
+  const service = await kubectlJson(scope, args, serviceSchema)
+  if (service === null || service.spec.publishNotReadyAddresses === true) return
+  throw new HostError(
+    `The other voters cannot find pod ${node.name} while it is held. Set publishNotReadyAddresses to true in service ${subdomain}, which restarts nothing, and run this again.`,
+  )
+}
