@@ -89,7 +89,7 @@ async function deploymentIn(
     unnamed: unnamed.map((pod) => unnamedNodeOf(scope, pod, settings)),
     warnings: nodes.flatMap((node) => noClaimText(node) ?? []),
     network: `${context ?? ''}/${namespace}`,
-    ...routesTo(nodes, namespace, (id, port) => cluster.forwards.to(cluster.last(id).name, port)),
+    ...routesTo(nodes, scope, (id, port) => cluster.forwards.to(cluster.last(id).name, port)),
     ...(nodes.length === 0 && noRoutesTo(kubernetes)),
     supervisor: kubernetesSupervisor(cluster, given, isStrimzi),
     checkPermissions: () => checkPermissions(scope, isStrimzi),

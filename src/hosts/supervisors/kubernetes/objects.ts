@@ -53,6 +53,8 @@ const podSpec = object({
   volumes: list(
     named.extend({
       persistentVolumeClaim: object({ claimName: z.string() }).optional(),
+      secret: object({ secretName: text }).optional(),
+      projected: object({ sources: list(object({ secret: named.optional() })) }).optional(),
       configMap: named.extend({ items: list(object({ key: z.string(), path: z.string() })) }).optional(),
     }),
   ),

@@ -4,7 +4,8 @@ import type { BrokerAddress } from '../../../kafka/protocol/transport/address.js
 import { TunnelError } from '../../../kafka/protocol/transport/transport-error.js'
 import { listenersIn, listOf } from '../../layout.js'
 import { boundHostOf, brokerListenersIn, isLoopback, type Listener, parseListener, protocolOf } from '../listeners.js'
-import { KubectlError } from './kubectl.js'
+import { chartLoginText } from './chart-login.js'
+import { KubectlError, type Scope } from './kubectl.js'
 import { dnsNameOf, type KubernetesNode } from './node.js'
 import { isKnown } from './variables.js'
 
@@ -14,13 +15,14 @@ import { isKnown } from './variables.js'
  */
 export function routesTo(
   nodes: readonly KubernetesNode[],
-  namespace: string,
+  scope: Scope,
   forward: (node: number, port: number) => Promise<BrokerAddress>,
 ): Routes {
+  const { namespace } = scope
   const withRole = (role: string) =>
     nodes.filter(({ values }) => (values.get('process.roles') ?? 'broker').includes(role))
   return {
-    findBrokers: (login) => withRole('broker').map((node) => brokerOf(node, namespace, login)),
+    findBrokers: (login) => withRole('broker').map((node) => brokerOf(node, scope, login)),
     findControllers: (login) => withRole('controller').flatMap((node) => controllerOf(node, namespace, login) ?? []),
     tunnel(address) {
       const node = nodes.find((one) => isOwnName(one, namespace, address.host))
@@ -69,7 +71,7 @@ function demandsOf(listener: Listener, values: KubernetesNode['values']) {
   }
 }
 
-function brokerOf(node: KubernetesNode, namespace: string, login: Login): FoundBroker {
+function brokerOf(node: KubernetesNode, scope: Scope, login: Login): FoundBroker {
   const { id, name, values } = node
   const offers = brokerListenersIn(values)
     .filter(({ listener }) => isForwardable(listener))
@@ -77,7 +79,7 @@ function brokerOf(node: KubernetesNode, namespace: string, login: Login): FoundB
       listener,
       isForBrokers: listener.name === values.get('inter.broker.listener.name')?.trim().toUpperCase(),
       ...demandsOf(listener, values),
-      ...routeOf(node, namespace, listener, announced),
+      ...routeOf(node, scope.namespace, listener, announced),
     }))
     .sort((a, b) => Number(a.isForBrokers) - Number(b.isForBrokers) || Number(b.isAdvertised) - Number(a.isAdvertised))
   if (offers.length === 0)
@@ -98,7 +100,9 @@ function brokerOf(node: KubernetesNode, namespace: string, login: Login): FoundB
     const needs = [protocol, mechanisms.join(' or '), needsCertificate && 'a client certificate'].filter(Boolean)
     return `${listener.name} (${needs.join(', ')})`
   })
-  return { id, problem: `pod ${name} needs a login as --command-config, for its listener ${choices.join(' or ')}` }
+  const plain = offers.find(({ mechanisms }) => mechanisms.includes('PLAIN'))
+  const need = `pod ${name} needs a login as --command-config, for its listener ${choices.join(' or ')}`
+  return { id, problem: [need, plain && chartLoginText(scope, node, plain.protocol)].filter(Boolean).join('. ') }
 }
 
 /** Without a login of their own, controllers are asked only if they admit everyone. Their disks are read otherwise. */

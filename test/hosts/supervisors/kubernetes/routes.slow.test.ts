@@ -26,7 +26,7 @@ async function settingsFor(settings: Record<string, string> = {}, login = '') {
   const forwards = new Forwards({ context: 'prod', namespace: 'shop' })
   onTestFinished(() => forwards.stop())
   const node = { ...described(apache('shop', { settings }))[0]!, id: 0 }
-  const routes = routesTo([node], 'shop', (_, port) => forwards.to(node.name, port))
+  const routes = routesTo([node], { context: 'prod', namespace: 'shop' }, (_, port) => forwards.to(node.name, port))
   writeFileSync(path('login'), login)
   return (await resolveConnection({ ...routes, commandConfigFile: path('login'), brokerEndpoints: [], readOnly: true }))
     .settings
@@ -74,6 +74,27 @@ it.each([
 
 it('does not take a listener that no forward reaches for a broker that is down', async () => {
   await expect(settingsFor({ listeners: `PLAINTEXT://${HOST}:9092` })).rejects.toThrow('no port can be forwarded')
+})
+
+it.each([
+  { name: 'KAFKA_CLIENT_PASSWORDS', valueFrom: { secretKeyRef: { name: 'users', key: 'client-passwords' } } },
+  { name: 'KAFKA_CLIENT_PASSWORDS_FILE', value: '/secrets/client-passwords' },
+])('prints a command that writes the login of a chart with $name', async (passwords) => {
+  const settings = { listeners: 'SASL_PLAINTEXT://:9092', 'sasl.enabled.mechanisms': 'PLAIN' }
+  const env = [{ name: 'KAFKA_CLIENT_USERS', value: 'user1,user2' }, passwords]
+  const container = { env, volumeMounts: [{ name: 'sasl', mountPath: '/secrets' }] }
+  const pod = { volumes: [{ name: 'sasl', projected: { sources: [{ secret: { name: 'users' } }] } }] }
+  const node = { ...described(apache('shop', { settings, container, pod }))[0]!, id: 0 }
+  const routes = routesTo([node], { context: 'prod', namespace: 'shop' }, () => Promise.reject(new Error('unused')))
+  const options = { ...routes, brokerEndpoints: [], readOnly: true }
+  const [, command = ''] =
+    /of user1 is in Secret users.*file: (.*)/.exec(await resolveConnection(options).then(String, String)) ?? []
+  const kubectl =
+    'kubectl() { case "$*" in *"prod -n shop get secret users"*client-passwords*) echo first,second ;; esac; }'
+  await execa('sh', ['-c', `${kubectl}; ${command}`], { cwd: path('') })
+  const { security } = (await resolveConnection({ ...options, commandConfigFile: path('admin.properties') })).settings
+  expect(security).toMatchObject({ protocol: 'SASL_PLAINTEXT', sasl: { mechanism: 'PLAIN' } })
+  expect(readFileSync(path('admin.properties'), 'utf8')).toContain("username='user1' password='first';")
 })
 
 it('asks only controllers that need no login, and forwards to no namesake in another namespace', async () => {
