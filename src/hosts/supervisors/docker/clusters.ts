@@ -41,7 +41,9 @@ export async function findClusters(
   const read = candidates
     .filter(({ container }) => meant.map(projectOf).includes(projectOf(container)))
     .map(({ container, layout }) => readCandidate(container, layout, given))
-  const nodes = (await Promise.all(read)).filter((one) => isNode(one) || one.container.name === wanted)
+  const nodes = (await Promise.all(read)).filter(
+    (one, _, others) => isNode(one, others) || one.container.name === wanted,
+  )
   const clusters = [...groupBy(nodes, ({ container }) => projectOf(container))].flatMap(([project, members]) =>
     byQuorum(members.filter((node) => !isJob(node, members))).map((group, _, { length }) => ({
       name: (length === 1 && project) || (group[0]?.container.name ?? ''),
@@ -60,11 +62,13 @@ export function containersOf({ nodes, unnamed }: DockerCluster): Container[] {
 }
 
 /** Every image with Kafka's files has a sample of the settings, so without an id only the command or the variables count. */
-function isNode(candidate: Candidate): boolean {
+function isNode(candidate: Candidate, others: readonly Candidate[]): boolean {
   const variables = settingsInVariables(candidate.layout, candidate.container.environment)
   const isSetUp =
     /^(zookeeper\.connect|process\.roles)=/m.test(variables) && /^(advertised\.|listeners=)/m.test(variables)
-  return hasId(candidate) || isSetUp || runsKafka(candidate)
+  // Other services can have a vendor's command too, and must not become a second cluster beside a proven one.
+  const hasRival = others.some((other) => hasId(other) && projectOf(other.container) === projectOf(candidate.container))
+  return hasId(candidate) || isSetUp || (runsKafka(candidate) && !hasRival)
 }
 
 /** A job that formats a disk or creates topics may share a node's variables, but has a command of its own. */

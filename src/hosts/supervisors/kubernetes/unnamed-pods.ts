@@ -1,14 +1,14 @@
 import { HostError } from '../../files.js'
 import type { UnnamedNode } from '../deployment.js'
 import { planHold } from './changes.js'
-import { shellContainerOf } from './held-pod.js'
+import { isHeld, shellContainerOf } from './held-pod.js'
 import { withOwnChanges } from './held-state.js'
 import type { Scope } from './kubectl.js'
 import { membersNamed } from './members.js'
 import { readObjects } from './namespace.js'
 import type { Described } from './node.js'
 import type { PodSettingsReader } from './settings-reader.js'
-import { allowsExec, supervisedState } from './state.js'
+import { allowsExec, lastTerminationOf, supervisedState } from './state.js'
 import { logCommandOf } from './supervisor.js'
 
 /** A pod whose node id nothing shows. In a crash loop its volumes can be read only once it is held, by its name. */
@@ -21,10 +21,15 @@ export function unnamedNodeOf(scope: Scope, pod: Described, settings: PodSetting
     return now
   }
   const isReadable = allowsExec(pod) || shellContainerOf(pod) !== undefined
-  const hold = isReadable || pod.pod === null ? null : planHold(scope, pod, readAgain)
+  // A pod that is only starting will soon be readable as it is.
+  const isStuck = isHeld(pod.pod) || lastTerminationOf(pod) !== undefined
+  const hold = isReadable || !isStuck ? null : planHold(scope, pod, readAgain)
   return {
     state: withOwnChanges(supervisedState(pod, [], Date.now()), scope, pod, Date.now()),
     logCommand: logCommandOf(scope, pod),
-    wayOn: typeof hold === 'string' ? `${hold}.` : (hold ?? 'Follow docs/kubernetes.md for that pod.'),
+    wayOn:
+      typeof hold === 'string'
+        ? `${hold}.`
+        : (hold ?? 'If it is starting, run this again later. Otherwise follow docs/kubernetes.md for that pod.'),
   }
 }

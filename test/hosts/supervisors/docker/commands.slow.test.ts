@@ -77,6 +77,14 @@ test.each(['KAFKA_NODE_ID=1', 'KAFKA_CFG_NODE_ID=1'])(
   },
 )
 
+test("a service with a vendor's command and no id is no second cluster", async () => {
+  replay([
+    container('kafka', '/etc/confluent/docker/run', 'KAFKA_NODE_ID=1'),
+    container('tool', '/etc/confluent/docker/run'),
+  ])
+  expect(await findDeployment('shop', {}, async () => null)).toMatchObject({ name: 'shop', containers: ['kafka'] })
+})
+
 const SET_UP = [
   'KAFKA_HOME=/nonexistent',
   'KAFKA_ZOOKEEPER_CONNECT=zk.invalid:2181',

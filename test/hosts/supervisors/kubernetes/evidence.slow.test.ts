@@ -59,6 +59,12 @@ test('the settings that an init container has generated are read once the pod is
   expect([...values.values()]).not.toContain('secret-of-file')
 })
 
+test('a pod of unknown id that has not failed is not held', async () => {
+  const { run, writes } = playNamespace({ ...GENERATED_ID, isNew: true })
+  expect(await run('recover', '--yes')).toContain('If it is starting')
+  expect(writes()).toEqual([])
+})
+
 test('a running broker with a generated id is found without a hold', async () => {
   const { find } = playNamespace({ ...GENERATED_ID, running: 'broker.id=-1\nzookeeper.connect=zk\nlog.dirs=DATA' })
   expect(await (await find()).supervisor.findNodes()).toMatchObject([{ broker: 1000 }])

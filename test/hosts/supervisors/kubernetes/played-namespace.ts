@@ -18,6 +18,8 @@ export interface Scene {
   readonly files?: Readonly<Record<string, string>>
   /** The settings with which Kafka runs. Without them, the pods are in a crash loop. */
   readonly running?: string
+  /** Set if no container has run yet. */
+  readonly isNew?: boolean
   readonly log?: string
   /** Such as `create pods/exec`. */
   readonly denied?: readonly string[]
@@ -57,7 +59,7 @@ function podOf(scene: Scene, folder: string, ordinal: number) {
     spec: { subdomain: 'nodes', nodeName: 'machine', containers, volumes },
     status: {
       podIP: '127.0.0.1',
-      containerStatuses: [{ name: 'kafka', ready: false, restartCount: 5, state, lastState }],
+      containerStatuses: [{ name: 'kafka', ready: false, restartCount: 5, state, ...(!scene.isNew && { lastState }) }],
       ephemeralContainerStatuses: [],
     },
   }
