@@ -17,7 +17,7 @@ export function chartLoginText(scope: Scope, { definition }: Member, protocol: s
     if (user === undefined || name === undefined || key === undefined) continue
     const get = kubectlArgv(scope, 'get', 'secret', name)
     if (![user, key, protocol, ...get].every((word) => PLAIN_WORD.test(word))) continue
-    const password = `$(${get.join(' ')} -o 'go-template={{index .data "${key}" | base64decode}}' | cut -d, -f1)`
+    const password = `$(${get.join(' ')} -o 'go-template={{index .data "${key}" | base64decode}}' | sed 's/,.*//')`
     const module = 'org.apache.kafka.common.security.plain.PlainLoginModule'
     const jaas = `"sasl.jaas.config=${module} required username='${user}' password='${password}';"`
     const write = `for line in security.protocol=${protocol} sasl.mechanism=PLAIN ${jaas}; do echo "$line"; done`
