@@ -2,14 +2,12 @@ import { parseServerLog } from '../../disks/inspection/log-formats.js'
 import { quotableLogLine, quotedOutputText } from '../../disks/inspection/log-quotes.js'
 import { type LastBrokerStart, lastStartInServerLog } from '../../disks/inspection/server-log.js'
 import { errorCode, type Files, readEnd, unusable } from '../../hosts/files.js'
-import type { Layout } from '../../hosts/layout.js'
+import type { Layout, LogSources } from '../../hosts/layout.js'
 import { commandExitText, commandSucceeded, runCommand } from '../../hosts/run-command.js'
 
 /** How much of the end of a server log is read: about 5,000 lines. */
 const END_BYTES = 1024 * 1024
 const COMMAND_MS = 20_000
-
-export type LogSources = Pick<Layout, 'serverLog' | 'logCommand' | 'otherLogs'>
 
 /**
  * Reads what a broker's server log says about its last start, from the log command or else from the file. Returns a string that
