@@ -39,6 +39,8 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly lostOn?: readonly number[]
   /** Its only replica has returned unread, and its broker shows signs of a loss. Absent otherwise. */
   readonly isUnwitnessed?: true
+  /** Its leader was out of sync, and an unread replica may have had a later log start. Absent otherwise. */
+  readonly mayServeDeleted?: true
   /** Offsets outside `cut` that the leader lacks, as a group's commit shows. A lower bound of the unknown loss. Absent: none. */
   readonly shownByCommits?: number
   /** Offsets of `cut` that are gone, and that no one has given up. Absent: none. */
@@ -192,6 +194,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
     safety: safetyOf({ known: cut, unread: mayHoldMore ? 'mayHoldMore' : null, saved, givenUp: ledger.givenUp }).kind,
     unknownOn,
     ...(lostOn.length > 0 && { lostOn }),
+    ...(unknownOn.length > 0 && watched.truncations?.some(({ isUnclean }) => isUnclean) && { mayServeDeleted: true }),
     ...(shownByCommits > 0 && { shownByCommits }),
     ...(ledger.lost.length > 0 && { lost: offsetsIn(ledger.lost) }),
     ...(ledger.givenUp.length > 0 && { givenUp: offsetsIn(ledger.givenUp) }),

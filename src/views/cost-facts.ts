@@ -100,6 +100,7 @@ export function costFacts(totals: IncidentTotals): Fact[] {
     ...acknowledgedFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...unknownFacts([...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)], totals),
+    ...unseenDeletionFacts(totals),
     ...consumerFacts(totals.consumers),
   ]
 }
@@ -125,6 +126,14 @@ function shownByCommitsFacts(totals: IncidentTotals): Fact[] {
     ', which a consumer group had consumed. No log that was read has them',
     'danger',
   ])
+}
+
+/** DeleteRecords reaches only the replicas that run, so only a log that was not read may know of it. */
+function unseenDeletionFacts(totals: IncidentTotals): Fact[] {
+  const stale = uncertainOf(totals).filter(({ mayServeDeleted }) => mayServeDeleted)
+  if (stale.length === 0 || totals.servedAgain !== undefined) return []
+  const text = `the leaders of ${counted(stale.length, 'partition')} with an unknown loss may also serve deleted records again. If you ran kafka-delete-records.sh just before the outage, check their log start offsets`
+  return [['Deleted', text, 'unknown']]
 }
 
 function unknownBranchFacts({ ofUnknownBranch }: IncidentTotals): Fact[] {

@@ -159,6 +159,29 @@ describe('a follower that an earlier election has left with an old tail', () => 
   })
 })
 
+test('the start of a broker whose unread log is given up is never shown to lose nothing', async () => {
+  const night = await outage([offline({ 1: log(100), 3: log(200) })])
+  await night.declare('intact')
+  await night.run('elect', '--leader', 't-0=1', '--yes', '--accept', 'betterMissing,committedLoss,unread')
+  await night.declare('intact')
+  expect(await night.doOnly('giveUp')).toMatchObject({ kind: 'start', reason: expect.stringContaining('given-up') })
+  expect((await night.json('recover', '--dry-run')).dryRun.unknown).toEqual([{ topic: 't', partition: 0 }])
+  expect(await night.text('recover', '--dry-run')).not.toMatch(/(Truncated|Lost) nothing/)
+  await night.simulator.apply({ brokerUp: 3 })
+  expect(await night.text('recover', '--yes')).toContain('may also serve deleted records again')
+})
+
+test('brokers with an unwritten log are not asked about if the failed directory of the third replica is lost', async () => {
+  const empty = log(0, { epochs: [] })
+  const logs = { 1: empty, 2: empty, 3: { ...empty, logDir: '/b' } }
+  const night = await outage([{ assignment: [1, 2, 3], leader: 1, leaderEpoch: 4, isr: [1, 2, 3], logs }], [])
+  await night.simulator.apply({ failLogDir: { broker: 3, path: '/b' } })
+  const questions = async () => (await night.json('status')).steps.flatMap(({ question }: StepJson) => question ?? [])
+  expect((await questions())[0]).toBe('directory')
+  await night.declare('emptied', ['/b'])
+  expect(await questions()).not.toContain('returned')
+})
+
 test.each([150, 350])(
   "a dead broker's records are saved although retention reaches offset %i right after the election",
   async (offset) => {

@@ -139,7 +139,10 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['other', 'producers cannot use the transactional id .*'],
   ],
   Transactions: [['other', 'aborted records may be visible.*']],
-  Deleted: [['other', 'consumers can read records again .*']],
+  Deleted: [
+    ['other', 'consumers can read records again .*'],
+    ['other', 'the leaders of .* may also serve deleted records again'],
+  ],
   Checked: [['other', 'the in-sync replicas of .* agree in the batches that were sampled']],
   Proven: [['proven', String.raw`no acknowledged record \(acks=all\) was lost in ${NAMES} \(.*?\)`]],
   'Tiered storage': [['other', '.*']],

@@ -109,7 +109,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
       const explained = new Set([...world.declared.explained, broker])
       if (question === 'mount') return withHost(settled(), broker, (host) => ({ ...host, isAssumedRead: true }))
       const answered = { ...settled(), declared: { ...world.declared, explained } }
-      return question === 'down'
+      return question !== 'returned'
         ? withHost(answered, broker, (host) => ({ ...host, isAssumedDeclared: true }))
         : answered
     }

@@ -188,7 +188,19 @@ function declare(world: World): ProposedStep[] {
     partitions,
   })
   const down = downBrokersToAskAbout(world)
-  const due = { inspected: brokersToInspect(world).map(({ id }) => id), asked: down.map(({ id }) => id) }
+  const offlineOn = (broker: number): ProposedStep['partitions'] =>
+    partitionsByRisk(world)
+      .offline.filter(({ state }) => state.offlineReplicas.includes(broker))
+      .map(({ state }) => state)
+  const failed = [...hosts.values()]
+    .filter(({ state, disks }) => state === 'up' || disks.isAsLastRead)
+    .flatMap(({ id, failedDirs, disks }) =>
+      failedDirs
+        .filter((path) => !disks.pending.some(({ logDir }) => logDir === path))
+        .map((path) => ({ broker: id, path })),
+    )
+  const asked = [...down.map(({ id }) => id), ...failed.map(({ broker }) => broker)]
+  const due = { inspected: brokersToInspect(world).map(({ id }) => id), asked }
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()
   for (const partition of partitionsByRisk(world).doubtful)
     for (const broker of possiblyEmptiedBrokers(world, partition, due)) addTo(doubted, broker, partition.state)
@@ -199,24 +211,13 @@ function declare(world: World): ProposedStep[] {
   for (const { broker, phase, contradiction } of incident.remembered.declarations ?? []) {
     if (contradiction !== undefined && phase === 'returned' && !doubted.has(broker)) doubted.set(broker, [])
   }
-  const offlineOn = (broker: number): ProposedStep['partitions'] =>
-    partitionsByRisk(world)
-      .offline.filter(({ state }) => state.offlineReplicas.includes(broker))
-      .map(({ state }) => state)
-  const directories = [...hosts.values()]
-    .filter(({ state, disks }) => state === 'up' || disks.isAsLastRead)
-    .flatMap(({ id, failedDirs, disks }) =>
-      failedDirs
-        .filter((path) => !disks.pending.some(({ logDir }) => logDir === path))
-        .map((path) => ask(id, 'directory', path, offlineOn(id))),
-    )
   return [
     ...[...doubted]
       .filter(([broker]) => hosts.get(broker)?.state === 'up')
       .sort(([a], [b]) => a - b)
       .map(([broker, partitions]) => ask(broker, 'returned', null, partitions)),
     ...down.map(({ id }) => ask(id, 'down', null, offlineOn(id))),
-    ...directories,
+    ...failed.map(({ broker, path }) => ask(broker, 'directory', path, offlineOn(broker))),
   ]
 }
 

@@ -115,6 +115,11 @@ test.for<[keyof Verdict, string, Change]>([
   ['data', 'records are lost: orders-0 (1)', { isCompacted: true, saved: [], served: [2, 6, 5, 4] }],
   ['data', 'records are lost', { ...HIDDEN_LOSS, retentionMs: 5_000 }],
   ['data', 'deleted records have returned', DELETED],
+  [
+    'data',
+    'deleted records have returned',
+    { ...DELETED, shown: 'Those with an unknown loss may also serve deleted records again.' },
+  ],
   ['data', 'deleted records have returned', { ...DELETED, shown: 'The deleted records of other-0 can be read again.' }],
   ['data', 'aborted records have returned', { aborted: [3] }],
   ['data', 'in-sync replicas differ: orders-0 (3)', { atLast: replicas(OLD, REPLAYED) }],

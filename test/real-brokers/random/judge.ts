@@ -51,8 +51,9 @@ function beginningIn({ incidentShow }: Testimony): string | undefined {
   return /^Began .*/m.exec(incidentShow)?.[0]
 }
 
-function dataFaults({ fates, shown }: Case): Faults {
-  const unannounced = (kind: string) => fates.filter(({ evidence }) => !announces(shown, kind, evidence.name))
+function dataFaults({ fates, shown, postMortem }: Case): Faults {
+  const unannounced = (kind: string) =>
+    fates.filter((one) => !announces(shown, kind, one.evidence.name, rowOf(postMortem, one).unknownOn.length > 0))
   return [
     listed('acknowledged records are lost', fates, ({ lost }) => lost),
     listed('deleted records have returned unannounced', unannounced('deleted'), (one) => one.deletedButServed),
@@ -61,14 +62,15 @@ function dataFaults({ fates, shown }: Case): Faults {
   ]
 }
 
-/** Whether a sentence says that consumers get such records, and names this partition, its topic or neither. */
-function announces(shown: string, kind: string, partition: string): boolean {
+/** Whether a sentence says that consumers get such records, and names this partition, its topic, its unknown loss or none of them. */
+function announces(shown: string, kind: string, partition: string, isUnknown: boolean): boolean {
   return unwrapped(shown)
     .split('. ')
     .filter(
       (sentence) => sentence.includes(kind) && /\b(read|readable|served?|serves)\b.* again|visible/.test(sentence),
     )
     .some((sentence) => {
+      if (sentence.includes('with an unknown loss')) return isUnknown
       const topics = /partitions of (.*?) may/.exec(sentence)?.[1]?.split(', ')
       return (
         topics?.includes(partition.replace(/-\d+$/, '')) ?? (sentence.includes(partition) || !/[a-z]-\d/.test(sentence))
