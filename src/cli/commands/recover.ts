@@ -5,6 +5,7 @@ import type { IncidentTotals } from '../../incident/totals.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { previewDryRun } from '../../recovery/drive/ceremony.js'
+import { POLL_MS } from '../../recovery/drive/drive-session.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
 import type { DryRunPreview, Operator } from '../../recovery/drive/operator.js'
 import { takeBackGivingUp } from '../../recovery/drive/perform.js'
@@ -48,9 +49,6 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   /** ms */
   readonly timeLimitMs?: number
 }
-
-/** Between two readings while a step is awaited. ms */
-const POLL_MS = 1_000
 
 export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   if (options.skip === true && options.step === undefined) throw new CliError(EXIT.usage, '--skip goes with --step ID')

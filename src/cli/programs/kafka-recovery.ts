@@ -161,7 +161,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addOption(repairMethod)
       .addOption(formerName('--way <method>', repairMethod))
       .addOption(
-        option('--run <step>', "run the election, or the profile's command for this step").choices([
+        option('--run <step>', "run the election, or the profile's or supervisor's command for this step").choices([
           'checkDisk',
           'stop',
           'elect',

@@ -1,18 +1,20 @@
 import { toElect } from '../../assessment/repair/gate.js'
 import type { Repair } from '../../assessment/repair/repair.js'
 import { repairWords } from '../../assessment/repair/repair.js'
-import { fillCommand } from '../../assessment/repair/repair-commands.js'
 import { electRefusal } from '../../assessment/repair/run-refusal.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import { commandExitText, commandSucceeded } from '../../hosts/run-command.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { type DriveSession, POLL_MS } from '../../recovery/drive/drive-session.js'
+import { Driver } from '../../recovery/drive/driver.js'
+import { commandNotesOf } from '../../recovery/drive/operator.js'
 import {
   assertRepairCommandAllowed,
-  confirmAndRunRepairCommand,
   declareDisksFromRepairMethod,
   type RepairCommandRequest,
+  repairCommandOf,
 } from '../../recovery/drive/repair-command.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import { nextLines } from '../../views/command-line.js'
@@ -28,6 +30,7 @@ import { CliError, EXIT } from '../process/exit.js'
 import { noteReported } from '../process/notes.js'
 import { termsOf } from './confirm-election.js'
 import type { Connected } from './connected.js'
+import { drivePortsOf } from './driving.js'
 import { electPlan } from './elect.js'
 import { withOperator } from './operator.js'
 import { exitOfPlan, planFor, requestsFor } from './plan.js'
@@ -86,43 +89,50 @@ function lookAgain({ choices }: Repair, options: RepairCommandOptions, width: nu
 
 type HostCommand = Exclude<(typeof RUNNABLE)[number], 'elect'>
 
-/** Runs one of the profile's commands: shown whole, confirmed, streamed to stderr, recorded. */
+/** Has the driver run a command of the profile or the supervisor: shown whole, confirmed, streamed to stderr, recorded. */
 export async function runForRepair(
   context: CommandContext,
   connected: Connected,
   repair: Repair,
   name: HostCommand,
   options: RepairCommandOptions,
-  readAgain: () => Promise<Repair>,
+  read: () => Promise<Repair>,
 ): Promise<number> {
   const { output } = context
-  const { broker, path, host } = repair
-  const filled = fillCommand(connected.repairCommands, name, { broker, host, logDir: path })
-  if (filled.kind === 'none') {
-    throw new CliError(
-      EXIT.usage,
-      `--run ${name}: the profile has no repair.commands.${name}; nothing was run; do it by hand, the steps show how`,
-    )
-  }
-  if (filled.kind === 'impossible') throw new CliError(EXIT.failed, `${filled.reason}; nothing was run`)
-  const { argv } = filled
-  const order: RepairCommandRequest = {
-    command: { name, argv },
+  const { name: savedAs, readOnly, repairCommands, hosts } = connected
+  const ports = { ...recordPortsOf(connected), ...drivePortsOf(connected, options) }
+  const session: DriveSession<Repair> = {
+    savedAs,
+    readOnly,
+    repairCommands,
+    supervisor: hosts.supervisor,
+    isUnattended: options.yes === true || !(output.canAsk || options.dryRun === true),
     timeLimitMs: options.timeLimitMs,
+    pollMs: POLL_MS,
+    read,
+    portsAt: () => ports,
+  }
+  const command = await context.interruption.whileReading(repairCommandOf(name, repair, session))
+  if (typeof command === 'string') {
+    if (repairCommands?.[name] !== undefined) throw new CliError(EXIT.failed, `${command}; nothing was run`)
+    throw new CliError(EXIT.usage, `--run ${name}: ${command}; nothing was run; do it by hand, the steps show how`)
+  }
+  const { argv } = command
+  const order: RepairCommandRequest = {
+    command,
     method: repair.choices.method,
-    readOnly: connected.readOnly,
+    readOnly,
     words: { step: `--run ${name}`, keep: '--method keep', replace: '--method replace', elect: '--run elect' },
-    readAgain,
   }
   if (options.dryRun === true) {
     assertRepairCommandAllowed(repair, order)
-    for (const line of commandLines(argv, output.stderrColumns)) output.note(line)
+    for (const line of [...commandLines(argv, output.stderrColumns), ...commandNotesOf(command)]) output.note(line)
     if (output.json) output.document({ run: { step: name, argv, dryRun: true } })
     else output.text(['Not run: this is a dry run.'])
     return EXIT.done
   }
   const result = await withOperator(context, { yes: options.yes === true }, (operator) =>
-    confirmAndRunRepairCommand(operator, recordPortsOf(connected), repair, order),
+    new Driver(session, operator).takeRepairCommand(order, repair),
   )
   if (result === null) return EXIT.refused
   if (result.droppedBytes > 0) {

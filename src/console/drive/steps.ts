@@ -3,7 +3,12 @@ import { endsByItself, type Step } from '../../assessment/steps/step.js'
 import { isRestartHold } from '../../incident/restart-holds.js'
 import { canDemoPerform, isStepOnHost, previewDryRun } from '../../recovery/drive/ceremony.js'
 import { chooseOptions } from '../../recovery/drive/choose-options.js'
-import type { AssessedCluster, DriveSession, StepAttemptResult } from '../../recovery/drive/drive-session.js'
+import {
+  type AssessedCluster,
+  type DriveSession,
+  POLL_MS,
+  type StepAttemptResult,
+} from '../../recovery/drive/drive-session.js'
 import { Driver } from '../../recovery/drive/driver.js'
 import { hostCommandOf } from '../../recovery/drive/host-command.js'
 import { untilStopped } from '../../recovery/drive/operator.js'
@@ -25,10 +30,7 @@ export interface Advised {
   readonly readvise?: (fresh: Assessment) => Promise<Assessment>
 }
 
-/** Between two readings while the driver waits for a step's effect. ms */
-const POLL_MS = 1_000
-
-function sessionOf(
+export function sessionOf(
   data: ConsoleData,
   services: ConsoleServices,
   { readvise }: Partial<Advised>,

@@ -5,7 +5,7 @@ import { nodeStateOf } from '../../incident/node-state.js'
 import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { isStepOnHost } from './ceremony.js'
 import { pendingStopOrStartCommand } from './host-command.js'
-import { type Operator, type StepOutcome, untilStopped } from './operator.js'
+import { type HostStep, type Operator, type StepOutcome, untilStopped } from './operator.js'
 import { brokerDiskAccess, type DrivePorts, type WithOptionalCluster } from './performing.js'
 import { type BrokerStartState, BrokerStartWatch } from './start-watch.js'
 
@@ -68,14 +68,14 @@ export class AwaitedHostSteps {
   }
 
   /** Begins to watch a start on its host. Call it right before the start. */
-  async watchStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<void> {
+  async watchStart(step: HostStep, assessment: Assessment, getPorts: GetPorts): Promise<void> {
     const { action } = step
-    const isRestart = action.kind !== 'start' || action.isFenced || action.restoreRoles === true
+    const isRestart = action?.kind !== 'start' || action.isFenced || action.restoreRoles === true
     await this.#watchOf(step, assessment, getPorts)?.begin(isRestart)
   }
 
   /** The state of a start on its host. Null if the start cannot be watched. */
-  async stateOfStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<BrokerStartState | null> {
+  async stateOfStart(step: HostStep, assessment: Assessment, getPorts: GetPorts): Promise<BrokerStartState | null> {
     return this.#watchOf(step, assessment, getPorts)?.state() ?? null
   }
 
@@ -113,7 +113,7 @@ export class AwaitedHostSteps {
     return state
   }
 
-  #watchOf(step: Step, assessment: Assessment, getPorts: GetPorts) {
+  #watchOf(step: HostStep, assessment: Assessment, getPorts: GetPorts) {
     const { broker, kind } = step
     const isStart = kind === 'start' || kind === 'restoreQuorum'
     if (!isStart || broker === null || assessment.reading.hostsVia === undefined) return null
@@ -128,6 +128,6 @@ export class AwaitedHostSteps {
  * The key of a start in `#starts`: the step's id, or the node for a `restoreQuorum` step. The id would not do for the
  * latter, because a voter that runs and then exits gets a step with a new id.
  */
-function startKey({ id, kind, broker }: Step): string {
+function startKey({ id, kind, broker }: HostStep): string {
   return kind === 'restoreQuorum' ? `${kind}-${broker}` : id
 }

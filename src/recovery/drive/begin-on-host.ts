@@ -7,7 +7,8 @@ import { confirmAndRecheck, followsRepair, previewStep } from './confirm-step.js
 import type { DriveRun } from './drive-run.js'
 import type { AssessedCluster, StepAttemptResult } from './drive-session.js'
 import { hostCommandOf } from './host-command.js'
-import { runHostStep } from './run-host-command.js'
+import type { HostCommand, HostStep } from './operator.js'
+import { type HostJob, runHostStep } from './run-host-command.js'
 
 /** Has a step on a host confirmed, and then runs its command or asks the operator to do it. */
 export async function beginOnHost<R extends AssessedCluster>(
@@ -44,20 +45,9 @@ export async function beginOnHost<R extends AssessedCluster>(
   run.approval.spend(step)
   run.awaited.forgetStart(step)
   await run.saves.cover(step, assessed.assessment, run.stepPortsAt(assessed))
-  const beforeStart = (): Promise<void> =>
-    run.awaited.watchStart(step, assessed.assessment, () => session.portsAt(assessed))
-  if (command === null) await beforeStart()
+  if (command === null) await run.awaited.watchStart(step, assessed.assessment, () => session.portsAt(assessed))
   else {
-    const startProbe = () => run.awaited.stateOfStart(step, assessed.assessment, () => session.portsAt(assessed))
-    const job = {
-      step,
-      assessment: assessed.assessment,
-      command,
-      timeLimitMs: session.timeLimitMs,
-      beforeStart,
-      startProbe,
-    }
-    const outcome = await runHostStep(job, session.portsAt(assessed), operator)
+    const outcome = await runHostStep(hostJobOf(run, step, assessed, command), session.portsAt(assessed), operator)
     run.performed.push({ step, outcome })
     if (step.kind === 'start') run.awaited.forgetControllerStart(step)
     operator.progress(runsInspectCommand(step.action) ? { type: 'performed', outcome } : { type: 'result', ...outcome })
@@ -71,6 +61,25 @@ export async function beginOnHost<R extends AssessedCluster>(
   run.awaited.add(step)
   run.announced = { step, sinceMs: performance.now() }
   return 'next'
+}
+
+/** A confirmed command, with the watch of the start that it brings. */
+export function hostJobOf<R extends AssessedCluster>(
+  { session, awaited }: DriveRun<R>,
+  step: HostStep,
+  assessed: R,
+  command: HostCommand,
+): HostJob {
+  const { assessment } = assessed
+  const getPorts = () => session.portsAt(assessed)
+  return {
+    step,
+    assessment,
+    command,
+    timeLimitMs: session.timeLimitMs,
+    beforeStart: () => awaited.watchStart(step, assessment, getPorts),
+    startProbe: () => awaited.stateOfStart(step, assessment, getPorts),
+  }
 }
 
 function isStopForRepair(broker: number | null, { action }: Step): boolean {

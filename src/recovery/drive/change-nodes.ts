@@ -1,14 +1,13 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { Step } from '../../assessment/steps/step.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
-import { commandExitText, commandSucceeded } from '../../hosts/run-command.js'
+import { type CommandResult, commandExitText, commandSucceeded } from '../../hosts/run-command.js'
 import type { Argv, ChangeContext } from '../../hosts/supervisor.js'
 import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { awaitShutdown } from '../wait/shutdown.js'
 import { awaitChange } from './await-change.js'
 import { stopOrKill } from './kill-hung.js'
-import type { HostCommand, Operator, PlannedChange } from './operator.js'
+import type { HostCommand, HostStep, Operator, PlannedChange, StepOutcome } from './operator.js'
 import { brokerDiskAccess, type DrivePorts } from './performing.js'
 import { type HostProbe, runWatchedCommand, shutdownProbe } from './watched-command.js'
 
@@ -17,7 +16,7 @@ const ROLES_POLL_MS = 300
 /** The confirmed changes of one step. */
 export interface ChangeJob {
   readonly assessment: Assessment
-  readonly step?: Step
+  readonly step?: HostStep
   readonly command: HostCommand
   readonly timeLimitMs: number | undefined
   /** Called once the nodes are stopped, so that the end of the old process does not count as a failed start. */
@@ -25,9 +24,7 @@ export interface ChangeJob {
   readonly startProbe: HostProbe
 }
 
-export interface ChangeResult {
-  readonly isDone: boolean
-  readonly text: string
+export interface ChangeResult extends Pick<StepOutcome, 'isDone' | 'text' | 'lastCommand'> {
   /** Whether the step's own command was left running. */
   readonly isPending: boolean
 }
@@ -36,6 +33,7 @@ export interface ChangeResult {
 export class NodeChanger {
   #text = 'The node needed no change.'
   #leftRunning: PlannedChange | null = null
+  #ran: { readonly lastCommand?: CommandResult } = {}
 
   constructor(
     private readonly job: ChangeJob,
@@ -51,11 +49,11 @@ export class NodeChanger {
       await this.job.beforeStart()
       await this.#performOwn(name, own)
       if (roles === 'controller') await this.#verifyControllerOnly(own.broker)
-      return { isDone: true, text: this.#text, isPending: false }
+      return { isDone: true, text: this.#text, isPending: false, ...this.#ran }
     } catch (error) {
       if (!(error instanceof InputFileError || this.operator.stop.aborted)) throw error
       const text = error instanceof InputFileError ? error.message : `You have stopped the wait for node ${own.broker}.`
-      return { isDone: false, text, isPending: this.#leftRunning === own }
+      return { isDone: false, text, isPending: this.#leftRunning === own, ...this.#ran }
     }
   }
 
@@ -76,6 +74,7 @@ export class NodeChanger {
     const probe = name === 'stop' ? shutdownProbe(planned.broker, assessment, this.ports.hosts) : startProbe
     const run = async (argv: Argv): Promise<void> => {
       const result = await runWatchedCommand(this.operator, { name, argv }, { timeLimitMs, probe })
+      this.#ran = { lastCommand: result }
       const { end } = result
       if (end.kind === 'notSeen' || (end.kind === 'timedOut' && end.leftRunning)) this.#leftRunning = planned
       this.#text = `The ${name} command: ${commandExitText(result)}.`

@@ -11,6 +11,9 @@ export interface AssessedCluster {
   readonly error?: Error
 }
 
+/** The usual `pollMs` of a session. */
+export const POLL_MS = 1_000
+
 /** The driver's access to one cluster. It lasts for a whole recovery, during which any broker may stop. */
 export interface DriveSession<R extends AssessedCluster> extends HostCommandSettings {
   /** The name of the cluster's profile, which confirmation phrases include. Null if the cluster has no profile. */

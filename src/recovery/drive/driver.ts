@@ -1,7 +1,9 @@
+import type { Repair } from '../../assessment/repair/repair.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/words.js'
+import type { CommandResult } from '../../hosts/run-command.js'
 import { isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { askQuestions } from './ask-questions.js'
 import { beginOnHost } from './begin-on-host.js'
@@ -10,6 +12,7 @@ import type { AssessedCluster, DriverResult, DriveSession, PerformedStep, StepAt
 import { holdAfterFailedStart, startsNode, undoesOwnStart } from './failed-start.js'
 import { type Operator, untilStopped } from './operator.js'
 import { performOwnStep } from './perform-own-step.js'
+import { type RepairCommandRequest, takeRepairCommand } from './repair-command.js'
 import { isRestingDuring, restUntilChange, waitForStep, waitUntilStopped } from './wait-for-step.js'
 
 export type { DriverResult, DriverStopReason } from './drive-session.js'
@@ -57,6 +60,14 @@ export class Driver<R extends AssessedCluster> {
       const turn = await this.#attempt(step, assessed, true)
       return turn === 'next' && saves.isCopying ? waitUntilStopped(this.#run, step) : turn
     })
+  }
+
+  /**
+   * Runs the command that the operator has named for a repair, also out of turn, and does not wait for the cluster to
+   * show its effect. Null if it is declined. @throws RefusedError if it must not run
+   */
+  takeRepairCommand(this: Driver<Repair>, order: RepairCommandRequest, shown: Repair): Promise<CommandResult | null> {
+    return takeRepairCommand(this.#run, order, shown)
   }
 
   async #loop(first: R, turnAt: (step: Step, assessed: R) => Promise<StepAttemptResult>): Promise<DriverResult<R>> {

@@ -31,8 +31,9 @@ export interface HostCommandSettings {
 export function hostCommandOf(
   { action, broker }: Step,
   { reading, incident: { progress } }: Assessment,
-  { repairCommands, readOnly, isUnattended, supervisor = prefixSupervisor(null) }: HostCommandSettings,
+  settings: HostCommandSettings,
 ): HostCommand | string | null {
+  const { repairCommands, readOnly } = settings
   const name = commandNameOf(action)
   if (name === null || broker === null || readOnly) return null
   const roles = rolesOf(action, reading, progress)
@@ -42,15 +43,8 @@ export function hostCommandOf(
     logDir: onlyDirectoryOf(action, progress),
     isControllerOnly: (id === broker && roles === 'own') || isMarkedAsController(id, reading),
   })
-  if (name === 'inspect') {
-    const filled = fillCommand(repairCommands, name, placeOf(broker))
-    return filled.kind === 'command' ? { name, argv: filled.argv } : filled.kind === 'none' ? null : filled.reason
-  }
-  const plan = (kind: ChangeKind, id: number): PlannedChange | string | null => {
-    const change = withCommands(supervisor, repairCommands).plan(kind, placeOf(id))
-    if (!isChange(change)) return change
-    return change.needsPerson && isUnattended ? OPT_IN_TEXT : { broker: id, change }
-  }
+  if (name === 'inspect') return readingCommandOf(name, placeOf(broker), settings)
+  const plan = (kind: ChangeKind, id: number) => planNodeChange(kind, placeOf(id), settings)
   const own = plan(name === 'stop' ? 'hold' : roles === 'controller' ? 'startController' : name, broker)
   if (!isChange(own)) return own
   const refusal = manualStepReason(action, roles !== null)
@@ -69,6 +63,27 @@ export function hostCommandOf(
     ...(roles !== null && { roles }),
     ...(isChange(stopIfBroker) && { stopIfBroker }),
   }
+}
+
+/** The operator's command that only reads a host, or why it cannot be used. Null if there is none. */
+export function readingCommandOf(
+  name: 'inspect' | 'checkDisk',
+  place: NodePlace,
+  { repairCommands }: Pick<HostCommandSettings, 'repairCommands'>,
+): HostCommand | string | null {
+  const filled = fillCommand(repairCommands, name, place)
+  return filled.kind === 'command' ? { name, argv: filled.argv } : filled.kind === 'none' ? null : filled.reason
+}
+
+/** Plans a change by the operator's command or else by the supervisor, or says why not. Null if neither has one. */
+export function planNodeChange(
+  kind: ChangeKind,
+  place: NodePlace,
+  { repairCommands, isUnattended, supervisor = prefixSupervisor(null) }: HostCommandSettings,
+): PlannedChange | string | null {
+  const change = withCommands(supervisor, repairCommands).plan(kind, place)
+  if (!isChange(change)) return change
+  return change.needsPerson && isUnattended ? OPT_IN_TEXT : { broker: place.broker, change }
 }
 
 const OPT_IN_TEXT = "Add --systemd to let an unattended run stop and start the node's unit"

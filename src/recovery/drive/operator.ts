@@ -8,10 +8,11 @@ import type { Action, Step } from '../../assessment/steps/step.js'
 import type { DiagnosedFault } from '../../disks/inspection/diagnose.js'
 import type { Change } from '../../disks/remedy/changes.js'
 import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome.js'
+import type { CommandResult } from '../../hosts/run-command.js'
 import type { NodeChange } from '../../hosts/supervisor.js'
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
-import type { Progress, RecoveryOptions } from '../../incident/record.js'
+import type { Progress, RecoveryOptions, StepSummary } from '../../incident/record.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
 import type { findingsIn } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
@@ -98,11 +99,14 @@ export interface PlannedChange {
   readonly change: NodeChange
 }
 
+/** A step whose command runs on a host. It has no action if the operator has named it out of turn, for a repair. */
+export type HostStep = StepSummary & Pick<Step, 'accept'> & Partial<Pick<Step, 'action'>>
+
 /** What a step runs on the hosts: one of the operator's commands with its placeholders filled in, or a supervisor's. */
 export interface HostCommand {
   readonly name: RepairCommandName
   readonly argv: readonly [string, ...string[]]
-  /** The change whose main command is `argv`. Absent for an inspect command, and outside the steps. */
+  /** The change whose main command is `argv`. Absent for a command that only reads. */
   readonly own?: PlannedChange
   /** The nodes that are stopped before this command, if any. */
   readonly stops?: readonly PlannedChange[]
@@ -139,7 +143,7 @@ export type ConfirmationRequest =
   | { readonly kind: 'step'; readonly step: Step; readonly phrase: string | null; readonly changes: boolean }
   /** The dry run of all steps. `phrase` is null if none has a risk. `beyond` says why the last approval no longer suffices. */
   | (DryRunPreview & { readonly kind: 'dryRun'; readonly phrase: string | null; readonly beyond: string | null })
-  /** A host command that runs outside the steps. */
+  /** A host command that the operator has named for a repair. It may be out of turn, so it has no forecast. */
   | {
       readonly kind: 'command'
       readonly command: HostCommand
@@ -225,6 +229,8 @@ export interface StepOutcome {
   readonly undo?: readonly string[]
   /** The events to add to the incident state. */
   readonly events?: readonly IncidentEvent[]
+  /** The last command that a stop or a start has run on this machine. */
+  readonly lastCommand?: CommandResult
   readonly election?: { readonly plan: Plan; readonly report: RecoveryReport }
   readonly produced?: { readonly plan: ProducePlan; readonly findings: ReturnType<typeof findingsIn> }
 }

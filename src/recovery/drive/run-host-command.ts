@@ -1,53 +1,40 @@
-import type { Step } from '../../assessment/steps/step.js'
 import { MAX_INSPECTION_FILE_BYTES, parseInspection } from '../../disks/inspection/inspection.js'
-import { type CommandResult, commandExitText, commandSucceeded } from '../../hosts/run-command.js'
+import { commandExitText, commandSucceeded } from '../../hosts/run-command.js'
 import { record } from '../../incident/incident-stores.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { type ChangeJob, NodeChanger } from './change-nodes.js'
 import { type InspectionImportPorts, importInspectionIntoIncident } from './join-inspection.js'
-import type { ConfirmationRequest, Operator, StepOutcome } from './operator.js'
+import type { HostStep, Operator, StepOutcome } from './operator.js'
 import { commandNotesOf } from './operator.js'
 import type { DrivePorts } from './performing.js'
-import { type HostProbe, runWatchedCommand } from './watched-command.js'
-
-/** A host command that runs outside the steps, with the details that its confirmation shows. */
-export interface HostCommandRequest extends Omit<ConfirmationRequest & { readonly kind: 'command' }, 'kind'> {
-  /** Called after the confirmation, to repeat the checks and record the run. If it rejects, nothing is run. */
-  begin(): Promise<void>
-  readonly probe: HostProbe
-}
-
-/** Returns null if the operator does not confirm the command. */
-export async function confirmAndRunHostCommand(
-  operator: Operator,
-  order: HostCommandRequest,
-): Promise<CommandResult | null> {
-  const { begin, probe, ...shown } = order
-  if ((await operator.confirm({ kind: 'command', ...shown })) !== 'yes') return null
-  operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
-  await begin()
-  operator.stop.throwIfAborted()
-  return runWatchedCommand(operator, order.command, { timeLimitMs: order.timeLimitMs, probe })
-}
+import { runWatchedCommand } from './watched-command.js'
 
 type HostPorts = InspectionImportPorts & Pick<DrivePorts, 'hosts'>
 
 /** A confirmed step, with the command that performs it. */
-interface HostJob extends ChangeJob {
-  readonly step: Step
+export interface HostJob extends ChangeJob {
+  readonly step: HostStep
+  /** Takes the error if the incident state cannot be written, so that the command runs nevertheless. */
+  readonly onUnrecorded?: (error: unknown) => void
 }
 
 /**
  * Runs a step's host command, and records its beginning and any failure in the incident state. The success of a stop or
  * a start is recorded only once the cluster shows it. A failed command is an outcome. This rejects if the incident
- * state cannot be written, or on an unexpected error.
+ * state cannot be written and the job has no `onUnrecorded`, or on an unexpected error.
  */
 export async function runHostStep(job: HostJob, ports: HostPorts, operator: Operator): Promise<StepOutcome> {
   const { step, assessment, command } = job
   const note = (result: 'begun' | 'failed', text: string): Promise<unknown> =>
-    record(ports, assessment.reading.snapshot.clusterId, { type: 'step', step, result, text, at: ports.clock.now() })
+    record(ports, assessment.reading.snapshot.clusterId, {
+      type: 'step',
+      step,
+      result,
+      text,
+      at: ports.clock.now(),
+    }).catch(job.onUnrecorded)
   await note(
     'begun',
     [`Running the ${command.name} command for broker ${step.broker}.`, ...commandNotesOf(command)].join(' '),
@@ -58,10 +45,10 @@ export async function runHostStep(job: HostJob, ports: HostPorts, operator: Oper
     if (!outcome.isDone && !operator.stop.aborted) await note('failed', outcome.text)
     return outcome
   }
-  const { isDone, text, isPending } = await new NodeChanger(job, ports, operator).run(command.own)
+  const { isPending, ...outcome } = await new NodeChanger(job, ports, operator).run(command.own)
   // A command that still runs stays recorded as begun, so that the next run waits for it and does not repeat it.
-  if (!isDone && !isPending) await note('failed', text)
-  return { isDone, text, notes: [] }
+  if (!outcome.isDone && !isPending) await note('failed', outcome.text)
+  return { ...outcome, notes: [] }
 }
 
 const SOURCE = 'its output'

@@ -2,10 +2,14 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import type { Repair } from '../../../src/assessment/repair/repair.js'
 import { commandExitText } from '../../../src/hosts/run-command.js'
 import { nodeRunRecords, type RunRecord } from '../../../src/incident/repair-runs.js'
+import { systemClock } from '../../../src/lib/clock.js'
+import type { DriveSession } from '../../../src/recovery/drive/drive-session.js'
+import { Driver } from '../../../src/recovery/drive/driver.js'
 import type { DriveEvent, Operator } from '../../../src/recovery/drive/operator.js'
-import { confirmAndRunRepairCommand } from '../../../src/recovery/drive/repair-command.js'
+import { repairCommandOf } from '../../../src/recovery/drive/repair-command.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { memoryPorts, readRepair } from '../../assessment/repair/memory-ports.js'
 import { connectTo, simulators } from '../../cli/harness.js'
@@ -36,14 +40,15 @@ test('a command is recorded while it runs, and once when it has ended', async ()
         if (type === 'output') meanwhile = load()
       },
     }
-    await confirmAndRunRepairCommand(operator, { ...ports, runs: records }, reading, {
-      command: { name: 'stop', argv: [process.execPath, '-e', script] },
+    const session = {
+      repairCommands: { stop: [process.execPath, '-e', script] },
       timeLimitMs: 60_000,
-      method: null,
-      readOnly: false,
-      words: { step: 'stop', keep: 'keep', replace: 'replace', elect: 'elect' },
-      readAgain: async () => reading,
-    })
+      portsAt: () => ({ ...ports, runs: records, clock: systemClock }),
+    } as unknown as DriveSession<Repair>
+    const command = await repairCommandOf('stop', reading, session)
+    if (typeof command === 'string') throw new Error(command)
+    const words = { step: 'stop', keep: 'keep', replace: 'replace', elect: 'elect' }
+    await new Driver(session, operator).takeRepairCommand({ command, method: null, readOnly: false, words }, reading)
     expect(events).not.toContain('warning')
     return (await meanwhile) ?? []
   }

@@ -2,18 +2,22 @@ import { type GateHold, toElect, writeOffCosts } from '../../../assessment/repai
 import { isEmptied } from '../../../assessment/repair/host-work.js'
 import { REPAIR_METHODS, type RepairMethod } from '../../../assessment/repair/method.js'
 import { declaredInstead, type Repair, type RepairTarget } from '../../../assessment/repair/repair.js'
-import { fillCommand, type RepairCommandName } from '../../../assessment/repair/repair-commands.js'
+import type { RepairCommandName } from '../../../assessment/repair/repair-commands.js'
 import { electRefusal } from '../../../assessment/repair/run-refusal.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
 import { commandExitText, commandSucceeded } from '../../../hosts/run-command.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { RefusedError } from '../../../lib/refused.js'
 import { bytesText } from '../../../lib/text/bytes.js'
-import { confirmAndRunRepairCommand, declareDisksFromRepairMethod } from '../../../recovery/drive/repair-command.js'
+import { Driver } from '../../../recovery/drive/driver.js'
+import { untilStopped } from '../../../recovery/drive/operator.js'
+import { declareDisksFromRepairMethod, repairCommandOf } from '../../../recovery/drive/repair-command.js'
 import { facts, sentences, table } from '../../../views/document.js'
 import { methodText } from '../../../views/repair.js'
 import type { ActionContext, ConsoleControl } from '../../app/screen.js'
 import { drive } from '../../drive/operator.js'
+import { sessionOf } from '../../drive/steps.js'
 import type { Action } from '../../engine/keys/registry.js'
 import { type ConsoleData, confirmedIn } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -169,33 +173,31 @@ export function keepOutput(control: Control, target: RepairTarget | null): (line
 
 const WORDS = { keep: '"keep" (w)', replace: '"replace" (w)', elect: 'elect the best of the others' }
 
-/** Runs one of the profile's commands outside the steps, under the checks of `repair --run`. */
+/** Has the driver run a command out of turn, under the checks of `repair --run`. */
 export async function runRepairCommand(
   control: Control,
   services: ConsoleServices,
   repair: Repair,
-  name: RepairCommandName,
+  name: Exclude<RepairCommandName, 'inspect'>,
 ): Promise<void> {
-  const { broker, path, host, method, brokerState } = repair
-  const { repairCommands, readOnly } = control.data.place
-  const filled = fillCommand(repairCommands, name, { broker, host, logDir: path })
-  if (filled.kind === 'impossible') return control.notice(`${filled.reason}; nothing was run`, 'danger')
-  if (filled.kind === 'none') {
-    return control.notice(`The profile has no repair.commands.${name}. Do it by hand: i shows how.`, 'warning')
-  }
+  const { broker, path, method, brokerState } = repair
+  const session = { ...sessionOf(control.data, services, {}), read: () => readRepairNow(control, services, repair) }
   const demo = name === 'start' && brokerState === 'down' ? services.stepTools.demo : null
   const onOutput = keepOutput(control, repair)
   await drive(control, services, { title: `Repair of ${path}:`, onOutput }, async (operator) => {
-    const result = await confirmAndRunRepairCommand(operator, services.recordPorts, repair, {
-      command: { name, argv: filled.argv },
+    const command = await untilStopped(repairCommandOf(name, repair, session), operator.stop)
+    if (typeof command === 'string')
+      throw new RefusedError('step', `Nothing was run: ${command}. Press i for the work by hand.`)
+    const order = {
+      command,
       // The method is on the screen, and the confirmation names the old disk, so it counts as stated.
       method,
-      readOnly,
+      readOnly: session.readOnly,
       words: { ...WORDS, step: name },
       notes: demo === null ? [] : [`The demo first does the work on ${path} for you.`],
-      readAgain: () => readRepairNow(control, services, repair),
       prepare: async () => demo?.repairDisk({ broker, path }, method),
-    })
+    }
+    const result = await new Driver(session, operator).takeRepairCommand(order, repair)
     if (result === null) return null
     if (result.droppedBytes > 0) {
       for (const line of [`${bytesText(result.droppedBytes)} were not shown; its last lines:`, ...result.output])

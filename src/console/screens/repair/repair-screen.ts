@@ -217,11 +217,11 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
   ]
 }
 
-const COMMANDS: readonly (readonly [RepairCommandName, label: string, ...keys: string[]])[] = [
+const COMMANDS: readonly (readonly [Exclude<RepairCommandName, 'inspect'>, label: string, ...keys: string[]])[] = [
   ['checkDisk', "check the disk with the profile's command", 'c'],
   ['restart', 'restart the broker with the same disk'],
-  ['stop', "stop the broker with the profile's command, whatever step is next"],
-  ['start', "start the broker with the profile's command, if nothing but write-offs blocks it"],
+  ['stop', 'stop the broker, whatever step is next'],
+  ['start', 'start the broker, if nothing but write-offs blocks it'],
 ]
 
 function directoryActions(services: ConsoleServices): Action<Context>[] {
