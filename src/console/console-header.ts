@@ -16,6 +16,7 @@ import { countsOf, missingBrokers } from './screens/listing/counts.js'
 import { RECOVERY_SCREEN } from './screens/listing/open-recovery.js'
 import { waitingText } from './screens/plan/draft/waiting.js'
 import { dirNotices } from './screens/repair/dir-notices.js'
+import { REPAIR_SCREEN } from './screens/repair/repair-state.js'
 import { TABS, tabOf } from './screens/tabs.js'
 import { askingIn } from './state/ui-state.js'
 
@@ -26,8 +27,9 @@ const STALE_AFTER = 3
 export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: number): readonly Line[] {
   const { watched, outage, place, now } = data
   const { snapshot, failure } = watched
-  // The Recovery screen has panels for the alarms and the running step, unless something covers them.
-  const isRecoveryShown = view.screen === RECOVERY_SCREEN && ui.overlay?.kind !== 'help' && askingIn(ui) === null
+  // Recovery and Repair have a panel for the alarms and the running step, unless something covers it.
+  const isRecoveryShown =
+    [RECOVERY_SCREEN, REPAIR_SCREEN].includes(view.screen) && ui.overlay?.kind !== 'help' && askingIn(ui) === null
   const ageMs = snapshot === null ? 0 : now.getTime() - snapshot.readAt.getTime()
   const current = failure === null ? snapshot : null
   const facts: HeaderFacts = {

@@ -258,14 +258,14 @@ export function diskAdvice(repair: Repair, program: Program): Document {
   ]
 }
 
-export function hostWork(works: readonly HostWork[], program: Program): Document {
+function hostWork(works: readonly HostWork[], program: Program): Document {
   return works.flatMap(({ title, why, how }) => [
     ...sentences([`${title}. ${why}`]),
     ...how.map((action) => hostAction(action, program)),
   ])
 }
 
-export function hostAction(action: HostAction, program: Program): Document[number] {
+function hostAction(action: HostAction, program: Program): Document[number] {
   if (action.kind === 'words') return { sentence: `${capitalized(action.text).replace(/\.$/, '')}.` }
   if (action.kind === 'config') return { sentence: action.line, token: 'input' }
   return { command: action.kind === 'program' ? program(action.words) : action.words }

@@ -78,6 +78,19 @@ test.each([
   expect((await incident()).remembered.declarations).toMatchObject([{ logDir: '/data/b', disks }, { by: 'stop' }])
 })
 
+test('a stop is journalled as the step of the recovery: begun, and done once the cluster shows it', async () => {
+  const { simulator, run, repair, incident } = await night(SERVED)
+  const stops = async () =>
+    (await incident()).progress.timeline.flatMap(({ step }) =>
+      step?.kind === 'stop' ? `${step.id} ${step.result}` : [],
+    )
+  await repair('--method keep --run stop --yes')
+  expect(await stops()).toEqual(['stop-1 begun'])
+  await simulator.apply({ brokerDown: 1 })
+  await run('status')
+  expect(await stops()).toEqual(['stop-1 begun', 'stop-1 done'])
+})
+
 test('--method replace gives up no only copy: that takes --write-off', async () => {
   const { simulator, repair } = await night()
   await repair('--method replace --run stop --yes')

@@ -86,6 +86,7 @@ it("the Repair screen's recommended method, a restart with the same disk, succee
   await screen.waitFor(/Method +keep the directory/)
   await pressOn(screen, progress, { until: 'start' })
   await screen.waitFor('on broker 1 (127.0.0.1)')
+  await screen.waitFor(/Came online +2 partitions/)
   expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
 })
 

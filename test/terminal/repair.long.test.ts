@@ -131,7 +131,7 @@ const flat = (lines: readonly string[]): string => lines.join(' ').replace(/\s+/
 
 /** Enter on each step that is ready, with whatever it asks, until one with this title is. */
 async function stepsUntil(screen: ScreenProgram, title: RegExp): Promise<void> {
-  const next = (lines: readonly string[]) => /> +(\d+ +NOW .*)/.exec(lines.join('\n'))?.[1]
+  const next = (lines: readonly string[]) => /> +(\d+ {2}.*\S) +now *$/m.exec(lines.join('\n'))?.[1]
   const question = (lines: readonly string[]) => /Type: (.*\S)|\b(y) (?:confirm|yes)/.exec(lines.join('\n'))
   for (;;) {
     const step = next(await screen.waitFor((lines) => next(lines) !== undefined && flat(lines).includes('enter ')))
@@ -167,7 +167,7 @@ describe('a log directory that fails while the console is open', () => {
     // The disk is looked at: what it says is shown, and that it failed.
     await confirmed(screen, 'c', 'checkDisk broker 1')
     await screen.waitFor('127.0.0.1 /data/b is mounted, and full of I/O errors')
-    await screen.waitFor(/FAILED: checkDisk of broker 1: exit 7 after/)
+    await screen.waitFor(/NOT DONE: Repair of \/data\/b: checkDisk of broker 1: exit 7 after/)
 
     // While the broker is up, no plan is made for what blocks its start.
     screen.send('t')
@@ -182,8 +182,6 @@ describe('a log directory that fails while the console is open', () => {
     expect(started.writes()).toEqual([])
 
     await stepsUntil(screen, /Stop broker 1/)
-    screen.send('x')
-    await screen.waitFor('The cluster does not show this step as done yet')
     // Pasted text is no confirmation.
     screen.send('\r')
     await screen.waitFor('Type: stop broker 1')
@@ -196,6 +194,7 @@ describe('a log directory that fails while the console is open', () => {
     // Exactly what the directory led last is elected before the start.
     await stepsUntil(screen, /Start broker 1/)
     await screen.waitFor('(127.0.0.1): the broker is down')
+    await screen.waitFor('Replace the disk of /data/b')
     expect(new Set(started.writes().flatMap(({ named }) => named))).toEqual(new Set(['clicks-0']))
     expect(started.leaderOf('clicks', 0)).toBe(2)
     expect(started.leaderOf('audit', 0)).toBe(-1)

@@ -17,6 +17,7 @@ import { planScreens } from './plan/plan-screen.js'
 import { rehearsalScreen } from './plan/rehearsal-screen.js'
 import { reportScreen } from './plan/report-screen.js'
 import { whatIfScreen } from './plan/what-if-screen.js'
+import { repairScreen } from './recovery/broker-screen.js'
 import { recoveryScreen } from './recovery/recovery-screen.js'
 import { repairScreens } from './repair/repair-screen.js'
 import { restoreScreen } from './restore/restore-screen.js'
@@ -44,6 +45,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     recordsScreen(),
 
     logDirsScreen(),
+    repairScreen(services),
     ...repairScreens(services),
     brokersScreen(),
     ...planScreens(services),

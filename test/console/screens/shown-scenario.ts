@@ -105,7 +105,8 @@ function linesIn(element: ReactElement, look: Look, columns: number): readonly L
   if (element.type === Box || element.type === Fragment) {
     return Children.toArray(children).flatMap((child) => (isValidElement(child) ? linesIn(child, look, columns) : []))
   }
-  return renderToString(createElement(LookProvider, { value: look }, element), { columns }).split('\n')
+  const drawn = renderToString(createElement(LookProvider, { value: look }, element), { columns })
+  return drawn === '' ? [] : drawn.split('\n')
 }
 
 /** Draws views of the console without a terminal. */

@@ -28,7 +28,7 @@ export function recoveryScreen(services: ConsoleServices): Screen<ConsoleData> {
   return {
     id: RECOVERY_SCREEN,
     title: 'Recovery',
-    rows: ({ data }) => stepRows(data),
+    rows: stepRows,
     focused(view) {
       const rows = offlineRows(view.data)
       return hasOfflineFocus(view) ? { entry: OFFLINE_LIST, list: offlineList(view.ui, rows), rows } : null
@@ -38,7 +38,7 @@ export function recoveryScreen(services: ConsoleServices): Screen<ConsoleData> {
     render: (view) => <Dashboard view={view} services={services} />,
     actions: [
       ...focusActions(),
-      ...stepActions(services),
+      ...stepActions(RECOVERY_SCREEN, services),
       ...partitionActions(),
       ...alarmActions(services),
       // Without hints: this screen leads to the steps, and the Partitions screen to plans by hand.
@@ -60,10 +60,10 @@ function Dashboard({
 
 /** Tab goes through the steps, the partitions and then the next view, so it still reaches every view. */
 function focusActions(): Action<Context>[] {
-  const focus = ({ data, ui, control }: Context, hasFocus: boolean): void => {
+  const focus = ({ data, ui, view, control }: Context, hasFocus: boolean): void => {
     control.changeList(() => ({ ...offlineList(ui, offlineRows(data)), hasFocus }), OFFLINE_LIST)
     // The keys of a step must not act on one that a small screen no longer shows.
-    control.changeList((list) => ({ ...list, cursor: stepRows(data).length > 0 ? NEXT : null }))
+    control.changeList((list) => ({ ...list, cursor: stepRows({ data, view }).length > 0 ? NEXT : null }))
   }
   const actions: Omit<Action<Context>, 'scope'>[] = [
     {
@@ -100,15 +100,20 @@ function compareSelected(context: Context): void {
   if (row !== null) openCompare(context.control, partitionName(row.partition), false)
 }
 
-function stepActions(services: ConsoleServices): Action<Context>[] {
+/** The keys of a screen whose rows are `stepRows`. With `outputOf`, that screen stays while a step runs, and takes its output. */
+export function stepActions(
+  scope: string,
+  services: ConsoleServices,
+  outputOf?: (context: Context) => (line: string) => void,
+): Action<Context>[] {
   /** The step under the cursor if it can be done now, else why not. */
   const ready = (context: Context): Advised | string => {
     const { steps, stepRun } = context.data
     if (stepRun?.state === 'running') return 'a step is running: ctrl-c stops it'
     if (!steps.isCurrent || steps.assessment === null) return 'the steps are not current: wait a moment'
-    const step = stepRows(context.data).rows.find(({ key }) => key === context.row)?.step ?? null
+    const step = stepRows(context).rows.find(({ key }) => key === context.row)?.step ?? null
     if (step?.state === 'ready') return { step, assessment: steps.assessment }
-    return steps.assessment.steps.length === 0 ? 'no step is left' : 'move to a step that is ready'
+    return stepRows(context).rows.some((row) => row.step !== null) ? 'move to a step that is ready' : 'no step is left'
   }
   /** The leaders chosen for the step under the cursor, and the partitions that were taken out of every step. */
   const chosen = (context: Context): TopicPartition[] => {
@@ -120,7 +125,7 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
   }
   return [
     {
-      id: 'recovery.do',
+      id: `${scope}.do`,
       keys: ['enter', 'right'],
       label: 'do this step',
       changes: true,
@@ -129,7 +134,7 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
         return typeof found === 'string' ? '' : stepHint(context.data, services, found)
       },
       hintOrder: 10,
-      scope: RECOVERY_SCREEN,
+      scope,
       enabled(context) {
         if (hasOfflineFocus(context)) return false
         const found = ready(context)
@@ -140,17 +145,17 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
         if (typeof found === 'string') return
         // The list has another next step afterwards, and the cursor follows it.
         context.control.changeList((list) => ({ ...list, cursor: NEXT }))
-        return doStep(context.control, services, found)
+        return doStep(context.control, services, found, outputOf?.(context))
       },
     },
     {
-      id: 'recovery.undoChoices',
+      id: `${scope}.undoChoices`,
       keys: ['='],
       label: 'undo the choices made by hand that change this step',
       changes: true,
       hint: 'undo',
       hintOrder: 12,
-      scope: RECOVERY_SCREEN,
+      scope,
       enabled: (context) => chosen(context).length > 0 || 'no choice made by hand changes this step',
       run(context) {
         changeDraft(context.control, (draft) => forget(draft, chosen(context)))
@@ -158,13 +163,13 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
       },
     },
     {
-      id: 'recovery.skip',
+      id: `${scope}.skip`,
       keys: ['S'],
       label: 'skip this optional step',
       changes: true,
       hint: 'skip',
       hintOrder: 15,
-      scope: RECOVERY_SCREEN,
+      scope,
       enabled(context) {
         const found = ready(context)
         return typeof found === 'string' ? found : canSkipStep(found.step) || 'later steps are unsafe without this one'

@@ -4,7 +4,6 @@ import { REPAIR_METHODS, type RepairMethod } from '../../../assessment/repair/me
 import { declaredInstead, type Repair, type RepairTarget } from '../../../assessment/repair/repair.js'
 import type { RepairCommandName } from '../../../assessment/repair/repair-commands.js'
 import { electRefusal } from '../../../assessment/repair/run-refusal.js'
-import type { Step } from '../../../assessment/steps/step.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
 import { commandExitText, commandSucceeded } from '../../../hosts/run-command.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
@@ -106,15 +105,6 @@ async function isOldDiskBack(control: Control, { broker, path }: Repair): Promis
     `The steps still treat it as emptied, and the start of broker ${broker} is still checked for safety.`,
   ])
   return (await control.ask({ label: `Type: ${expected}`, expected, body })) !== null
-}
-
-/** Only the cluster can show that a step on a host is done. */
-export async function checkByHand(control: Control, { live }: ConsoleServices, step: Step): Promise<void> {
-  const { steps, done } = await live.assessNow()
-  if (done.some(({ id }) => id === step.id)) control.notice(`Done: ${step.title}`, 'ok')
-  else if (steps.some(({ id }) => id === step.id))
-    control.notice('The cluster does not show this step as done yet.', 'warning')
-  else control.notice('The cluster has changed: read the steps again.', 'warning')
 }
 
 /** Opens the plan of exactly the partitions that block the start, to be previewed and confirmed like every plan. */

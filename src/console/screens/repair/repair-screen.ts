@@ -1,33 +1,16 @@
-import { causeWork, START_BROKER, STOP_BROKER } from '../../../assessment/repair/host-work.js'
-import { type Repair, stepsUpTo } from '../../../assessment/repair/repair.js'
 import type { RepairCommandName } from '../../../assessment/repair/repair-commands.js'
-import type { Step } from '../../../assessment/steps/step.js'
-import { commandText } from '../../../lib/text/command-text.js'
-import { counted } from '../../../lib/text/wording.js'
-import { canDemoPerform, isStepOnHost } from '../../../recovery/drive/ceremony.js'
-import { hostCommandOf } from '../../../recovery/drive/host-command.js'
 import { type Document, sentences } from '../../../views/document.js'
-import type { Column } from '../../../views/layout/columns.js'
-import { span } from '../../../views/layout/line.js'
+import type { Line } from '../../../views/layout/line.js'
 import type { Program } from '../../../views/program.js'
-import {
-  diskAdvice,
-  hostAction,
-  hostWork,
-  repairHeadline,
-  repairReport,
-  repairSummary,
-  restartCost,
-} from '../../../views/repair.js'
-import { hostAdvice } from '../../../views/steps-text.js'
-import { documentScreen, lastOf, listScreen } from '../../app/list-screen.js'
+import { documentLines } from '../../../views/render.js'
+import { diskAdvice, repairReport, repairSummary } from '../../../views/repair.js'
+import { documentScreen, lastOf } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
-import { type Advised, doStep, stepHint } from '../../drive/steps.js'
+import { panelColumns } from '../../components/panel.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { notCurrentText, stepNumber } from '../../steps/step-lines.js'
-import { checkByHand, chooseMethod, keepOutput, repairAction, runRepairCommand } from './repair-actions.js'
+import { chooseMethod, repairAction, runRepairCommand } from './repair-actions.js'
 import { gateScreen, returnScreen } from './repair-lists.js'
 import {
   REPAIR_COMMAND_SCREEN,
@@ -43,88 +26,27 @@ import {
 type View = AppView<ConsoleData>
 type Context = ActionContext<ConsoleData>
 
-/** Repair, and the lists and texts that its keys open. */
+/** The lists and texts that the keys of Repair open. */
 export function repairScreens(services: ConsoleServices): Screen<ConsoleData>[] {
-  return [repairScreen(services), reportScreen(), outputScreen(), gateScreen(services), returnScreen()]
+  return [reportScreen(), outputScreen(), gateScreen(services), returnScreen()]
 }
 
-interface StepRow {
-  readonly key: string
-  /** As on Recovery. */
-  readonly number: string
-  readonly step: Step
-  readonly isCurrent: boolean
-}
+const summary = lastOf<Document[number]>()
 
-/** The key of the first row, whichever step that is: the cursor stays on what is next. */
-const NEXT = 'next'
-
-const COLUMNS: readonly Column<StepRow>[] = [
-  { title: 'STEP', align: 'right', cell: ({ number }) => number },
-  {
-    title: 'WHEN',
-    cell({ step, isCurrent }) {
-      if (!isCurrent) return span('muted', '?')
-      return step.state === 'ready' ? span(step.isUrgent ? 'danger' : 'warning', 'NOW') : span('muted', 'later')
-    },
-  },
-  { title: 'WHAT', cut: 'end', cell: ({ step }) => step.title },
-]
-
-const remembered = lastOf<StepRow>()
-
-/** The steps of Recovery, up to the last one about this broker. */
-function stepRows({ data, view }: View): readonly StepRow[] {
-  const { assessment, isCurrent } = data.steps
-  return remembered([assessment, isCurrent, view.params.broker], () =>
-    stepsUpTo(assessment ?? { steps: [] }, Number(view.params.broker)).map((step, index) => {
-      const number = stepNumber(data, step)
-      return { key: index === 0 ? NEXT : step.id, number, step, isCurrent }
-    }),
-  )
-}
-
-/** One directory's diagnosis, above the steps that bring it back. */
-function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
-  const summary = lastOf<Document[number]>()
-  const screen = listScreen<ConsoleData, StepRow>({
-    id: REPAIR_SCREEN,
-    title: 'Repair of a log directory',
-    key: ({ key }) => key,
-    markable: false,
-    sorts: [{ id: 'order', label: 'in order', compare: null }],
-    all: stepRows,
-    columns: () => COLUMNS,
-    headTitle(view) {
-      const repair = repairIn(view)
-      return repair === null
-        ? `${view.view.params.logDir} on broker ${view.view.params.broker}`
-        : repairHeadline(repair)
-    },
-    head(view) {
-      const { watched, steps } = view.data
-      const repair = repairIn(view)
-      const failure = repairStateOf(view.data, view.view)?.failure ?? watched.failure ?? steps.problem
-      return summary([repair, failure], () => [
-        ...sentences([failure && `Not read: ${failure}`], 'warning'),
-        ...(repair === null ? sentences([failure === null ? 'Reading the directory.' : null]) : repairSummary(repair)),
-      ])
-    },
-    heading: ({ view }) => `Steps for broker ${view.params.broker}`,
-    empty({ data: { steps }, view }) {
-      const [next] = steps.assessment?.steps ?? []
-      const others = next === undefined ? '' : ` Next on Recovery (0): ${next.title}`
-      return notCurrentText(steps) ?? `No step is left for broker ${view.params.broker}.${others}`
-    },
-    notes: ({ data }) => [...runState(data), ...(data.stepRun?.lines ?? []).slice(-2).map((line) => ({ line }))],
-    // At 80 columns the key line has no room for these.
-    position: ({ total }) => [span('muted', `${counted(total, 'step')}  i details  w method  t blockers  v return`)],
-    detailsTitle: (row) => (row === null ? 'Details' : `Step ${row.number}`),
-    details: (row, view) => (row === null ? [] : stepDetails(row.step, view, services)),
-    detailRows: () => 5,
-    actions: () => [...stepActions(services), ...directoryActions(services)],
-  })
-  return { ...screen, filters: false }
+/** What is known of the directory, and the work on its disk once the broker's start is next. */
+export function diagnosisLines(view: View): Line[] {
+  const { watched, steps } = view.data
+  const repair = repairIn(view)
+  const failure = repairStateOf(view.data, view.view)?.failure ?? watched.failure ?? steps.problem
+  const next = steps.isCurrent ? steps.assessment?.steps[0] : undefined
+  const starts = next?.kind === 'start' ? next.broker : null
+  const document = summary([repair, failure, starts], () => [
+    ...sentences([failure && `Not read: ${failure}`], 'warning'),
+    ...(repair === null ? sentences([failure === null ? 'Reading the directory.' : null]) : repairSummary(repair)),
+    ...(repair?.broker === starts && repair !== null ? diskAdvice(repair, programIn(view.data)) : []),
+  ])
+  const page = { width: panelColumns(view.body.columns), all: true, glyphs: view.look.glyphs }
+  return documentLines(document, page).map((make) => make())
 }
 
 /** The step or command that runs, or ran last. */
@@ -139,84 +61,6 @@ function programIn({ place }: ConsoleData): Program {
   return (words) => [...place.program, ...words, ...place.connectionOptions]
 }
 
-function stepDetails(step: Step, view: View, { stepTools }: ConsoleServices): Document {
-  const { place, steps } = view.data
-  const repair = repairIn(view)
-  if (steps.assessment === null) return []
-  const isPlayed = stepTools.demo !== null && canDemoPerform(step)
-  const command = isPlayed
-    ? 'The demo does this for you on the simulated host.'
-    : hostCommandOf(step, steps.assessment, place)
-  const runs = typeof command === 'string' ? command : command && `Enter asks, then runs: ${commandText(command.argv)}`
-  const isNow = step.state === 'ready' && steps.isCurrent
-  return [
-    ...sentences([isNow ? step.reason : `Not yet: the steps above come first. ${step.reason}`]),
-    ...sentences(isNow ? [runs] : [], 'key'),
-    ...(isNow && repair?.broker === step.broker ? workFor(step, repair, programIn(view.data)) : []),
-    ...sentences(isNow ? [hostAdvice(step, steps.assessment)] : []),
-  ]
-}
-
-/** What a ready step of the directory's broker takes on its host. */
-function workFor({ action }: Step, repair: Repair, program: Program): Document {
-  // The summary names what an empty disk would erase.
-  const stopping = { ...repair.impact, emptiedLeads: [] }
-  if (action.kind === 'stop') return [...restartCost(stopping, false), hostAction(STOP_BROKER, program)]
-  if (action.kind === 'start') return [...diskAdvice(repair, program), hostAction(START_BROKER, program)]
-  return action.kind === 'declare' && action.question === 'directory' ? hostWork(causeWork(repair), program) : []
-}
-
-function stepActions(services: ConsoleServices): Action<Context>[] {
-  /** The step under the cursor if it can be done now, else why not. */
-  const ready = (context: Context): Advised | string => {
-    const { steps, stepRun } = context.data
-    if (stepRun?.state === 'running') return 'a step is running: ctrl-c stops it'
-    if (!steps.isCurrent || steps.assessment === null) return 'the steps are not current: wait a moment'
-    const step = stepRows(context).find(({ key }) => key === context.row)?.step
-    if (step === undefined) return 'no step is left for this broker'
-    return step.state === 'ready' ? { step, assessment: steps.assessment } : 'the steps above come first'
-  }
-  const onReady = (run: (advised: Advised, context: Context) => unknown) => ({
-    scope: REPAIR_SCREEN,
-    enabled(context: Context) {
-      const found = ready(context)
-      return typeof found === 'string' ? found : true
-    },
-    run(context: Context) {
-      const found = ready(context)
-      return typeof found === 'string' ? undefined : run(found, context)
-    },
-  })
-  const toNext = ({ control }: Context): void => control.changeList((list) => ({ ...list, cursor: NEXT }))
-  return [
-    {
-      id: 'repair.do',
-      keys: ['enter', 'right'],
-      label: 'do this step, or show how to do it by hand',
-      changes: true,
-      hint(context) {
-        const found = ready(context)
-        return typeof found === 'string' ? '' : stepHint(context.data, services, found)
-      },
-      hintOrder: 10,
-      ...onReady((advised, context) => {
-        const { control, data, view } = context
-        toNext(context)
-        return doStep(control, services, advised, keepOutput(control, repairStateOf(data, view)))
-      }),
-    },
-    { id: 'repair.next', keys: ['n'], label: 'move to the next step', scope: REPAIR_SCREEN, run: toNext },
-    {
-      id: 'repair.tick',
-      keys: ['x'],
-      label: 'say that you did this step by hand: the cluster is read to confirm it',
-      ...onReady(({ step }, { control }) =>
-        isStepOnHost(step) ? checkByHand(control, services, step) : control.notice('Enter does this step.', 'warning'),
-      ),
-    },
-  ]
-}
-
 const COMMANDS: readonly (readonly [Exclude<RepairCommandName, 'inspect'>, label: string, ...keys: string[]])[] = [
   ['checkDisk', "check the disk with the profile's command", 'c'],
   ['restart', 'restart the broker with the same disk'],
@@ -224,7 +68,7 @@ const COMMANDS: readonly (readonly [Exclude<RepairCommandName, 'inspect'>, label
   ['start', 'start the broker, if nothing but write-offs blocks it'],
 ]
 
-function directoryActions(services: ConsoleServices): Action<Context>[] {
+export function directoryActions(services: ConsoleServices): Action<Context>[] {
   const opens = (id: string, screen: string, label: string) =>
     repairAction(REPAIR_SCREEN, id, label, (repair, { control }) => control.open(screen, repairParams(repair)))
   const key = (name: string, hint: string, hintOrder: number) => ({ keys: [name], hint, hintOrder })

@@ -112,7 +112,7 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   }
   const emptied = await look()
   expect(emptied).toMatchObject({ phase: 'emptyBack', method: 'replace', reason: 'emptied', changedFrom: null })
-  expect(emptied.text).toMatch(/its log was seen empty.*NOW +Stop broker 1/s)
+  expect(emptied.text).toMatch(/its log was seen empty.*> +\d+ +Stop broker 1.* now/s)
   // Empty at this moment: "keep" is refused, and nothing more is asked.
   expect((await look('keep')).method).toBe('replace')
   expect(asked).toBeNull()
@@ -124,7 +124,7 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   expect(asked).toBe(back)
   const kept = await look('keep', back)
   expect(kept).toMatchObject({ method: 'keep', choices: { oldDiskBack: true } })
-  expect(kept.text).not.toMatch(/NOW +Start broker 1/)
+  expect(kept.text).not.toMatch(/Start broker 1.* now *$/m)
   expect(mayStart()).toMatch(/the start is not safe/)
   expect(await look('replace')).toMatchObject({ method: 'replace', choices: { oldDiskBack: false } })
 

@@ -150,14 +150,13 @@ describe.each(PHASES)('%s', (phase) => {
     }
   })
 
-  it('has the steps of Recovery under their numbers, and calls only the ready ones NOW', () => {
+  it('has the steps of Recovery under their numbers, and calls only the ready ones due', () => {
     const { steps, done } = repairs.get(phase)!.repair!.assessment
-    const rows = draw(dataIn(phase), REPAIR_SCREEN, [132, 60]).body.flatMap(
-      (line) => /^[> ]* (\d+ +(?:NOW|later) .*)$/.exec(line)?.[1]?.replace(/ +/g, ' ') ?? [],
-    )
-    const all = steps.map(
-      ({ state, title }, at) => `${done.length + at + 1} ${state === 'ready' ? 'NOW' : 'later'} ${title}`,
-    )
+    const rows = draw(dataIn(phase), REPAIR_SCREEN, [132, 60]).body.flatMap((line) => {
+      const [, number, title, badge = 'done'] = /^[> ]* (\d+) {2}(.*\S) +(\w+) *$/.exec(line) ?? []
+      return badge === 'done' ? [] : `${number} ${['now', 'waiting'].includes(badge)} ${title}.`
+    })
+    const all = steps.map(({ state, title }, at) => `${done.length + at + 1} ${state === 'ready'} ${title}`)
     expect(rows).toEqual(all.slice(0, rows.length))
     expect(steps.slice(rows.length).filter(({ broker }) => broker === 1)).toEqual([])
   })
@@ -171,9 +170,9 @@ describe('the Repair screen', () => {
         /: FAILED/,
         /would ERASE clicks-0/,
         /3 partitions, 1 without a leader, 2 led by other brokers/,
-        /NOW Save .* later Stop broker 1/,
+        /Step 1: Save .* now .* Stop broker 1/,
       ],
-      stopped: [/the broker is down/, /later Start broker 1/],
+      stopped: [/the broker is down/, /Steps for broker 1/],
       'gate open': [/the broker is down/, /Method replace the disk/],
       'coming back': [/back, catching up/, /In sync 0 of 3/],
       emptied: [/BACK AND EMPTY/, /Stop broker 1/],
@@ -185,20 +184,16 @@ describe('the Repair screen', () => {
     }
   })
 
-  it('calls no step NOW while the steps are outdated', () => {
+  it('calls no step due while the steps are outdated', () => {
     const { steps } = dataIn('failed')
-    expect(draw(dataIn('failed', { steps: { ...steps, isCurrent: false } }), REPAIR_SCREEN).text).not.toContain('NOW')
+    expect(draw(dataIn('failed'), REPAIR_SCREEN).text).toMatch(/ now *$/m)
+    expect(draw(dataIn('failed', { steps: { ...steps, isCurrent: false } }), REPAIR_SCREEN).text).not.toMatch(
+      / now *$/m,
+    )
   })
 
-  it("has the host's commands to copy, and the one that enter would run where the profile has it", () => {
+  it("has the host's commands to copy", () => {
     expect(flat(draw(dataIn('failed'), REPAIR_TEXT_SCREEN, [120, 80]))).toContain('df -h /data/b')
-    const plain = flat(draw(dataIn('emptied'), REPAIR_SCREEN, [120, 60]))
-    expect(plain).toContain('kafka-server-stop.sh')
-    expect(plain).not.toContain('Enter asks')
-    const place = { ...base.place, repairCommands: { stop: ['ssh', '{host}', 'systemctl', 'stop', 'kafka'] } }
-    expect(flat(draw(dataIn('emptied', { place }), REPAIR_SCREEN, [120, 60]))).toContain(
-      'Enter asks, then runs: ssh 127.0.0.1 systemctl stop kafka',
-    )
   })
 
   it('names every partition in the details, with its best copy and the cost of a restart', () => {
@@ -227,12 +222,12 @@ describe('the Repair screen', () => {
       lines: ['stopping'],
     } as const
     expect(flat(draw(dataIn('failed', { stepRun }), REPAIR_SCREEN))).toMatch(
-      /is running, and ctrl-c stops it. stopping/,
+      /RUNNING +Stop broker 1.* stopping.* ctrl-c stop/,
     )
     const failed = { ...stepRun, state: 'failed', text: 'exit 3 after 2.0 s.' } as const
-    for (const screen of [REPAIR_SCREEN, REPAIR_COMMAND_SCREEN]) {
-      expect(flat(draw(dataIn('failed', { stepRun: failed }), screen))).toContain('FAILED: exit 3 after 2.0 s.')
-    }
+    const ended = (screen: string) => flat(draw(dataIn('failed', { stepRun: failed }), screen))
+    expect(ended(REPAIR_SCREEN)).toContain('NOT DONE: Stop broker 1. exit 3 after 2.0 s.')
+    expect(ended(REPAIR_COMMAND_SCREEN)).toContain('FAILED: exit 3 after 2.0 s.')
   })
 })
 

@@ -22,7 +22,7 @@ const [LEAST, USUAL_NOW, ROOMY] = [3, 5, 7]
 export function dashboard(view: AppView<ConsoleData>): PanelProps[][] {
   const { data, list, ui } = view
   const { columns: width, rows } = view.body
-  const hasSteps = stepRows(data).length > 0
+  const hasSteps = stepRows(view).length > 0
   const isBrowsing = hasSteps && list.cursor !== null && list.cursor !== NEXT
   const isTall = rows >= USUAL_NOW + PHASES_HEIGHT + 2 * ROOMY
   // Its height does not depend on the step under the cursor, so a page key passes over none.

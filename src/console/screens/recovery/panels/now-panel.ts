@@ -54,7 +54,7 @@ export function nowPanel(
     ...(urgent === undefined ? [] : [urgent.reason]),
     ...alarmTexts(alarms.filter((alarm) => urgent === undefined || !answers(urgent, alarm))),
   ]
-  const browsed = stepRows(data).rows.find(({ key }) => key === view.list.cursor && key !== NEXT)
+  const browsed = stepRows(view).rows.find(({ key }) => key === view.list.cursor && key !== NEXT)
   const { heading, tone, texts } = isAsking
     ? ASKING
     : running !== null
@@ -62,12 +62,17 @@ export function nowPanel(
       : ((browsed && otherStep(browsed, data)) ?? nextStep(data))
   const turn = isAsking ? [TURNS.you, ' '] : turnOf(data)
   // A title that the border would cut is given whole below it.
-  const isCut = lineWidth([...turn, heading]) > width - 5
+  const isTooLong = (title: string): boolean => lineWidth([...turn, title]) > width - 5
+  const isCut = isTooLong(heading)
+  const before = assessment?.steps.find((_, index, all) => all[index + 1] === urgent)
+  const when = before === undefined ? 'now' : `right after step ${stepNumber(data, before)}`
+  const named = urgent === undefined ? ' DANGER ' : ` DANGER: ${headline(urgent.title)} ${when} `
   const isNextUrgent = running === null && browsed === undefined && urgent !== undefined && urgent === next
+  const danger = isNextUrgent && isTooLong(named) ? ' DANGER ' : named
   const all: readonly Text[] = [
     ...dangers.map((text): Text => ['danger', text]),
     ...lossTexts(data).map((text): Text => ['offline', text]),
-    ...((dangers.length > 0 ? !isNextUrgent : isCut) ? [['title', `${heading}.`] as const] : []),
+    ...((dangers.length > 0 ? !isNextUrgent || danger !== named : isCut) ? [['title', `${heading}.`] as const] : []),
     ...(assessment?.reading.isLive === false
       ? [['warning', 'No broker answers. These steps come from the incident state.'] as const]
       : []),
@@ -76,9 +81,6 @@ export function nowPanel(
       ? []
       : resultTexts(data.stepRun, look.glyphs.ok)),
   ]
-  const before = assessment?.steps.find((_, index, all) => all[index + 1] === urgent)
-  const when = before === undefined ? 'now' : `right after step ${stepNumber(data, before)}`
-  const danger = urgent === undefined ? ' DANGER ' : ` DANGER: ${headline(urgent.title)} ${when} `
   const isNextShown = isCurrent && !isAsking && browsed === undefined
   const share = (running ?? (isNextShown ? data.steps.waiting : null))?.share ?? null
   const bar = share === null ? [] : [[...barSpans(share, 40, look, 'key'), ` ${Math.floor(share * 100)} %`]]

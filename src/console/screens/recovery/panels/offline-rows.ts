@@ -6,8 +6,8 @@ import { lastOf } from '../../../app/list-screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { cursorOf, type ListState } from '../../../state/list-state.js'
 import type { Rows } from '../../../state/rows.js'
-import { listOf, type UiState } from '../../../state/ui-state.js'
-import { OFFLINE_LIST } from '../../listing/open-recovery.js'
+import { listOf, topView, type UiState } from '../../../state/ui-state.js'
+import { OFFLINE_LIST, RECOVERY_SCREEN } from '../../listing/open-recovery.js'
 
 /** The offline partitions of one topic that need the same step. */
 export interface OfflineRow {
@@ -62,7 +62,9 @@ export function offlineList(ui: UiState, rows: Rows<OfflineRow>): ListState {
 
 /** Whether the arrow keys and Enter act on the partitions, and not on the steps. */
 export function hasOfflineFocus({ data, ui }: { readonly data: ConsoleData; readonly ui: UiState }): boolean {
-  return listOf(ui, OFFLINE_LIST).hasFocus === true && offlineRows(data).length > 0
+  return (
+    topView(ui).screen === RECOVERY_SCREEN && listOf(ui, OFFLINE_LIST).hasFocus === true && offlineRows(data).length > 0
+  )
 }
 
 /** The row whose replicas are shown. Null: nothing is offline. */

@@ -1,6 +1,8 @@
+import { stepsUpTo } from '../../../../assessment/repair/repair.js'
 import type { Step } from '../../../../assessment/steps/step.js'
 import type { StepSummary } from '../../../../incident/record.js'
 import { lastOf } from '../../../app/list-screen.js'
+import type { AppView } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { Rows } from '../../../state/rows.js'
 
@@ -17,13 +19,17 @@ export const NEXT = 'next'
 
 const remembered = lastOf<StepRow>()
 
-/** All steps of the incident, those that are done first. */
-export function stepRows({ steps: { assessment } }: ConsoleData): Rows<StepRow> {
-  const { done = [], steps = [] } = assessment ?? {}
-  const rows = remembered([assessment], () => [
+/** The steps of the incident, those that are done first. A view of one broker ends with the last step about it. */
+export function stepRows({ data, view }: Pick<AppView<ConsoleData>, 'data' | 'view'>): Rows<StepRow> {
+  const { assessment } = data.steps
+  const { broker } = view.params
+  const { done = [], steps: all = [] } = assessment ?? {}
+  const steps = broker === undefined ? all : stepsUpTo({ steps: all }, Number(broker))
+  const hasEnd = steps.length === 0 && (broker === undefined ? done.length > 0 : assessment !== null)
+  const rows = remembered([assessment, broker], () => [
     ...done.map((summary, index) => ({ key: `done ${index}`, summary, step: null })),
     ...steps.map((step, index) => ({ key: index === 0 ? NEXT : step.id, summary: step, step })),
-    ...(steps.length === 0 && done.length > 0 ? [{ key: NEXT, summary: null, step: null }] : []),
+    ...(hasEnd ? [{ key: NEXT, summary: null, step: null }] : []),
   ])
   const { length } = rows
   const keyAt = (index: number): string => rows[index]?.key ?? ''

@@ -102,8 +102,8 @@ function cutSpan({ cut, saved, partitions }: IncidentTotals): Span {
 
 /** Every step of the incident. The top panel explains the one under the cursor. */
 export function stepsPanel(view: View, width: number, height: number, withProgress: boolean): PanelProps {
-  const { data, list, look } = view
-  const rows = stepRows(data)
+  const { list, look } = view
+  const rows = stepRows(view)
   const [columns, room] = [panelColumns(width), panelRows(height)]
   const cursor = cursorOf(list, rows)
   const active = !hasOfflineFocus(view)
@@ -122,8 +122,9 @@ export function stepsPanel(view: View, width: number, height: number, withProgre
   }
 }
 
-function stepLine({ summary, step }: StepRow, digits: number, width: number, { data, look }: View): Line {
-  if (summary === null) return [span(data.steps.isCurrent ? 'ok' : 'muted', 'No step is left.')]
+function stepLine({ summary, step }: StepRow, digits: number, width: number, { data, look, view }: View): Line {
+  const scope = view.params.broker === undefined ? '' : ` for broker ${view.params.broker}`
+  if (summary === null) return [span(data.steps.isCurrent ? 'ok' : 'muted', `No step is left${scope}.`)]
   const [token, note] = step === null ? (['ok', `${look.glyphs.ok} done`] as const) : stepBadge(step, data)
   const titleToken = step === null || !data.steps.isCurrent ? 'muted' : token === 'muted' ? 'plain' : token
   const title = `${stepNumber(data, summary).padStart(digits)}  ${headline(summary.title)}`
