@@ -10,7 +10,7 @@ const groupsOf = ({ data }: NightConsole) =>
 
 it.each([
   ['emptied', { 1: 0, 2: 50 }, 'A', false],
-  ['shorter', { 1: 10, 2: 50 }, 'A', true],
+  ['shorter', { 1: 10, 2: 50 }, 'A', false],
   ['unread', { 1: undefined, 2: 50 }, 'B', true],
 ] as const)('the plan of an alarm about a log that is %s', async (_, ends, group, mayHoldMore) => {
   const night = new WatchedNight({ 1: 'up', 2: 'up' }).add('a', 0, ends as Record<number, number>, {
@@ -31,7 +31,7 @@ it.each([
   expect(groupsOf(console)).toEqual([group])
   await console.press('p')
   await read()
-  // Only the log that was seen empty is known to hold nothing.
+  // A log that was read before its broker was stopped holds no more than that, as in the steps.
   await console.press('a')
   expect(console.wanted).toBe('elect 1 partition')
   expect(
