@@ -1,3 +1,4 @@
+import { servedAgainBy } from '../incident/deletions.js'
 import { hasLeadershipStayedInIsr } from '../incident/detectors/led-to-read.js'
 import type { PartitionRanges } from '../incident/event.js'
 import { type LedgerDifference, LedgerForecast } from '../incident/ledger-forecast.js'
@@ -54,12 +55,15 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly unsettledOn: readonly number[]
   /** It begins again without its records, and they are not all saved. */
   readonly isLostEntirely: boolean
+  /** Its new leader has records that another replica has deleted. */
+  readonly servesDeleted: boolean
 }
 
 export interface Totals extends Amounts {
   /** The number of partitions that come online. */
   readonly recovers: number
   readonly lostEntirely: readonly TopicPartition[]
+  readonly servesDeleted: readonly TopicPartition[]
   readonly unknown: readonly TopicPartition[]
   /** Of `unknown`, those with a lost, torn or incomparable log, and those with a log that a reading can still settle. */
   readonly unknowable: readonly TopicPartition[]
@@ -292,11 +296,9 @@ function effectOf(
     change.truncated.concat(onlySaved),
   )
   const committed = truncated === 0 ? 0 : distinctOffsets(commonRanges(ranges, committedRanges(state, replicas)))
+  const watched = findPartition(incident.progress.partitions, state)
   // A leader that restarts with the empty log of an earlier total loss does not lose those records a second time.
-  const isSameLoss =
-    beginsAgain &&
-    hasBegunAgain(findPartition(incident.progress.partitions, state)) &&
-    replicaOnBroker(replicas, leader)?.fate === 'kept'
+  const isSameLoss = beginsAgain && hasBegunAgain(watched) && replicaOnBroker(replicas, leader)?.fate === 'kept'
   const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
   const unknownFor = (...causes: UnknownLossCause[]): number[] =>
     unknownOn.filter((broker) => causes.includes(unknownLossCauseOf(replicaOnBroker(replicas, broker), leaderLog)))
@@ -322,6 +324,7 @@ function effectOf(
     uncomparedOn: unknownFor('uncompared'),
     unsettledOn: unknownFor('unread', 'doubted'),
     isLostEntirely: beginsAgain && (truncated === 0 ? !isSameLoss : lost > 0),
+    servesDeleted: recovers && leaderLog !== null && servedAgainBy(leaderLog, watched?.deleted ?? NONE) !== undefined,
   }
 }
 
@@ -357,6 +360,7 @@ function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Tot
     lost: sum('lost'),
     recovers: partitions(({ recovers }) => recovers).length,
     lostEntirely: partitions(({ isLostEntirely }) => isLostEntirely),
+    servesDeleted: partitions(({ servesDeleted }) => servesDeleted),
     unknown: partitions(isUnknown),
     unknowable: partitions((one) => isUnknown(one) && one.unsettledOn.length < one.unknownOn.length),
     unsettled: partitions((one) => isUnknown(one) && one.unsettledOn.length > 0),

@@ -23,19 +23,28 @@ export interface LogOnBroker extends TopicPartition {
   readonly broker: number
 }
 
-/** The partition, of which these brokers may hold or have held more than is known. */
-export function withUnknownLossOn(watched: WatchedPartition, brokers: readonly number[]): WatchedPartition {
+/** The partition, of which these brokers may hold or have held more than is known. `doubt` is for its leader's own log. */
+export function withUnknownLossOn(
+  watched: WatchedPartition,
+  brokers: readonly number[],
+  doubt?: WatchedPartition['doubt'],
+): WatchedPartition {
   if (brokers.every((broker) => watched.unknownOn.includes(broker))) return watched
-  return { ...watched, unknownOn: [...new Set([...watched.unknownOn, ...brokers])].sort((a, b) => a - b) }
+  const unknownOn = [...new Set([...watched.unknownOn, ...brokers])].sort((a, b) => a - b)
+  const { doubt: _, ...rest } = watched
+  // The doubt explains the unknown loss only while no other broker adds to it.
+  return { ...rest, unknownOn, ...(doubt !== undefined && unknownOn.length === 1 && { doubt }) }
 }
 
 /** The record with an unknown loss in each of these logs. */
-export function withUnknownLosses(progress: Progress, logs: readonly LogOnBroker[]): Progress {
+export function withUnknownLosses(
+  progress: Progress,
+  logs: readonly LogOnBroker[],
+  doubt?: WatchedPartition['doubt'],
+): Progress {
   if (logs.length === 0) return progress
-  return {
-    ...progress,
-    partitions: changed(progress, logs, (watched, { broker }) => withUnknownLossOn(watched, [broker])),
-  }
+  const partitions = changed(progress, logs, (watched, { broker }) => withUnknownLossOn(watched, [broker], doubt))
+  return { ...progress, partitions }
 }
 
 /** The watched partitions with each of `entries` applied to its own; those that are not watched yet are added. */

@@ -12,6 +12,7 @@ import { partitionAtEpoch, type SeenEmptyPartition } from './detectors/seen-part
 import { withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import { highestEndOfOtherReplicas } from './detectors/wiped-partition.js'
 import { brokerDisksLookup } from './disks.js'
+import { withEarlierDoubtsSettled } from './earlier-incidents.js'
 import type { IncidentEvent } from './event.js'
 import { originAfterSighting } from './log-origin.js'
 import { changedNodes } from './node-records.js'
@@ -87,10 +88,15 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
     progress.partitions.every(
       ({ state }) => state?.offlineReplicas.includes(broker) !== true || found.has(partitionName(state)),
     )
+  const sound = logs.flatMap(({ state, log, isDamaged, formerEnd, isRecreated }) =>
+    log !== null && isOriginal(state, log) && !isDamaged && !isRecreated && formerEnd === undefined && !hasLostData
+      ? state
+      : [],
+  )
   return {
     remembered: mounts.length === 0 ? withMountUnasked(remembered, broker) : remembered,
     progress: {
-      ...progress,
+      ...withEarlierDoubtsSettled(progress, broker, sound),
       partitions,
       disks: withDiskUpdated(progress, broker, ({ stop: _, isFlushed: __, absent: ___, compared = [], ...disk }) => ({
         ...disk,

@@ -1,12 +1,22 @@
+import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
 import { newlyWatched } from './change-watched.js'
 import { ledgerOf, leftBehindIn, rangesToReplay } from './ledger.js'
 import { changedNodes } from './node-records.js'
-import { type EarlierIncident, NO_PROGRESS, type Progress, type SavedRanges, type WatchedPartition } from './record.js'
+import {
+  type EarlierIncident,
+  hasStayedDown,
+  isUntruncated,
+  NO_PROGRESS,
+  type Progress,
+  type SavedRanges,
+  type WatchedPartition,
+} from './record.js'
 import { openFindingsOf, withoutFindings } from './replica-checks.js'
 import { isInTotals } from './totals.js'
-import { isPending } from './truncation.js'
+import { isPending, type Truncation } from './truncation.js'
+import { offsetsShownOnlyByCommits } from './unknown-losses.js'
 
 /**
  * What a new incident keeps from one that has just finished: all that is known of the brokers, disks and logs, and
@@ -51,7 +61,9 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     logs.some(({ log, source }) => log.broker === broker && source === 'disk')
   const partsOfSalvages = (partOf: (ranges: readonly LostRange[]) => readonly LostRange[]): SavedRanges[] =>
     watched.saved.map((save) => ({ ...save, ranges: partOf(save.ranges) })).filter(({ ranges }) => ranges.length > 0)
-  const truncations = watched.truncations?.filter(({ groups }) => groups.some(isPending)) ?? NONE
+  const truncations = (watched.truncations ?? NONE).flatMap((one): Truncation | [] =>
+    one.groups.some(isPending) ? { ...one, isOfEarlierIncident: true } : [],
+  )
   return {
     ...newlyWatched(watched),
     state,
@@ -77,6 +89,35 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
   }
 }
 
+/** An earlier incident keeps only the brokers that have stayed down to the end of `last`, whose disks can settle its doubts. */
+export function withBrokersStillDown(incident: EarlierIncident, last: Progress): EarlierIncident {
+  return { ...incident, brokers: incident.brokers.filter(({ id }) => hasStayedDown(last, id)) }
+}
+
+/**
+ * The earlier incidents without their doubts about these logs, which were just read whole from a broker's disk. What the
+ * logs hold counts for the present incident. A doubt stays if the broker has run since, because its start truncates.
+ */
+export function withEarlierDoubtsSettled(
+  progress: Progress,
+  broker: number,
+  logs: readonly TopicPartition[],
+): Progress {
+  const { earlier } = progress
+  if (earlier === undefined || !isUntruncated(progress, broker)) return progress
+  const names = new Set(logs.map(partitionName))
+  const settled = (watched: WatchedPartition): WatchedPartition =>
+    names.has(partitionName(watched))
+      ? { ...watched, unknownOn: watched.unknownOn.filter((id) => id !== broker) }
+      : watched
+  return {
+    ...progress,
+    earlier: earlier.map((one) =>
+      hasStayedDown(one, broker) ? { ...one, partitions: one.partitions.map(settled) } : one,
+    ),
+  }
+}
+
 /** An earlier incident, reduced to what it has cost. Its offsets on offline replicas have passed to the next incident. */
 export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
   const { id, finishedAt, hasUnreportedLoss } = incident
@@ -85,9 +126,16 @@ export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet
     .map((entry) => {
       const { commits: _, truncations: __, ...watched } = withoutFindings(entry)
       const { onDisk } = ledgerOf(watched, missingFolders)
-      return { ...watched, logs: NONE, cut: withoutRanges(watched.cut, onDisk) }
+      const shownByCommits = offsetsShownOnlyByCommits(entry)
+      return {
+        ...watched,
+        logs: NONE,
+        cut: withoutRanges(watched.cut, onDisk),
+        ...(shownByCommits > 0 && { shownByCommits }),
+      }
     })
-  return { ...NO_PROGRESS, id, finishedAt, ...(hasUnreportedLoss && { hasUnreportedLoss }), partitions }
+  const { brokers } = withBrokersStillDown(incident, incident)
+  return { ...NO_PROGRESS, id, finishedAt, ...(hasUnreportedLoss && { hasUnreportedLoss }), brokers, partitions }
 }
 
 /** An incident reduced to the saved records that still await their replay. Those are listed however old it is. */

@@ -1,7 +1,7 @@
 import { findPartition } from '../kafka/cluster/partition-map.js'
 import { hasReplicas, isCountedOn } from '../kafka/cluster/snapshot.js'
 import { declarationAppliesToNextStart } from './detectors/declarations.js'
-import { accountOf, knowledgeLeftBy, replaysOwedBy } from './earlier-incidents.js'
+import { accountOf, knowledgeLeftBy, replaysOwedBy, withBrokersStillDown } from './earlier-incidents.js'
 import { hasNoQuorum } from './observe-nodes.js'
 import type { Reading } from './reading.js'
 import { type EarlierIncident, type Incident, isSameDir, NO_PROGRESS, type Progress } from './record.js'
@@ -35,7 +35,8 @@ export function begun(incident: Incident, reading: Reading, at: Date): Incident 
   if (isOpen(progress) || (isRecent(progress, at) && !showsNewOutage(reading, progress))) return incident
   const { earlier = [], ...last } = progress
   const known = isRecent(progress, at) ? knowledgeLeftBy(progress, reading.missingFolders) : NO_PROGRESS
-  return { ...incident, progress: { ...known, id, recordsElections: true, earlier: [...earlier, last] } }
+  const all = [...earlier.map((one) => withBrokersStillDown(one, last)), last]
+  return { ...incident, progress: { ...known, id, recordsElections: true, earlier: all } }
 }
 
 /** Whether a broker, a log directory, a partition or the quorum has failed since the incident finished. */

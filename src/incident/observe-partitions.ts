@@ -72,7 +72,11 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const passed = elections.map(({ broker }) => broker)
     const doubted = unwritten ? null : knowledge.origins.doubtedLeaderOf(kept, state, evidence)
     const earlier = unwritten && kept.unknownOn.length > 0 ? { ...kept, unknownOn: NONE } : kept
-    const noted = withUnknownLossOn(earlier, passed.concat(doubted ?? NONE))
+    const noted = withUnknownLossOn(
+      withUnknownLossOn(earlier, passed),
+      doubted === null ? NONE : [doubted],
+      'noOldRecords',
+    )
     const read = withoutVerdicts(withLogs(noted, state, evidence, knowledge))
     const harmless: readonly number[] =
       read.unknownOn.length === 0 ? NONE : brokersWithHarmlessTears(read, state, reading.snapshot.controllers?.history)

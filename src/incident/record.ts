@@ -108,6 +108,11 @@ export function isUntruncated(progress: Progress, broker: number): boolean {
   return !nodeRecordOf(progress, broker).hasTruncated
 }
 
+/** Whether the broker was down at the last reading, and its disks are as they were when it failed. */
+export function hasStayedDown(progress: Progress, broker: number): boolean {
+  return isUntruncated(progress, broker) && progress.brokers.some(({ id, state }) => id === broker && state === 'down')
+}
+
 /** A look at a broker's disks on its host, also one that failed. */
 export interface HostRead {
   readonly broker: number
@@ -327,7 +332,15 @@ export interface WatchedPartition extends TopicPartition {
   }
   /** Brokers that may have held more than the replica that became leader, and whose logs were not read. */
   readonly unknownOn: readonly number[]
-  /** Of those, the brokers whose disk was lost with this log. Declarations end with the incident. Absent: none. */
+  /**
+   * Why the leader's own log is in doubt, although it was read. Absent: it is not.
+   * - unwitnessed: it is the only replica, and its broker has returned with another log shortened.
+   * - noOldRecords: it has no record from before the outage, as on a new disk.
+   */
+  readonly doubt?: (typeof LEADER_DOUBTS)[number]
+  /** Set in the account of an earlier incident, which keeps no truncations. See `offsetsShownOnlyByCommits`. */
+  readonly shownByCommits?: number
+  /** Of `unknownOn`, the brokers whose disk was lost with this log. Declarations end with the incident. Absent: none. */
   readonly lostOn?: readonly number[]
   /**
    * No replica has a record from before `leaderEpoch`, or will bring one back. `at`: when that was first seen.
@@ -347,6 +360,8 @@ export interface WatchedPartition extends TopicPartition {
   /** Its truncations, and what they mean for each group. Absent: none. */
   readonly truncations?: readonly Truncation[]
 }
+
+export const LEADER_DOUBTS = ['unwitnessed', 'noOldRecords'] as const
 
 /** What identifies and describes a step, also after it is done. */
 export interface StepSummary {

@@ -1,3 +1,4 @@
+import { findPartition } from '../kafka/cluster/partition-map.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
@@ -10,15 +11,34 @@ import type { Progress, WatchedPartition } from './record.js'
  */
 export function withReplay(progress: Progress, replays: readonly ReplayedPartition[]): Progress {
   const byName = new Map(replays.map((replay) => [partitionName(replay), replay]))
+  const all = [progress, ...(progress.earlier ?? [])]
   const counted = (incident: Progress): Progress => ({
     ...incident,
     partitions: incident.partitions.map((watched) => {
       const replay = byName.get(partitionName(watched))
       if (replay === undefined) return watched
-      return withEarlierReplayed(isOfSalvages(replay, watched) ? replayed(watched, replay) : watched, replay)
+      if (!isOfSalvages(replay, watched)) return withEarlierReplayed(watched, replay)
+      const others = all.flatMap((other) =>
+        other === incident ? [] : (findPartition(other.partitions, watched) ?? []),
+      )
+      const records = others.reduce(
+        (left, other) => left - recordsOfOtherIncident(replay, watched, other),
+        replay.records,
+      )
+      return withEarlierReplayed(replayed(watched, { ...replay, records }), replay)
     }),
   })
   return { ...counted(progress), ...(progress.earlier && { earlier: progress.earlier.map(counted) }) }
+}
+
+/**
+ * A replay counts all records of its folders, and one folder can serve two incidents. Example: it has 70 records that the
+ * first incident has truncated and replayed, and 100 of a precaution that the second one truncates.
+ */
+function recordsOfOtherIncident({ ranges }: ReplayedPartition, own: WatchedPartition, other: WatchedPartition): number {
+  const shared = withoutRanges(commonRanges(ranges, other.cut), own.cut)
+  const isCounted = withoutRanges(shared, other.produced).length === 0
+  return Math.min(offsetsIn(shared), isCounted ? other.producedRecords : Number.POSITIVE_INFINITY)
 }
 
 /** A replay that has not finished names no offsets, and counts wherever the partition has a salvage. */

@@ -13,12 +13,11 @@ import {
   savedRangesOf,
 } from './ledger.js'
 import { nodeRecordOf, nodesWith } from './node-records.js'
-import { isUntruncated, type Progress, type WatchedPartition } from './record.js'
+import { hasStayedDown, type Progress, type WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 import { isLostEntirely } from './total-losses.js'
 import { offsetsShownOnlyByCommits } from './unknown-losses.js'
-import { unwitnessedLookup } from './unwitnessed-logs.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
 interface Totals {
@@ -37,8 +36,8 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly unknownOn: readonly number[]
   /** Of those, the brokers that lost their disk. Absent: none. */
   readonly lostOn?: readonly number[]
-  /** Its only replica has returned unread, and its broker shows signs of a loss. Absent otherwise. */
-  readonly isUnwitnessed?: true
+  /** Why the log of its leader, which is the one broker of `unknownOn`, is in doubt. Absent: it was not read, or is lost. */
+  readonly doubt?: NonNullable<WatchedPartition['doubt']>
   /** Its leader was out of sync, and an unread replica may have had a later log start. Absent otherwise. */
   readonly mayServeDeleted?: true
   /** Offsets outside `cut` that the leader lacks, as a group's commit shows. A lower bound of the unknown loss. Absent: none. */
@@ -84,7 +83,7 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
   readonly unknown: number
   /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
-  /** The brokers that have stayed down, and whose unread disks would settle a doubt. Absent: steps are left. */
+  /** The brokers that have stayed down, and whose unread disks would settle a doubt. Lost disks come last. Absent: steps are left. */
   readonly disksToRead?: readonly number[]
   /** Absent: steps are left, or no partition is proven to have kept all records that were acknowledged with acks=all. */
   readonly acknowledged?: AcknowledgedRecords
@@ -133,11 +132,7 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
   const costly = watched.filter((entry) => isInTotals(entry, missingFolders))
   const acknowledged =
     progress.finishedAt === null ? undefined : acknowledgedRecordsOf(progress, costly, missingFolders)
-  const isUnwitnessed = unwitnessedLookup(progress)
-  const partitions = costly.map((entry): PartitionTotals => {
-    const totals = partitionTotalsOf(entry, missingFolders)
-    return isUnwitnessed(entry) ? { ...totals, isUnwitnessed: true } : totals
-  })
+  const partitions = costly.map((entry) => partitionTotalsOf(entry, missingFolders))
   const ofUnknownBranch = watched.flatMap((entry) => {
     const { topic, partition } = entry
     const ranges = leftBehindIn(entry)
@@ -150,9 +145,10 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
       folders: foldersHolding(entry, ranges),
     }
   })
-  const disksToRead = unreadBrokers.filter(
-    (id) => isUntruncated(progress, id) && progress.brokers.some((one) => one.id === id && one.state === 'down'),
-  )
+  const lostDisks = new Set(costly.flatMap(({ lostOn = NONE, lost }) => lostOn.concat(lost?.brokers ?? NONE)))
+  const disksToRead = unreadBrokers
+    .filter((id) => hasStayedDown(progress, id))
+    .sort((a, b) => Number(lostDisks.has(a)) - Number(lostDisks.has(b)))
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
   return {
     lostEntirely: totalLossesOf(watched, missingFolders),
@@ -183,7 +179,9 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
   const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
   const lostOn = (watched.lostOn ?? NONE).filter((broker) => unknownOn.includes(broker))
-  const shownByCommits = unknownOn.length === 0 ? 0 : offsetsShownOnlyByCommits(watched)
+  const doubt = unknownOn.length === 1 && lostOn.length === 0 ? watched.doubt : undefined
+  const shownByCommits = offsetsShownOnlyByCommits(watched)
+  const isStale = watched.truncations?.some((one) => one.isUnclean && !one.isOfEarlierIncident) === true
   const mayHoldMore = unknownOn.length > 0 || (cut.length === 0 && watched.lost !== undefined)
   return {
     topic,
@@ -194,7 +192,8 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
     safety: safetyOf({ known: cut, unread: mayHoldMore ? 'mayHoldMore' : null, saved, givenUp: ledger.givenUp }).kind,
     unknownOn,
     ...(lostOn.length > 0 && { lostOn }),
-    ...(unknownOn.length > 0 && watched.truncations?.some(({ isUnclean }) => isUnclean) && { mayServeDeleted: true }),
+    ...(doubt !== undefined && { doubt }),
+    ...(isStale && unknownOn.length > 0 && doubt === undefined && { mayServeDeleted: true }),
     ...(shownByCommits > 0 && { shownByCommits }),
     ...(ledger.lost.length > 0 && { lost: offsetsIn(ledger.lost) }),
     ...(ledger.givenUp.length > 0 && { givenUp: offsetsIn(ledger.givenUp) }),

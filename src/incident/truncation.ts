@@ -38,6 +38,8 @@ export interface Truncation {
   readonly isUnclean: boolean
   /** All groups have been read since, so a group that appears later has only read the new log. */
   readonly isChecked: boolean
+  /** An earlier incident has counted it, and has passed it on because a group is still beyond it. */
+  readonly isOfEarlierIncident?: true
   /** The start of the leader's log, where retention has passed `offset`. */
   readonly logStartOffset?: number
   readonly groups: readonly FollowedGroup[]

@@ -90,7 +90,12 @@ export function leaderShortenedByCommits(before: WatchedPartition, after: Watche
 
 /** The most offsets that the commits of groups show one truncation to have removed, beyond all that were seen in a log. */
 export function offsetsShownOnlyByCommits(watched: WatchedPartition): number {
-  return Math.max(0, ...(watched.truncations ?? NONE).map((one) => unseenOffsetsOf(one, watched)))
+  const { truncations = NONE, unknownOn, lost, shownByCommits = 0 } = watched
+  if (unknownOn.length === 0 && lost === undefined) return 0
+  return Math.max(
+    shownByCommits,
+    ...truncations.map((one) => (one.isOfEarlierIncident ? 0 : unseenOffsetsOf(one, watched))),
+  )
 }
 
 function unseenOffsetsOf(truncation: Truncation, { truncations = NONE, cut }: WatchedPartition): number {

@@ -1,4 +1,4 @@
-import { lastLeader, partitionName, partitionNamed } from '../kafka/cluster/snapshot.js'
+import { lastLeader, partitionNamed } from '../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
 import { withUnknownLosses } from './change-watched.js'
 import type { Progress, WatchedPartition } from './record.js'
@@ -34,15 +34,5 @@ export function withUnwitnessedLogsDoubted(progress: Progress, brokers: Readonly
   const logs = (progress.ledAgain ?? []).flatMap(({ unwitnessedOn: broker, partitions }) =>
     broker !== undefined && brokers.has(broker) ? partitions.map((name) => ({ ...partitionNamed(name), broker })) : [],
   )
-  return withUnknownLosses(progress, logs)
-}
-
-/** Builds the test whether the doubt about a partition is one about its unwitnessed log. */
-export function unwitnessedLookup({ ledAgain = [] }: Progress): (watched: WatchedPartition) => boolean {
-  const brokers = new Map(
-    ledAgain.flatMap(({ unwitnessedOn, partitions }) =>
-      unwitnessedOn === undefined ? [] : partitions.map((name) => [name, unwitnessedOn] as const),
-    ),
-  )
-  return (watched) => brokers.size > 0 && watched.unknownOn.some((id) => id === brokers.get(partitionName(watched)))
+  return withUnknownLosses(progress, logs, 'unwitnessed')
 }

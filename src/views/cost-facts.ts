@@ -121,7 +121,7 @@ function leftOutFacts(totals: IncidentTotals): Fact[] {
 }
 
 function shownByCommitsFacts(totals: IncidentTotals): Fact[] {
-  return offsetsFact(uncertainOf(totals), ({ shownByCommits = 0 }) => shownByCommits, [
+  return offsetsFact(totals.partitions, ({ shownByCommits = 0 }) => shownByCommits, [
     'Missing',
     ', which a consumer group had consumed. No log that was read has them',
     'danger',
@@ -270,12 +270,17 @@ function unknownPartitionTexts(totals: IncidentTotals): string[] {
   return [
     ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
     ...mayHaveLost(
-      (entry) => (entry.lostOn === undefined && entry.isUnwitnessed ? entry.unknownOn : []),
+      (entry) => (entry.doubt === 'unwitnessed' ? entry.unknownOn : []),
       ': the log on % has no other replica, and that broker has returned with logs that are shortened or damaged',
       ': the logs on % have no other replica, and those brokers have returned with logs that are shortened or damaged',
     ),
     ...mayHaveLost(
-      (entry) => (entry.lostOn === undefined && !entry.isUnwitnessed ? entry.unknownOn : []),
+      (entry) => (entry.doubt === 'noOldRecords' ? entry.unknownOn : []),
+      ': the log on % has no record from before the outage, so it was either never written or is on a new disk',
+      ': the logs on % have no record from before the outage, so they were either never written or are on new disks',
+    ),
+    ...mayHaveLost(
+      (entry) => ((entry.lostOn ?? entry.doubt) === undefined ? entry.unknownOn : []),
       ': the log on % was not read, or is damaged',
       ': the logs on % were not read, or are damaged',
     ),

@@ -103,6 +103,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     outageFact(steps),
     ...Object.values(
       totalFacts(totals, {
+        ...(steps.some(({ step }) => step.kind === 'save') && { otherSaves: 'the records that the steps name' }),
         isUndecided: undecided !== null,
         ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix the obstacle below' }),
       }),

@@ -24,8 +24,8 @@ export interface RecordFigures {
   readonly isUndecided: boolean
   /** Set for a summary while steps are left, which may still need a save. */
   readonly isOpen?: boolean
-  /** Set for a summary with a salvage, whether or not its records were truncated. */
-  readonly hasSalvage?: boolean
+  /** What is saved although nothing is truncated, such as "only as a precaution". */
+  readonly otherSaves?: string
 }
 
 export type RecordFacts = Readonly<Record<'truncated' | 'saved' | 'lost' | 'unread', Fact>>
@@ -52,7 +52,7 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
   const noLoss =
     truncated === 0 ? (noAmount ?? nothing) : saved < truncated && !savedLater ? `${nothing} so far` : nothing
   const noNeed = isDoubted || isOpen ? 'nothing' : 'not needed'
-  const noSave = isUndecided ? 'not known yet' : figures.hasSalvage ? 'only as a precaution' : noNeed
+  const noSave = isUndecided ? 'not known yet' : (figures.otherSaves ?? noNeed)
   const logs = unread.partitions === 0 ? 'logs' : counted(unread.partitions, 'partition')
   const notRead = [
     unread.brokers.length > 0 && `${logs} on ${brokerList(unread.brokers)}`,

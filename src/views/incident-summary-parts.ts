@@ -17,6 +17,8 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
   skipped: '',
 }
 
+const DOUBT_WORDS = { unread: 'not read', unwitnessed: 'may be shortened', noOldRecords: 'no older record' }
+
 /** The figures with which a summary begins. They are those of the dry run, as they have come true. */
 function figuresOf({ totals, cameOnline, stillOffline, finishedAt, folders }: IncidentSummary): Fact[] {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
@@ -44,7 +46,7 @@ function figuresOf({ totals, cameOnline, stillOffline, finishedAt, folders }: In
         lostOn,
         isUndecided: false,
         isOpen: finishedAt === null,
-        hasSalvage: folders.length > 0,
+        ...(folders.length > 0 && { otherSaves: 'only as a precaution' }),
       }),
     ),
   ]
@@ -117,7 +119,9 @@ function partitionTable({ partitions, lostEntirely }: IncidentTotals): Document 
   const cause = (entry: PartitionTotals): string =>
     [
       ...(entry.lostOn === undefined ? [] : [`${brokerList(entry.lostOn)}: disk lost`]),
-      ...(unreadOn(entry).length === 0 ? [] : [`${brokerList(unreadOn(entry))}: not read`]),
+      ...(unreadOn(entry).length === 0
+        ? []
+        : [`${brokerList(unreadOn(entry))}: ${DOUBT_WORDS[entry.doubt ?? 'unread']}`]),
     ].join('; ') || '-'
   return table(
     [

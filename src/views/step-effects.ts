@@ -12,10 +12,14 @@ interface TotalWords {
   /** When the steps save what is not saved yet. Absent: the table shows it. */
   readonly savedLater?: string
   readonly isUndecided?: boolean
+  readonly otherSaves?: string
 }
 
 /** Truncated means removed from a log. Lost means truncated and not saved, or on no disk any more. */
-export function totalFacts(totals: Totals, { savedLater, isUndecided = false }: TotalWords = {}): RecordFacts {
+export function totalFacts(
+  totals: Totals,
+  { savedLater, isUndecided = false, ...words }: TotalWords = {},
+): RecordFacts {
   const { truncated, savedBySteps, lost, lostEntirely, unknowable, unsettled, unsettledOn, unread, unreadOn } = totals
   const later = savedLater === undefined ? 0 : savedBySteps
   return recordFacts({
@@ -31,6 +35,7 @@ export function totalFacts(totals: Totals, { savedLater, isUndecided = false }: 
       mayHoldMore: unsettled.length > 0,
     },
     lostOn: totals.lostOn,
+    ...words,
     isUndecided,
   })
 }
@@ -64,7 +69,8 @@ export function truncationNotes({ truncated, committed, countedBefore }: Totals)
 }
 
 /** Why a loss is unknown, and how to read the logs that a start would truncate unread. */
-export function doubtNotes({ unknowable, lostOn, tornOn, uncomparedOn, unread, unreadOn }: Totals): Document {
+export function doubtNotes(totals: Totals): Document {
+  const { unknowable, lostOn, tornOn, uncomparedOn, unread, unreadOn, servesDeleted } = totals
   const causes = [
     lostOn.length > 0 && `the data of ${brokerList(lostOn)} is lost`,
     tornOn.length > 0 && `logs of ${brokerList(tornOn)} are damaged`,
@@ -77,6 +83,9 @@ export function doubtNotes({ unknowable, lostOn, tornOn, uncomparedOn, unread, u
         ? null
         : `The loss in ${partitionsText(unknowable)} is unknown: ${causes.join(', and ')}.`,
       unread.length === 0 ? null : notComparedText(unreadOn, unread),
+      servesDeleted.length === 0
+        ? null
+        : `Records of ${partitionsText(servesDeleted)} that seem to have been deleted are served again, because the new leader still has them. The summary says how to delete them.`,
     ],
     'unknown',
   )

@@ -35,7 +35,7 @@ test.each([0, undefined])('a commit beyond the returned log is a doubt, with lea
   const status = await statusAfterStart(31, leaderEpoch)
   expect(status).toContain('t-0 may have lost its newest records')
   expect(status).toContain('Missing: 21 offsets of t-0, which a consumer group had consumed')
-  expect(status).toContain(`all is well apart from that doubt${leaderEpoch === 0 ? '' : ' and those groups'}:`)
+  expect(status).toContain(`all is well apart from that loss${leaderEpoch === 0 ? '' : ' and those groups'}:`)
 })
 
 test('a group that no one has moved shows no second loss at the next outage, and is listed once', async () => {
@@ -47,6 +47,7 @@ test('a group that no one has moved shows no second loss at the next outage, and
     await simulator.apply({ brokerUp: 3 })
     await run(...RECOVER)
     const { totals } = JSON.parse((await run('incident', 'show', '--json')).stdout)
+    expect(unwrapped((await run('status')).stdout).match(/Missing: 21 offsets/g)).toHaveLength(1)
     expect([totals.unknown, totals.consumers.groups.length]).toEqual([isSecond ? 0 : 1, 1])
   }
   expect(unwrapped((await run('status')).stdout)).toContain('recover --rewind-consumers')

@@ -1,6 +1,6 @@
 import { mayBeAheadOfLeader } from '../../incident/unknown-losses.js'
 import type { ReplicaLog, UnknownLossCause } from '../../kafka/cluster/replica-log.js'
-import { isInIsrOrElr, lastLeader } from '../../kafka/cluster/snapshot.js'
+import { hasRole, isInIsrOrElr, lastLeader } from '../../kafka/cluster/snapshot.js'
 import { lacksEpochs } from '../../kafka/replication/loss.js'
 import type { Partition, Replica } from './partition.js'
 
@@ -15,6 +15,14 @@ export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: R
   const last = lastLeader(state)
   // A broker that was killed may have lost records that it had not flushed, whatever its role.
   const hasCommitted = leader?.isFlushed === true && isInIsrOrElr(leader.broker, state) && !leader.isSuspect
+  // No reading can settle a lost disk, so the summary doubts it only where the roles leave room for more records.
+  const isBehind = ({ broker, fate }: Replica): boolean =>
+    fate === 'lost' &&
+    !hasRole(broker, state) &&
+    broker !== last &&
+    leader !== null &&
+    !leader.isSuspect &&
+    hasRole(leader.broker, state)
   const isUnread = (replica: Replica): boolean =>
     replica.held === null ||
     replica.mayHaveGrown ||
@@ -29,7 +37,8 @@ export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: R
     replica === leader
       ? !isWhole(replica) &&
         (replica.isSuspect || replica.mayBeAnotherLog || (replica.log === null && replicas.length > 1))
-      : (mayBeAheadOfLeader(replica.broker, state, hasCommitted) && isUnread(replica)) || lacksEpochs(log, replica.held)
+      : (mayBeAheadOfLeader(replica.broker, state, hasCommitted) && isUnread(replica) && !isBehind(replica)) ||
+        lacksEpochs(log, replica.held)
   return replicas
     .filter((replica) => (replica.tear === null ? isUnknown(replica) : replica.tear === 'unknownLoss'))
     .map(({ broker }) => broker)
