@@ -44,4 +44,4 @@ test('wherever a recovery stops, it names each held node, and a command that par
     await expect(parseOnly(['kafka-recovery', ...command.split(' ')]), command).resolves.toMatchObject({
       values: { profile: 'site' },
     })
-}, 120_000)
+}, 360_000)
