@@ -251,7 +251,10 @@ test('two directories of a broker fail together: each has its own partitions and
   }
   await kafka.broker(2).stop()
   await kafka.untilFenced(2)
-  expect((await one.repair('--run', 'elect', '--yes')).exit).toBe(0)
+  // Broker 2 alone has committed the last record, which an earlier reading has shown.
+  const elect = ['--run', 'elect', '--yes', '--accept', 'committedLoss']
+  expect((await one.repair('--run', 'elect', '--yes')).stderr).toContain('accept committedLoss')
+  expect((await one.repair(...elect)).exit).toBe(0)
   const halfWay = await one.document('--method', 'replace')
   expect(halfWay.gate.open).toBe(true)
   expect(halfWay.otherFailed).toEqual([{ path: second, holds: other.lost.length }])
@@ -261,7 +264,7 @@ test('two directories of a broker fail together: each has its own partitions and
     seen: expect.stringContaining('would get a leader with fewer records'),
   })
   expect((await other.document('--method', 'replace')).gate.open).toBe(false)
-  expect((await other.repair('--run', 'elect', '--yes')).exit).toBe(0)
+  expect((await other.repair(...elect)).exit).toBe(0)
   const { gate, otherFailed, steps } = await other.document('--method', 'replace')
   expect(gate.open).toBe(true)
   expect(otherFailed).toEqual([{ path: first, holds: 0 }])
