@@ -89,7 +89,7 @@ it('reads a cluster through its forwards, shows why a pod is down, and changes n
     return stdout.replace(/[\s\\]+/g, ' ')
   }
 
-  const status = await run('status')
+  const status = await run('status', '--all')
   expect(status).toContain('It ran out of memory')
   expect(status).toContain(`its claim data-kafka-${down} is not bound`)
   expect(status).toContain(`recover --kubernetes ${namespace.name}/kafka --kube-context test-bed`)

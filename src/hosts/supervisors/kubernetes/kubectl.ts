@@ -25,10 +25,13 @@ export class KubectlError extends HostError {
 interface CallOptions {
   /** Sent to stdin, where other users of this machine cannot see it. */
   readonly input?: string
-  /** Set if kubectl opens /dev/stdin, which fails for the socket that Node gives a child. */
-  readonly needsPipe?: true
+  /** A second input without secrets, for /dev/fd/3. Both inputs are then pipes, since kubectl cannot open Node's sockets by name. */
+  readonly secondInput?: string
   readonly timeoutMs?: number
 }
+
+/** Runs its other arguments with the first one on descriptor 3, and with its own stdin. */
+const TWO_PIPES = 'exec 4<&0; printf %s "$1" | { shift; exec 3<&0; cat <&4 | "$@"; }'
 
 export function kubectlArgv({ context, namespace }: Scope, ...args: readonly string[]): Argv {
   return ['kubectl', ...(context === null ? [] : ['--context', context]), '-n', namespace, ...args]
@@ -36,9 +39,10 @@ export function kubectlArgv({ context, namespace }: Scope, ...args: readonly str
 
 /** Runs the operator's kubectl, and returns its stdout, which can hold passwords. @throws KubectlError */
 export async function kubectl(scope: Scope, args: readonly string[], options: CallOptions = {}): Promise<Buffer> {
-  const { input = '', timeoutMs = ANSWER_MS } = options
+  const { input = '', timeoutMs = ANSWER_MS, secondInput } = options
   const command = kubectlArgv(scope, ...args)
-  const [program, ...all]: Argv = options.needsPipe ? ['sh', '-c', 'cat | "$@"', 'sh', ...command] : command
+  const [program, ...all]: Argv =
+    secondInput === undefined ? command : ['sh', '-c', TWO_PIPES, 'sh', secondInput, ...command]
   const result = await execa(program, all, {
     input,
     encoding: 'buffer',

@@ -41,7 +41,8 @@ function urlOf({ namespace }: Scope, { name }: Member): string {
  * only the list of ephemeral containers from it, and refuses a list that lacks one. So no resource version is needed,
  * which each report of the kubelet would outdate.
  *
- * A Role for `kubectl debug` allows only a patch, which only a recent kubectl sends to this subresource.
+ * A Role for `kubectl debug` allows only a patch, which only a recent kubectl sends to this subresource. The pod is named
+ * in a file, because kubectl would otherwise first get the subresource, which that Role does not allow.
  */
 export async function addContainer(
   { scope, node, pod: now }: PodTarget,
@@ -65,12 +66,13 @@ export async function addContainer(
   ]
   await kubectl(scope, args, { input: JSON.stringify(pod) }).catch(async (refusal: unknown) => {
     if (!(refusal instanceof KubectlError) || refusal.reason !== 'Forbidden') throw refusal
-    const patch = ['patch', 'pod', node.name, '--subresource=ephemeralcontainers', '--patch-file=/dev/stdin']
+    const patch = ['patch', '-f', '/dev/fd/3', '--subresource=ephemeralcontainers', '--patch-file=/dev/stdin']
+    const secondInput = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: node.name } })
     const input = JSON.stringify({
       metadata: { uid: metadata.uid },
       spec: { ephemeralContainers: ephemeralContainers.slice(-1) },
     })
-    await kubectl(scope, patch.concat(isDryRun ? '--dry-run=server' : []), { input, needsPipe: true }).catch(() =>
+    await kubectl(scope, patch.concat(isDryRun ? '--dry-run=server' : []), { input, secondInput }).catch(() =>
       Promise.reject(refusal),
     )
   })
