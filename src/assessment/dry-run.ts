@@ -1,4 +1,4 @@
-import { servedAgainBy } from '../incident/deletions.js'
+import { wouldServeDeleted } from '../incident/deletions.js'
 import { hasLeadershipStayedInIsr } from '../incident/detectors/led-to-read.js'
 import type { PartitionRanges } from '../incident/event.js'
 import { type LedgerDifference, LedgerForecast } from '../incident/ledger-forecast.js'
@@ -324,7 +324,7 @@ function effectOf(
     uncomparedOn: unknownFor('uncompared'),
     unsettledOn: unknownFor('unread', 'doubted'),
     isLostEntirely: beginsAgain && (truncated === 0 ? !isSameLoss : lost > 0),
-    servesDeleted: recovers && leaderLog !== null && servedAgainBy(leaderLog, watched?.deleted ?? NONE) !== undefined,
+    servesDeleted: recovers && leaderLog !== null && wouldServeDeleted(watched, leaderLog),
   }
 }
 

@@ -100,8 +100,12 @@ function rangesDeletedBy(witness: ReplicaLog, log: ReplicaLog): readonly LostRan
   return belowStart.concat(commonRanges(held, rangesOf(witness)))
 }
 
-/** The deleted offsets that this log serves if it leads. Undefined: none. */
-export function servedAgainBy(leader: ReplicaLog, deleted: readonly LostRange[]): ServedAgain | undefined {
+/** Whether this log serves deleted records if it leads. */
+export function wouldServeDeleted(watched: WatchedPartition | undefined, log: ReplicaLog): boolean {
+  return servedAgainBy(log, watched?.deleted ?? NONE) !== undefined
+}
+
+function servedAgainBy(leader: ReplicaLog, deleted: readonly LostRange[]): ServedAgain | undefined {
   const [served, from] = [commonRanges(deleted, rangesOf(leader)), leader.logStartOffset]
   if (served.length > 0) return { from, end: Math.max(...served.map(({ to }) => to + 1)) }
   return leader.historyStart === null ? { from, end: null } : undefined

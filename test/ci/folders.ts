@@ -79,7 +79,7 @@ export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
     'safety/hostile/',
     'safety/secrets/',
   ],
-  'test/real-brokers/harness/': ['real-brokers/harness'],
+  'test/real-brokers/harness/': ['real-brokers/harness', 'real-brokers/live-load'],
 }
 
 function below(suite: string, names: string): string[] {
