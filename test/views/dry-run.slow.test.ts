@@ -28,7 +28,7 @@ test('a dry run begins with its figures, which keep a lost log apart from unread
     'Truncated     not known yet',
     'Saved         not known yet',
     'Lost          unknown in ledger-0 and unread logs',
-    expect.stringMatching(/^Not read {6}\d+ partitions on brokers 1, 2 and 3$/),
+    expect.stringMatching(/^Not read {6}\d+ partitions on brokers 1, 2 and 3; the lost logs of broker 6$/),
   ])
   expect(stdout).not.toMatch(/^Reasons$/m)
   expect((await night.run('recover', '--dry-run', '--all')).stdout).toMatch(/^Partitions, worst first$.*^Reasons$/ms)
