@@ -15,14 +15,10 @@ export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: R
   const last = lastLeader(state)
   // A broker that was killed may have lost records that it had not flushed, whatever its role.
   const hasCommitted = leader?.isFlushed === true && isInIsrOrElr(leader.broker, state) && !leader.isSuspect
-  // No reading can settle a lost disk, so the summary doubts it only where the roles leave room for more records.
-  const isBehind = ({ broker, fate }: Replica): boolean =>
-    fate === 'lost' &&
-    !hasRole(broker, state) &&
-    broker !== last &&
-    leader !== null &&
-    !leader.isSuspect &&
-    hasRole(leader.broker, state)
+  // No reading can settle a lost disk. If it had no role either, the leader's role counts, as it does in the summary.
+  const isTrusted = leader !== null && hasRole(leader.broker, state) && !leader.isSuspect
+  const mayBeAhead = ({ broker, fate }: Replica): boolean =>
+    mayBeAheadOfLeader(broker, state, fate === 'lost' && !hasRole(broker, state) ? isTrusted : hasCommitted)
   const isUnread = (replica: Replica): boolean =>
     replica.held === null ||
     replica.mayHaveGrown ||
@@ -37,8 +33,7 @@ export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: R
     replica === leader
       ? !isWhole(replica) &&
         (replica.isSuspect || replica.mayBeAnotherLog || (replica.log === null && replicas.length > 1))
-      : (mayBeAheadOfLeader(replica.broker, state, hasCommitted) && isUnread(replica) && !isBehind(replica)) ||
-        lacksEpochs(log, replica.held)
+      : (mayBeAhead(replica) && isUnread(replica)) || lacksEpochs(log, replica.held)
   return replicas
     .filter((replica) => (replica.tear === null ? isUnknown(replica) : replica.tear === 'unknownLoss'))
     .map(({ broker }) => broker)
