@@ -104,12 +104,19 @@ const NO_SETTING = /_OPTS$|^KAFKA_(LOG4J|TOOLS|JMX)_/
 /** The lines of server.properties that the variables stand for. In a name, `_` is a dot, `__` is `_`, and `___` is `-`. */
 export function settingsInVariables({ variablePrefix }: ImageLayout, environment: Environment): string {
   if (variablePrefix === null) return ''
-  const lines = [...environment].map(([name, value]) => {
+  const lines = [...withDerivedListeners(variablePrefix, environment)].map(([name, value]) => {
     if (!name.startsWith(variablePrefix) || NO_SETTING.test(name) || value === '') return ''
     const key = name.slice(variablePrefix.length).replace(/_{1,3}/g, ({ length }) => '._-'.charAt(length - 1))
     return `${key.toLowerCase()}=${value}\n`
   })
   return lines.join('')
+}
+
+/** An image that is given only advertised listeners listens on their ports. Kafka alone would use its default. */
+function withDerivedListeners(prefix: string, environment: Environment): Environment {
+  const advertised = environment.get(`${prefix}ADVERTISED_LISTENERS`)
+  if (!advertised || environment.get(`${prefix}LISTENERS`)) return environment
+  return new Map(environment).set(`${prefix}LISTENERS`, advertised.replace(/:\/\/[^,]*:/g, '://0.0.0.0:'))
 }
 
 /** The cluster id with which the image formats an empty disk. */

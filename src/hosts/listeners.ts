@@ -1,10 +1,9 @@
 import type { Endpoint } from '../kafka/config/endpoint.js'
+import { isSecurityProtocol } from '../kafka/config/security-protocols.js'
 import { controllerListenerNamesIn, listenersIn, listOf, type NodeSettings } from './layout.js'
 
 /** Kafka's default of `listeners`. */
 export const DEFAULT_LISTENER = 'PLAINTEXT://:9092'
-
-const SECURE_PROTOCOL = /^(SSL|SASL_SSL|SASL_PLAINTEXT)$/
 
 export interface Listener extends Endpoint {
   readonly name: string
@@ -22,7 +21,7 @@ export function parseListener(text: string): Listener {
 /** Without a map of protocols, Kafka gives PLAINTEXT to a controller listener that is not named after a protocol. */
 export function protocolOf({ name }: Pick<Listener, 'name'>, values: NodeSettings['values']): string {
   if (!values.has('listener.security.protocol.map'))
-    return controllerListenerNamesIn(values).includes(name) && !SECURE_PROTOCOL.test(name) ? 'PLAINTEXT' : name
+    return controllerListenerNamesIn(values).includes(name) && !isSecurityProtocol(name) ? 'PLAINTEXT' : name
   const pairs = listOf(values.get('listener.security.protocol.map')?.toUpperCase()).map((pair) => pair.split(/\s*:\s*/))
   return pairs.find(([listener]) => listener === name)?.[1] ?? name
 }
@@ -41,10 +40,7 @@ export function brokerListenersIn(values: NodeSettings['values']): { listener: L
       .map(parseListener)
       .filter(({ name }) => name !== controlPlane),
   )
-  // The images derive missing listeners from the advertised ones.
-  const derived = advertised.map((listener) => ({ ...listener, host: '' }))
-  const listeners = [own, derived].find(({ length }) => length > 0) ?? [parseListener(DEFAULT_LISTENER)]
-  return listeners.map((listener) => ({
+  return (own.length > 0 ? own : [parseListener(DEFAULT_LISTENER)]).map((listener) => ({
     listener,
     announced: advertised.find(({ name }) => name === listener.name) ?? listener,
   }))

@@ -1,6 +1,7 @@
 import { ConfigError } from './config-error.js'
 import { type Endpoint, parseEndpoint } from './endpoint.js'
 import { printable } from './printable.js'
+import { isSecurityProtocol } from './security-protocols.js'
 
 /** A list of servers, read as far as it can be. */
 export interface ServerList {
@@ -13,7 +14,6 @@ export interface ServerList {
 
 /** What Kafka's Utils.getHost (4.4) takes before a host, and never looks at. */
 const SCHEME = /^([0-9a-zA-Z\-%._]*):\/\//
-const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
 
 /** Reads `host:port,host:port`, blanks around the commas allowed, `[::1]:9092` and `SSL://host:port` too. Duplicates are dropped. */
 export function readServerList(text: string): ServerList {
@@ -27,7 +27,7 @@ export function readServerList(text: string): ServerList {
       continue
     }
     const protocol = SCHEME.exec(entry)?.[1]?.toUpperCase()
-    if (protocol !== undefined && SECURITY_PROTOCOLS.includes(protocol)) protocols.add(protocol)
+    if (protocol !== undefined && isSecurityProtocol(protocol)) protocols.add(protocol)
     const endpoint = parseEndpoint(entry.replace(SCHEME, ''))
     if (typeof endpoint === 'string') problems.add(endpoint)
     else {

@@ -1,4 +1,5 @@
 import { LOGIN_CLASSES, SUPPORTED_LOGINS } from './login-classes.js'
+import { SECURITY_PROTOCOLS } from './security-protocols.js'
 
 /** Types of Kafka's ConfigDef. Passwords are never shown. */
 type ConfigType = 'string' | 'password' | 'int' | 'long' | 'short' | 'double' | 'boolean' | 'list' | 'class'
@@ -78,7 +79,7 @@ export const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
 
   'security.protocol': {
     type: 'string',
-    oneOf: ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'],
+    oneOf: SECURITY_PROTOCOLS,
     anyCase: true,
     use: HONOURED,
   },

@@ -2,6 +2,7 @@ import type { NodeSettings } from '../../hosts/layout.js'
 import { brokerListenersIn } from '../../hosts/listeners.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
+import { isSecurityProtocol } from '../../kafka/config/security-protocols.js'
 import { groupBy } from '../../lib/groups.js'
 import { clusterIdInZookeeper } from './zookeeper-cluster-id.js'
 
@@ -9,8 +10,6 @@ interface FoundBroker extends Pick<NodeOnHost, 'id' | 'host' | 'process'> {
   readonly settings: NodeSettings
   readonly meta: { readonly clusterId: string | null } | null
 }
-
-const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 
 /** A cluster in ZooKeeper mode, as its brokers' hosts show it. A string: why its disks name no cluster. */
 export async function zookeeperClusterOf(found: readonly FoundBroker[]): Promise<NodesRead | string> {
@@ -66,6 +65,6 @@ function advertisedBy({ settings: { values }, host: own }: FoundBroker) {
     const host = named || own
     return name === '' || host === null
       ? []
-      : { name, host, port, securityProtocol: PROTOCOLS.find((one) => one === name) ?? null }
+      : { name, host, port, securityProtocol: isSecurityProtocol(name) ? name : null }
   })
 }

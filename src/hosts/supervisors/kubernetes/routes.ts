@@ -1,5 +1,6 @@
 import { endpointText } from '../../../kafka/config/endpoint.js'
 import type { FoundBroker, Login, Routes } from '../../../kafka/config/routes.js'
+import { isSecurityProtocol } from '../../../kafka/config/security-protocols.js'
 import type { BrokerAddress } from '../../../kafka/protocol/transport/address.js'
 import { TunnelError } from '../../../kafka/protocol/transport/transport-error.js'
 import { listenersIn, listOf } from '../../layout.js'
@@ -17,8 +18,6 @@ import { isHeld } from './held-pod.js'
 import { KubectlError, type Scope } from './kubectl.js'
 import { type Described, dnsNameOf, type KubernetesNode } from './node.js'
 import { isKnown } from './variables.js'
-
-const PROTOCOL = /^(SASL_)?(PLAINTEXT|SSL)$/
 
 /** A pod's address and its login do not depend on its node id, so both are tested before a hold shows that id. */
 type RoutedPod = Described & Partial<Pick<KubernetesNode, 'id'>>
@@ -87,9 +86,9 @@ function demandsOf(listener: Listener, values: Described['values']) {
 
 /** Whether the settings prove each listener's port and protocol. Kafka's defaults do not count where a script may add keys. */
 function showsListeners({ isComplete, values }: Described): boolean {
-  const isDeclared = values.has('listeners') || values.has('advertised.listeners')
+  const isDeclared = values.has('listeners')
   const isShown = ({ listener }: { listener: Listener }) =>
-    listener.port > 0 && PROTOCOL.test(protocolOf(listener, values))
+    listener.port > 0 && isSecurityProtocol(protocolOf(listener, values))
   return isComplete || (isDeclared && brokerListenersIn(values).every(isShown))
 }
 

@@ -1,3 +1,4 @@
+import type { SecurityProtocol } from '../../../config/security-protocols.js'
 import type { PendingMove } from '../../cluster.js'
 import type { PartitionState, TopicConfig } from '../../snapshot.js'
 import type { MetadataHistory } from '../facts.js'
@@ -34,5 +35,5 @@ interface BrokerListener {
   readonly host: string
   readonly port: number
   /** Null: a protocol that this program does not know. */
-  readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL' | null
+  readonly securityProtocol: SecurityProtocol | null
 }

@@ -1,10 +1,10 @@
+import { SECURITY_PROTOCOLS } from '../../../config/security-protocols.js'
 import type { RecordData } from '../../../protocol/metadata-log/record-schemas.js'
 import type { BrokerHistory } from '../facts.js'
 import type { RegisteredBroker } from './image.js'
 import type { ReplicaPast } from './replica-past.js'
 
 /** By Kafka's SecurityProtocol id. */
-const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 /** The first ids are reserved (Kafka's DirectoryId): MIGRATING, UNASSIGNED and LOST name no directory. */
 const RESERVED_PREFIX = 'AAAAAAAAAAAAAAAAAAAA'
 const LOST = 'AAAAAAAAAAAAAAAAAAAAAg'
@@ -38,7 +38,7 @@ export class ReplayedBroker {
       name,
       host,
       port,
-      securityProtocol: PROTOCOLS[securityProtocol] ?? null,
+      securityProtocol: SECURITY_PROTOCOLS[securityProtocol] ?? null,
     }))
     this.registration = { id, listeners, rack, fenced }
     this.online = logDirs
