@@ -15,21 +15,18 @@ async function damaged(stopped: string, share = 0.3) {
   return staged
 }
 
-test.each(['clean', 'kill'])(
-  'after a %s stop, no start on a damaged log puts unsaved records at risk',
-  async (stop) => {
-    const { run, json } = await damaged(stop)
-    await run('recover', '--yes', '--step', 'inspect-1')
-    const { steps } = await json('status')
-    const names = ({ partitions }: { partitions: { partition: number }[] }) => partitions.map((one) => one.partition)
-    const before = steps.slice(
-      0,
-      steps.findIndex(({ kind }: { kind: string }) => kind === 'start'),
-    )
-    const protective = before.filter(({ kind }: { kind: string }) => kind === 'save' || kind === 'elect')
-    expect(protective.flatMap(names)).toContain(0)
-  },
-)
+test.each(['clean', 'kill'])('after a %s stop, a whole follower leads instead of a damaged log', async (stop) => {
+  const { run, json } = await damaged(stop)
+  await run('recover', '--yes', '--step', 'inspect-1')
+  const { steps } = await json('status')
+  const kinds = steps.flatMap(({ kind, partitions }: { kind: string; partitions: { partition: number }[] }) =>
+    partitions.some(({ partition }) => partition === 0) ? kind : [],
+  )
+  expect(kinds.slice(0, 2).sort()).toEqual(['elect', 'save'])
+  await run('recover', '--yes', '--accept', 'committedLoss,betterMissing')
+  const shown = JSON.parse((await runInProcess(['kafka-recovery', 'incident', 'show', '--json'])).stdout)
+  expect(shown.partitions[0]).toMatchObject({ partition: 0, cut: 30, saved: 30 })
+})
 
 test.each([0, 0.6])('a log that is damaged at %d of its size is not called unread or lost', async (share) => {
   const { run } = await damaged('kill', share)

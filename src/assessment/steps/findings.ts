@@ -116,7 +116,7 @@ function offlineFindings(partition: Partition): PartitionClassRisks {
   const contest = contestOf(partition)
   const { live, touched, returning, mayLead } = contest
   const mayLeadShorter =
-    mayLeadUnread(state, contest) || mayLead.some((one) => one.access === 'away' && one.mayLoadLess)
+    mayLeadUnread(state, contest) || mayLead.some((one) => one.access === 'away' && one.isPartlyChecked)
   const isExposed = live?.log != null && !isEmptyLog(live.log) && mayLeadShorter
   const exposed = isExposed ? [live, ...replicas.filter((other) => other !== live && isLiveEqual(other, live))] : []
   const common = {

@@ -301,7 +301,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
           mayHaveGrown: false,
           stop: null,
           isFlushed: false,
-          mayLoadLess: false,
+          isPartlyChecked: false,
           awaitsRepair: false,
         }
         return { broker: id, access, returns, fate: 'kept', ...nothing }

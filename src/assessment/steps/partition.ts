@@ -59,11 +59,10 @@ export interface Replica extends ReplicaOrigin {
   /** Whether its broker is known to have flushed every record when it stopped. */
   readonly isFlushed: boolean
   /**
-   * Whether the broker may load less than `log`, which is from its disk. Example: the log ends at 900, and a page at
-   * offset 700 is zeroed, so Kafka's recovery leaves 0-699. After a kill, that page may lie in a part that was not checked.
-   * After a clean stop, Kafka skips the recovery, but can exit at the damage, and then recovers at the next start.
+   * Whether `log` is from a killed broker's disk, of which only a part was checked for damage. Example: the log ends at
+   * 900, and a power loss has zeroed a page at offset 700 that was not read. The broker then starts with 0-699.
    */
-  readonly mayLoadLess: boolean
+  readonly isPartlyChecked: boolean
   /** Whether the replica is unavailable and its broker has a failed log directory, which has to be repaired first. */
   readonly awaitsRepair: boolean
 }

@@ -299,8 +299,7 @@ function replicaOf(
       reported === null && seen?.source === 'broker' && seen.leaderEpoch < state.leaderEpoch && hasRole(broker, state),
     stop: isAway ? disks.stop : null,
     isFlushed: isAway && disks.isFlushed,
-    mayLoadLess:
-      reported === null && fate === 'kept' && (disks.isFlushed ? stored?.isDamaged : stored?.isPartlyChecked) === true,
+    isPartlyChecked: reported === null && fate === 'kept' && stored?.isPartlyChecked === true,
     awaitsRepair: isAway && disks.failedDirs.length > 0,
   }
 }

@@ -178,8 +178,9 @@ function withFlaws(loading: LogLoadOutcome, flaws: readonly SegmentFlaw[], { fil
     .map(({ file, rest, intactBytes }) => [join(files.folder, file), rest, intactBytes] as const)
     .filter(([path]) => !loading.damage.some((line) => line.includes(path)))
     .map(([path, rest, at]) => `${path} ${rest === 'none' ? 'ends too early,' : 'is damaged'} at byte ${at}`)
-  const truncations = flaws.flatMap(({ file, rest, recovery, endOffset }) => {
-    if (recovery !== 'log' || rest === 'none') return []
+  const truncations = flaws.flatMap(({ file, rest, recovery, endOffset, leavesGap }) => {
+    const isLast = leavesGap === undefined
+    if (rest === 'none' || (recovery !== 'log' && !isLast)) return []
     // If a batch repeats earlier offsets, Kafka empties the whole segment.
     return rest === 'repeats' ? Number.parseInt(file, 10) : endOffset
   })

@@ -136,6 +136,8 @@ export class StoredLog {
    * Predicts how a starting broker loads the log, from the ends of its newest segments. After a crash, Kafka checks the
    * segments above the recovery point, and truncates the log at the first bad batch. Example: with recovery point 150,
    * a bad batch at offset 180 makes the log end at 180, even if intact batches follow up to offset 300.
+   *
+   * That holds for the last segment after a clean stop too. Kafka can exit at its damage, and that exit is a crash.
    */
   async loading(): Promise<LogLoadOutcome> {
     const { isCleanShutdown, recoveryPoint } = this.context.checkpoints
@@ -148,7 +150,7 @@ export class StoredLog {
       if (next !== undefined && next.name.baseOffset <= flushed) continue
       const { runs, tail, damageText } = await segment.ending()
       const { end, to } = runs.at(-1) ?? { end: 0, to: segment.name.baseOffset - 1 }
-      if (!isCleanShutdown) truncations.push(...(await segment.skippedDamage()).slice(0, 1).map(({ from }) => from))
+      truncations.push(...(await segment.skippedDamage()).slice(0, 1).map(({ from }) => from))
       if (next === undefined && this.doubt !== null) continue
       if (next !== undefined && tail !== 'none') {
         inner.push(damageText(end))
