@@ -1,15 +1,14 @@
+import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
 import { partitionsText } from '../assessment/steps/words.js'
 import type { Outcome } from '../incident/outcome/outcome.js'
 import {
-  brokersUnknownFor,
   type IncidentTotals,
   lostWithoutConsent,
   type PartitionTotals,
   type TotalLoss,
-  UNKNOWN_CAUSES,
-  type UnknownCause,
 } from '../incident/outcome/totals.js'
-import { timeOfLast } from '../incident/outcome/unseen-elections.js'
+import type { RecordedLoss } from '../incident/state/record.js'
+import { RECORDED_CAUSES } from '../incident/state/unknown-loss-list.js'
 import { INTERNAL_TOPICS, partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
 import { groupBy } from '../lib/groups.js'
@@ -41,12 +40,15 @@ export function totalLossLine(losses: readonly TotalLoss[]): string | null {
   return text === null ? null : `${LOST_ENTIRELY}: ${text}.`
 }
 
-/** What an outcome leaves wrong or in doubt, one sentence each. While steps are left, those are only the records that are gone. */
+/** What an outcome leaves wrong or in doubt, one sentence each. While steps are left, it omits what they can still change. */
 export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
-  const doubts = unknownFacts(unknownPartitionTexts(totals), totals)
+  const doubts = unknownFacts(
+    unknownPartitionTexts(totals, finishedAt === null ? ['unseenElection'] : RECORDED_CAUSES),
+    totals,
+  )
   const wrong =
     finishedAt === null
-      ? goneFacts(totals)
+      ? [...goneFacts(totals), ...doubts]
       : [
           ...lossFacts(totals),
           ...differenceFacts(totals),
@@ -261,47 +263,28 @@ function unreplayedText({ partitions }: IncidentTotals): string | null {
   return parts.length === 0 ? null : parts.join('; ')
 }
 
-/** The partitions that may have lost records with an unread replica, without those that are known to have lost all. */
+/** The partitions that may have lost more than is known, without those that are known to have lost all. */
 export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): PartitionTotals[] {
   const lost = new Set(lostEntirely.map(partitionName))
-  return partitions.filter((entry) => entry.unknownOn.length > 0 && !lost.has(partitionName(entry)))
+  return partitions.filter((entry) => entry.unknownLosses.length > 0 && !lost.has(partitionName(entry)))
 }
 
-/** Each cause for one broker and for several, whose names replace the %. */
-const CAUSE_WORDS: Readonly<Record<UnknownCause, readonly [one: string, many: string]>> = {
-  diskLost: [' when % lost its disk', ' when % lost their disks'],
-  unwitnessed: [
-    ': the log on % has no other replica, and that broker has returned with logs that are shortened or damaged',
-    ': the logs on % have no other replica, and those brokers have returned with logs that are shortened or damaged',
-  ],
-  noOldRecords: [
-    ': the log on % has no record from before the outage, so it was either never written or is on a new disk',
-    ': the logs on % have no record from before the outage, so they were either never written or are on new disks',
-  ],
-  damaged: [': the log on % is torn or damaged', ': the logs on % are torn or damaged'],
-  unread: [': the log on % was not read, or is damaged', ': the logs on % were not read, or are damaged'],
-}
-
-/** Each partition that may have lost records, under the first of its causes. */
-function unknownPartitionTexts(totals: IncidentTotals): string[] {
-  const byCause = groupBy(uncertainOf(totals), (entry) =>
-    UNKNOWN_CAUSES.find((cause) => brokersUnknownFor(cause, entry).length > 0),
+/** Each partition that may have lost records, under the gravest of its causes. */
+function unknownPartitionTexts(
+  totals: IncidentTotals,
+  causes: readonly RecordedLoss['cause'][] = RECORDED_CAUSES,
+): string[] {
+  const byCause = groupBy(uncertainOf(totals), ({ unknownLosses }) =>
+    causes.find((cause) => unknownLosses.some((loss) => loss.cause === cause)),
   )
-  const texts = UNKNOWN_CAUSES.flatMap((cause) => {
-    const some = byCause.get(cause) ?? []
-    const brokers = [...new Set(some.flatMap((entry) => brokersUnknownFor(cause, entry)))].sort((a, b) => a - b)
-    const why = CAUSE_WORDS[cause][brokers.length === 1 ? 0 : 1].replace('%', brokerList(brokers))
+  return causes.flatMap((cause) => {
+    const some = byCause.get(cause)
+    if (some === undefined) return []
+    const losses = some.flatMap(({ unknownLosses }) => unknownLosses.filter((loss) => loss.cause === cause))
     const whose = some.length === 1 ? 'its' : 'their'
     const named = some.length > 2 ? ` (${someNames(some)})` : ''
-    return some.length === 0 ? [] : `${partitionsText(some)} may have lost ${whose} newest records${why}${named}`
+    return `${partitionsText(some)} may have lost ${whose} newest records: ${unknownLossText(losses, 'why')}${named}`
   })
-  return [...texts, ...unseenElectionTexts(totals)]
-}
-
-function unseenElectionTexts({ unseenElections: elections }: IncidentTotals): string[] {
-  if (elections === undefined) return []
-  const when = `${elections.length > 1 ? ', the last' : ''} at ${utcText(timeOfLast(elections))}`
-  return [`an unclean election that no reading saw may have cost records of ${someNames(elections)}${when}`]
 }
 
 /** What else the totals leave out: the size of a total loss, and the brokers whose logs were not compared. */

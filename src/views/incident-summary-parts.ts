@@ -1,15 +1,10 @@
-import {
-  brokersUnknownFor,
-  type IncidentTotals,
-  offsetsGoneIn,
-  type PartitionTotals,
-  UNKNOWN_CAUSES,
-  type UnknownCause,
-} from '../incident/outcome/totals.js'
+import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
+import { type IncidentTotals, offsetsGoneIn, type PartitionTotals } from '../incident/outcome/totals.js'
 import type { StepResult } from '../incident/state/record.js'
+import { isOfLog } from '../incident/state/unknown-loss-list.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { unionBy } from '../lib/groups.js'
-import { brokerList, count, counted, durationText, utcText } from '../lib/text/wording.js'
+import { brokersOf, canReadingSettle } from '../kafka/replication/unknown-losses.js'
+import { count, counted, durationText, utcText } from '../lib/text/wording.js'
 import { consumerSection } from './consumers.js'
 import { costFacts, earlierIncidentLine, LOST_ENTIRELY, totalLossText, uncertainOf } from './cost-facts.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
@@ -25,14 +20,6 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
   skipped: '',
 }
 
-const CAUSE_WORDS: Readonly<Record<UnknownCause, string>> = {
-  diskLost: 'disk lost',
-  unwitnessed: 'may be shortened',
-  noOldRecords: 'no older record',
-  damaged: 'damaged',
-  unread: 'not read',
-}
-
 /** The figures with which a summary begins. They are those of the dry run, as they have come true. */
 function figuresOf({ totals, cameOnline, stillOffline, finishedAt, folders }: IncidentSummary): Fact[] {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
@@ -42,7 +29,8 @@ function figuresOf({ totals, cameOnline, stillOffline, finishedAt, folders }: In
     ...unknown.flatMap((entry) => entry.lostOn ?? []),
     ...lostEntirely.flatMap((loss) => loss.brokers),
   ])
-  const brokers = ascending([...unreadBrokers.filter((id) => !lostOn.includes(id)), ...unknown.flatMap(unreadOn)])
+  const unread = unknown.flatMap(({ unknownLosses }) => unknownLosses.filter(isOfLog).filter(canReadingSettle))
+  const brokers = ascending([...unreadBrokers.filter((id) => !lostOn.includes(id)), ...brokersOf(unread)])
   return [
     ['Came online', cameOnline === 0 ? 'no partition that was seen offline' : counted(cameOnline, 'partition')],
     stillOffline === 0
@@ -55,7 +43,7 @@ function figuresOf({ totals, cameOnline, stillOffline, finishedAt, folders }: In
         saved,
         lost: offsetsGoneIn(totals),
         lostEntirely,
-        unknown: unionBy<string, TopicPartition>(unknown, totals.unseenElections ?? [], partitionName),
+        unknown,
         unread: { brokers, partitions: 0, mayHoldMore: false },
         lostOn,
         isUndecided: false,
@@ -126,15 +114,11 @@ function partitionTable({ partitions, lostEntirely }: IncidentTotals): Document 
   const lost = new Set(lostEntirely.map(partitionName))
   const isLost = (entry: TopicPartition): boolean => lost.has(partitionName(entry))
   const truncated = (entry: PartitionTotals): Cell => {
-    const { cut, unknownOn } = entry
+    const { cut, unknownLosses } = entry
     if (isLost(entry)) return span('danger', `ALL${cut === 0 ? '' : ` (${count(cut)} seen)`}`)
-    return unknownOn.length === 0 ? count(cut) : span('unknown', cut === 0 ? 'unknown' : `at least ${count(cut)}`)
+    return unknownLosses.length === 0 ? count(cut) : span('unknown', cut === 0 ? 'unknown' : `at least ${count(cut)}`)
   }
-  const cause = (entry: PartitionTotals): string =>
-    UNKNOWN_CAUSES.flatMap((one) => {
-      const brokers = brokersUnknownFor(one, entry)
-      return brokers.length === 0 ? [] : `${brokerList(brokers)}: ${CAUSE_WORDS[one]}`
-    }).join('; ') || '-'
+  const cause = ({ unknownLosses }: PartitionTotals): string => unknownLossText(unknownLosses, 'brief') || '-'
   return table(
     [
       { title: 'PARTITION', cut: 'middle', cell: partitionName },
@@ -145,9 +129,4 @@ function partitionTable({ partitions, lostEntirely }: IncidentTotals): Document 
     ],
     partitions.toSorted((a, b) => Number(isLost(b)) - Number(isLost(a))),
   )
-}
-
-/** The brokers whose logs were not read as they had been before the outage. */
-function unreadOn(entry: PartitionTotals): number[] {
-  return (['unwitnessed', 'noOldRecords', 'unread'] as const).flatMap((cause) => brokersUnknownFor(cause, entry))
 }

@@ -156,7 +156,7 @@ test('a damaged log gives a lower bound', async () => {
     appendFileSync(segment, Buffer.alloc(4096, 0xff))
   })
   expect((await losses())[1]).toEqual([null, 0])
-  expect((await run('plan', ALL)).stdout).toContain('may lose more (?): logs of broker 1 are damaged')
+  expect((await run('plan', ALL)).stdout).toContain('may lose more (?): the log on broker 1 is torn or damaged')
 })
 
 test('a later declaration, or a damaged record, brings the question mark back and stops nothing', async () => {

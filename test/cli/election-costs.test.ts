@@ -68,7 +68,7 @@ it('shows a lost only copy as ALL in the plan, the confirmation, the report and 
   )
   expect(elected.exit, elected.stderr).toBe(0)
   expect(elected.stdout).toContain('the plan truncates ALL records of 2 partitions')
-  expect(elected.stdout).toContain('1 partition may have lost more (?): broker 1 was not read')
+  expect(elected.stdout).toContain('1 partition may have lost more (?): the log on broker 1 was not read')
 
   const stored = await readFile(reportPathOf(elected), 'utf8')
   const report = JSON.parse(stored)

@@ -32,7 +32,10 @@ test.each(['hosts', 'controllers'] as const)('the %s show an unclean election fo
     ['recover', '--yes'],
   ]) {
     const { exit, stdout } = await run(...words)
-    expect([exit, unwrapped(stdout)]).toEqual([0, expect.stringMatching(/unclean election .* of orders-0 at/)])
+    expect([exit, unwrapped(stdout)]).toEqual([
+      0,
+      expect.stringMatching(/orders-0 may have lost .* an unclean election at/),
+    ])
   }
   const listed = async () => JSON.parse((await run('status', '--json')).stdout).recentUncleanElections
   expect(await listed()).toMatchObject([{ topic: 'orders', partition: 0, leader: 1 }])
@@ -47,6 +50,15 @@ test('an election that no reading saw is an unknown loss in every account, also 
   const [later, shown] = [await night.run('status'), await runInProcess(['kafka-recovery', 'incident', 'show'])]
   for (const { stdout } of [status, later]) expect(stdout).toContain('all is well apart from that doubt')
   for (const { stdout } of [recover, shown]) expect(stdout).toMatch(/Lost +unknown in orders-0/)
+})
+
+test('such an election stays in view while steps are left', async () => {
+  const { night, controllers } = await healed()
+  await night.simulator.apply({ brokerDown: 2 })
+  const { stdout } = await night.run('status', '--all', ...controllers)
+  expect(unwrapped(stdout)).toMatch(/orders-0 may have lost .* an unclean election .* DO NOW/)
+  const shown = await runInProcess(['kafka-recovery', 'incident', 'show'])
+  expect(shown.stdout).toMatch(/^orders-0 .* unseen election$/m)
 })
 
 test('elections are unknown if no host reports them, and the cluster stays healthy', async () => {

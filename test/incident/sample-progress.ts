@@ -54,7 +54,7 @@ export function watchedPartition(topic: string, changes: Partial<WatchedPartitio
     givenUp: [],
     produced: [{ from: 10, to: 13, epoch: 4 }],
     producedRecords: 4,
-    unknownOn: [],
+    unknownLosses: [],
     ...changes,
   }
 }

@@ -81,6 +81,6 @@ test('an only replica that returns empty is not called damaged', async () => {
   await simulator.apply({ brokerUp: 3 })
   await run('status')
   const shown = unwrapped((await run('incident', 'show')).stdout)
-  expect(shown).toContain('so it was either never written or is on a new disk')
+  expect(shown).toContain('so it was either never written or emptied')
   expect(shown).not.toMatch(/damaged|deleted records|: not read/)
 })

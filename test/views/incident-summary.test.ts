@@ -26,7 +26,10 @@ async function reportAt(minutes: number): Promise<KeptReport> {
 }
 
 test('the summary gives the totals, what is unknown and where records are saved', () => {
-  const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
+  const partitions = [
+    watchedPartition('orders'),
+    watchedPartition('payments', { unknownLosses: [{ broker: 3, cause: 'unread' as const }] }),
+  ]
   expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }, new Set()))).toEqual([
     'Came online    no partition that was seen offline',
     'Still offline  no partition',
@@ -37,7 +40,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'Replayed: 8 records.',
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 ("salvage produce FOLDER" replays them, or says why not).',
-    'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged; any other logs on broker 3 were not compared with the leaders.',
+    'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read; any other logs on broker 3 were not compared with the leaders.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
   ])
@@ -51,8 +54,8 @@ test('the summary gives the totals, what is unknown and where records are saved'
 })
 
 test.each([
-  ['an unread log', { unknownOn: [3] }],
-  ['a lost directory', { unknownOn: [3], lostOn: [3] }],
+  ['an unread log', { unknownLosses: [{ broker: 3, cause: 'unread' as const }] }],
+  ['a lost directory', { unknownLosses: [{ broker: 3, cause: 'diskLost' as const }] }],
   ['a total loss', { lost: { at: BEGAN, leaderEpoch: 5, brokers: [3] } }],
 ])('%s of one partition does not hide that the other logs of its broker are unread', (_case, changes) => {
   const summary = incidentSummaryOf(
@@ -100,13 +103,15 @@ test('a partition that came online and is offline again counts only as offline',
 })
 
 test('an unknown loss names the lost disk, and is not shown as a number', () => {
-  const partitions = [watchedPartition('ledger', { cut: [], unknownOn: [6], lostOn: [6] })]
+  const partitions = [
+    watchedPartition('ledger', { cut: [], unknownLosses: [{ broker: 6, cause: 'diskLost' as const }] }),
+  ]
   const text = documentText(summaryDocument('c', incidentSummaryOf({ ...OPEN, partitions }, new Set())), {
     width: null,
     all: true,
   })
   expect(text).toContainEqual(
-    expect.stringMatching(/ledger-0 may have lost its newest records when broker 6 lost its disk$/),
+    expect.stringMatching(/ledger-0 may have lost its newest records: broker 6 lost its disk$/),
   )
   expect(text).toContainEqual(expect.stringMatching(/^ledger-0 +unknown .* broker 6: disk lost$/))
 })
@@ -158,6 +163,7 @@ test('an election that the record has not seen counts, and one that it has seen 
       saved: 20,
       produced: 0,
       safety: 'notRead',
+      unknownLosses: [{ broker: 1, cause: 'unread' as const }],
       unknownOn: [1],
       unreplayed: 20,
       folders: ['/saved'],

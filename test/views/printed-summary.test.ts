@@ -23,8 +23,22 @@ const recorded = incidentSummaryOf(
         producedRecords: 3,
         leftWrong: { withheld: 0, overwritten: 1, maybeOverwritten: 0 },
       }),
-      watchedPartition('ledger', { ...UNTOUCHED, unknownOn: [4, 6], lostOn: [6] }),
-      ...UNREAD.map((topic) => watchedPartition(topic, { ...UNTOUCHED, unknownOn: [4, 5] })),
+      watchedPartition('ledger', {
+        ...UNTOUCHED,
+        unknownLosses: [
+          { broker: 4, cause: 'unread' as const },
+          { broker: 6, cause: 'diskLost' as const },
+        ],
+      }),
+      ...UNREAD.map((topic) =>
+        watchedPartition(topic, {
+          ...UNTOUCHED,
+          unknownLosses: [
+            { broker: 4, cause: 'unread' as const },
+            { broker: 5, cause: 'unread' as const },
+          ],
+        }),
+      ),
     ],
   },
   new Set(),

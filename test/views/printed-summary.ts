@@ -81,7 +81,7 @@ const NAMES = `(?<names>${NAME}(?: (?:and )?${NAME})*)(?: and (?<more>${NUMBER})
 const BROKERS = String.raw`brokers? (?<brokers>\d+(?:(?:,| and) \d+)*)`
 const OFFSETS_OF = `(?<offsets>${NUMBER}) (?:saved )?offsets? of ${NAMES}`
 const INTERNAL = `(?<internal>${NUMBER}) offsets? of internal topics(?:, so consumers may read records again)?`
-const MAY_HAVE_LOST = `may have lost (?:its|their) newest records(?: when|: the logs? on) ${BROKERS} [a-z, ]+(?:disks?|damaged)`
+const MAY_HAVE_LOST = `may have lost (?:its|their) newest records: (?:(?:the logs? on )?${BROKERS} [a-z, ]+|no reading saw (?:an unclean election|unclean elections, the last) at .*? UTC)`
 const TOTAL_LOSS = String.raw`${NAMES} \((?:no replica has any records left|began again at offset 0)(?:; the data of ${BROKERS} is lost)?(?:; only ${NUMBER} (?:offset is|offsets are) saved)?\)`
 
 /** The forms of the text behind each label, with the name under which a match is kept. */
@@ -126,7 +126,6 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['unknown', `${NAMES} ${MAY_HAVE_LOST}`],
     ['unknown', String.raw`${NUMBER} partitions ${MAY_HAVE_LOST} \(${NAMES}\)`],
     ['notCompared', `(?:the|any other) logs on ${BROKERS} were not compared with the leaders`],
-    ['other', `an unclean election that no reading saw may have cost records of ${NAMES}(?:, the last)? at .*? UTC`],
     ['other', 'nothing shows how many records .* held(?: beyond those that were seen)?'],
   ],
   'Not checked': [
@@ -267,7 +266,7 @@ function statementsIn(facts: string): (readonly [key: string, groups: Groups])[]
 }
 
 const ROW = new RegExp(
-  String.raw`^(${NAME}) +(unknown|(?:at least )?${NUMBER}|ALL(?: \(${NUMBER} seen\))?) +(${NUMBER}) +(${NUMBER}) +(-|broker.*)$`,
+  String.raw`^(${NAME}) +(unknown|(?:at least )?${NUMBER}|ALL(?: \(${NUMBER} seen\))?) +(${NUMBER}) +(${NUMBER}) +(-|broker.*|unseen election)$`,
 )
 
 function rowOf(line: string): PrintedRow {

@@ -14,6 +14,6 @@ test('a log that was read, but lacks leader epochs, is not called unread', async
   const partitions = [{ partition: 0, assignment: [1, 2], leader: -1, leaderEpoch: 5, isr: [], logs }]
   const { server } = await start(scenarioOf({ brokers, topics: [{ name: 't', partitions }] }))
   const said = (await recovery('recover', '--dry-run', '--all', ...server)).stdout.replaceAll(/\s+/g, ' ')
-  expect(said).toContain("unknown: logs of broker 2 cannot be compared with the leader's")
+  expect(said).toContain("unknown: the log on broker 2 cannot be compared with the leader's")
   expect(said).not.toMatch(/not been read|[Uu]nread logs/)
 })

@@ -1,6 +1,7 @@
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { endOfUnsettled } from '../../incident/ledger/ledger.js'
 import type { Incident, WatchedPartition } from '../../incident/state/record.js'
+import { isUnknownOn } from '../../incident/state/unknown-loss-list.js'
 import { isDiskUnchangedSinceRead, mayHaveRunSinceRead } from '../../incident/updates/outdated-reads.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import {
@@ -53,7 +54,7 @@ export function diskLogsIn(
     return {
       log: logTruncatedTo(log, end),
       ...(end < log.logEndOffset && { settledOffsets: log.logEndOffset - end }),
-      isWhole: seen.isDamaged !== true && !mayBeNew && !known.unknownOn.includes(broker),
+      isWhole: seen.isDamaged !== true && !mayBeNew && !isUnknownOn(known, broker),
     }
   }
   return (evidence) => {

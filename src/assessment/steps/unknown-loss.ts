@@ -49,8 +49,8 @@ export function unknownLossOn({ replicas }: Partition, broker: number, leaderLog
 /** `replica` is null if the broker no longer has one. */
 function causeOf(replica: Replica | null, leaderLog: ReplicaLog | null): UnknownLossCause {
   if (replica === null) return 'unread'
-  if (replica.hasLostDisk) return 'diskLost'
+  if (replica.doubt === 'diskLost') return 'diskLost'
   if (replica.tear === 'unknownLoss') return 'damaged'
   if (lacksEpochs(leaderLog, replica.held)) return 'uncompared'
-  return replica.source === 'broker' ? 'doubted' : 'unread'
+  return (replica.source === 'broker' ? replica.doubt : null) ?? 'unread'
 }

@@ -20,6 +20,7 @@ import {
   type SeenLog,
   type WatchedPartition,
 } from '../../incident/state/record.js'
+import { isUnknownOn } from '../../incident/state/unknown-loss-list.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import {
@@ -286,7 +287,7 @@ function replicaOf(
     source: reported === null ? diskSource : 'broker',
     isRefilled: origin.isRefilled,
     isSuspect: origin.isSuspect,
-    hasLostDisk: origin.hasLostDisk,
+    doubt: origin.doubt,
     mayBeAnotherLog: origin.mayBeAnotherLog,
     hasFollowed: isAway && held === null && disks.wasOnline(state),
     // A refilled log that was still growing counts too, because no copy is sure to get a broker's last writes.
@@ -322,7 +323,7 @@ function rangesLeftBehind(held: ReplicaLog | null, watched: WatchedPartition | u
 
 function tearOf(seen: SeenLog | undefined, watched: WatchedPartition | undefined): Replica['tear'] {
   if (seen?.source !== 'disk' || !isTornOrDamaged(seen)) return null
-  return watched?.unknownOn.includes(seen.log.broker) === false ? 'harmless' : 'unknownLoss'
+  return watched !== undefined && !isUnknownOn(watched, seen.log.broker) ? 'harmless' : 'unknownLoss'
 }
 
 function logToLeadWith(broker: number, fate: Replica['fate'], trusted: ReplicaLog | null): ReplicaLog | null {

@@ -3,7 +3,7 @@ import { INTERNAL_TOPICS, sameTopic, type TopicPartition } from '../../kafka/clu
 import { NONE } from '../../lib/shared-lists.js'
 import { leaderShortenedByCommits } from '../losses/unknown-losses.js'
 import { withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
-import { changed, withUnknownLossOn } from '../state/change-watched.js'
+import { changed } from '../state/change-watched.js'
 import type { GroupMove, GroupsReading, PartitionCommits } from '../state/group-events.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
 import {
@@ -14,6 +14,7 @@ import {
   refersToOldLog,
   type Truncation,
 } from '../state/truncation.js'
+import { withUnknownLossOn } from '../state/unknown-loss-list.js'
 
 /** The partitions whose groups matter: those that are offline, and those with a truncation whose effect is still open. */
 export function partitionsToFollow({ partitions }: Progress): WatchedPartition[] {
@@ -62,7 +63,7 @@ export function observeGroups(progress: Progress, reading: GroupsReading): Progr
     const after = { ...watched, ...(truncations && { truncations }), ...(commits.length > 0 && { commits }) }
     const leaders = leaderShortenedByCommits(watched, after)
     for (const broker of leaders) shortened.add(broker)
-    return withUnknownLossOn(after, leaders)
+    return withUnknownLossOn(after, leaders, 'maybeShortened')
   })
   return withUnwitnessedLogsDoubted({ ...progress, partitions, groupsNotRead: reading.notRead }, shortened)
 }

@@ -7,6 +7,7 @@ import { NONE } from '../../lib/shared-lists.js'
 import { mayLackRecords } from '../ledger/ledger.js'
 import type { WatchedPartition } from '../state/record.js'
 import { groupInOldLog, isProvenByCommit, type Truncation } from '../state/truncation.js'
+import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 
 /**
  * The first offset at which a leader's log differs from the one that consumers read up to `leaderEpoch`. The leader's
@@ -74,15 +75,17 @@ export function earlierTruncationsIn(
 /** The change of leader that ended an outage, passed over a replica, or began an empty log, unless it is known already. */
 function takeover(
   before: WatchedPartition,
-  { truncations = NONE, cut, unknownOn, lost }: WatchedPartition,
+  after: WatchedPartition,
   leader: number,
   elections: readonly { readonly leaderEpoch: number }[],
 ): Truncation[] {
+  const { truncations = NONE, cut, lost } = after
   const outage = before.state?.leader === null ? before.state : null
   const unseen = [...elections.map(({ leaderEpoch }) => leaderEpoch), ...(lost ? [lost.leaderEpoch - 1] : [])]
   const leaderEpoch = outage?.leaderEpoch ?? (unseen.length === 0 ? null : Math.max(...unseen))
   if (leaderEpoch === null || truncations.some((known) => known.leaderEpoch >= leaderEpoch)) return []
   const lacked = unexplained(cut, truncations)
+  const unknownOn = brokersUnknownIn(after)
   const isKnown = outage !== null && unknownOn.length === 0 && lost === undefined
   const wasEligible = outage !== null && [...outage.isr, ...(outage.elr ?? [])].includes(leader)
   const isIntact = wasEligible && lost === undefined && !unknownOn.includes(leader) && !wasCommitted(lacked, before)

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { type ReplicaLog, UNKNOWN_LOSS_CAUSES } from '../../kafka/cluster/replica-log.js'
 import type { Broker, PartitionState } from '../../kafka/cluster/snapshot.js'
 import type { Stored } from '../../lib/files/node-cluster-store.js'
 import { chunks } from '../../lib/groups.js'
@@ -9,7 +9,6 @@ import { isJsonObject } from '../../lib/strict-json.js'
 import type { Hold, Voter } from '../state/node-records.js'
 import {
   type CopyTarget,
-  DOUBT_CAUSES,
   type EarlierIncident,
   type FailedDir,
   type HandledDisk,
@@ -26,6 +25,7 @@ import {
 } from '../state/record.js'
 import { startFaultSchema } from '../state/start-faults.js'
 import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from '../state/truncation.js'
+import { keysOfLosses, lossesOfKeys, lossListOf, type UnknownLossKeys } from '../state/unknown-loss-list.js'
 import { type NodeLists, withNodeLists, withNodeRecords } from './node-lists.js'
 import { MAX_PLAIN_PARTITIONS, packed, unpacked } from './packed-partitions.js'
 
@@ -131,6 +131,11 @@ const check = z.object({
   differences: z.array(z.object({ broker: z.int(), from: z.int(), to: z.int() })),
 } satisfies Fields<ReplicaCheck>)
 
+const unknownLoss = z.union([
+  z.object({ broker: z.int(), cause: z.enum(UNKNOWN_LOSS_CAUSES) }),
+  z.object({ broker: z.null(), cause: z.literal('unseenElection'), leader: z.int(), at: date }),
+])
+
 const watched = z.object({
   ...topicPartition,
   state: state.nullable(),
@@ -156,7 +161,7 @@ const watched = z.object({
     })
     .exactOptional(),
   unknownOn: ids,
-  doubts: z.array(z.object({ broker: z.int(), cause: z.enum(DOUBT_CAUSES) })).exactOptional(),
+  unknownLosses: z.array(unknownLoss).exactOptional(),
   shownByCommits: z.int().min(0).exactOptional(),
   lostOn: ids.exactOptional(),
   lost: z.object({ at: date, leaderEpoch: z.int(), brokers: ids }).exactOptional(),
@@ -166,7 +171,7 @@ const watched = z.object({
   isUnwritten: flag,
   commits: z.array(commit).exactOptional(),
   truncations: z.array(truncation).exactOptional(),
-} satisfies Fields<WatchedPartition>)
+} satisfies Fields<WatchedPartition & UnknownLossKeys>)
 
 const step = z.object({
   id: z.string(),
@@ -281,7 +286,6 @@ const progressFields = {
       }),
     )
     .exactOptional(),
-  unseenElections: z.array(z.object({ ...topicPartition, leader: z.int(), at: date })).exactOptional(),
   electionsJudgedUntil: date.exactOptional(),
   voters: z.array(voter).exactOptional(),
   holds: z.array(hold).exactOptional(),
@@ -314,22 +318,28 @@ export function* progressLines(
 ): Generator<string> {
   const rest = {
     ...withNodeLists(own),
-    ...(earlier && { earlier: earlier.map(withNodeLists).map(withLargeListPacked) }),
+    ...(earlier && { earlier: earlier.map(withNodeLists).map(withStoredPartitions) }),
   }
   const head = JSON.stringify({ format: isPacked ? PROGRESS_FORMAT : PLAIN_FORMAT, clusterId, ...rest, partitions: [] })
   yield head.slice(0, -LAST_LINE.length)
   let separator = '\n'
   for (const some of chunks(partitions, PARTITIONS_IN_A_LINE)) {
-    yield separator + JSON.stringify(isPacked ? [packed(some)] : some).slice(1, -1)
+    const stored = some.map(storedPartition)
+    yield separator + JSON.stringify(isPacked ? [packed(stored)] : stored).slice(1, -1)
     separator = ',\n'
   }
   yield `\n${LAST_LINE}\n`
 }
 
-function withLargeListPacked(incident: Pick<EarlierIncident, 'partitions'>): object {
-  const { partitions } = incident
-  if (partitions.length <= MAX_PLAIN_PARTITIONS) return incident
-  return { ...incident, partitions: [...chunks(partitions, PARTITIONS_IN_A_LINE)].map(packed) }
+function withStoredPartitions(incident: Pick<EarlierIncident, 'partitions'>): object {
+  const stored = incident.partitions.map(storedPartition)
+  const isPacked = stored.length > MAX_PLAIN_PARTITIONS
+  return { ...incident, partitions: isPacked ? [...chunks(stored, PARTITIONS_IN_A_LINE)].map(packed) : stored }
+}
+
+/** Earlier releases read only the keys that follow from the unknown losses. */
+function storedPartition(partition: WatchedPartition): object {
+  return { ...partition, ...keysOfLosses(partition) }
 }
 
 export function progressText(clusterId: string, progress: Progress): string {
@@ -365,7 +375,7 @@ function* parsingLines(bytes: Uint8Array): Generator<void, Stored<Progress> | nu
     goesOn = line.endsWith(',')
     const some = watchedList().safeParse(unpacked(jsonOrNull(`[${goesOn ? line.slice(0, -1) : line}]`)))
     if (!some.success || some.data.length === 0) return null
-    for (const partition of some.data) partitions.push(sharingParts(partition))
+    for (const partition of some.data) partitions.push(watchedOf(partition))
     yield
   }
   const isWhole = nextLine() === LAST_LINE && start === bytes.length
@@ -380,8 +390,9 @@ function watchedList(): typeof progressFields.partitions {
   return compiled
 }
 
-/** Parsing gives each partition its own copy of lists that most have in common. */
-function sharingParts(parsed: z.infer<typeof watched>): WatchedPartition {
+/** Parsing gives each partition its own copy of lists that most have in common, so those are shared again. */
+function watchedOf(stored: z.infer<typeof watched>): WatchedPartition {
+  const { unknownOn: _, lostOn: __, ...parsed } = stored
   const { state: seen } = parsed
   const brokers = (list: readonly number[] | null): readonly number[] | null => list && brokerLists.of(list)
   return {
@@ -398,7 +409,7 @@ function sharingParts(parsed: z.infer<typeof watched>): WatchedPartition {
     saved: orNone(parsed.saved),
     givenUp: orNone(parsed.givenUp),
     produced: orNone(parsed.produced),
-    unknownOn: orNone(parsed.unknownOn),
+    unknownLosses: lossListOf(parsed.unknownLosses ?? lossesOfKeys(stored)),
   }
 }
 
@@ -406,7 +417,11 @@ function storedOf(json: unknown): Stored<Progress> | null {
   const parsed = contents.safeParse(isJsonObject(json) ? { ...json, partitions: unpacked(json.partitions) } : json)
   if (!parsed.success) return null
   const { format: _, clusterId, earlier, ...own } = parsed.data
-  return { clusterId, value: { ...withNodeRecords(own), ...(earlier && { earlier: earlier.map(withNodeRecords) }) } }
+  return { clusterId, value: { ...incidentOf(own), ...(earlier && { earlier: earlier.map(incidentOf) }) } }
+}
+
+function incidentOf(stored: z.infer<typeof earlierIncident>): EarlierIncident {
+  return { ...withNodeRecords(stored), partitions: stored.partitions.map(watchedOf) }
 }
 
 function jsonOrNull(text: string): unknown {

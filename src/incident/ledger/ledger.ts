@@ -82,8 +82,8 @@ function withoutMissing(salvages: readonly SavedRanges[], missingFolders: Readon
 }
 
 /** Whether the leader lacks records that a replica held, or an unread replica may have held more. */
-export function mayLackRecords({ cut, unknownOn }: WatchedPartition): boolean {
-  return cut.length + unknownOn.length > 0
+export function mayLackRecords({ cut, unknownLosses }: WatchedPartition): boolean {
+  return cut.length + unknownLosses.length > 0
 }
 
 /** The offsets that a salvage holds or an earlier incident has replayed, whether or not the leader lacks them. */

@@ -33,7 +33,7 @@ function wereAcknowledgedRecordsRead(
   state: PartitionState,
   { disks, origins }: Knowledge,
 ): boolean {
-  const { logs, unknownOn, truncations, isUnwritten } = watched
+  const { logs, unknownLosses, truncations, isUnwritten } = watched
   const isWhole = (seen: SeenLog): boolean =>
     isWholeLog(seen, state.leaderEpoch) &&
     !hasUnknownEpochs(seen.log) &&
@@ -43,7 +43,7 @@ function wereAcknowledgedRecordsRead(
     hasAllCommitted({ broker: seen.log.broker, isSuspect: !isWhole(seen) }, state, disks(seen.log.broker).isFlushed) &&
     (seen.log.logEndOffset > 0 || isUnwritten === true)
   return (
-    unknownOn.length === 0 &&
+    unknownLosses.length === 0 &&
     truncations === undefined &&
     !logs.some((seen) => isAheadOfMetadata(seen, state)) &&
     logs.some(provesIt) &&
@@ -58,7 +58,7 @@ function wereAcknowledgedRecordsRead(
 function doesProofLast(before: WatchedPartition, after: WatchedPartition, state: PartitionState): boolean {
   if (before.wasAcknowledgedRead !== true) return false
   if (before.state?.leader === null) return state.leaderEpoch <= before.state.leaderEpoch + 2
-  return after.unknownOn.every((broker) => before.unknownOn.includes(broker))
+  return after.unknownLosses.every(({ broker }) => before.unknownLosses.some((known) => known.broker === broker))
 }
 
 /** Makes that proof during an outage, and keeps it afterwards. */
@@ -91,17 +91,13 @@ function hasKeptAcknowledgedRecords(watched: WatchedPartition, missingFolders: R
 
 /** Undefined if it is proven for no partition. `costly` are the partitions that have lost records, or may have. */
 export function acknowledgedRecordsOf(
-  { ledAgain = [], unseenElections = [] }: Progress,
+  { ledAgain = [] }: Progress,
   costly: readonly WatchedPartition[],
   missingFolders: ReadonlySet<string>,
 ): AcknowledgedRecords | undefined {
   const read = ledAgain.flatMap(({ partitions, wasAcknowledgedRead }) => (wasAcknowledgedRead ? partitions : []))
   if (read.length === 0) return undefined
-  const open = new Set(
-    [...costly.filter((one) => !hasKeptAcknowledgedRecords(one, missingFolders)), ...unseenElections].map(
-      partitionName,
-    ),
-  )
+  const open = new Set(costly.filter((one) => !hasKeptAcknowledgedRecords(one, missingFolders)).map(partitionName))
   const keptIn = read
     .filter((name) => !open.has(name))
     .map(partitionNamed)

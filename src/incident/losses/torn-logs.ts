@@ -3,6 +3,7 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { isInIsrOrElr, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { lossOf } from '../../kafka/replication/loss.js'
 import { isWholeLog, type SeenLog, type WatchedPartition } from '../state/record.js'
+import { isUnknownOn } from '../state/unknown-loss-list.js'
 
 /**
  * Brokers that are fenced within this time have failed together. A broker is fenced a whole session timeout after its
@@ -19,13 +20,14 @@ const FENCED_TOGETHER_MS = 2_000
  * 0-94, or had fallen behind earlier, the loss would stay unknown.
  */
 export function brokersWithHarmlessTears(
-  { logs, unknownOn }: Pick<WatchedPartition, 'logs' | 'unknownOn'>,
+  watched: Pick<WatchedPartition, 'logs' | 'unknownLosses'>,
   state: PartitionState,
   history: MetadataHistory | null | undefined,
 ): number[] {
+  const { logs } = watched
   const isWhole = (seen: SeenLog): boolean =>
     isWholeLog(seen, state.leaderEpoch) &&
-    !unknownOn.includes(seen.log.broker) &&
+    !isUnknownOn(watched, seen.log.broker) &&
     wasInSync(seen.log.broker, state, history)
   const covers = (whole: ReplicaLog, { log, salvageable = log, formerEnd, isDamaged }: SeenLog): boolean => {
     if (formerEnd === undefined || whole.logEndOffset < formerEnd) return false

@@ -9,6 +9,7 @@ import type { Knowledge } from '../origin/disk-knowledge.js'
 import { hasLostItsLog } from '../origin/log-origin.js'
 import { isAheadOfMetadata, type SeenLog, type WatchedPartition } from '../state/record.js'
 import { groupsFirstAffectedBy, isProvenByCommit, type Truncation } from '../state/truncation.js'
+import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 
 /**
  * The replicas that may hold more than the leader that an offline partition has got since it was last seen, whether an
@@ -76,17 +77,18 @@ function wasHandedOn(
  * Kafka shows that, except for a group that had committed offset 31 while the old log now ends at 10.
  */
 export function leaderShortenedByCommits(before: WatchedPartition, after: WatchedPartition): readonly number[] {
-  const { state, truncations, unknownOn, lost } = after
+  const { state, truncations, lost } = after
   const leader = knownLeader(state?.leader ?? null)
-  if (truncations === undefined || leader === null || unknownOn.length > 0 || lost !== undefined) return NONE
+  if (truncations === undefined || leader === null || brokersUnknownIn(after).length > 0 || lost !== undefined)
+    return NONE
   const known = new Set(before.truncations?.filter(isProvenByCommit).map(({ leaderEpoch }) => leaderEpoch))
   return truncations.some((one) => !known.has(one.leaderEpoch) && unseenOffsetsOf(one, after) > 0) ? [leader] : NONE
 }
 
 /** The most offsets that the commits of groups show one truncation to have removed, beyond all that were seen in a log. */
 export function offsetsShownOnlyByCommits(watched: WatchedPartition): number {
-  const { truncations = NONE, unknownOn, lost, shownByCommits = 0 } = watched
-  if (unknownOn.length === 0 && lost === undefined) return 0
+  const { truncations = NONE, unknownLosses, lost, shownByCommits = 0 } = watched
+  if (unknownLosses.length === 0 && lost === undefined) return 0
   return Math.max(
     shownByCommits,
     ...truncations.map((one) => (one.isOfEarlierIncident ? 0 : unseenOffsetsOf(one, watched))),

@@ -2,6 +2,7 @@ import { lastLeader, partitionNamed } from '../../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import { withUnknownLosses } from '../state/change-watched.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
+import { causeOn } from '../state/unknown-loss-list.js'
 
 /**
  * The broker that has returned with a partition's only replica, if its disk was not read first. No other replica can
@@ -18,7 +19,7 @@ export function leaderThatLostItsTail(before: WatchedPartition, after: WatchedPa
   const outage = before.state
   if (outage === null || after.cut.length === 0) return undefined
   const broker = lastLeader(outage)
-  if (broker === null || after.state?.leader !== broker || after.lostOn?.includes(broker)) return undefined
+  if (broker === null || after.state?.leader !== broker || causeOn(after, broker) === 'diskLost') return undefined
   return withoutRanges(after.cut, before.cut).some(({ epoch }) => epoch === outage.leaderEpoch - 1) ? broker : undefined
 }
 
@@ -34,5 +35,5 @@ export function withUnwitnessedLogsDoubted(progress: Progress, brokers: Readonly
   const logs = (progress.ledAgain ?? []).flatMap(({ unwitnessedOn: broker, partitions }) =>
     broker !== undefined && brokers.has(broker) ? partitions.map((name) => ({ ...partitionNamed(name), broker })) : [],
   )
-  return withUnknownLosses(progress, logs, 'unwitnessed')
+  return withUnknownLosses(progress, logs, 'maybeShortened')
 }

@@ -1,5 +1,5 @@
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog, UnknownLoss, UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import {
   hasRole,
   knownLeader,
@@ -16,9 +16,9 @@ import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../detectors/
 import type { BrokerDisks, ReplicaDataFate } from '../disks/disks.js'
 import { lookAt } from '../disks/host-reads.js'
 import { olderThan } from '../ledger/log-ranges.js'
-import { doubtsOf } from '../state/change-watched.js'
 import type { Reading } from '../state/reading.js'
 import type { Incident, Progress, SeenLog, WatchedPartition } from '../state/record.js'
+import { isUnknownOn } from '../state/unknown-loss-list.js'
 import { beganAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
 import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
 import { isPassedOverWhileUp, isUnwritten } from './unwritten-logs.js'
@@ -89,24 +89,28 @@ export class LogOrigins {
       : null
   }
 
-  /** Whether the broker's log went with its disk. That stays known until the operator declares something else. */
-  hasLostDisk(
-    broker: number,
+  /**
+   * The cause of an unknown loss as of this reading. A lost disk explains a log that is missing, empty or short, until
+   * the operator declares something else. It explains no damage, because that was read on the old disk. Example: a log
+   * that is damaged from its first batch on loads as empty as one on a new disk, and stays `damaged`.
+   */
+  causeOf(
+    { broker, cause }: UnknownLoss,
     watched: WatchedPartition | undefined,
     state: PartitionState,
     evidence: PartitionEvidence | undefined,
-  ): boolean {
+  ): UnknownLossCause {
+    if (cause === 'damaged') return cause
     const { fateOf, pending } = this.disks(broker)
     const seen = watched?.logs.find(({ log }) => log.broker === broker)
-    if (fateOf(state, seen) === 'lost') return true
-    // A log that is damaged from its first batch on loads as empty as one on a new disk.
-    const doubt = watched && doubtsOf(watched).find((one) => one.broker === broker)
-    if (doubt?.cause === 'damaged') return false
-    if (this.emptiedIn(broker, state) !== undefined) return true
     const log = logReadFromBroker(broker, evidence)
-    if (log !== null && this.isOnNewDisk(log, state)) return true
-    if (seen?.source === 'disk' && this.of(broker, seen.log, state, undefined) === 'emptied') return true
-    return watched?.lostOn?.includes(broker) === true && pending.every(({ by }) => by === 'stop')
+    const isLost =
+      fateOf(state, seen) === 'lost' ||
+      this.emptiedIn(broker, state) !== undefined ||
+      (log !== null && this.isOnNewDisk(log, state)) ||
+      (seen?.source === 'disk' && this.of(broker, seen.log, state, undefined) === 'emptied')
+    if (isLost) return 'diskLost'
+    return cause === 'diskLost' && pending.some(({ by }) => by !== 'stop') ? 'unread' : cause
   }
 
   /** Whether an emptied log may lead, now or after a start. That is reason enough to ask before a broker starts. */
@@ -234,7 +238,7 @@ export function hasNothingToWipe(
   // In ZooKeeper mode, the disks are read before any partition is known.
   const early = findPartition(lookAt(progress, broker, null)?.logs ?? [], partition)
   if (seen === undefined && early?.end === 0 && early.isTorn !== true) return true
-  if (watched === undefined || seen?.source !== 'disk' || watched.unknownOn.includes(broker)) return false
+  if (watched === undefined || seen?.source !== 'disk' || isUnknownOn(watched, broker)) return false
   const first = leaderLog?.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY
   const isComparable = seen.log.logEndOffset === 0 || (seen.log.epochs.length > 0 && seen.log.epochCoverage === 'whole')
   return isComparable && olderThan(first, watched.held.concat(rangesOf(seen.log))).length === 0

@@ -1,7 +1,8 @@
-import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog, UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import type { ReplicaDataFate } from '../disks/disks.js'
 import type { WatchedPartition } from '../state/record.js'
+import { causeOn } from '../state/unknown-loss-list.js'
 import type { LogOrigins } from './log-origin.js'
 
 /** What the origin of a replica's log means for the steps. The forecast carries it on, since it has no reading to ask. */
@@ -16,8 +17,8 @@ export interface ReplicaOrigin {
    * the committed records. Example: broker 1 had offsets 0-14, has 0-9 after a kill, and is still the last leader.
    */
   readonly isSuspect: boolean
-  /** Whether the replica's old records went with its disk, whether or not it has a new log. */
-  readonly hasLostDisk: boolean
+  /** Why it is unknown what the replica held before the outage, even if its log is read. Null if that log shows it. */
+  readonly doubt: UnknownLossCause | null
   /**
    * Whether what is known of the replica may be another log than the one that it had before the outage. If it led
    * last, the loss of every election is unknown: the other log may have held the only copy of the newest records.
@@ -29,7 +30,7 @@ export interface ReplicaOrigin {
 export const WHOLE_LOG: ReplicaOrigin = {
   isRefilled: false,
   isSuspect: false,
-  hasLostDisk: false,
+  doubt: null,
   mayBeAnotherLog: false,
 }
 
@@ -53,16 +54,18 @@ export function replicaOriginOf(
 ): ReplicaOrigin {
   const isRefilled = fate !== 'kept' || origins.of(broker, log, state, watched) === 'emptied'
   const isSuspect = isRefilled || watched?.logs.find((seen) => seen.log.broker === broker)?.hasShrunk === true
+  const recorded = watched && causeOn(watched, broker)
   const isDoubted =
     broker === (knownLeader(state.leader) ?? lastLeader(state)) &&
-    (watched?.unknownOn.includes(broker) ?? origins.doubtedLeaderOf(undefined, state, evidence) !== null)
+    (watched === undefined ? origins.doubtedLeaderOf(undefined, state, evidence) !== null : recorded !== undefined)
   if (!isSuspect && !isDoubted) return WHOLE_LOG
-  const hasLostDisk = origins.hasLostDisk(broker, watched, state, evidence)
+  const cause = recorded ?? (isRefilled || isDoubted ? 'maybeEmptied' : 'maybeShortened')
+  const doubt = origins.causeOf({ broker, cause }, watched, state, evidence)
   return {
     isRefilled,
     isSuspect,
-    hasLostDisk,
-    mayBeAnotherLog: isDoubted || hasLostDisk || (isSuspect && !isOnDisk),
+    doubt,
+    mayBeAnotherLog: isDoubted || doubt === 'diskLost' || (isSuspect && !isOnDisk),
   }
 }
 
@@ -71,12 +74,12 @@ export function replicaOriginOf(
  * intact, since the reading after the real start shows whether it is empty.
  */
 export function originAfterStart(replica: ReplicaOrigin & { readonly fate: ReplicaDataFate }): ReplicaOrigin {
-  const { fate, isRefilled, isSuspect, hasLostDisk, mayBeAnotherLog } = replica
+  const { fate, isRefilled, isSuspect, doubt, mayBeAnotherLog } = replica
   if (fate === 'unsure') return WHOLE_LOG
   return {
     isRefilled,
     isSuspect,
-    hasLostDisk: hasLostDisk || fate !== 'kept',
+    doubt: fate === 'kept' ? doubt : 'diskLost',
     mayBeAnotherLog: mayBeAnotherLog || isSuspect,
   }
 }

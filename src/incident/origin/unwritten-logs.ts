@@ -4,6 +4,7 @@ import { anyLogHasRecords } from '../detectors/all-empty.js'
 import { logReadFromBroker } from '../detectors/held-logs.js'
 import type { BrokerDisks } from '../disks/disks.js'
 import { isUntruncated, type Progress, type WatchedPartition } from '../state/record.js'
+import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 import { leadingLog, type OriginSigns } from './origin-signs.js'
 
 interface Evidence {
@@ -20,11 +21,12 @@ interface Evidence {
  * room for writes and a wipe between readings.
  */
 export function isUnwritten(
-  { state: before, isUnwritten: was, held, logs, unknownOn }: WatchedPartition,
+  watched: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
   { signs: { isInOriginalDir, hasHistory, isInLostDir }, disks, progress, isLost }: Evidence,
 ): boolean {
+  const { state: before, isUnwritten: was, held, logs } = watched
   if (held.length > 0 || anyLogHasRecords(evidence === undefined ? [] : [evidence])) return false
   const onDiskOf = (id: number): ReplicaLog | undefined =>
     logs.find(({ log, source }) => log.broker === id && source === 'disk')?.log
@@ -35,12 +37,18 @@ export function isUnwritten(
     // A partition without a leader takes no writes, so a reading that its last leader misses changes nothing.
     const hasStayedOffline =
       state.leader === null && before?.leader === null && before.leaderEpoch === state.leaderEpoch
-    return was === true && hasStayedOffline && unknownOn.length === 0 && !logs.some((seen) => isInLostDir(seen.log))
+    return (
+      was === true &&
+      hasStayedOffline &&
+      brokersUnknownIn(watched).length === 0 &&
+      !logs.some((seen) => isInLostDir(seen.log))
+    )
   }
   if (log.logEndOffset > 0) return false
   const isOnDisk = logReadFromBroker(log.broker, evidence) === null
   // An inspection comes before the declaration that vouches for its disk, and is in doubt until then.
-  if (unknownOn.some((id) => id !== log.broker || !isOnDisk || !isUntruncated(progress, id))) return false
+  if (brokersUnknownIn(watched).some((id) => id !== log.broker || !isOnDisk || !isUntruncated(progress, id)))
+    return false
   const changes = was === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
   const last = before?.leader === null ? lastLeader(before) : null
   const isHandedOver = changes === 2 && state.leader === state.replicas[0] && last !== null && state.isr.includes(last)

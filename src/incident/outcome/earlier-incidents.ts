@@ -18,6 +18,7 @@ import {
   type WatchedPartition,
 } from '../state/record.js'
 import { isPending, type Truncation } from '../state/truncation.js'
+import { lossesLeftBy, lossListOf } from '../state/unknown-loss-list.js'
 import { openFindingsOf, withoutFindings } from './replica-checks.js'
 import { isInTotals } from './totals.js'
 
@@ -56,11 +57,11 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
  * truncation, and records that were saved as a precaution, which the new outage may truncate.
  */
 function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<string>): WatchedPartition {
-  const { state, logs, held, cut, givenUp, writtenOff, damaged, unknownOn, isUnwritten, earlier } = watched
+  const { state, logs, held, cut, givenUp, writtenOff, damaged, unknownLosses, isUnwritten, earlier } = watched
   const { onDisk, replayed, deleted, expired } = ledgerOf(watched, missingFolders)
   const closed = withoutRanges(cut, onDisk)
   // The doubt about a log that was read from its disk is what marks that log as incomplete.
-  const isOnDisk = (broker: number): boolean =>
+  const isOnDisk = (broker: number | null): boolean =>
     logs.some(({ log, source }) => log.broker === broker && source === 'disk')
   const partsOfSalvages = (partOf: (ranges: readonly LostRange[]) => readonly LostRange[]): SavedRanges[] =>
     watched.saved.map((save) => ({ ...save, ranges: partOf(save.ranges) })).filter(({ ranges }) => ranges.length > 0)
@@ -75,8 +76,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     cut: onDisk,
     saved: orNone(partsOfSalvages((ranges) => withoutRanges(ranges, closed))),
     givenUp,
-    unknownOn: orNone(unknownOn.filter(isOnDisk)),
-    ...(watched.doubts && { doubts: watched.doubts }),
+    unknownLosses: lossListOf(unknownLosses.filter(({ broker }) => isOnDisk(broker))),
     ...(writtenOff && { writtenOff }),
     ...(damaged && { damaged }),
     ...(watched.deleted && { deleted: watched.deleted }),
@@ -112,7 +112,7 @@ export function withEarlierDoubtsSettled(
   const names = new Set(logs.map(partitionName))
   const settled = (watched: WatchedPartition): WatchedPartition =>
     names.has(partitionName(watched))
-      ? { ...watched, unknownOn: watched.unknownOn.filter((id) => id !== broker) }
+      ? { ...watched, unknownLosses: lossesLeftBy(watched, (id) => id === broker) }
       : watched
   return {
     ...progress,
@@ -153,7 +153,7 @@ function withoutLossOf(found: readonly LostRange[], { lost, ...watched }: Watche
 
 /** An earlier incident, reduced to what it has cost. Its offsets on offline replicas have passed to the next incident. */
 export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
-  const { id, finishedAt, hasUnreportedLoss, unseenElections } = incident
+  const { id, finishedAt, hasUnreportedLoss } = incident
   const partitions = incident.partitions
     .filter((watched) => isInTotals(watched, missingFolders) || leftBehindIn(watched).length > 0)
     .map((entry) => {
@@ -173,7 +173,6 @@ export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet
     id,
     finishedAt,
     ...(hasUnreportedLoss && { hasUnreportedLoss }),
-    ...(unseenElections && { unseenElections }),
     brokers,
     partitions,
   }

@@ -74,7 +74,7 @@ export function stillReported(
 ): EarlierIncident[] {
   return incidents
     .map((one) => (isRecent(one, now) || one.hasUnreportedLoss ? accountOf : replaysOwedBy)(one, missingFolders))
-    .filter(({ partitions, unseenElections }) => partitions.length > 0 || unseenElections !== undefined)
+    .filter(({ partitions }) => partitions.length > 0)
 }
 
 /** The record after a reading that has no step. */

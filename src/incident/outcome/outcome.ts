@@ -58,10 +58,7 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
     ['blocked', isBlocked],
     ['lost', lostEntirely.length > 0 || partitions.some(({ givenUp, shownByCommits }) => givenUp ?? shownByCommits)],
     ['differs', totals.differing !== undefined],
-    [
-      'unknown',
-      totals.unknown > 0 || (totals.unseenElections ?? totals.mayDiffer) !== undefined || transactions.has('unread'),
-    ],
+    ['unknown', totals.unknown > 0 || totals.mayDiffer !== undefined || transactions.has('unread')],
     ['replayOwed', partitions.some(({ unreplayed }) => unreplayed !== undefined)],
     ['servesAborted', transactions.has('merged')],
     ['servesDeleted', totals.servedAgain !== undefined],

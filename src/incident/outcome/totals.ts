@@ -15,16 +15,9 @@ import { type RecordSafety, safetyOf } from '../ledger/record-safety.js'
 import { type AcknowledgedRecords, acknowledgedRecordsOf } from '../losses/acknowledged.js'
 import { isLostEntirely } from '../losses/total-losses.js'
 import { offsetsShownOnlyByCommits } from '../losses/unknown-losses.js'
-import { doubtsOf } from '../state/change-watched.js'
 import { nodeRecordOf, nodesWith } from '../state/node-records.js'
-import {
-  DOUBT_CAUSES,
-  hasStayedDown,
-  type LogDoubt,
-  type Progress,
-  type UnseenElection,
-  type WatchedPartition,
-} from '../state/record.js'
+import { hasStayedDown, type Progress, type RecordedLoss, type WatchedPartition } from '../state/record.js'
+import { keysOfLosses, type UnknownLossKeys, unseenElectionOf } from '../state/unknown-loss-list.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
@@ -37,15 +30,11 @@ interface Totals {
   readonly produced: number
 }
 
-export interface PartitionTotals extends TopicPartition, Totals {
+export interface PartitionTotals extends TopicPartition, Totals, UnknownLossKeys {
   /** What has become of the records that the leader lacks. */
   readonly safety: RecordSafety['kind']
-  /** Brokers that may have held more, and whose logs were not read. */
-  readonly unknownOn: readonly number[]
-  /** Of those, the brokers that lost their disk. Absent: none. */
-  readonly lostOn?: readonly number[]
-  /** Of the others, those whose logs were read, with the cause of the doubt. Absent: none. */
-  readonly doubts?: readonly LogDoubt[]
+  /** Why it may have lost more than `cut`. */
+  readonly unknownLosses: readonly RecordedLoss[]
   /** Its leader was out of sync, and an unread replica may have had a later log start. Absent otherwise. */
   readonly mayServeDeleted?: true
   /** Offsets outside `cut` that the leader lacks, as a group's commit shows. A lower bound of the unknown loss. Absent: none. */
@@ -72,9 +61,6 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly folders: readonly string[]
 }
 
-export const UNKNOWN_CAUSES = ['diskLost', ...DOUBT_CAUSES, 'unread'] as const
-export type UnknownCause = (typeof UNKNOWN_CAUSES)[number]
-
 /** A partition that has lost its whole log, or has no replica left that could bring it back. */
 export interface TotalLoss extends TopicPartition {
   /** When a reading first showed it. */
@@ -94,8 +80,6 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
   readonly partitions: readonly PartitionTotals[]
   /** The number of partitions whose loss is unknown. */
   readonly unknown: number
-  /** The unclean elections whose cost no reading has seen. Absent: none is known. */
-  readonly unseenElections?: readonly UnseenElection[]
   /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
   /** The brokers that have stayed down, and whose unread disks would settle a doubt. Lost disks come last. Absent: steps are left. */
@@ -136,13 +120,6 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
 }
 
-/** The brokers of `unknownOn` whose loss is unknown for this cause. */
-export function brokersUnknownFor(cause: UnknownCause, { unknownOn, lostOn, doubts }: PartitionTotals): number[] {
-  const causeOf = (id: number): UnknownCause =>
-    lostOn?.includes(id) ? 'diskLost' : (doubts?.find(({ broker }) => broker === id)?.cause ?? 'unread')
-  return unknownOn.filter((broker) => causeOf(broker) === cause)
-}
-
 /** The truncated offsets that no replica and no salvage on this machine has, whether or not anyone gave them up. */
 export function offsetsGoneIn({ partitions }: IncidentTotals): number {
   return partitions.reduce(
@@ -175,7 +152,10 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
       folders: foldersHolding(entry, ranges),
     }
   })
-  const lostDisks = new Set(costly.flatMap(({ lostOn = NONE, lost }) => lostOn.concat(lost?.brokers ?? NONE)))
+  const lostDisks = new Set([
+    ...partitions.flatMap(({ lostOn = NONE }) => lostOn),
+    ...costly.flatMap(({ lost }) => lost?.brokers ?? NONE),
+  ])
   const disksToRead = unreadBrokers
     .filter((id) => hasStayedDown(progress, id))
     .sort((a, b) => Number(lostDisks.has(a)) - Number(lostDisks.has(b)))
@@ -186,9 +166,8 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     saved: sum('saved'),
     produced: sum('produced'),
     partitions,
-    unknown: partitions.filter(({ unknownOn }) => unknownOn.length > 0).length,
+    unknown: partitions.filter(({ unknownLosses }) => unknownLosses.length > 0).length,
     unreadBrokers: unreadBrokers.filter((id) => !nodeRecordOf(progress, id).isRoutineRestart),
-    ...(progress.unseenElections && { unseenElections: progress.unseenElections }),
     ...consumersField(consumerReportOf(progress, missingFolders)),
     ...replicaFindingsOf(progress),
     ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),
@@ -197,23 +176,27 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
   }
 }
 
-/** The totals of the partitions that are known to have lost records. In a large outage, those are few of the watched ones. */
+/**
+ * The totals of the partitions whose cost does not depend on a step: they have lost records, or had an unseen election.
+ * In a large outage, those are few of the watched ones.
+ */
 export function knownLossesOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
-  const partitions = progress.partitions.filter(({ cut, lost }) => cut.length > 0 || lost !== undefined)
+  const partitions = progress.partitions.filter(
+    (one) => one.cut.length > 0 || (one.lost ?? unseenElectionOf(one)) !== undefined,
+  )
   return totalsOf({ ...progress, partitions }, missingFolders)
 }
 
 function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): PartitionTotals {
-  const { topic, partition, cut, producedRecords, leftWrong, unknownOn } = watched
+  const { topic, partition, cut, producedRecords, leftWrong, unknownLosses } = watched
   const ledger = ledgerOf(watched, missingFolders)
   const saved = preservedIn(ledger)
   const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
-  const lostOn = (watched.lostOn ?? NONE).filter((broker) => unknownOn.includes(broker))
-  const doubts = doubtsOf(watched).filter(({ broker }) => !lostOn.includes(broker))
   const shownByCommits = offsetsShownOnlyByCommits(watched)
   const isStale = watched.truncations?.some((one) => one.isUnclean && !one.isOfEarlierIncident) === true
-  const mayHoldMore = unknownOn.length > 0 || (cut.length === 0 && watched.lost !== undefined)
+  const isAnyUnseen = unknownLosses.some(({ cause }) => cause === 'unread' || cause === 'diskLost')
+  const mayHoldMore = unknownLosses.length > 0 || (cut.length === 0 && watched.lost !== undefined)
   return {
     topic,
     partition,
@@ -221,10 +204,9 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
     saved: offsetsIn(saved),
     produced: producedRecords,
     safety: safetyOf({ known: cut, unread: mayHoldMore ? 'mayHoldMore' : null, saved, givenUp: ledger.givenUp }).kind,
-    unknownOn,
-    ...(lostOn.length > 0 && { lostOn }),
-    ...(doubts.length > 0 && { doubts }),
-    ...(isStale && unknownOn.length > doubts.length && { mayServeDeleted: true }),
+    unknownLosses,
+    ...keysOfLosses(watched),
+    ...(isStale && isAnyUnseen && { mayServeDeleted: true }),
     ...(shownByCommits > 0 && { shownByCommits }),
     ...(ledger.lost.length > 0 && { lost: offsetsIn(ledger.lost) }),
     ...(ledger.givenUp.length > 0 && { givenUp: offsetsIn(ledger.givenUp) }),

@@ -1,26 +1,36 @@
-import { type ClusterSnapshot, partitionName } from '../../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
 import { mayLackRecords } from '../ledger/ledger.js'
+import { changed } from '../state/change-watched.js'
 import type { Progress, UnseenElection } from '../state/record.js'
+import { isOfLog, lossListOf, unseenElectionOf } from '../state/unknown-loss-list.js'
 import { isDuring, RECENT_MS, timesLedAgain } from './lifecycle.js'
 
 /** How far the controllers' clocks may be ahead of this machine's. Without it, our own elections could pass for later ones. */
 const CLOCK_SKEW_MS = 30_000
 
+type Election = TopicPartition & Pick<UnseenElection, 'leader' | 'at'>
+
 /** The last unclean election of each partition, if it is recent and was not judged yet. An only replica truncates no other. */
 function newElectionsIn(
   { uncleanElections = [], partitions, readAt }: ClusterSnapshot,
   { electionsJudgedUntil }: Progress,
-): UnseenElection[] {
+): (Election & { readonly state: PartitionState })[] {
   const since = Math.max(readAt.getTime() - RECENT_MS, electionsJudgedUntil?.getTime() ?? 0)
   const recent = uncleanElections.filter(({ at }) => at.getTime() > since)
   if (recent.length === 0) return []
   recent.sort((a, b) => a.at.getTime() - b.at.getTime())
   const last = new Map(recent.map((one) => [`${one.topicId} ${one.partition}`, one]))
-  return partitions.flatMap(({ topic, topicId, partition, replicas }) => {
+  return partitions.flatMap((state) => {
+    const { topic, topicId, partition, replicas } = state
     const election = last.get(`${topicId} ${partition}`)
     return election === undefined || replicas.length < 2
       ? []
-      : { topic, partition, leader: election.leader, at: election.at }
+      : { topic, partition, state, leader: election.leader, at: election.at }
   })
 }
 
@@ -34,33 +44,49 @@ function newElectionsIn(
 export function withUnseenElections(progress: Progress, snapshot: ClusterSnapshot): Progress {
   const elections = newElectionsIn(snapshot, progress)
   if (elections.length === 0) return progress
-  const { partitions, unseenElections = [] } = progress
-  const watched = new Map(partitions.map((one) => [partitionName(one), one]))
+  const watched = new Map(progress.partitions.map((one) => [partitionName(one), one]))
   const ledAt = timesLedAgain(progress)
-  const isInLedger = (election: UnseenElection): boolean => {
+  const isInLedger = (election: Election): boolean => {
     const name = partitionName(election)
     const entry = watched.get(name)
+    if (entry !== undefined && unseenElectionOf(entry) !== undefined) return false
     const wasWatched = entry !== undefined || election.at.getTime() <= (ledAt.get(name)?.getTime() ?? 0) + CLOCK_SKEW_MS
     return (wasWatched && isDuring(progress, election.at)) || (entry !== undefined && mayLackRecords(entry))
   }
-  const all = [...unseenElections, ...elections.filter((election) => !isInLedger(election))]
-  const unseen = [...new Map(all.map((election) => [partitionName(election), election])).values()]
+  const unseen = elections.filter((election) => !isInLedger(election))
   return {
     ...progress,
-    electionsJudgedUntil: timeOfLast(elections),
-    ...(unseen.length > 0 && { unseenElections: unseen }),
+    electionsJudgedUntil: new Date(elections.reduce((latest, { at }) => Math.max(latest, at.getTime()), 0)),
+    // Such an election may have truncated acknowledged records, so it ends the proof that all of those were read.
+    partitions: changed(progress, unseen, ({ wasAcknowledgedRead: _, ...entry }, { state, leader, at }) => ({
+      ...entry,
+      state: entry.state ?? state,
+      unknownLosses: lossListOf([
+        ...entry.unknownLosses.filter(isOfLog),
+        { cause: 'unseenElection', broker: null, leader, at },
+      ]),
+    })),
   }
 }
 
-/** The time of the newest of these elections. */
-export function timeOfLast(elections: readonly UnseenElection[]): Date {
-  return new Date(elections.reduce((latest, { at }) => Math.max(latest, at.getTime()), 0))
+/** The unseen elections of this incident and of earlier ones that came after `since`, in ms. */
+function unseenElectionsSince(since: number, progress: Progress): Election[] {
+  return [...(progress.earlier ?? []), progress].flatMap(({ partitions }) =>
+    partitions.flatMap((watched) => {
+      const election = unseenElectionOf(watched)
+      if (election === undefined || election.at.getTime() <= since) return []
+      return { topic: watched.topic, partition: watched.partition, leader: election.leader, at: election.at }
+    }),
+  )
 }
 
-/** Those of this incident and of earlier ones that are still recent. Null: this reading has no elections. */
-export function recentUnseenElections(progress: Progress, snapshot: ClusterSnapshot): UnseenElection[] | null {
+/** Whether a reading has found one. That is an incident even if the cluster is healthy. */
+export function hasNewUnseenElection(before: Progress, after: Progress): boolean {
+  return unseenElectionsSince(before.electionsJudgedUntil?.getTime() ?? 0, after).length > 0
+}
+
+/** Those that are still recent. Null: this reading has no elections. */
+export function recentUnseenElections(progress: Progress, snapshot: ClusterSnapshot): Election[] | null {
   if (snapshot.uncleanElections === undefined) return null
-  return [...(progress.earlier ?? []), progress]
-    .flatMap(({ unseenElections = [] }) => unseenElections)
-    .filter(({ at }) => snapshot.readAt.getTime() - at.getTime() < RECENT_MS)
+  return unseenElectionsSince(snapshot.readAt.getTime() - RECENT_MS, progress)
 }

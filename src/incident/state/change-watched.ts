@@ -1,6 +1,8 @@
+import type { UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import { byTopicPartition, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { NONE } from '../../lib/shared-lists.js'
-import type { LogDoubt, Progress, WatchedPartition } from './record.js'
+import type { Progress, WatchedPartition } from './record.js'
+import { withUnknownLossOn } from './unknown-loss-list.js'
 
 export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
   return {
@@ -14,7 +16,7 @@ export function newlyWatched({ topic, partition }: TopicPartition): WatchedParti
     givenUp: NONE,
     produced: NONE,
     producedRecords: 0,
-    unknownOn: NONE,
+    unknownLosses: NONE,
   }
 }
 
@@ -23,31 +25,8 @@ export interface LogOnBroker extends TopicPartition {
   readonly broker: number
 }
 
-/** The partition, of which these brokers may hold or have held more than is known. `cause` is for logs that were read. */
-export function withUnknownLossOn(
-  watched: WatchedPartition,
-  brokers: readonly number[],
-  cause?: LogDoubt['cause'],
-): WatchedPartition {
-  if (brokers.every((broker) => watched.unknownOn.includes(broker))) return watched
-  const { doubts: _, ...rest } = watched
-  const added = [...new Set(brokers)].filter((broker) => !watched.unknownOn.includes(broker))
-  const doubts = [...doubtsOf(watched), ...(cause === undefined ? [] : added.map((broker) => ({ broker, cause })))]
-  const unknownOn = [...watched.unknownOn, ...added].sort((a, b) => a - b)
-  return { ...rest, unknownOn, ...(doubts.length > 0 && { doubts }) }
-}
-
-/** The doubts that are not settled. */
-export function doubtsOf({ doubts, unknownOn }: WatchedPartition): readonly LogDoubt[] {
-  return doubts?.filter(({ broker }) => unknownOn.includes(broker)) ?? NONE
-}
-
 /** The record with an unknown loss in each of these logs. */
-export function withUnknownLosses(
-  progress: Progress,
-  logs: readonly LogOnBroker[],
-  cause?: LogDoubt['cause'],
-): Progress {
+export function withUnknownLosses(progress: Progress, logs: readonly LogOnBroker[], cause: UnknownLossCause): Progress {
   if (logs.length === 0) return progress
   const partitions = changed(progress, logs, (watched, { broker }) => withUnknownLossOn(watched, [broker], cause))
   return { ...progress, partitions }

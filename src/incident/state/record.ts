@@ -1,4 +1,4 @@
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { ReplicaLog, UnknownLoss } from '../../kafka/cluster/replica-log.js'
 import {
   type Broker,
   isUnreachedEpoch,
@@ -68,8 +68,6 @@ export interface Progress extends NodeRecords {
     /** The broker that has their only replicas, and whose disk was not read. See unwitnessed-logs.ts. */
     readonly unwitnessedOn?: number
   }[]
-  /** The unclean elections whose cost no reading has seen. See unseen-elections.ts. Absent: none is known. */
-  readonly unseenElections?: readonly UnseenElection[]
   /** The unclean elections up to this time are in this account or in an earlier one. Absent: none is. */
   readonly electionsJudgedUntil?: Date
   /** What the last check for lost transaction markers has left. Absent: there was none. See transaction-checks.ts. */
@@ -83,11 +81,6 @@ export interface Progress extends NodeRecords {
   readonly asked: { readonly step: StepSummary; readonly at: Date } | null
   /** Oldest first. */
   readonly timeline: readonly TimelineEntry[]
-}
-
-export interface UnseenElection extends TopicPartition {
-  readonly leader: number
-  readonly at: Date
 }
 
 export type EarlierIncident = Omit<Progress, 'earlier'>
@@ -356,14 +349,10 @@ export interface WatchedPartition extends TopicPartition {
     readonly overwritten: number
     readonly maybeOverwritten?: number
   }
-  /** Brokers that may have held more than the replica that became leader, and whose logs were not read. */
-  readonly unknownOn: readonly number[]
-  /** The brokers of `unknownOn` whose logs are in doubt although they were read. Absent: none. */
-  readonly doubts?: readonly LogDoubt[]
+  /** Why it may have lost more than `cut`, with at most one entry for each broker. See unknown-loss-list.ts. */
+  readonly unknownLosses: readonly RecordedLoss[]
   /** Set in the account of an earlier incident, which keeps no truncations. See `offsetsShownOnlyByCommits`. */
   readonly shownByCommits?: number
-  /** Of `unknownOn`, the brokers whose disk was lost with this log. Declarations end with the incident. Absent: none. */
-  readonly lostOn?: readonly number[]
   /**
    * No replica has a record from before `leaderEpoch`, or will bring one back. `at`: when that was first seen.
    * `brokers`: those that had lost their data. Absent: some replica has one, or may.
@@ -383,17 +372,15 @@ export interface WatchedPartition extends TopicPartition {
   readonly truncations?: readonly Truncation[]
 }
 
-/**
- * - unwitnessed: it is the only replica, and its broker has returned with another log shortened.
- * - noOldRecords: it leads without a record from before the outage, as on a new disk.
- * - damaged: its disk shows damage, or a torn end.
- */
-export const DOUBT_CAUSES = ['unwitnessed', 'noOldRecords', 'damaged'] as const
-
-export interface LogDoubt {
-  readonly broker: number
-  readonly cause: (typeof DOUBT_CAUSES)[number]
+/** An unclean election whose cost no reading has seen, so that it is unknown whose log lost records. See unseen-elections.ts. */
+export interface UnseenElection {
+  readonly cause: 'unseenElection'
+  readonly broker: null
+  readonly leader: number
+  readonly at: Date
 }
+
+export type RecordedLoss = UnknownLoss | UnseenElection
 
 /** What identifies and describes a step, also after it is done. */
 export interface StepSummary {

@@ -15,7 +15,7 @@ import { partitionsWithUnseenLogOn } from '../disks/unseen-logs.js'
 import { withDeletionsOnDisk } from '../ledger/deletions.js'
 import { originAfterSighting } from '../origin/log-origin.js'
 import { withEarlierDoubtsSettled } from '../outcome/earlier-incidents.js'
-import { changed, withUnknownLossOn } from '../state/change-watched.js'
+import { changed } from '../state/change-watched.js'
 import type { IncidentEvent } from '../state/event.js'
 import { changedNodes } from '../state/node-records.js'
 import {
@@ -26,6 +26,7 @@ import {
   type Progress,
   type WatchedPartition,
 } from '../state/record.js'
+import { isUnknownOn, lossesLeftBy, withUnknownLossOn } from '../state/unknown-loss-list.js'
 
 /** Whether the incident state holds an inspection of the broker's disks, and the broker has not run since. */
 export function hasInspection({ disks }: Progress, broker: number): boolean {
@@ -60,11 +61,11 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
       if (log === null && isRecreated && state.leader === null && (lastLeader(state) ?? broker) !== broker)
         return watched
       if (log === null)
-        return withUnknownLossOn(watched, [broker], damaged.has(partitionName(state)) ? 'damaged' : undefined)
+        return withUnknownLossOn(watched, [broker], damaged.has(partitionName(state)) ? 'damaged' : 'unread')
       const others = watched.logs.filter((seen) => seen.log.broker !== broker)
       // No other replica can vouch for the torn end of a log that an election has passed over.
       const isPassedOver =
-        watched.unknownOn.includes(broker) &&
+        isUnknownOn(watched, broker) &&
         !watched.logs.some((seen) => seen.log.broker === broker && seen.formerEnd !== undefined)
       const flags = {
         ...(isDamaged ? { isDamaged } : {}),
@@ -198,7 +199,7 @@ export function withoutUnknownLossOnBroker(
   progress: Progress,
 ): WatchedPartition {
   if (!isUntruncated(progress, broker)) return watched
-  return { ...watched, unknownOn: watched.unknownOn.filter((id) => id !== broker) }
+  return { ...watched, unknownLosses: lossesLeftBy(watched, (id) => id === broker) }
 }
 
 export function withLogsMarkedRead(

@@ -4,10 +4,11 @@ import { type LostRange, mergeRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { withTruncated } from '../ledger/ledger.js'
 import { timesLedAgain } from '../outcome/lifecycle.js'
-import { changed, withUnknownLossOn } from '../state/change-watched.js'
+import { changed } from '../state/change-watched.js'
 import type { ElectionFacts } from '../state/event.js'
 import { nodesWith } from '../state/node-records.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
+import { withUnknownLossOn } from '../state/unknown-loss-list.js'
 
 /** What the report of an election says about one partition. */
 export interface ReportedElection extends ElectionFacts {
@@ -66,7 +67,7 @@ export function withReportedElections(progress: Progress, reported: readonly Rep
       state: watched.state ?? state,
       saved: isNewSalvage ? [...watched.saved, { ...salvage, leaderEpoch }] : watched.saved,
     }
-    return withUnknownLossOn(elected, unknownOn)
+    return withUnknownLossOn(elected, unknownOn, 'unread')
   })
   return { ...progress, partitions }
 }

@@ -5,6 +5,7 @@ import { partitionAtEpoch } from '../detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks } from '../detectors/unread-disks.js'
 import { brokerDisksLookup } from '../disks/disks.js'
 import { hasGivenUpLogs, type Incident, type WatchedPartition } from '../state/record.js'
+import { isUnknownOn } from '../state/unknown-loss-list.js'
 import { withDiskUpdated, withLogsMarkedRead, withMountUnasked } from './disk-reads.js'
 
 /** Gives up what only a broker's disks hold of these partitions. Its other logs are still protected. */
@@ -70,10 +71,11 @@ function givenUpForGood({ givenUp, logs }: WatchedPartition): WatchedPartition['
 /** The given-up logs of a broker that may hold more than their leaders, noted as the last election would have. */
 function givenUpLogsAsUnread(incident: Incident, broker: number): UnreadDisk {
   const { isGivenUp } = brokerDisksLookup(incident)(broker)
-  const partitions = incident.progress.partitions.flatMap(({ state, unknownOn, cut }) =>
-    state !== null && isGivenUp(state) && (unknownOn.includes(broker) || cut.length > 0)
+  const partitions = incident.progress.partitions.flatMap((watched) => {
+    const { state, cut } = watched
+    return state !== null && isGivenUp(state) && (isUnknownOn(watched, broker) || cut.length > 0)
       ? partitionAtEpoch({ ...state, leaderEpoch: state.leaderEpoch - 1 })
-      : [],
-  )
+      : []
+  })
   return { broker, report: null, partitions }
 }

@@ -14,6 +14,7 @@ import {
   type HandledDisk,
   isUntruncated,
   type Progress,
+  type RecordedLoss,
   type SeenLog,
   type TimelineEntry,
   type WatchedPartition,
@@ -21,6 +22,7 @@ import {
 } from '../state/record.js'
 import { withAddedOptions } from '../state/recovery-options.js'
 import { mergeTruncations } from '../state/truncation.js'
+import { brokersUnknownIn, lossesLeftBy, lossListOf, RECORDED_CAUSES } from '../state/unknown-loss-list.js'
 
 /** Whether the first incident had finished before the second began. */
 export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
@@ -71,10 +73,6 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
     ...(imported.recordsElections && (local.id === null || local.recordsElections) && { recordsElections: true }),
     ...(local.transactions &&
       imported.transactions && { transactions: mergeTransactionChecks(local.transactions, imported.transactions) }),
-    ...(local.unseenElections &&
-      imported.unseenElections && {
-        unseenElections: unionBy(local.unseenElections, imported.unseenElections, partitionName),
-      }),
     ...(local.copies === undefined ? {} : { copies: local.copies }),
     ...((local.options ?? imported.options) && {
       options: withAddedOptions(withoutLocalPaths(imported).options, local.options),
@@ -88,10 +86,16 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
       ({ broker, path }) => `${broker} ${path}`,
       (ours, theirs) => ({ ...ours, partitions: unite(ours.partitions, theirs.partitions) }),
     ),
-    partitions: unionBy(local.partitions, imported.partitions, partitionName, (ours, theirs) => ({
-      ...mergeWatched(ours, theirs),
-      unknownOn: stillUnread(ours.unknownOn, theirs.unknownOn),
-    })).sort(byTopicPartition),
+    partitions: unionBy(local.partitions, imported.partitions, partitionName, (ours, theirs) => {
+      const unknownOn = stillUnread(brokersUnknownIn(ours), brokersUnknownIn(theirs))
+      const unknownLosses = lossListOf(
+        unionBy(ours.unknownLosses, theirs.unknownLosses, ({ broker }) => broker ?? -1, graverLoss),
+      )
+      return {
+        ...mergeWatched(ours, theirs),
+        unknownLosses: lossesLeftBy({ unknownLosses }, (broker) => !unknownOn.includes(broker)),
+      }
+    }).sort(byTopicPartition),
     disks: unionBy(
       local.disks,
       imported.disks,
@@ -122,6 +126,10 @@ function withoutRoutine({ isRoutine: _, ...progress }: Progress): Progress {
 
 function unite<T>(first: readonly T[], second: readonly T[]): T[] {
   return [...new Set([...first, ...second])]
+}
+
+function graverLoss(ours: RecordedLoss, theirs: RecordedLoss): RecordedLoss {
+  return RECORDED_CAUSES.indexOf(theirs.cause) < RECORDED_CAUSES.indexOf(ours.cause) ? theirs : ours
 }
 
 function entryKey({ at, text, step }: TimelineEntry): string {

@@ -113,7 +113,7 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
     remembered: declarations.length === 0 ? remembered : { ...remembered, declarations },
     progress: {
       ...afterTargetsStarted(
-        withUnknownLosses(progress, tornLogsOfStarted(progress, states)),
+        withUnknownLosses(progress, tornLogsOfStarted(progress, states), 'damaged'),
         new Set([...started, ...ranUnseen]),
       ),
       brokers:
@@ -319,7 +319,6 @@ export function isUneventful({ remembered, progress }: Incident, reading: Readin
     (remembered.declarations ?? []).every(({ at }) => last.finishedAt !== null && at <= last.finishedAt) &&
     progress.timeline.every(({ step }) => step === null) &&
     !progress.partitions.some(mayLackRecords) &&
-    progress.unseenElections === undefined &&
     salvageFoldersIn(progress).every((folder) => known.has(folder))
   )
 }

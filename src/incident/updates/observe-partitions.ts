@@ -28,9 +28,10 @@ import { totalLossOf, unseenWipe } from '../losses/total-losses.js'
 import { leaderShortenedByCommits, passedOver } from '../losses/unknown-losses.js'
 import { leaderThatLostItsTail, unwitnessedBrokerOf, withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
 import { type Knowledge, knowledgeOf } from '../origin/disk-knowledge.js'
-import { newlyWatched, withUnknownLossOn } from '../state/change-watched.js'
+import { newlyWatched } from '../state/change-watched.js'
 import type { Reading } from '../state/reading.js'
 import { type Incident, isExact, logsSeenIn, type SeenLog, type WatchedPartition } from '../state/record.js'
+import { brokersUnknownIn, isOfLog, lossesLeftBy, lossListOf, withUnknownLossOn } from '../state/unknown-loss-list.js'
 import { type LedAgain, withLedAgain } from './led-again.js'
 
 /** Partitions between two points at which the caller may pause. */
@@ -71,35 +72,36 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     }
     const passed = elections.map(({ broker }) => broker)
     const doubted = unwritten ? null : knowledge.origins.doubtedLeaderOf(kept, state, evidence)
-    const earlier = unwritten && kept.unknownOn.length > 0 ? { ...kept, unknownOn: NONE } : kept
+    const earlier = unwritten ? { ...kept, unknownLosses: lossesLeftBy(kept, () => true) } : kept
     const noted = withUnknownLossOn(
-      withUnknownLossOn(earlier, passed),
+      withUnknownLossOn(earlier, passed, 'unread'),
       doubted === null ? NONE : [doubted],
-      'noOldRecords',
+      'maybeEmptied',
     )
     const read = withoutVerdicts(withLogs(noted, state, evidence, knowledge))
-    const harmless: readonly number[] =
-      read.unknownOn.length === 0 ? NONE : brokersWithHarmlessTears(read, state, reading.snapshot.controllers?.history)
-    const unknownOn = orNone(read.unknownOn.filter((broker) => !harmless.includes(broker)))
+    const unknownLosses = unknownLossesNow(read, kept, state, reading, knowledge)
     const writtenOff = writtenOffIn(kept, state, knowledge)
-    const lostOn = unknownOn.filter((broker) => knowledge.origins.hasLostDisk(broker, kept, state, evidence))
     const lost = totalLossOf(kept, state, evidence, knowledge, reading.snapshot.readAt)
     // Most partitions have none of these, and need no second copy.
-    const isPlain = harmless.length + writtenOff.length + lostOn.length === 0 && lost === undefined && !unwritten
+    const isPlain = unknownLosses === read.unknownLosses && writtenOff.length === 0 && lost === undefined && !unwritten
     const withLosses: WatchedPartition = isPlain
       ? read
       : {
           ...read,
-          unknownOn,
+          unknownLosses,
           ...(writtenOff.length > 0 && { writtenOff }),
           ...(lost && { lost }),
-          ...(lostOn.length > 0 && { lostOn }),
-          ...(unwritten && noted.unknownOn.length === 0 && { isUnwritten: true }),
+          ...(unwritten && brokersUnknownIn(noted).length === 0 && { isUnwritten: true }),
         }
     const truncated = withTruncations(kept, withLosses, state, evidence, elections)
     const byCommits = leaderShortenedByCommits(kept, truncated)
     for (const broker of byCommits) shortened.add(broker)
-    const after = withAcknowledgedProof(kept, withUnknownLossOn(truncated, byCommits), state, knowledge)
+    const after = withAcknowledgedProof(
+      kept,
+      withUnknownLossOn(truncated, byCommits, 'maybeShortened'),
+      state,
+      knowledge,
+    )
     if (kept.state?.leader === null && state.leader !== null) {
       ledAgain.push({ watched: after, unwitnessedOn: unwitnessedBrokerOf(kept, after) })
       const leader = leaderThatLostItsTail(kept, after)
@@ -134,10 +136,28 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   }
 }
 
+/** The unknown losses without the harmless tears, and with their present causes. `before` lacks the reading's logs. */
+function unknownLossesNow(
+  watched: WatchedPartition,
+  before: WatchedPartition,
+  state: PartitionState,
+  { logs, snapshot }: Reading,
+  { origins }: Knowledge,
+): WatchedPartition['unknownLosses'] {
+  if (watched.unknownLosses.length === 0) return watched.unknownLosses
+  const harmless = brokersWithHarmlessTears(watched, state, snapshot.controllers?.history)
+  const evidence = logs.get(partitionName(state))
+  return lossListOf(
+    lossesLeftBy(watched, (broker) => harmless.includes(broker)).map((loss) =>
+      isOfLog(loss) ? { ...loss, cause: origins.causeOf(loss, before, state, evidence) } : loss,
+    ),
+  )
+}
+
 /** Removes what each reading decides afresh. Few partitions have any of it, and copying 20,000 of them takes long. */
 function withoutVerdicts(watched: WatchedPartition): WatchedPartition {
-  if ((watched.lost ?? watched.isUnwritten ?? watched.lostOn) === undefined) return watched
-  const { lost: _, isUnwritten: __, lostOn: ___, ...rest } = watched
+  if ((watched.lost ?? watched.isUnwritten) === undefined) return watched
+  const { lost: _, isUnwritten: __, ...rest } = watched
   return rest
 }
 
@@ -172,8 +192,7 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameLists(before.cut, after.cut, isSameRange) &&
     sameLists(before.writtenOff ?? NONE, after.writtenOff ?? NONE, isSameRange) &&
     sameLists(before.produced, after.produced, isSameRange) &&
-    sameLists(before.unknownOn, after.unknownOn, Object.is) &&
-    sameLists(before.lostOn ?? NONE, after.lostOn ?? NONE, Object.is) &&
+    sameLists(before.unknownLosses, after.unknownLosses, isDeepStrictEqual) &&
     sameLists(before.deleted ?? NONE, after.deleted ?? NONE, isSameRange) &&
     isDeepStrictEqual(before.servedAgain, after.servedAgain) &&
     before.mayDiffer === after.mayDiffer &&
@@ -201,7 +220,7 @@ function isSameSeen(a: SeenLog, b: SeenLog): boolean {
 function isInSummary({
   cut,
   saved,
-  unknownOn,
+  unknownLosses,
   lost,
   mayDiffer,
   servedAgain,
@@ -209,7 +228,7 @@ function isInSummary({
   truncations = NONE,
 }: WatchedPartition): boolean {
   return (
-    cut.length + saved.length + unknownOn.length + truncations.length > 0 ||
+    cut.length + saved.length + unknownLosses.length + truncations.length > 0 ||
     (lost ?? mayDiffer ?? servedAgain ?? ofUnknownBranch) !== undefined
   )
 }
@@ -294,7 +313,7 @@ function withLogs(
     cut,
     // The next election may cut what was produced.
     produced: state.leader === null ? NONE : watched.produced,
-    unknownOn: orNone(watched.unknownOn.filter((broker) => !isFirstWholeRead(broker))),
+    unknownLosses: lossesLeftBy(watched, isFirstWholeRead),
   }
   return withDeletions(watched, after, state, read)
 }

@@ -129,14 +129,22 @@ export interface LogStart {
 }
 
 /**
- * Why a replica may hold, or have held, more records than are known.
- * - unread: its log was not read, or may have grown since.
+ * Why a replica may hold, or have held, more records than are known. The gravest cause comes first.
  * - diskLost: its old log went with its disk.
+ * - maybeShortened: its broker has returned without the end of a log, and no other replica shows what this one held.
+ * - maybeEmptied: it has no record from before the outage, as on a new disk.
  * - damaged: its disk was read, and the log there is not whole.
  * - uncompared: its log cannot be compared with the leader's, because leader epochs are missing.
- * - doubted: its broker reports a log that may be emptied or shortened.
+ * - unread: its log was not read, or may have grown since.
  */
-export const UNKNOWN_LOSS_CAUSES = ['unread', 'diskLost', 'damaged', 'uncompared', 'doubted'] as const
+export const UNKNOWN_LOSS_CAUSES = [
+  'diskLost',
+  'maybeShortened',
+  'maybeEmptied',
+  'damaged',
+  'uncompared',
+  'unread',
+] as const
 export type UnknownLossCause = (typeof UNKNOWN_LOSS_CAUSES)[number]
 
 export interface UnknownLoss {

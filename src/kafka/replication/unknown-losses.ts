@@ -11,7 +11,7 @@ export function mayYieldRecords(loss: UnknownLoss): boolean {
 
 /** Whether reading the log would make its loss known. That does not help if it is lost, damaged or without epochs. */
 export function canReadingSettle({ cause }: UnknownLoss): boolean {
-  return cause === 'unread' || cause === 'doubted'
+  return cause === 'unread' || cause === 'maybeEmptied' || cause === 'maybeShortened'
 }
 
 /** Each broker once, ascending. */

@@ -20,6 +20,7 @@ import {
 import { hasNoQuorum } from '../../incident/nodes/observe-nodes.js'
 import { hasNothingToWipe } from '../../incident/origin/log-origin.js'
 import { canOrderStarts, isOpen } from '../../incident/outcome/lifecycle.js'
+import { hasNewUnseenElection } from '../../incident/outcome/unseen-elections.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
 import type { Reading } from '../../incident/state/reading.js'
 import { type Incident, NO_PROGRESS, type Progress } from '../../incident/state/record.js'
@@ -265,9 +266,11 @@ export async function observeAndAssess(
   }
   if (trouble !== null) return troubled(trouble)
   if (before.remembered.trouble !== undefined) return advice
-  const { unseenElections } = incident.progress
-  const hasNewElection = unseenElections !== undefined && unseenElections !== before.progress.unseenElections
-  if (advice.steps.length === 0 && !isOpen(before.progress) && !hasNewElection) {
+  if (
+    advice.steps.length === 0 &&
+    !isOpen(before.progress) &&
+    !hasNewUnseenElection(before.progress, incident.progress)
+  ) {
     return { ...advice, reading, incident: { ...incident, progress: before.progress } }
   }
   const advised: IncidentEvent = {

@@ -67,7 +67,9 @@ test("KIP-1275's command and an earlier version's plan know that an only replica
   const file = join(folder, 'plan.json')
   await run('plan', 't-0', '--output', file, ...accept)
   const plan = JSON.parse(readFileSync(file, 'utf8'))
-  expect(plan.partitions[0].evidence.unknownOn).toEqual([{ leader: 3, replicas: [{ broker: 3, cause: 'doubted' }] }])
+  expect(plan.partitions[0].evidence.unknownOn).toEqual([
+    { leader: 3, replicas: [{ broker: 3, cause: 'maybeEmptied' }] },
+  ])
   delete plan.partitions[0].evidence.unknownOn
   writeFileSync(file, JSON.stringify(plan))
   expect(await text('elect', '--plan', file, '--dry-run', ...accept)).toContain(lost)

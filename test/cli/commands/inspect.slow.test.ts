@@ -169,7 +169,7 @@ describe('incident import of an inspection', () => {
       expect.stringContaining('orders-0: its folder holds another topic'),
     ])
     expect(await night.seen()).toMatchObject({ source: 'disk', log: { logEndOffset: 0 } })
-    expect(await night.progress()).toMatchObject({ partitions: [{ unknownOn: [3] }] })
+    expect(await night.progress()).toMatchObject({ partitions: [{ unknownLosses: [{ broker: 3 }] }] })
   })
 
   test('keeps a damaged log, marked, and its loss as unknown', async () => {
@@ -181,7 +181,10 @@ describe('incident import of an inspection', () => {
     const { warnings } = JSON.parse((await night.run('incident', 'import', `${night.file}.2`, '--json')).stdout)
     expect(warnings).toEqual([expect.stringMatching(/^orders-0: .*may be missing/)])
     expect(await night.seen()).toMatchObject({ source: 'disk', isDamaged: true })
-    expect(withNodeLists(await night.progress())).toMatchObject({ unreadBrokers: [], partitions: [{ unknownOn: [3] }] })
+    expect(withNodeLists(await night.progress())).toMatchObject({
+      unreadBrokers: [],
+      partitions: [{ unknownLosses: [{ broker: 3 }] }],
+    })
   })
 
   test('joins the record while no broker answers, as a mounted disk does', async () => {

@@ -29,7 +29,7 @@ test('a broker with stale metadata is named', async () => {
 })
 
 test('a recent unclean election is an unknown loss', async () => {
-  expect(await screenWith(0, 'true')).toMatch(/Lost +unknown in t-0.*an unclean election that no reading saw/s)
+  expect(await screenWith(0, 'true')).toMatch(/Lost +unknown in t-0.*no\s+reading\s+saw\s+an\s+unclean\s+election/s)
 })
 
 const TAIL = [{ epoch: 1, from: 5, to: 8 }]

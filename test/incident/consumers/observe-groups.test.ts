@@ -50,7 +50,7 @@ const at = (offset: number, leaderEpoch: number | null = null, isActive = false)
 
 function takenOver(
   commit: Commit | null,
-  losses: Partial<WatchedPartition> = { unknownOn: [1] },
+  losses: Partial<WatchedPartition> = { unknownLosses: [{ broker: 1, cause: 'unread' as const }] },
   state = OFFLINE,
 ): Progress {
   const before = { ...newlyWatched(ORDERS), state, ...(commit && { commits: [commit] }) }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { acknowledgedRecordsOf } from '../../../src/incident/losses/acknowledged.js'
+import { totalsOf } from '../../../src/incident/outcome/totals.js'
 import { withUnseenElections } from '../../../src/incident/outcome/unseen-elections.js'
 import { NO_PROGRESS, type Progress } from '../../../src/incident/state/record.js'
 import type { ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
@@ -23,7 +24,7 @@ test.each([
   const uncleanElections = [{ topicId: 'id', partition: 0, leader: 2, at: at(seconds) }]
   const snapshot = { readAt: at(600), partitions: [ORDERS], uncleanElections } as unknown as ClusterSnapshot
   const after = withUnseenElections(PROGRESS, snapshot)
-  expect(after.unseenElections?.length ?? 0).toBe(Number(isUnseen))
-  expect(acknowledgedRecordsOf(after, [], new Set()) === undefined).toBe(isUnseen)
+  expect(totalsOf(after, new Set()).unknown).toBe(Number(isUnseen))
+  expect(acknowledgedRecordsOf(after, after.partitions, new Set()) === undefined).toBe(isUnseen)
   expect(withUnseenElections(after, snapshot)).toBe(after)
 })

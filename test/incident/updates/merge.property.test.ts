@@ -11,6 +11,7 @@ import { NO_PROGRESS, type Progress, type SeenLog } from '../../../src/incident/
 import type { SeenCluster } from '../../../src/incident/state/seen-placements.js'
 import { mergePlacements } from '../../../src/incident/state/seen-placements.js'
 import { mergeProgress, mergeRemembered } from '../../../src/incident/updates/merge.js'
+import { UNKNOWN_LOSS_CAUSES } from '../../../src/kafka/cluster/replica-log.js'
 import { mergeRanges } from '../../../src/kafka/replication/ranges.js'
 import { minutesIn, SAMPLE_PROGRESS, watchedPartition } from '../sample-progress.js'
 
@@ -113,6 +114,10 @@ const ranges = fc
   .array(small, { maxLength: 2 })
   .map((all) => mergeRanges(all.map((from) => ({ from, to: from, epoch: 4 }))))
 const brokers = fc.subarray([1, 2, 3])
+const unknownLosses = fc
+  .tuple(brokers, fc.constantFrom(...UNKNOWN_LOSS_CAUSES))
+  .map(([ids, cause]) => ids.map((broker) => ({ broker, cause })))
+
 const progress: fc.Arbitrary<Progress> = record({
   id: at.map((time) => time.toISOString()),
   finishedAt: fc.constantFrom(null, minutesIn(9)),
@@ -123,7 +128,7 @@ const progress: fc.Arbitrary<Progress> = record({
     .subarray([4, 5, 6])
     .map((all) => all.map((minutes) => ({ at: minutesIn(minutes), text: '', step: null }))),
   partitions: fc
-    .tuple(record({ held: ranges, cut: ranges, produced: ranges, unknownOn: brokers }), small, small)
+    .tuple(record({ held: ranges, cut: ranges, produced: ranges, unknownLosses }), small, small)
     .map(([parts, leaderEpoch, end]) => [
       { ...SAMPLE, ...parts, state: { ...SAMPLE.state!, leaderEpoch }, logs: [logOf(leaderEpoch, end)] },
     ]),

@@ -72,7 +72,7 @@ it('explains ?, and names the disks to save and the commands for what was saved'
     run,
     disksLeftUnread(run.plan.partitions, '/reports/r.json', () => false),
   )
-  expect(text).toContain('| Unknown | 1 partition may have lost more (?): broker 1 was not read |')
+  expect(text).toContain('| Unknown | 1 partition may have lost more (?): the log on broker 1 was not read |')
   expect(text).toContain(
     'Before broker 1 starts again, mount its disk and save what only it holds: starting deletes it.',
   )

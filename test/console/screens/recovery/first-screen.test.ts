@@ -115,7 +115,10 @@ describe('the first screen of the default night', () => {
 
   it('gives the verdict on records at 80x24, and the same on every screen', () => {
     const assessment = data.steps.assessment!
-    const lost = (topic: string) => ({ ...newlyWatched({ topic, partition: 0 }), unknownOn: [6] })
+    const lost = (topic: string) => ({
+      ...newlyWatched({ topic, partition: 0 }),
+      unknownLosses: [{ broker: 6, cause: 'unread' as const }],
+    })
     const progress = { ...assessment.incident.progress, partitions: [lost('ledger')] }
     // An election's report knows of one more than the record.
     const summary = incidentSummaryOf({ ...progress, partitions: [lost('audit'), lost('ledger')] }, new Set())
@@ -162,7 +165,9 @@ describe('the first screen of the default night', () => {
 
   it('shows all totals so far at 100x30, however long they are', () => {
     const assessment = data.steps.assessment!
-    const partitions = [watchedPartition('orders', { unknownOn: [6], producedRecords: 16_324 })]
+    const partitions = [
+      watchedPartition('orders', { unknownLosses: [{ broker: 6, cause: 'unread' as const }], producedRecords: 16_324 }),
+    ]
     const incident = { ...assessment.incident, progress: { ...assessment.incident.progress, partitions } }
     const steps = { ...data.steps, assessment: { ...assessment, incident } }
     expect(new DrawnConsole({ ...data, steps }, { columns: 100, rows: 30 }, FIRST_SCREEN).drawn()).toMatch(

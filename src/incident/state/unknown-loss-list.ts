@@ -1,0 +1,87 @@
+import { UNKNOWN_LOSS_CAUSES, type UnknownLoss, type UnknownLossCause } from '../../kafka/cluster/replica-log.js'
+import { brokersOf, isDiskLost } from '../../kafka/replication/unknown-losses.js'
+import { NONE, orNone, SharedLists } from '../../lib/shared-lists.js'
+import type { RecordedLoss, UnseenElection, WatchedPartition } from './record.js'
+
+type WithLosses = Pick<WatchedPartition, 'unknownLosses'>
+
+const lists = new SharedLists<UnknownLoss>(
+  ({ broker, cause }) => broker * UNKNOWN_LOSS_CAUSES.length + UNKNOWN_LOSS_CAUSES.indexOf(cause),
+)
+
+/** The causes that a record can have, the gravest first. */
+export const RECORDED_CAUSES = [...UNKNOWN_LOSS_CAUSES, 'unseenElection'] as const
+
+export function isOfLog(loss: RecordedLoss): loss is UnknownLoss {
+  return loss.broker !== null
+}
+
+/** The list in the order of its brokers. Equal lists are one object, since most partitions of an outage have the same. */
+export function lossListOf(losses: readonly RecordedLoss[]): readonly RecordedLoss[] {
+  const sorted = losses.toSorted((a, b) => (a.broker ?? -1) - (b.broker ?? -1))
+  return sorted.length > 0 && sorted.every(isOfLog) ? lists.of(sorted) : orNone(sorted)
+}
+
+/** Why the loss in this broker's log is unknown. Undefined: it is known. */
+export function causeOn({ unknownLosses }: WithLosses, broker: number): UnknownLossCause | undefined {
+  return unknownLosses.find((loss): loss is UnknownLoss => loss.broker === broker)?.cause
+}
+
+export function isUnknownOn(watched: WithLosses, broker: number): boolean {
+  return causeOn(watched, broker) !== undefined
+}
+
+/** The brokers whose logs may hold, or have held, more than is known. */
+export function brokersUnknownIn(watched: WithLosses): readonly number[] {
+  return keysOfLosses(watched).unknownOn
+}
+
+export function unseenElectionOf({ unknownLosses }: WithLosses): UnseenElection | undefined {
+  return unknownLosses.find((loss) => loss.cause === 'unseenElection')
+}
+
+/** The partition with an unknown loss in the logs of these brokers. A log that has one already keeps its cause. */
+export function withUnknownLossOn(
+  watched: WatchedPartition,
+  brokers: readonly number[],
+  cause: UnknownLossCause,
+): WatchedPartition {
+  if (brokers.every((broker) => isUnknownOn(watched, broker))) return watched
+  const added = [...new Set(brokers)].flatMap((broker) => (isUnknownOn(watched, broker) ? [] : { broker, cause }))
+  return { ...watched, unknownLosses: lossListOf([...watched.unknownLosses, ...added]) }
+}
+
+/** The losses that stay unknown once the logs of some brokers are known. No log can show what an unseen election has cost. */
+export function lossesLeftBy(
+  { unknownLosses }: WithLosses,
+  isKnown: (broker: number) => boolean,
+): readonly RecordedLoss[] {
+  const isLeft = (loss: RecordedLoss): boolean => !isOfLog(loss) || !isKnown(loss.broker)
+  return unknownLosses.every(isLeft) ? unknownLosses : lossListOf(unknownLosses.filter(isLeft))
+}
+
+/** What the released keys of files and JSON say of the list. */
+export interface UnknownLossKeys {
+  /** Brokers that may have held more than is known. */
+  readonly unknownOn: readonly number[]
+  /** Of those, the brokers that lost their disk. Absent: none. */
+  readonly lostOn?: readonly number[]
+}
+
+/** Each write of a large incident state asks for the same few lists. */
+const keysByList = new WeakMap<readonly RecordedLoss[], UnknownLossKeys>()
+
+export function keysOfLosses({ unknownLosses }: WithLosses): UnknownLossKeys {
+  const known = keysByList.get(unknownLosses)
+  if (known !== undefined) return known
+  const ofLogs = unknownLosses.filter(isOfLog)
+  const lostOn = brokersOf(ofLogs.filter(isDiskLost))
+  const keys = { unknownOn: brokersOf(ofLogs), ...(lostOn.length > 0 && { lostOn }) }
+  keysByList.set(unknownLosses, keys)
+  return keys
+}
+
+/** The list of a file that has only the released keys. */
+export function lossesOfKeys({ unknownOn, lostOn = NONE }: UnknownLossKeys): RecordedLoss[] {
+  return unknownOn.map((broker) => ({ broker, cause: lostOn.includes(broker) ? 'diskLost' : 'unread' }))
+}
