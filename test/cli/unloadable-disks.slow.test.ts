@@ -128,7 +128,7 @@ describe.each(['mounted', 'imported'] as const)('a disk that is declared intact,
   test('ends where its batches do, whatever its checkpoint says', async () => {
     const night = await outage({ own: 20 })
     writeFileSync(join(night.disk, 'replication-offset-checkpoint'), '0\n2\nt 0 80\nt 1 80\n')
-    expect(await night.reads[how]()).toContain('the broker would start with a log that ends at 20')
+    expect(await night.reads[how]()).toContain('the broker can start with a log that ends at 20')
     expect(await night.endOnDisk()).toBe(20)
     await night.walk()
     expect(night.simulator.inspect().partition('t', 0)!.logs.get(1)).toMatchObject({

@@ -11,8 +11,8 @@ import { mapEntries } from '../log-dir/entries.js'
 import { METADATA_TOPIC, parseFolder } from '../log-dir/folder-names.js'
 import { readTopicIdOfFolder } from '../log-dir/log-copies.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
-import type { SegmentCheckResult, SegmentFlaw } from '../log-dir/segment-flaws.js'
-import { type LogLoadOutcome, StoredLog } from '../log-dir/stored-log.js'
+import type { SegmentCheckResult } from '../log-dir/segment-flaws.js'
+import { StoredLog } from '../log-dir/stored-log.js'
 import {
   type InspectedDirectory,
   type InspectedLog,
@@ -149,7 +149,7 @@ async function inspectLog(
     }
     const { flaws, unreadBytes } =
       name.topic === METADATA_TOPIC ? NOT_CHECKED : await stored.check(dir.checkpointsOf(name), allowance)
-    const { damage: found, ...loaded } = withFlaws(await stored.loading(), flaws, stored)
+    const { damage: found, ...loaded } = await stored.loading(flaws)
     const offsets = logOffsetsSchema.safeParse(offsetsOf(stored)).data ?? null
     const damage = offsets === null ? [...found, `${path} has offsets that no log can have`] : [...found]
     return {
@@ -168,26 +168,6 @@ async function inspectLog(
     return code === 'ENOTDIR'
       ? null
       : { ...identity, offsets: null, damage: [`${path} cannot be read (${code})`], warnings }
-  }
-}
-
-/** Adds the damage found inside segments, and lowers the log end to where Kafka's recovery would truncate. */
-function withFlaws(loading: LogLoadOutcome, flaws: readonly SegmentFlaw[], { files, log }: StoredLog): LogLoadOutcome {
-  const inner = flaws.filter(({ rest, leavesGap }) => leavesGap === true || rest === 'records')
-  const lines = inner
-    .map(({ file, rest, intactBytes }) => [join(files.folder, file), rest, intactBytes] as const)
-    .filter(([path]) => !loading.damage.some((line) => line.includes(path)))
-    .map(([path, rest, at]) => `${path} ${rest === 'none' ? 'ends too early,' : 'is damaged'} at byte ${at}`)
-  const truncations = flaws.flatMap(({ file, rest, recovery, endOffset, leavesGap }) => {
-    const isLast = leavesGap === undefined
-    if (rest === 'none' || (recovery !== 'log' && !isLast)) return []
-    // If a batch repeats earlier offsets, Kafka empties the whole segment.
-    return rest === 'repeats' ? Number.parseInt(file, 10) : endOffset
-  })
-  return {
-    damage: [...loading.damage, ...lines],
-    endOffset: Math.max(log.logStartOffset, Math.min(loading.endOffset, ...truncations)),
-    isIntact: loading.isIntact && inner.length === 0,
   }
 }
 

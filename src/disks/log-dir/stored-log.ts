@@ -1,4 +1,4 @@
-import { basename } from 'node:path'
+import { basename, join } from 'node:path'
 import { type EpochStart, logTruncatedTo, type ReplicaLog, replicaLogOf } from '../../kafka/cluster/replica-log.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { epochAt } from '../../kafka/replication/truncation.js'
@@ -8,7 +8,7 @@ import type { Warn } from './checkpoints.js'
 import { NO_EPOCH } from './intact-batches.js'
 import { type LogFiles, listLogFiles } from './log-files.js'
 import { type LogCheckpoints, type MountedLogDir, NO_CHECKPOINTS } from './mounted-log-dir.js'
-import { checkSegments, type SegmentCheckResult } from './segment-flaws.js'
+import { checkSegments, type SegmentCheckResult, type SegmentFlaw } from './segment-flaws.js'
 import type { SegmentScan } from './stored-segment.js'
 import { type Damage, type Depth, StoredSegment } from './stored-segment.js'
 
@@ -37,9 +37,9 @@ interface LogContext extends KnownLogProperties {
 export type ContentAtOffset = Gap | { readonly kind: 'run'; readonly segment: StoredSegment; readonly run: Run }
 
 /** The damage that a starting broker finds in a log, and where the log ends afterwards. */
-export interface LogLoadOutcome {
+interface LogLoadOutcome {
   readonly damage: readonly string[]
-  /** The log end offset after Kafka's recovery has truncated the log. */
+  /** The log end offset if Kafka's recovery truncates the log. */
   readonly endOffset: number
   /** Whether the remaining batches are undamaged, although the log may once have been longer. */
   readonly isIntact: boolean
@@ -133,18 +133,20 @@ export class StoredLog {
   }
 
   /**
-   * Predicts how a starting broker loads the log, from the ends of its newest segments. After a crash, Kafka checks the
-   * segments above the recovery point, and truncates the log at the first bad batch. Example: with recovery point 150,
-   * a bad batch at offset 180 makes the log end at 180, even if intact batches follow up to offset 300.
+   * Predicts how a starting broker loads the log, from the ends of its newest segments and the flaws that `check` has
+   * found. After a crash, Kafka checks the segments above the recovery point, and truncates the log at the first bad
+   * batch. Example: with recovery point 150, a bad batch at offset 180 makes the log end at 180, even if intact batches
+   * follow up to offset 300.
    *
-   * That holds for the last segment after a clean stop too. Kafka can exit at its damage, and that exit is a crash.
+   * After a clean stop, the last segment counts as ending at its damage too. Kafka may load it whole, but it exits at
+   * damage near the end of any log, and its next start then truncates the last segments of all logs in the directory.
    */
-  async loading(): Promise<LogLoadOutcome> {
+  async loading(flaws: readonly SegmentFlaw[]): Promise<LogLoadOutcome> {
     const { isCleanShutdown, recoveryPoint } = this.context.checkpoints
     const flushed = isCleanShutdown ? Number.POSITIVE_INFINITY : (recoveryPoint ?? 0)
     const inner = this.files.absent.map((path) => `${path} is missing`)
     const atEnd = this.doubt === null ? [] : [this.doubt]
-    const truncations = [this.intact.logEndOffset]
+    const truncations = [this.intact.logEndOffset, ...flaws.flatMap(truncationAt)]
     for (const [index, segment] of this.segments.entries()) {
       const next = this.segments[index + 1]
       if (next !== undefined && next.name.baseOffset <= flushed) continue
@@ -161,10 +163,11 @@ export class StoredLog {
       }
     }
     inner.push(...(await this.skippedDamage()).map(({ text }) => text))
+    inner.push(...flaws.flatMap((flaw) => innerDamageOf(flaw, this.files.folder, [...atEnd, ...inner])))
     return {
       damage: [...new Set([...atEnd, ...inner])],
       endOffset: Math.max(this.log.logStartOffset, Math.min(...truncations)),
-      isIntact: inner.length === 0 && !this.hasDamagedTail,
+      isIntact: inner.length === 0 && !flaws.some(isInner) && !this.hasDamagedTail,
     }
   }
 
@@ -227,6 +230,26 @@ export class StoredLog {
     }
     return false
   }
+}
+
+/** The offset at which Kafka's recovery ends the log for this flaw, if it does. */
+function truncationAt({ file, rest, recovery, endOffset, leavesGap }: SegmentFlaw): number[] {
+  const isLast = leavesGap === undefined
+  if (rest === 'none' || (recovery !== 'log' && !isLast)) return []
+  // If a batch repeats earlier offsets, Kafka empties the whole segment.
+  return [rest === 'repeats' ? Number.parseInt(file, 10) : endOffset]
+}
+
+/** Whether records of the log follow the flaw. */
+function isInner({ rest, leavesGap }: SegmentFlaw): boolean {
+  return leavesGap === true || rest === 'records'
+}
+
+/** A line about an inner flaw, unless one of the `known` lines names its file. */
+function innerDamageOf(flaw: SegmentFlaw, folder: string, known: readonly string[]): string[] {
+  const path = join(folder, flaw.file)
+  if (!isInner(flaw) || known.some((line) => line.includes(path))) return []
+  return [`${path} ${flaw.rest === 'none' ? 'ends too early,' : 'is damaged'} at byte ${flaw.intactBytes}`]
 }
 
 /**

@@ -174,6 +174,11 @@ describe('the end of a log', () => {
       { end: 1010, loaded: 1007, isIntact: false },
     ],
     [
+      'an early bad batch after a clean shutdown',
+      { ...CLEAN, [LOG]: changed((bytes) => bytes.fill(0, 100 * SIZE, 101 * SIZE)) },
+      { end: 1010, loaded: 110, isIntact: false },
+    ],
+    [
       'a torn segment that was not flushed',
       { 'recovery-point-offset-checkpoint': checkpoint('t 0 0'), [fileAt(0)]: segment(0, 10, 3).subarray(0, -5) },
       { end: 1010, loaded: 9, isIntact: false },

@@ -152,7 +152,7 @@ function damageOf({ damage, loaded, offsets }: Folder): string[] {
   const end =
     loaded === undefined
       ? 'an earlier release wrote this inspection, so the log may be shorter than it says: inspect again'
-      : `the broker would start with a log that ends at ${count(loaded.endOffset)}`
+      : `the broker can start with a log that ends at ${count(loaded.endOffset)}`
   return [`${damage.join('; ')}; ${end}`]
 }
 
