@@ -126,7 +126,7 @@ export const SEGMENT_CHECKS = {
     remedy: 'Move it out, and put a copy of its intact batches in its place.',
     risk: 'The bytes after those batches may have held records. The log then lacks them, and only the moved file has what is left.',
     byHand(dir, facts) {
-      const logs = dir.logs.filter(({ flaws }) => flaws !== undefined)
+      const logs = dir.logs.filter(({ flaws }) => flaws?.some((flaw) => reactionToDamage(flaw) !== null))
       return logs.length > 0 && logs.every((log) => isLedByOtherBroker(log, facts))
         ? "Another broker leads its partition. Move the partition's folder out of the log directory, and keep it. The broker then copies the leader's log."
         : `Kafka keeps at most the batches before the damage. Save the records with ${salvageCommandText(facts, logs)}, and then go on without this step.`
