@@ -18,7 +18,7 @@ import {
   type WatchedPartition,
 } from '../state/record.js'
 import { isPending, type Truncation } from '../state/truncation.js'
-import { lossesLeftBy, lossListOf } from '../state/unknown-loss-list.js'
+import { isOfLog, lossesLeftBy, lossListOf } from '../state/unknown-loss-list.js'
 import { openFindingsOf, withoutFindings } from './replica-checks.js'
 import { isInTotals } from './totals.js'
 
@@ -61,7 +61,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
   const { onDisk, replayed, deleted, expired } = ledgerOf(watched, missingFolders)
   const closed = withoutRanges(cut, onDisk)
   // The doubt about a log that was read from its disk is what marks that log as incomplete.
-  const isOnDisk = (broker: number | null): boolean =>
+  const isOnDisk = (broker: number): boolean =>
     logs.some(({ log, source }) => log.broker === broker && source === 'disk')
   const partsOfSalvages = (partOf: (ranges: readonly LostRange[]) => readonly LostRange[]): SavedRanges[] =>
     watched.saved.map((save) => ({ ...save, ranges: partOf(save.ranges) })).filter(({ ranges }) => ranges.length > 0)
@@ -76,7 +76,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     cut: onDisk,
     saved: orNone(partsOfSalvages((ranges) => withoutRanges(ranges, closed))),
     givenUp,
-    unknownLosses: lossListOf(unknownLosses.filter(({ broker }) => isOnDisk(broker))),
+    unknownLosses: lossListOf(unknownLosses.filter(isOfLog).filter(({ broker }) => isOnDisk(broker))),
     ...(writtenOff && { writtenOff }),
     ...(damaged && { damaged }),
     ...(watched.deleted && { deleted: watched.deleted }),
