@@ -59,7 +59,7 @@ export interface ServiceChecks {
   /** Adds the problem `noQuorum` if ZooKeeper is down. */
   withZookeeper(cluster: ClusterToRead, snapshot: ClusterSnapshot): Promise<ClusterSnapshot>
   /** Without `mayWait`, a suspect is left to the next reading. */
-  read(cluster: ClusterToRead, snapshot: ClusterSnapshot, mayWait: boolean): Promise<Service>
+  read(cluster: ClusterToRead, snapshot: ClusterSnapshot, progress: Progress, mayWait: boolean): Promise<Service>
 }
 
 /** What the nodes' supervisors and hosts show, from reading to reading. */
@@ -201,8 +201,9 @@ async function withService(cluster: ClusterToRead, ports: RecordPorts, advice: A
   const action = steps[0]?.action
   const isDue = action === undefined || (action.kind === 'wait' && ['minIsr', 'caughtUp'].includes(action.until))
   if (ports.service === undefined || !isDue || isNoBrokerUp(snapshot)) return advice
-  const reading = { ...advice.reading, service: await ports.service.read(cluster, snapshot, action === undefined) }
-  return reading.service.faults.length === 0
+  const service = await ports.service.read(cluster, snapshot, incident.progress, action === undefined)
+  const reading = { ...advice.reading, service }
+  return service.faults.length === 0
     ? { ...advice, reading }
     : runInSlices(assessing(reading, incident, choices), sharedSlices)
 }

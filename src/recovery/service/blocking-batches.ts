@@ -1,7 +1,14 @@
+import type { Progress } from '../../incident/state/record.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ServiceFault } from '../../kafka/cluster/service.js'
-import { isUnreachedEpoch, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  isUnreachedEpoch,
+  type PartitionState,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
 import { ErrorCode } from '../../kafka/protocol/error-codes.js'
 import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
@@ -21,8 +28,28 @@ export interface Search {
   readonly heir?: number
 }
 
+/** Maximum partitions that are searched for one cause. The next reading finds those that are left. */
+const SEARCHED_PARTITIONS = 10
+
+export async function faultsFoundBy(cluster: BatchCluster, searches: readonly Search[]): Promise<ServiceFault[]> {
+  const found = await Promise.all(searches.slice(0, SEARCHED_PARTITIONS).map((one) => faultInLeaderLog(cluster, one)))
+  return found.filter((one) => one !== null)
+}
+
+/** Where a save has found damage in the log of a broker that leads now. After a clean stop, Kafka can load such a log whole. */
+export function searchesAtKnownDamage(progress: Progress, { partitions }: ClusterSnapshot): Search[] {
+  return progress.partitions.flatMap((watched) =>
+    (watched.damaged ?? []).flatMap(({ broker, ranges: [first] }) => {
+      const state = findPartition(partitions, watched)
+      return state?.leader === broker && first !== undefined
+        ? { state, leader: broker, offset: first.from, fetches: 1 }
+        : []
+    }),
+  )
+}
+
 /** The batch at which a leader's readers stop, with an in-sync replica that is whole there. Null: there is none. */
-export async function faultInLeaderLog(cluster: BatchCluster, search: Search): Promise<ServiceFault | null> {
+async function faultInLeaderLog(cluster: BatchCluster, search: Search): Promise<ServiceFault | null> {
   const { state, leader } = search
   const { end, isDamaged, firstEpoch = 0 } = await intactPart(cluster, leader, search)
   if (!isDamaged) return isUnreachedEpoch(firstEpoch, state) ? epochAheadFault(search, firstEpoch) : null

@@ -2,9 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { repeatedErrorIn } from '../../disks/inspection/repeated-error.js'
 import type { Disks } from '../../hosts/disks.js'
 import type { Hosts } from '../../hosts/hosts.js'
+import type { Progress } from '../../incident/state/record.js'
 import type { BrokerConfigRead } from '../../kafka/cluster/answers.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import type { Service, ServiceFault } from '../../kafka/cluster/service.js'
+import { faultIn, faultText, type Service, type ServiceFault } from '../../kafka/cluster/service.js'
 import { type ClusterSnapshot, groupByTopic, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { reachabilityOf } from '../../kafka/replication/reachability.js'
@@ -12,7 +13,7 @@ import { answeredWithin } from '../../lib/deadline.js'
 import { groupBy } from '../../lib/groups.js'
 import { readServerLogEnd } from '../drive/inspection/read-last-start.js'
 import type { ClusterToRead, ServiceChecks } from '../read/read-assessment.js'
-import { faultInLeaderLog } from './blocking-batches.js'
+import { faultsFoundBy, searchesAtKnownDamage } from './blocking-batches.js'
 import { laggingFollowers, type Suspects, unloadedCoordinators } from './suspects.js'
 import { isZookeeperUp } from './zookeeper.js'
 
@@ -21,8 +22,6 @@ const UNCHANGED_MS = { search: 1_500, fault: 15_000 }
 /** A simulated broker has no pauses to allow for. */
 const SIMULATED_UNCHANGED_MS = { search: 0, fault: 400 }
 const POLL_MS = 500
-/** Maximum partitions of one suspect that are searched. The next reading finds those that are left. */
-const SEARCHED_PARTITIONS = 10
 /** Maximum hosts that are asked for their logs, or about ZooKeeper. */
 const ASKED_HOSTS = 3
 const HOST_ANSWER_MS = 5_000
@@ -57,15 +56,21 @@ export class ServiceReader implements ServiceChecks {
     }
   }
 
-  async read(cluster: ClusterToRead, snapshot: ClusterSnapshot, mayWait: boolean): Promise<Service> {
+  async read(
+    cluster: ClusterToRead,
+    snapshot: ClusterSnapshot,
+    progress: Progress,
+    mayWait: boolean,
+  ): Promise<Service> {
     const config = await this.#configOf(cluster, snapshot)
     const lasting = await this.#lasting(cluster, snapshot, mayWait)
     const minIsr = await this.#tooFewReplicas(cluster, snapshot, config?.strictMinIsr ?? 0)
-    const faults = [...lasting.faults, ...minIsr.faults]
+    const known = await this.#knownDamage(cluster, snapshot, progress, lasting)
+    const faults = [...lasting.faults, ...known.faults, ...minIsr.faults]
     const isZookeeperUnknown = config?.zookeeper !== undefined && this.#zookeeper?.isUp === null
     return {
       faults,
-      notes: [...(await this.#quotes(snapshot, faults)), ...lasting.notes, ...minIsr.notes],
+      notes: [...(await this.#quotes(snapshot, faults)), ...lasting.notes, ...known.notes, ...minIsr.notes],
       notChecked: [
         ...(isZookeeperUnknown
           ? [
@@ -114,10 +119,7 @@ export class ServiceReader implements ServiceChecks {
         const seen = followed.get(key)
         if (seen === undefined) continue
         const unchangedMs = performance.now() - seen.sinceMs
-        if (unchangedMs >= limits.search)
-          seen.damage ??= (
-            await Promise.all(searches.slice(0, SEARCHED_PARTITIONS).map((search) => faultInLeaderLog(cluster, search)))
-          ).filter((one) => one !== null)
+        if (unchangedMs >= limits.search) seen.damage ??= await faultsFoundBy(cluster, searches)
         // A step waits for a coordinator that is loading.
         const isFault = unchangedMs >= (fault.code === 'loadingCoordinator' ? limits.search : limits.fault)
         const own = seen.damage?.length ? seen.damage : isFault ? [fault] : []
@@ -132,6 +134,21 @@ export class ServiceReader implements ServiceChecks {
         }
       await sleep(POLL_MS)
       found = await find((await cluster.readPartitions(partitions, { elr: false })).found)
+    }
+  }
+
+  /** Without a whole replica, consumers are moved past the damage, which stays. That is a note, since a fault would never end. */
+  async #knownDamage(
+    cluster: ClusterToRead,
+    snapshot: ClusterSnapshot,
+    progress: Progress,
+    found: Service,
+  ): Promise<Omit<Service, 'notChecked'>> {
+    const searches = searchesAtKnownDamage(progress, snapshot).filter(({ state }) => !faultIn([state], found))
+    const all = await faultsFoundBy(cluster, searches)
+    return {
+      faults: all.filter(({ successor }) => successor !== undefined),
+      notes: all.filter(({ successor }) => successor === undefined).map(faultText),
     }
   }
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
-import { readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync, renameSync, rmSync, truncateSync, writeSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { Produce } from '../../../src/kafka/protocol/rpc/produce.js'
 import { unwrapped } from '../../cli/played.js'
 import { sharedCluster } from '../guided/stage.js'
@@ -24,6 +24,17 @@ function fileOf(broker: TestBroker, topic: string, offset: number, suffix: strin
   return join(broker.logDirOf(topic, 0), `${topic}-0`, `${String(offset).padStart(20, '0')}.${suffix}`)
 }
 
+/** Changes a value in a segment for this test only. The folder of a deleted topic stays for a minute, and later tests read it. */
+function damage(segment: string, value: string): void {
+  const file = openSync(segment, 'r+')
+  const at = readFileSync(segment).indexOf(value)
+  writeSync(file, value.toUpperCase(), at)
+  onTestFinished(() => {
+    writeSync(file, value, at)
+    closeSync(file)
+  })
+}
+
 test('the leadership leaves a damaged log, so that its follower and its consumers go on', async () => {
   const stage = current()
   const { kafka, auditor } = stage
@@ -32,10 +43,7 @@ test('the leadership leaves a damaged log, so that its follower and its consumer
   const values = ['first', 'second', 'third']
   for (const value of values) await kafka.produce('damaged', 0, [value], { acks: -1 })
   const segment = fileOf(kafka.broker(1), 'damaged', 0, 'log')
-  writeFileSync(segment, readFileSync(segment, 'latin1').replace('second', 'SECOND'), {
-    encoding: 'latin1',
-    flag: 'r+',
-  })
+  damage(segment, 'second')
   await kafka.start(3)
   const { robot } = await underRestartLoops(stage)
 
@@ -67,6 +75,26 @@ test('a damaged leader without an in-sync follower is replaced as advised, and n
   renameSync(dirname(segment), join(kafka.folder, 'alone-0'))
   await robot.succeed('recover', '--yes').finally(supervisor.end)
   expect(await auditor.committedValues('alone', 0)).toEqual(['first', 'second', 'behind'])
+})
+
+test('damage that Kafka loads after a clean stop is named, and nothing is replayed over it', async () => {
+  const stage = current()
+  const { kafka } = stage
+  await kafka.createTopics([stage.topic('only', [2], { 'min.insync.replicas': '1' })])
+  // Kafka reads the segment only from its last index entry on, so the damage must lie several entries before that.
+  for (let index = 0; index < 8; index += 1) await kafka.produce('only', 0, [`v${index}`.repeat(2_000)], { acks: -1 })
+  await kafka.produce('only', 1, ['whole'], { acks: -1 })
+  await kafka.broker(2).stop()
+  const segment = fileOf(kafka.broker(2), 'only', 0, 'log')
+  damage(segment, 'v1v1')
+  const { robot, supervisor } = await underRestartLoops(stage)
+
+  const accepted = ['recover', '--yes', '--accept', 'committedLoss,salvageIncomplete']
+  expect(unwrapped((await robot.run(...accepted)).stdout)).toMatch(/Saved 6 records.*Or skip this step/)
+  await robot.succeed('recover', '--step', 'fix-2', '--skip')
+  const said = unwrapped(await robot.succeed(...accepted).finally(supervisor.end))
+  expect(said).toMatch(/Replayed: 0 records/)
+  expect(said).toMatch(/only-0 on its leader, broker 2, is damaged at offset 1\./)
 })
 
 test('a broker whose request threads hang on its disk is killed only as a named risk, and returns', async () => {
