@@ -86,7 +86,7 @@ test.each([
   await run(...RECOVER)
   const { stdout } = await run('incident', 'show')
   expect(/^only-0 +unknown /m.test(stdout), stdout).toBe(isDoubted)
-  expect(unwrapped(stdout).includes('the log on broker 3 has no other replica'), stdout).toBe(isDoubted)
+  expect(unwrapped(stdout).includes('the log on broker 3 may be shortened'), stdout).toBe(isDoubted)
 })
 
 test('before a readable disk is read, a dry run gives neither a loss nor a number of repeated records', async () => {
