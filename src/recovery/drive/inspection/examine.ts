@@ -3,6 +3,7 @@ import {
   type DiagnosedFault,
   diagnoseStart,
   type StartDiagnosis,
+  startCheckContextWithoutCluster,
   toStartFault,
 } from '../../../disks/inspection/diagnose.js'
 import { type InspectOptions, inspectDirs } from '../../../disks/inspection/inspect-dirs.js'
@@ -55,11 +56,10 @@ export interface DiskExamination extends Pick<StartDiagnosis, 'writable'> {
   readonly isComplete: boolean
 }
 
-export type DiskExaminationPorts = Pick<
-  StepPortsWithOptionalCluster,
-  'cluster' | 'clock' | 'requestTimeoutMs' | 'stop' | 'inspectedLogs'
-> &
+type DiskReadingPorts = Pick<StepPortsWithOptionalCluster, 'clock' | 'stop' | 'inspectedLogs'> &
   Partial<Pick<StepPortsWithOptionalCluster, 'onEvent'>>
+
+export type DiskExaminationPorts = DiskReadingPorts & Pick<StepPortsWithOptionalCluster, 'cluster' | 'requestTimeoutMs'>
 
 /** False only if the log was read and ends at offset 0. An unreadable log may have records. */
 export function mayHaveRecords({ offsets }: InspectedLog): boolean {
@@ -94,6 +94,12 @@ export function startCheckContextFromAssessment(
   }
 }
 
+async function findUsableLogDirs(broker: number, disks: Disks, logDir: string | null): Promise<DiskExaminationRequest> {
+  const named = [hostPath(broker, logDir ?? '')]
+  const { usable, unusable } = await sortOutUnusable(disks, await pathsOf(disks, named))
+  return { broker, mounts: unusable.length === 0 ? named : usable, disks, unusable }
+}
+
 /**
  * Finds a broker's log directories on its host: all of them, or only the failed `logDir`. A directory that is declared lost is
  * included only if its meta.properties still names this broker. @throws InputFileError
@@ -108,12 +114,8 @@ export async function findLogDirsOnHost(
   const scopes = brokerDisksLookup(assessment.incident)(broker)
     .pending.filter((fact) => fact.disks === 'emptied' || fact.disks === 'gone')
     .flatMap((fact) => (logDir === null || fact.logDir === logDir ? hostPath(broker, fact.logDir ?? '') : []))
-  const named = [hostPath(broker, logDir ?? '')]
-  const dirs = await pathsOf(disks, named)
-  if (scopes.length === 0) {
-    const { usable, unusable } = await sortOutUnusable(disks, dirs)
-    return { broker, mounts: unusable.length === 0 ? named : usable, disks, unusable }
-  }
+  if (scopes.length === 0) return findUsableLogDirs(broker, disks, logDir)
+  const dirs = await pathsOf(disks, [hostPath(broker, logDir ?? '')])
   const lost = await pathsOf(disks, scopes)
   const unknown = lost.find((dir) => !dirs.includes(dir))
   if (unknown !== undefined)
@@ -135,12 +137,14 @@ export async function examineBrokerDisks(
   const { incident } = assessment
   const { broker, mounts, disks } = request
   const { clock, stop } = ports
-  const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
   const { isAskedToStart, voter } = nodeStateOf(assessment, broker)
   const runsAsController = (voter?.isAsked ?? voter?.aloneSince) !== undefined
   // A broker is fenced early in its shutdown, so this waits for it to release its directory locks. On a host, that is
   // worthwhile only after a step's stop, and a node that keeps running as a controller never unlocks its metadata.
-  if (!isAskedToStart && (!isOnHost || (brokerDisksLookup(incident)(broker).isAsLastRead && !runsAsController))) {
+  if (
+    !isAskedToStart &&
+    (!isOnHost(request) || (brokerDisksLookup(incident)(broker).isAsLastRead && !runsAsController))
+  ) {
     const paths = await pathsOf(disks, mounts)
     await awaitShutdown(disks, paths, () => isAnyInUse(disks, paths), {
       clock,
@@ -148,38 +152,67 @@ export async function examineBrokerDisks(
       onProgress: (progress) => ports.onEvent?.({ type: 'waiting', ...progress }),
     })
   }
-  return disks.inOneReading(() => examineStoppedDisks(assessment, request, isOnHost, ports))
+  return disks.inOneReading(() => examineStoppedDisks(assessment, request, ports))
 }
 
-async function examineStoppedDisks(
-  assessment: Assessment,
-  { broker, mounts, disks, lost = [], unusable = [], unchanged }: DiskExaminationRequest,
-  isOnHost: boolean,
-  ports: DiskExaminationPorts,
-): Promise<DiskExamination> {
-  const { reading } = assessment
+/** Finds the faults that the disks on a broker's host show by themselves, without a reading of its cluster. */
+export async function faultsWithoutCluster(
+  broker: number,
+  disks: Disks,
+  ports: DiskReadingPorts,
+): Promise<readonly DiagnosedFault[]> {
+  const { diagnose } = await readStoppedDisks(null, await findUsableLogDirs(broker, disks, null), ports)
+  return (await diagnose(new Set())).findings
+}
+
+function isOnHost({ mounts }: DiskExaminationRequest): boolean {
+  return mounts.some((path) => parseHostPath(path) !== null)
+}
+
+/** Reads the directories. Their diagnosis is a second call, since it depends on which of the logs that were read are spare. */
+async function readStoppedDisks(
+  assessment: Assessment | null,
+  request: DiskExaminationRequest,
+  ports: DiskReadingPorts,
+) {
+  const { broker, mounts, disks, unusable = [], unchanged } = request
+  const snapshot = assessment?.reading.snapshot
   const { clock, stop } = ports
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
-  const layout = isOnHost ? await disks.layoutOf(broker) : null
+  const layout = isOnHost(request) ? await disks.layoutOf(broker) : null
   const options: InspectOptions = {
     config: layout?.config ?? null,
     now: clock.now(),
     broker,
-    isCompacted: (topic) => isCompacted(reading.snapshot.topicConfigs.get(topic)),
+    isCompacted: (topic) => isCompacted(snapshot?.topicConfigs.get(topic)),
     unchanged,
     stop,
   }
-  const cache = isOnHost && isNoBrokerUp(reading.snapshot) ? ports.inspectedLogs : undefined
+  const cache = isOnHost(request) && snapshot && isNoBrokerUp(snapshot) ? ports.inspectedLogs : undefined
   const inspection = await withPartitionCount(
     ports.onEvent,
     'read disk',
     (onCount) => cache?.inspect(dirs, { ...options, onCount }) ?? inspectDirs(dirs, { ...options, onCount }),
   )
+  const expected =
+    assessment === null
+      ? startCheckContextWithoutCluster(broker, layout)
+      : startCheckContextFromAssessment(assessment, broker, layout)
+  const diagnose = (spare: StartCheckContext['spare']) =>
+    diagnoseStart(disks, inspection, { ...expected, spare }, unusable, stop)
+  return { dirs, layout, inspection, diagnose }
+}
+
+async function examineStoppedDisks(
+  assessment: Assessment,
+  request: DiskExaminationRequest,
+  ports: DiskExaminationPorts,
+): Promise<DiskExamination> {
+  const { broker, mounts, lost = [] } = request
+  const { dirs, layout, inspection, diagnose } = await readStoppedDisks(assessment, request, ports)
   const joined = await compareDiskWithLeaders(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
-  const expected = startCheckContextFromAssessment(assessment, broker, layout)
-  const names = new Set(spare.map(({ state }) => partitionName(state)))
-  const { findings, writable } = await diagnoseStart(disks, inspection, { ...expected, spare: names }, unusable, stop)
+  const { findings, writable } = await diagnose(new Set(spare.map(({ state }) => partitionName(state))))
   // A directory that is declared lost but still has records may be replaced soon, so its faults are not reported.
   const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(mayHaveRecords))
   return {

@@ -123,10 +123,9 @@ export async function inspectAndDeclareHostDisks(
       ))) ||
     []
   if (isProvisional) {
-    const found = faults.length === 0 ? 'show no fault.' : `have faults: ${faultCausesText(faults)}`
     return {
       isDone: true,
-      text: `${subject} ${found}`,
+      text: `${subject} ${faultsFoundText(faults)}`,
       notes: [...failure, ...examined.findings.filter(({ code }) => code === 'noVoters').map(faultText)],
       events: [isZookeeperBlackout(assessment.reading.snapshot) ? { ...looked, logs: logEndsOf(examined) } : looked],
       faults,
@@ -145,6 +144,11 @@ export async function inspectAndDeclareHostDisks(
     events: [...declared, ...(areLogsUsable ? [examined.joined.event] : []), { ...looked, faults: kept }],
     faults: kept,
   }
+}
+
+/** The end of a sentence whose subject is the disks that were read. */
+export function faultsFoundText(faults: readonly StartFault[]): string {
+  return faults.length === 0 ? 'show no fault.' : `have faults: ${faultCausesText(faults)}`
 }
 
 function logEndsOf({ inspection }: DiskExamination): NonNullable<HostRead['logs']> {
@@ -190,7 +194,7 @@ function describeVerdict(
     ...(areLogsUsable ? joined.notes.filter((note) => !repeated.has(note)) : []),
   ]
   if (areLogsUsable && faults.length === 0 && joined.event.logs.length > 0) return { text: joined.text.trim(), notes }
-  const ending = isAsked || faults.length === 0 ? '.' : `, and have faults: ${faultCausesText(faults)}`
+  const ending = isAsked || faults.length === 0 ? '.' : `, and ${faultsFoundText(faults)}`
   return { text: `${subject} ${verdictText(state, doubt, examined)}${ending}`.trim(), notes }
 }
 

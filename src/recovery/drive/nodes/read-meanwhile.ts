@@ -1,12 +1,10 @@
-import { diagnoseStart, startCheckContextWithoutCluster } from '../../../disks/inspection/diagnose.js'
-import { inspectDirs } from '../../../disks/inspection/inspect-dirs.js'
-import { openLogDirs, pathsOf, sortOutUnusable } from '../../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../../hosts/disks.js'
 import type { ChangeContext } from '../../../hosts/supervisor.js'
-import { faultCausesText, needsRemedyBeforeStart } from '../../../incident/state/start-faults.js'
+import { needsRemedyBeforeStart } from '../../../incident/state/start-faults.js'
 import type { Clock } from '../../../lib/clock.js'
-import { hostPath } from '../../../lib/files/host-path.js'
 import { errorText } from '../../../lib/text/error-text.js'
+import { faultsWithoutCluster } from '../inspection/examine.js'
+import { faultsFoundText } from '../inspection/look.js'
 
 /**
  * Adds to a wait what the disks of the waiting node show, if the supervisor makes them readable meanwhile.
@@ -27,7 +25,8 @@ export function readingMeanwhile(
       const node = pending?.readableNode
       if (node !== undefined && finding === null) {
         finding = ''
-        void faultsText(disks, node, clock, ended.signal)
+        void faultsWithoutCluster(node, disks, { clock, stop: ended.signal })
+          .then((faults) => faultsFoundText(faults.filter(needsRemedyBeforeStart)))
           .catch((error: unknown) => `cannot be read yet: ${errorText(error)}`)
           .then((text) => {
             finding = `Node ${node} is not held yet, so its files may still change. Its disks ${text}`
@@ -36,15 +35,4 @@ export function readingMeanwhile(
       return pending !== null && finding ? { ...pending, text: `${pending.text} ${finding}` } : pending
     }).finally(() => ended.abort())
   }
-}
-
-async function faultsText(disks: Disks, broker: number, clock: Clock, stop: AbortSignal): Promise<string> {
-  const { usable, unusable } = await sortOutUnusable(disks, await pathsOf(disks, [hostPath(broker)]))
-  const dirs = await openLogDirs(usable, { disks, broker, ifRunning: 'they are read once it is held' })
-  const inspection = await inspectDirs(dirs, { now: clock.now(), broker, stop })
-  const expected = startCheckContextWithoutCluster(broker, await disks.layoutOf(broker))
-  const faults = (await diagnoseStart(disks, inspection, expected, unusable, stop)).findings.filter(
-    needsRemedyBeforeStart,
-  )
-  return faults.length === 0 ? 'show no fault.' : `have faults: ${faultCausesText(faults)}`
 }
