@@ -24,8 +24,8 @@ import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
-import { holdUnreadNodes } from '../tasks/hold-unread-nodes.js'
-import { readWithOptions } from '../tasks/incident-options.js'
+import { approveEarlyHolds, withHeldNodes } from '../tasks/hold-unread-nodes.js'
+import { withIncidentFlags } from '../tasks/incident-options.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
 import { failsForOutcome, recoverExit } from '../tasks/recover-exit.js'
@@ -58,18 +58,20 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
     throw new CliError(EXIT.usage, '--take-back changes the incident state, and does not go with --dry-run')
   }
   return withOperator(context, options, async (operator) => {
-    if (options.step === undefined) await holdUnreadNodes(context, operator, options)
-    const groups = groupFollowerOf(options, operator)
-    const use = (session: Session): Promise<number> =>
-      drive(context, session, operator, options).catch(async (error: unknown) => {
+    const early = options.step === undefined ? await approveEarlyHolds(context, operator, options) : null
+    const own = { groups: groupFollowerOf(options, operator), hostPatienceMs: HOST_PATIENCE_MS.performed }
+    const use = async (session: Session, first?: SessionRead): Promise<number> => {
+      try {
+        return await drive(context, session, first ?? (await session.read()), operator, options)
+      } catch (error) {
         const { hosts } = session.target
         await noteHolds(context, hosts.supervisor, hosts.disks(), error)
         throw error
-      })
-    return withSession(context, options, use, undefined, {
-      groups,
-      hostPatienceMs: HOST_PATIENCE_MS.performed,
-    })
+      }
+    }
+    return early === null
+      ? withSession(context, options, use, undefined, own)
+      : withHeldNodes(context, operator, options, early, use, own)
   })
 }
 
@@ -88,6 +90,7 @@ function groupFollowerOf(
 async function drive(
   context: CommandContext,
   session: Session,
+  opening: SessionRead,
   operator: Operator,
   options: RecoverOptions,
 ): Promise<number> {
@@ -97,8 +100,8 @@ async function drive(
   const isUnattended = options.yes === true || !(operator.takesTimeToAnswer || options.dryRun === true)
   const driven = { ...driveSession(session, limits), isUnattended }
   const driver = new Driver(driven, operator)
-  if (options.takeBack === true) say(output, await takeBackGivingUp((await session.read()).assessment, session.ports))
-  const first = await readWithOptions(session, options)
+  if (options.takeBack === true) say(output, await takeBackGivingUp(opening.assessment, session.ports))
+  const first = await withIncidentFlags(session, options.takeBack === true ? await session.read() : opening, options)
   say(output, ...headingOf(first.assessment.reading.snapshot, session.target, width))
   if (first.assessment.steps.length > 0) say(output, ...lossLines(first.assessment, width))
   if (first.connected === null) say(output, 'No broker answers. These steps come from the incident state.')

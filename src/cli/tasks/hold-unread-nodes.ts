@@ -22,7 +22,7 @@ import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { resolveTarget } from './connected.js'
 import { deploymentOf, forgetDeployment } from './deployment.js'
 import { type OperatorOptions, say } from './operator.js'
-import { type Session, withSession } from './session.js'
+import { type OwnPorts, type Session, type SessionRead, withIncident, withSession } from './session.js'
 import { noteHolds } from './unreached-nodes.js'
 
 const UNREAD_REASON = 'No broker answers, and the disks of a restarting node can be read only while it is held.'
@@ -38,36 +38,69 @@ interface Hold {
   readonly change: NodeChange
 }
 
-/**
- * Holds the restarting nodes that no step can hold, before `recover` or the console reads the cluster.
- *
- * A step needs the node's id, and a reading that names the cluster. Example: the only pod of a cluster is in a crash
- * loop. No broker answers, and no container runs that could give a shell. So there is no incident state, and these
- * holds enter the timeline afterwards. Until then, their marks are their record.
- */
+/** The holds that come before the first reading of a cluster. */
+interface EarlyHolds {
+  readonly deployment: Deployment
+  readonly holds: readonly Hold[]
+}
+
+/** Holds the restarting nodes that no step can hold, for a command that connects by itself afterwards. */
 export async function holdUnreadNodes(
   context: CommandContext,
   operator: Operator,
   options: HoldOptions,
 ): Promise<void> {
-  const deployment = await deploymentOf(context, options)
-  if (!deployment?.supervisor.holdGivesShell) return
-  const holds = await approvedHolds(context, operator, deployment, options)
-  if (holds.length === 0) return
+  const early = await approveEarlyHolds(context, operator, options)
+  if (early !== null) await withHeldNodes(context, operator, options, early, async () => {})
+}
+
+/**
+ * Performs the holds, and opens the session that they make possible. `use` gets the reading that they were recorded with.
+ *
+ * A step needs the node's id, and a reading that names the cluster. Example: the only pod of a cluster is in a crash
+ * loop. No broker answers, and no container runs that could give a shell. So there is no incident state, and these
+ * holds enter the timeline afterwards. Until then, their marks are their record.
+ */
+export async function withHeldNodes<T>(
+  context: CommandContext,
+  operator: Operator,
+  options: HoldOptions,
+  { deployment, holds }: EarlyHolds,
+  use: (session: Session, first: SessionRead) => Promise<T>,
+  own?: OwnPorts,
+): Promise<T> {
   // The holds may show ids and generated settings, so the cluster is searched again whatever their result.
   forgetDeployment(context)
   const hosts = new Hosts(null, false, null, deployment.supervisor)
   const ports = { operator, disks: hosts.disks(), clock: systemClock, timeLimitMs: options.timeLimitMs }
+  let isHandedOver = false
+  const handOver = async (session: Session): Promise<T> => {
+    const first = await recordHolds(session, holds)
+    isHandedOver = true
+    return use(session, first)
+  }
   try {
     await performHolds(context, holds, ports).finally(() => hosts.close())
-    await withSession(context, options, (session) => recordHolds(session, holds))
+    return await withSession(context, options, handOver, undefined, own)
   } catch (error) {
-    if (context.interruption.exit !== null) throw error
+    if (isHandedOver || context.interruption.exit !== null) throw error
     const found = (await deploymentOf(context, options).catch(nullIfUnreadable)) ?? deployment
     await offerRelease(messageOf(error), { ...ports, read: () => readMarkedNodes(found, localDisks) })
     await noteHolds(context, found.supervisor, localDisks, error)
     throw error
   }
+}
+
+/** Has the holds of the restarting nodes that no step can hold confirmed. Null if there is none to perform. */
+export async function approveEarlyHolds(
+  context: CommandContext,
+  operator: Operator,
+  options: HoldOptions,
+): Promise<EarlyHolds | null> {
+  const deployment = await deploymentOf(context, options)
+  if (!deployment?.supervisor.holdGivesShell) return null
+  const holds = await approvedHolds(context, operator, deployment, options)
+  return holds.length === 0 ? null : { deployment, holds }
 }
 
 /** The holds that are needed, tested and confirmed. @throws CliError, RefusedError, ConfigError */
@@ -146,8 +179,9 @@ async function performHolds(context: CommandContext, holds: readonly Hold[], por
 }
 
 /** @throws NoBrokerReachableError if the holds have not made the cluster readable */
-async function recordHolds({ read, ports, target }: Session, holds: readonly Hold[]): Promise<void> {
-  const { clusterId } = (await read()).assessment.reading.snapshot
+async function recordHolds({ read, ports, target }: Session, holds: readonly Hold[]): Promise<SessionRead> {
+  const first = await read()
+  const { clusterId } = first.assessment.reading.snapshot
   const events = (await target.hosts.supervisor.findNodes()).map(async ({ broker }) => {
     const state = await target.hosts.disks().stateOf(broker).catch(nullIfUnreadable)
     const hold = holds.find(({ name }) => name === state?.name)
@@ -156,7 +190,7 @@ async function recordHolds({ read, ports, target }: Session, holds: readonly Hol
     const step = { id, kind: 'stop', title, reason: reasonOf(hold), broker, partitions: [] }
     return [{ type: 'step', step, result: 'done', text: hold.change.notes.join(' '), at: systemClock.now() } as const]
   })
-  await record(ports, clusterId, ...(await Promise.all(events)).flat())
+  return withIncident(first, await record(ports, clusterId, ...(await Promise.all(events)).flat()))
 }
 
 function titleOf({ broker, name }: Hold): string {

@@ -1,7 +1,8 @@
-import type { Assessment } from '../../assessment/assessment.js'
+import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
+import { withLastStep } from '../../assessment/steps/advise.js'
 import { NO_CHOICES } from '../../assessment/steps/choices.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Incident, Progress } from '../../incident/state/record.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
 import type { Broker } from '../../kafka/cluster/snapshot.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
@@ -9,6 +10,7 @@ import { MAX_ADDED } from '../../kafka/cluster/tool-connection.js'
 import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
 import { configuredHoldMs } from '../../kafka/config/hold-time.js'
 import { inStateFolder } from '../../kafka/config/state-folder.js'
+import { runAtOnce } from '../../lib/slices.js'
 import { savedChoices } from '../../recovery/draft-store.js'
 import type { DiskDeclarationPorts } from '../../recovery/drive/declarations/statement.js'
 import type { HostCommand } from '../../recovery/drive/ports/operator.js'
@@ -39,6 +41,14 @@ export function liveAssessmentOf(reading: SessionRead): Assessment {
 /** False: the steps come from the controllers or from the record, since no broker answers. */
 export function hasBroker({ connected, assessment }: SessionRead): boolean {
   return connected !== null && fromControllersText(assessment.reading.snapshot) === null
+}
+
+/** Assesses a reading again for a changed incident state. The rewind comes from the groups, and so stays as it was read. */
+export function withIncident(read: SessionRead, incident: Incident): SessionRead {
+  const { reading, choices, steps } = read.assessment
+  const assessment = runAtOnce(assessing(reading, incident, choices))
+  const rewind = steps.find(({ kind }) => kind === 'rewind')
+  return { ...read, assessment: { ...assessment, ...(rewind && withLastStep(assessment, rewind)) } }
 }
 
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */
@@ -72,13 +82,15 @@ export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & Di
   }
 }
 
+export type OwnPorts = Partial<RecordPorts> & { readonly hostPatienceMs?: number }
+
 /** `stateFolder`: for journals and the record, instead of this user's. `own` replaces the ports of this machine. */
 export async function withSession<T>(
   context: CommandContext,
   options: ConnectionOptions,
   use: (session: Session) => Promise<T>,
   stateFolder?: string,
-  { hostPatienceMs, ...own }: Partial<RecordPorts> & { readonly hostPatienceMs?: number } = {},
+  { hostPatienceMs, ...own }: OwnPorts = {},
 ): Promise<T> {
   const target = await resolveTarget(context, options, stateFolder)
   target.hosts.note = context.output.note

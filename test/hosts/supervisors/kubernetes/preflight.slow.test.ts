@@ -74,16 +74,25 @@ test.each([
   },
 )
 
+const zookeeperBroker = (id: Scene['variables']): Scene => ({
+  variables: {
+    ...id,
+    KAFKA_ZOOKEEPER_CONNECT: 'zk.invalid:2181',
+    KAFKA_LOG_DIRS: 'DATA',
+    KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka-0:9092',
+  },
+  files: { 'DATA/meta.properties': 'version=0\nbroker.id=7\ncluster.id=AAAAAAAAAAAAAAAAAAAAAQ\n' },
+})
+
+test('recover goes on in the session that has recorded its holds, and so warns of its settings once after them', async () => {
+  const { run, folder } = playNamespace(zookeeperBroker({ KAFKA_BROKER_ID: '7' }))
+  writeFileSync(`${folder}/client`, 'acks=all')
+  const printed = await run('recover', '--yes', '--time-limit-ms=1000', '--verbose', `--command-config=${folder}/client`)
+  expect(printed.match(/settings without effect here/g), printed).toHaveLength(2)
+})
+
 test.each([{ KAFKA_BROKER_ID: '7' }, {}])('the console offers the holds that recover offers, with %j', async (id) => {
-  const { terminal, run } = playNamespace({
-    variables: {
-      ...id,
-      KAFKA_ZOOKEEPER_CONNECT: 'zk.invalid:2181',
-      KAFKA_LOG_DIRS: 'DATA',
-      KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka-0:9092',
-    },
-    files: { 'DATA/meta.properties': 'version=0\nbroker.id=7\ncluster.id=AAAAAAAAAAAAAAAAAAAAAQ\n' },
-  })
+  const { terminal, run } = playNamespace(zookeeperBroker(id))
   const options = { kubernetes: 'shop', kubeContext: 'played' }
   const { context } = terminal('hold')
   await withOperator(context, {}, (operator) => holdUnreadNodes(context, operator, options))
