@@ -112,7 +112,8 @@ export async function played(given: object, ...connection: readonly string[]): P
         for (;;) {
           const reading = await session.read()
           const [step] = reading.assessment.steps
-          const goesOn = step !== undefined && (await before(step)) && (await driver.takeStep(step, reading)) === 'next'
+          const goesOn =
+            step !== undefined && (await before(step)) && (await driver.takeStep(step, reading)).turn === 'next'
           if (!goesOn) return said.join('\n')
         }
       }),
@@ -121,7 +122,7 @@ export async function played(given: object, ...connection: readonly string[]): P
         operator,
         async (driver, session) => {
           const reading = await session.read()
-          return driver.takeStep(reading.assessment.steps[0]!, reading)
+          return (await driver.takeStep(reading.assessment.steps[0]!, reading)).turn
         },
         profile,
       ),

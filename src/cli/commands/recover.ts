@@ -246,8 +246,11 @@ async function oneStep(
   }
   let reading = first
   for (let step = readyIn(reading); step !== undefined; step = readyIn(reading)) {
-    const turn = skip ? await driver.skip(step, reading) : await driver.takeStep(step, reading)
-    if (turn !== 'next') return { lastAssessed: reading, turn: hasFailed(driver) ? 'failed' : turn }
+    if (skip) await driver.skip(step, reading)
+    else {
+      const { lastAssessed, turn } = await driver.takeStep(step, reading)
+      if (turn !== 'next') return { lastAssessed, turn: hasFailed(driver) ? 'failed' : turn }
+    }
     reading = await session.read()
   }
   return { lastAssessed: reading, turn: 'next' }

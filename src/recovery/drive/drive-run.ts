@@ -23,6 +23,8 @@ export class DriveRun<R extends AssessedCluster> {
   readonly approval = new AutoApproval()
   readonly prefetchedLooks: PrefetchedHostInspections = new Map()
   readonly #inspectedLogs = new InspectedLogCache()
+  /** Null until this run has read the cluster itself. */
+  lastAssessed: R | null = null
   lastReadMs = 0
 
   constructor(
@@ -37,6 +39,7 @@ export class DriveRun<R extends AssessedCluster> {
     const begunMs = performance.now()
     const assessed = await untilStopped(this.session.read(), this.operator.stop)
     this.lastReadMs = performance.now() - begunMs
+    this.lastAssessed = assessed
     return assessed
   }
 

@@ -39,7 +39,7 @@ export class Driver<R extends AssessedCluster> {
 
   /** Performs the steps one by one, each with its own confirmation, until none is left or one stops the recovery. */
   runStepByStep(first: R): Promise<DriverResult<R>> {
-    return this.#recover(first, (step, assessed) => this.#attempt(step, assessed))
+    return this.#offeringRelease(first, () => this.#loop(first, (step, assessed) => this.#attempt(step, assessed)))
   }
 
   /**
@@ -51,18 +51,19 @@ export class Driver<R extends AssessedCluster> {
     this.#isAuto = !this.#run.session.readOnly
     const turnAt = (step: Step, assessed: R) =>
       this.#isAuto ? this.#autoTurn(step, assessed) : this.#attempt(step, assessed)
-    return this.#recover(first, turnAt)
+    return this.#offeringRelease(first, () => this.#loop(first, turnAt))
   }
 
   /**
    * Makes one attempt at a ready step that the operator has asked for, or waits briefly for its effect. The stop of an
    * emptied leader is awaited to its end, because its records are copied until then.
    */
-  takeStep(step: Step, assessed: R): Promise<StepAttemptResult> {
-    const { saves } = this.#run
-    return saves.during(async () => {
-      const turn = await this.#attempt(step, assessed, true)
-      return turn === 'next' && saves.isCopying ? waitUntilStopped(this.#run, step) : turn
+  takeStep(step: Step, assessed: R): Promise<DriverResult<R>> {
+    const run = this.#run
+    return this.#offeringRelease(assessed, async () => {
+      const attempt = await this.#attempt(step, assessed, true)
+      const turn = attempt === 'next' && run.saves.isCopying ? await waitUntilStopped(run, step) : attempt
+      return { lastAssessed: assessed, turn }
     })
   }
 
@@ -74,20 +75,13 @@ export class Driver<R extends AssessedCluster> {
     return takeRepairCommand(this.#run, order, shown)
   }
 
-  /** Runs the loop. A failed step or an error leaves its nodes held, so the operator may then release them. */
-  async #recover(first: R, turnAt: Turn<R>): Promise<DriverResult<R>> {
+  /** Does a whole run. A failed step or an error leaves its nodes held, so the operator may then release them. */
+  async #offeringRelease(first: R, work: () => Promise<DriverResult<R>>): Promise<DriverResult<R>> {
     const run = this.#run
-    let last = first
-    const tracked: Turn<R> = (step, assessed) => {
-      last = assessed
-      return turnAt(step, assessed)
-    }
-    const result = await run.saves
-      .during(() => this.#loop(first, tracked))
-      .catch(async (error: unknown) => {
-        await offerReleaseOfRun(run, last, errorText(error))
-        throw error
-      })
+    const result = await run.saves.during(work).catch(async (error: unknown) => {
+      await offerReleaseOfRun(run, run.lastAssessed ?? first, errorText(error))
+      throw error
+    })
     const { lastAssessed, turn } = result
     if (turn !== 'failed' || lastAssessed.assessment.steps.length === 0) return result
     const cause = run.performed.findLast(({ outcome }) => !outcome.isDone)?.outcome.text ?? 'A step has failed.'
@@ -171,8 +165,8 @@ export class Driver<R extends AssessedCluster> {
     return waitForStep(this.#run, step, assessed, !isNamed && isRestingDuring(this.#run, step, assessed))
   }
 
-  skip(step: Step, assessed: R): Promise<StepAttemptResult> {
-    return this.#run.skip(step, assessed)
+  async skip(step: Step, assessed: R): Promise<void> {
+    await this.#run.skip(step, assessed)
   }
 
   /** Fails the run if an election gave a partition the wrong leader, and no later election has corrected that. */

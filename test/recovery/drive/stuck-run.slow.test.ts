@@ -22,13 +22,15 @@ interface Stuck {
   /** Without it, the start command fails. */
   readonly throws?: boolean
   readonly isUnattended?: boolean
+  /** Set if each step is taken by its name, as with --step. */
+  readonly isSingle?: boolean
   readonly refused?: number
   /** Answers the offer. */
   answer(marks: ReturnType<typeof heldNodes>['marks']): string
 }
 
 /** Runs the steps on a terminal until the start of broker 1 goes wrong. */
-async function stuckRun({ throws, isUnattended = false, refused, answer }: Stuck) {
+async function stuckRun({ throws, isUnattended = false, isSingle = false, refused, answer }: Stuck) {
   const night = await played(OUTAGE)
   await night.run('declare', '--broker', '1', '--disks', 'intact')
   const { hosts, marks } = heldNodes(refused)
@@ -50,7 +52,13 @@ async function stuckRun({ throws, isUnattended = false, refused, answer }: Stuck
         repairCommands: { start: ['false'] },
         portsAt: (read) => ({ ...own.portsAt(read), hosts }),
       }
-      return new Driver(driven, { ...operator, progress }).runStepByStep(await session.read())
+      const driver = new Driver(driven, { ...operator, progress })
+      if (!isSingle) return driver.runStepByStep(await session.read())
+      for (;;) {
+        const reading = await session.read()
+        const result = await driver.takeStep(reading.assessment.steps[0]!, reading)
+        if (result.turn !== 'next') return result
+      }
     }),
   ).then(({ turn }) => turn, String)
   const timeline = unwrapped((await night.run('incident', 'show')).stdout)
@@ -71,6 +79,11 @@ test.each([
     expect(run.timeline.includes('Released node 8.')).toBe(held.length === 0)
   },
 )
+
+test.each([false, true])('a single step that fails (by an error: %s) makes the same offer', async (throws) => {
+  const run = await stuckRun({ throws, isSingle: true, answer: () => 'release' })
+  expect(run, run.printed).toMatchObject({ end: throws ? 'Error: The disk is full.' : 'failed', held: [] })
+})
 
 test('an unattended run keeps its holds', async () => {
   expect(await stuckRun({ isUnattended: true, answer: () => 'release' })).toMatchObject({ end: 'failed', held: [7, 8] })
