@@ -125,10 +125,10 @@ function unknownOwnerOf(node: Described): string | null {
 function previewOf(kind: ChangeKind, scope: Scope, node: Described): Omit<NodeChange, 'perform'> {
   const { name, definition } = node
   const strimzi = strimziClusterOf(node)
-  const [heldImage, ...others] = heldImagesOf(node)
+  const [heldImage, otherImage] = heldImagesOf(node)
   const held = [
     `Pod ${name} gets an image name that cannot run, annotations against its eviction by an autoscaler, and an ephemeral container that reaches its disks.`,
-    ...others.map((image) => `If a policy refuses that name, the pod gets ${image}, which no registry has.`),
+    `If a policy refuses that name, the pod gets ${otherImage}, which no registry has.`,
     `The kubelet kills a shutdown that lasts longer than ${definition.spec.terminationGracePeriodSeconds ?? 30} s.`,
   ]
   const released = `This program's ephemeral containers in pod ${name} are stopped.`

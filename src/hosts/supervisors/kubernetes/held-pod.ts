@@ -10,7 +10,7 @@ import { containerStatusOf, lastTerminationOf } from './state.js'
  * the original. Owners compare revision hashes and not images, so they leave the pod alone.
  */
 const HOLD_MARK = 'held-by-kafka-recovery'
-const HELD_IMAGE = new RegExp(`[@:-]${HOLD_MARK}$`)
+const HELD_IMAGE = new RegExp(`[@:-]${HOLD_MARK}(@.+)?$`)
 /** Records with a hold that a probe may have killed the node. The hold's own stop would hide that. */
 export const PROBE_ANNOTATION = 'kafka-recovery/killed-by-probe'
 
@@ -35,18 +35,23 @@ export function isHeld(pod: Pod | null): boolean {
 }
 
 export function originalImageOf({ container }: Member): string {
-  return (container.image ?? '').replace(HELD_IMAGE, '')
+  return (container.image ?? '').replace(HELD_IMAGE, (_, digest: string = '') => inverted(digest))
 }
 
 /**
  * The image names that hold the pod, the best first. A policy that parses image names refuses the invalid one, but
  * admits a tag that does not exist. That is second best, because the kubelet keeps asking the registry for it. A digest
- * overrules any tag, so an image with one has no second name.
+ * overrules any tag, so it is changed too.
  */
-export function heldImagesOf(member: Member): readonly [string, ...string[]] {
+export function heldImagesOf(member: Member): readonly [invalid: string, missing: string] {
   const image = originalImageOf(member)
-  const tagged = image.includes('@') ? [] : [`${image}${/:[^/]*$/.test(image) ? '-' : ':'}${HOLD_MARK}`]
-  return [`${image}@${HOLD_MARK}`, ...tagged]
+  const [name = '', digest = ''] = image.split(/(?=@)/)
+  return [`${image}@${HOLD_MARK}`, `${name}${/:[^/]*$/.test(name) ? '-' : ':'}${HOLD_MARK}${inverted(digest)}`]
+}
+
+/** Inverts each bit of a digest. No image has the result, and inverting that gives the original back. */
+function inverted(digest: string): string {
+  return digest.replace(/(?<=:.*)[\da-f]/g, (digit) => (0xf - Number.parseInt(digit, 16)).toString(16))
 }
 
 /**

@@ -87,7 +87,13 @@ const zookeeperBroker = (id: Scene['variables']): Scene => ({
 test('recover goes on in the session that has recorded its holds, and so warns of its settings once after them', async () => {
   const { run, folder } = playNamespace(zookeeperBroker({ KAFKA_BROKER_ID: '7' }))
   writeFileSync(`${folder}/client`, 'acks=all')
-  const printed = await run('recover', '--yes', '--time-limit-ms=1000', '--verbose', `--command-config=${folder}/client`)
+  const printed = await run(
+    'recover',
+    '--yes',
+    '--time-limit-ms=1000',
+    '--verbose',
+    `--command-config=${folder}/client`,
+  )
   expect(printed.match(/settings without effect here/g), printed).toHaveLength(2)
 })
 
@@ -144,7 +150,8 @@ test('a login is not refused for listeners that are only guessed', async () => {
 test.each([
   ['registry:5000/kafka', 'registry:5000/kafka:held-by-kafka-recovery'],
   ['registry:5000/kafka:1', 'registry:5000/kafka:1-held-by-kafka-recovery'],
-  ['example/kafka:1@sha256:00', null],
+  ['example/kafka:1@sha256:07af', 'example/kafka:1-held-by-kafka-recovery@sha256:f850'],
+  ['registry:5000/kafka@sha512:07af', 'registry:5000/kafka:held-by-kafka-recovery@sha512:f850'],
 ])('under a policy that refuses invalid names, a pod of %s is held as %s', async (image, held) => {
   const { find, folder } = playNamespace({ variables: COMBINED, container: { image }, parsesImages: true })
   const { supervisor } = await find()
@@ -152,12 +159,9 @@ test.each([
   const waitFor: ChangeContext['waitFor'] = (check) => expect.poll(check).toBeNull()
   const perform = (kind: ChangeKind) =>
     (supervisor.plan(kind, PLACE) as NodeChange).perform({ disks: localDisks, run: async () => {}, waitFor })
-  if (held === null) await expect(perform('hold')).rejects.toThrow('cannot parse the image')
-  else {
-    await perform('hold')
-    const { phase, obstacle } = (await supervisor.stateOf(PLACE, localDisks))!
-    expect([imageNow(), phase, obstacle]).toEqual([held, 'stopped', undefined])
-    await perform('release')
-  }
+  await perform('hold')
+  const { phase, obstacle } = (await supervisor.stateOf(PLACE, localDisks))!
+  expect([imageNow(), phase, obstacle]).toEqual([held, 'stopped', undefined])
+  await perform('release')
   expect(imageNow()).toBe(image)
 })
