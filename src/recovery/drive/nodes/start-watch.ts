@@ -21,8 +21,8 @@ interface HostObservation {
   readonly isRunning: boolean
   readonly process: ProcessActivity | null
   readonly supervised: SupervisedState | null
-  /** False if no log is named or its command gave nothing usable, so that old entries may still appear. */
-  readonly isLogKnown: boolean
+  /** Identifies the file or command that gave the log. Null if none is named, or the command gave nothing usable. */
+  readonly logSource: string | null
   /** What the server log says about the last start, or a string that says why it could not be read. */
   readonly log: LastBrokerStart | string
 }
@@ -72,13 +72,14 @@ export class BrokerStartWatch {
     if (this.#isController) return { kind: 'waiting', text: `Node ${this.broker} still runs as a controller only.` }
     const observed = await this.#observe().catch(nullIfUnreadable)
     if (observed === null) return null
-    if (this.#before?.isLogKnown === false && observed.isLogKnown && !this.#hasRun) {
-      // The log is read for the first time, and may still end with the exit of the previous process.
-      this.#before = { ...this.#before, log: observed.log, isLogKnown: true }
+    const { isRunning, process, supervised, logSource } = observed
+    if (this.#hasRunEnded(supervised)) return this.#failed(observed, supervised)
+    if (this.#before !== null && logSource !== null && logSource !== this.#before.logSource && !this.#hasRun) {
+      // This log is read for the first time, and may still end with the exit of an earlier process. In a pod, it
+      // takes the place of a temporary controller's log.
+      this.#before = { ...this.#before, log: observed.log, logSource }
       return this.state()
     }
-    const { isRunning, process, supervised } = observed
-    if (this.#hasRunEnded(supervised)) return this.#failed(observed, supervised)
     const log = typeof observed.log === 'string' ? null : observed.log
     const loading = this.#measure(log?.loading ?? null)
     if (isRunning) {
@@ -167,7 +168,8 @@ export class BrokerStartWatch {
       readLastStartFromServerLog(disks, layout, after),
     ])
     const isLogKnown = log !== null && (typeof log !== 'string' || layout.logCommand == null)
-    return { isRunning, process, supervised, isLogKnown, log: log ?? NO_LOG }
+    const logSource = isLogKnown ? JSON.stringify(layout.logCommand ?? layout.serverLog) : null
+    return { isRunning, process, supervised, logSource, log: log ?? NO_LOG }
   }
 }
 

@@ -115,6 +115,22 @@ test('the end of a start that was under way already is a failure', async () => {
   expect((await watch.state())?.kind).toBe('failed')
 })
 
+test('the exit in the log of another container is not that of the start which has led to it', async () => {
+  const { host, log, watch } = afterCrash({ unit: 'masked', command: `echo '${SHUTDOWN.trim()}'` })
+  await watch.begin(false)
+  Object.assign(host, { unit: 'running', command: 'cat "$0"' })
+  expect([(await watch.state())?.kind, (await watch.state())?.kind]).toEqual(['waiting', 'waiting'])
+  appendFileSync(log, FAILED_START.replaceAll('[20', '[21'))
+  expect((await watch.state())?.kind).toBe('failed')
+})
+
+test('a start that has failed before its log is first read is told with its cause', async () => {
+  const { host, watch } = afterCrash({ unit: 'masked', command: 'true' })
+  await watch.begin(false)
+  Object.assign(host, { unit: 'restarting', command: 'cat "$0"' })
+  expect((await watch.state())?.text).toContain('is not in the form of')
+})
+
 const LINES = FAILED_START.split('\n').length
 
 test.each([
