@@ -1,9 +1,12 @@
 import type { Disks } from '../../hosts/disks.js'
+import type { Files } from '../../hosts/files.js'
 import { type Hosts, localDisks } from '../../hosts/hosts.js'
+import type { LogSources } from '../../hosts/layout.js'
 import type { Supervisor } from '../../hosts/supervisor.js'
 import type { UnnamedNode } from '../../hosts/supervisors/deployment.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
+import { markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { failureWithExit } from '../../recovery/drive/inspection/last-failure.js'
 import { readLastStartFromServerLog } from '../../recovery/drive/inspection/read-last-start.js'
@@ -15,14 +18,40 @@ import { markSentences, releaseRisks, supervisedSentences } from '../../views/su
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
 
+interface DescribedNode extends Partial<SupervisedNode> {
+  readonly broker: number
+  /** Why it has exited, if nothing restarts it. */
+  readonly failure?: string
+}
+
 /** Says why each node is down, where neither a broker nor a disk gives an assessment, as when every pod is in a crash loop. */
 export async function noteUnreachedNodes({ output, interruption }: CommandContext, hosts: Hosts): Promise<void> {
-  const described = (await hosts.supervisor.findNodes()).map(async ({ broker, host }) => {
+  const described = (await hosts.supervisor.findNodes()).map(({ broker, host }) => {
     const disks = hosts.disks(() => host)
-    const sighting = await answeredWithin(HOST_PATIENCE_MS.performed, sightNode(disks, broker, false))
-    return sighting === null ? [] : [{ broker, ...new RestartTracker().after(sighting, Date.now(), null) }]
+    return answeredWithin(HOST_PATIENCE_MS.performed, describeNode(disks, broker))
   })
-  noteNodes(output, (await interruption.whileReading(Promise.all(described))).flat())
+  noteNodes(
+    output,
+    (await interruption.whileReading(Promise.all(described))).flatMap((node) => node ?? []),
+  )
+}
+
+async function describeNode(disks: Disks, broker: number): Promise<DescribedNode> {
+  const sighting = await sightNode(disks, broker, false)
+  const node = { broker, ...new RestartTracker().after(sighting, Date.now(), null) }
+  // The restarts of a node have their cause already, and a hold has ended its last run by itself.
+  if (sighting.state?.phase !== 'stopped' || markOf(node, 'held')) return node
+  const failure = await lastFailureText(disks, await disks.logSourcesOf(broker), sighting.state)
+  return { ...node, ...(failure !== undefined && { failure }) }
+}
+
+async function lastFailureText(
+  files: Files,
+  log: LogSources,
+  { lastExit }: SupervisedState,
+): Promise<string | undefined> {
+  const last = await readLastStartFromServerLog(files, log)
+  return failureWithExit(typeof last === 'string' ? null : (last?.failureIfRetried ?? null), lastExit)?.text
 }
 
 /** Prints the commands that undo what a run leaves behind when it ends with this error. */
@@ -41,8 +70,11 @@ export async function noteHolds(
   )
 }
 
-function noteNodes(output: Output, nodes: readonly ({ readonly broker: number } & Partial<SupervisedNode>)[]): void {
-  const described = nodes.flatMap((node) => supervisedSentences(node.broker, node))
+function noteNodes(output: Output, nodes: readonly DescribedNode[]): void {
+  const described = nodes.flatMap((node) => [
+    ...(node.failure === undefined ? [] : [`Node ${node.broker} has exited. ${node.failure}`]),
+    ...supervisedSentences(node.broker, node),
+  ])
   for (const sentence of [...described, ...releaseRisks(nodes)]) output.note(sentence)
 }
 
@@ -52,11 +84,10 @@ export async function noteUnnamedNodes(
   nodes: readonly UnnamedNode[],
 ): Promise<void> {
   const described = nodes.map(async ({ state, logCommand, wayOn }) => {
-    const last = await readLastStartFromServerLog(localDisks, { serverLog: null, logCommand })
-    const failure = failureWithExit(typeof last === 'string' ? null : (last?.failureIfRetried ?? null), state.lastExit)
+    const failure = await lastFailureText(localDisks, { serverLog: null, logCommand }, state)
     return [
       `warning: Nothing shows the node id of ${state.name}.`,
-      failure?.text,
+      failure,
       state.obstacle,
       typeof wayOn === 'string' ? wayOn : 'The command recover offers to hold it, and then reads the id on its disk.',
       ...state.marks.map((mark) => markSentences('It', mark)),

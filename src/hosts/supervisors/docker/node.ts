@@ -94,5 +94,5 @@ export function noVolumeText(node: DockerNode, givenDirs?: readonly string[]): s
   const fact = `${dir} of container ${container.name} is on no volume, so this program cannot read it`
   return storageOf(container, dir) === 'memory'
     ? `${fact}. It is in memory, and a stop deletes its records.`
-    : `${fact}. Removing or recreating the container deletes its records. Copy them with "docker cp ${container.name}:${dir} broker-${node.id}".`
+    : `${fact}. Removing or recreating the container deletes its records. So stop it and run "docker cp ${container.name}:${dir} broker-${node.id}" first. Then mount the copy at that path, and run "docker compose create" and recover.`
 }

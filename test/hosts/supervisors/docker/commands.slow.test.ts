@@ -97,17 +97,21 @@ test.each([
   ['a known image has no id', 'shop', '/etc/confluent/docker/run', []],
   ['an unknown image has no id', 'shop', '/own.sh', SET_UP],
   ['only its name makes the container a node', 'kafka', '/own.sh', []],
-])('the cause of a crash loop is shown although %s', async (_, name, command, variables) => {
-  const node = container('kafka', command, ...variables)
-  const State = { ...node.State, Running: true, Status: 'restarting' }
-  const logs = [
-    '[2020-01-01 00:00:00,000] INFO [BrokerServer id=1] Transition from SHUTDOWN to STARTING (kafka.server.BrokerServer)',
-    '[2020-01-01 00:00:00,000] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)',
-    'java.lang.IllegalStateException: a cause of our own',
-  ].join('\n')
-  replay([{ ...node, State }], { logs })
-  expect(unwrapped((await recovery('status', '--docker', name)).stderr)).toContain('a cause of our own')
-})
+])(
+  'the cause of a crash is shown, with and without a restart policy, although %s',
+  async (_, name, command, variables) => {
+    const node = container('kafka', command, ...variables)
+    const logs = [
+      '[2020-01-01 00:00:00,000] INFO [BrokerServer id=1] Transition from SHUTDOWN to STARTING (kafka.server.BrokerServer)',
+      '[2020-01-01 00:00:00,000] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)',
+      'java.lang.IllegalStateException: a cause of our own',
+    ].join('\n')
+    for (const Status of ['restarting', 'exited']) {
+      replay([{ ...node, State: { ...node.State, Running: Status === 'restarting', Status } }], { logs })
+      expect(unwrapped((await recovery('status', '--docker', name)).stderr), Status).toContain('a cause of our own')
+    }
+  },
+)
 
 describe('repair --run', () => {
   /** Broker 1 has a failed directory. Its container runs, or is stopped and has this container of the program beside it. */

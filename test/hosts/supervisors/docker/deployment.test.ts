@@ -149,7 +149,7 @@ describe('the supervisor', () => {
     expect(warnings).toEqual([expect.stringContaining('is on no volume')])
     const listing = new Hosts(null, true, null, supervisor).disks().list('broker-72:/var/lib/kafka/data')
     await expect(listing).rejects.toThrow(HostError)
-    await expect(listing).rejects.toThrow('is on no volume')
+    await expect(listing).rejects.toThrow(/is on no volume.*docker cp.*mount the copy.*compose create/)
   })
 
   it.each([{ AutoRemove: true }, { Tmpfs: { '/tmp': '' } }])('plans no stop that deletes data: %j', async (config) => {
