@@ -16,7 +16,7 @@ import { containersOf, type DockerCluster, findClusters } from './clusters.js'
 import { type ComposeProject, composeProjectAt, projectOf } from './compose-project.js'
 import type { Container } from './container.js'
 import { brokersOf, publishes } from './endpoints.js'
-import { noVolumeText } from './node.js'
+import { missingVolumeOf } from './node.js'
 import { logCommandOf, OWN_LABEL, removeLeftovers } from './own-containers.js'
 import { tunnelThroughEngine } from './relays.js'
 import { supervisedState } from './state.js'
@@ -48,7 +48,7 @@ export async function findDeployment(
     ownerOf: (server) => ownerOf(server, cluster, all, daemon.host),
     containers: containersOf(cluster).map((container) => container.name),
     unnamed: cluster.unnamed.map((container) => unnamedNodeOf(container, Date.now() + daemon.clockOffsetMs)),
-    warnings: cluster.nodes.flatMap((node) => noVolumeText(node) ?? []),
+    warnings: cluster.nodes.flatMap((node) => missingVolumeOf(node)?.warning ?? []),
     findBrokers: ({ protocol }) => brokersOf(cluster.nodes, protocol, daemon.host, all),
     ...(cluster.nodes.length === 0 && noRoutesTo(cluster.name)),
     network: `docker/${daemon.host}`,

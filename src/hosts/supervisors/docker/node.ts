@@ -84,15 +84,28 @@ export function logDirsOf({ container, values }: Omit<Candidate, 'id'>): string[
   return logDirsIn(values, container.workingDir)
 }
 
-/** Says that a log directory is on no volume, where a helper would find it empty. Null if all are on volumes. */
-export function noVolumeText(node: DockerNode, givenDirs?: readonly string[]): string | null {
+/** A log directory that is on no volume, where a helper would find it empty. */
+interface MissingVolume {
+  /** For every command, since the node may be healthy. */
+  readonly warning: string
+  /** For a command that needs its disks, with the way to them. */
+  readonly obstacle: string
+}
+
+/** Null if all log directories are on volumes. */
+export function missingVolumeOf(node: DockerNode, givenDirs?: readonly string[]): MissingVolume | null {
   const { container } = node
   const dir = (givenDirs ?? logDirsOf(node)).find((one) => storageOf(container, one) !== 'volume')
   if (dir === undefined) return null
+  const told = (warning: string, obstacle = warning): MissingVolume => ({ warning, obstacle })
   if (givenDirs === undefined && node.hasGuessedDirs)
-    return `The log directories of container ${container.name} are not known. Give --server-properties, with the path inside it.`
+    return told(
+      `The log directories of container ${container.name} are not known. Give --server-properties, with the path inside it.`,
+    )
   const fact = `${dir} of container ${container.name} is on no volume, so this program cannot read it`
-  return storageOf(container, dir) === 'memory'
-    ? `${fact}. It is in memory, and a stop deletes its records.`
-    : `${fact}. Removing or recreating the container deletes its records. So stop it and run "docker cp ${container.name}:${dir} broker-${node.id}" first. Then mount the copy at that path, and run "docker compose create" and recover.`
+  if (storageOf(container, dir) === 'memory') return told(`${fact}. It is in memory, and a stop deletes its records.`)
+  return told(
+    `${fact}. Removing or recreating the container deletes its records.`,
+    `${fact}. While the container is stopped, run "docker cp ${container.name}:${dir} broker-${node.id}". Only then mount the copy at that path, and run "docker compose create" and recover.`,
+  )
 }

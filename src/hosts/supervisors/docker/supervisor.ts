@@ -12,7 +12,7 @@ import { planChange } from './changes.js'
 import { ANSWER_MS, type Daemon, inspectContainers, previousExitOf } from './client.js'
 import type { DockerCluster } from './clusters.js'
 import type { Container } from './container.js'
-import { type DockerNode, hasId, noVolumeText, readCandidate } from './node.js'
+import { type DockerNode, hasId, missingVolumeOf, readCandidate } from './node.js'
 import { helperPrefix, logCommandOf, OWN_LABEL, ownName } from './own-containers.js'
 import { type NodeContainers, runIdOf, supervisedState } from './state.js'
 
@@ -56,7 +56,8 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
   function noShellText(address: NodeAddress): string | null {
     if (given.hostPrefix !== undefined) return null
     const { hostLogDirs } = accessTo(address)
-    return noVolumeText(nodeOf(address.broker), hostLogDirs === undefined ? undefined : listOf(hostLogDirs))
+    const givenDirs = hostLogDirs === undefined ? undefined : listOf(hostLogDirs)
+    return missingVolumeOf(nodeOf(address.broker), givenDirs)?.obstacle ?? null
   }
 
   return {

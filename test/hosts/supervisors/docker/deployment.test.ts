@@ -146,7 +146,7 @@ describe('the supervisor', () => {
   ])('takes a directory on no volume for unreadable, and not for empty: %s', async (variable) => {
     replay([copyOf(recorded().b, 'b', 'p', variable)])
     const { supervisor, warnings } = await find()
-    expect(warnings).toEqual([expect.stringContaining('is on no volume')])
+    expect(warnings).toEqual([expect.stringMatching(/is on no volume.*deletes its records.$/)])
     const listing = new Hosts(null, true, null, supervisor).disks().list('broker-72:/var/lib/kafka/data')
     await expect(listing).rejects.toThrow(HostError)
     await expect(listing).rejects.toThrow(/is on no volume.*docker cp.*mount the copy.*compose create/)
