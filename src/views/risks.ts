@@ -8,7 +8,7 @@ import { counted } from '../lib/text/wording.js'
 import type { Document } from './document.js'
 
 export const UNTESTED_STRIMZI_TEXT =
-  "Changes under Strimzi were not run against Strimzi's operator, only checked against its source."
+  'Changes were not run against this version or mode of Strimzi, only with KRaft and Kafka 3.9 to 4.3.'
 
 /** What the RISK column of a dry run calls each code, and what the operator accepts with it. */
 export const RISKS: Readonly<Record<StepRiskCode, { readonly word: string; readonly text: string }>> = {

@@ -15,6 +15,7 @@ import { checkPermissions } from './permissions.js'
 import { routesTo } from './routes.js'
 import { PodSettingsReader } from './settings-reader.js'
 import { strimziClusterOf } from './strimzi-pause.js'
+import { strimziRiskOf } from './strimzi-risk.js'
 import { kubernetesSupervisor } from './supervisor.js'
 import { unnamedNodeOf } from './unnamed-pods.js'
 
@@ -85,7 +86,7 @@ async function deploymentIn(
     ...routesTo([...nodes, ...unnamed], scope, (pod, port) =>
       cluster.forwards.to((pod.id === undefined ? pod : cluster.last(pod.id)).name, port),
     ),
-    supervisor: kubernetesSupervisor(cluster, given, isStrimzi),
+    supervisor: kubernetesSupervisor(cluster, given, strimziRiskOf([...nodes, ...unnamed])),
     checkPermissions: () => checkPermissions(scope, isStrimzi),
   }
 }

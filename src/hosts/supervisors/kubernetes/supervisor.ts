@@ -1,4 +1,5 @@
 import { posix } from 'node:path'
+import type { SupervisorRisk } from '../../../kafka/cluster/supervision.js'
 import type { HostSettings } from '../../../kafka/config/host-settings.js'
 import { hostPath } from '../../../lib/files/host-path.js'
 import { nullIfUnreadable } from '../../files.js'
@@ -21,7 +22,7 @@ import { pauseMarksOf } from './strimzi-pause.js'
 export function kubernetesSupervisor(
   cluster: ClusterReader,
   given: Partial<HostSettings>,
-  isStrimzi: boolean,
+  risk: SupervisorRisk | undefined,
 ): Supervisor {
   const { scope } = cluster
   const has = (broker: number): boolean => cluster.ids.includes(broker)
@@ -43,7 +44,7 @@ export function kubernetesSupervisor(
   return {
     key: keyOf(['kubernetes', scope, cluster.name, given]),
     shellStartMs: ANSWER_MS,
-    ...(isStrimzi && { risk: 'untestedStrimzi' }),
+    ...(risk && { risk }),
     findNodes: async () => cluster.ids.map((broker) => ({ broker, host: cluster.last(broker).name })),
     accessTo,
     holdGivesShell: true,

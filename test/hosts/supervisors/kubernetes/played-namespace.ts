@@ -33,6 +33,7 @@ export interface Scene {
   readonly hasFlux?: boolean
   readonly publishesNotReady?: boolean
   readonly isStrimzi?: boolean
+  readonly podAnnotations?: Readonly<Record<string, string>>
   /** Set if Strimzi confirms no pause until `confirmPause` is called. */
   readonly isReconciling?: boolean
 }
@@ -65,7 +66,10 @@ function podOf(scene: Scene, folder: string, ordinal: number, set = 'kafka') {
   const lastState = { terminated: { exitCode: 1, reason: 'Error', startedAt: new Date(), finishedAt: new Date() } }
   return {
     kind: 'Pod',
-    metadata: metadataOf(name, scene.isStrimzi ? { 'strimzi.io/cluster': 'kafka' } : {}),
+    metadata: {
+      ...metadataOf(name, scene.isStrimzi ? { 'strimzi.io/cluster': 'kafka' } : {}),
+      annotations: scene.podAnnotations,
+    },
     spec: { subdomain: 'nodes', nodeName: 'machine', containers, volumes },
     status: {
       podIP: '127.0.0.1',

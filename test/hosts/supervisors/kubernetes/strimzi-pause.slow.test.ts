@@ -51,3 +51,18 @@ test('the pause is set in a way that Flux does not revert', async () => {
   const { folder } = await holdUnder({ ...BUSY, hasFlux: true }, () => true)
   expect(readFileSync(`${folder}/kafka`, 'utf8')).toContain('"strimzi.io/pause-reconciliation":"true"')
 }, 120_000)
+
+const KRAFT = { KAFKA_NODE_ID: '0', KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_LOG_DIRS: 'DATA' }
+
+test.each([
+  ['3.9.2', 'KRaft', undefined],
+  ['4.3.1', 'KRaft', undefined],
+  ['3.9.2', 'ZooKeeper', 'untestedStrimzi'],
+  ['3.8.1', 'KRaft', 'untestedStrimzi'],
+  ['4.30.0', 'KRaft', 'untestedStrimzi'],
+  ['', 'KRaft', 'untestedStrimzi'],
+])('changes of Kafka "%s" with %s have the risk %s', async (version, mode, risk) => {
+  const podAnnotations = { 'strimzi.io/kafka-version': version }
+  const { find } = playNamespace({ ...BUSY, ...(mode === 'KRaft' && { variables: KRAFT }), podAnnotations })
+  expect((await find()).supervisor.risk).toBe(risk)
+})
