@@ -21,6 +21,13 @@ const ROLE = PERMISSIONS.map(({ group = '', resource, verbs }) => ({
 }))
 const PAUSE = 'strimzi.io/pause-reconciliation'
 
+/** Sets the status as Strimzi's operator does, and returns whether it is paused. */
+async function reconcile(ns: Awaited<ReturnType<typeof testNamespace>>): Promise<boolean> {
+  const isPaused = (await ns.get('kafka/shop')).metadata.annotations?.[PAUSE] === 'true'
+  await ns.setStatus('kafka/shop', { conditions: [{ type: isPaused ? 'ReconciliationPaused' : 'Ready' }] })
+  return isPaused
+}
+
 ownFolder()
 
 /** An operator with the manual's Role, or else the administrator, who may also read nodes. */
@@ -40,12 +47,7 @@ async function operatorOf(ns: Namespace, set: string, isAdmin = false) {
   }
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value)
   const sync = (id = 1) => syncPod(ns, `${set}-${id}`, folder)
-  const run = (id = 1) =>
-    newRun(ns.name, (text) =>
-      text.includes('Strimzi')
-        ? ns.setStatus('kafka/shop', { conditions: [{ type: 'ReconciliationPaused' }] })
-        : sync(id),
-    )
+  const run = (id = 1) => newRun(ns.name, (text) => (text.includes('Strimzi') ? reconcile(ns) : sync(id)))
   const change = async (kind: ChangeKind, id = 1) => (await run(id)).change(kind, id)
   /** Returns the verb of the write after which the run was killed, or null if it has finished without one. */
   async function killAfterWrite(kind: ChangeKind): Promise<string | null> {
@@ -258,7 +260,8 @@ describe('a hold in Kubernetes', () => {
     expect((await recover('--yes')).stderr).toContain('need --accept untestedStrimzi')
     await recover('--yes', '--accept', 'untestedStrimzi', '--read-only')
     expect(await ns.describe()).toEqual(before)
-    await ns.setStatus('kafka/shop', { conditions: [{ type: 'ReconciliationPaused' }] })
-    expect((await recover('--yes', '--accept', 'untestedStrimzi')).stdout).toContain('The holds are in effect')
+    const held = recover('--yes', '--accept', 'untestedStrimzi')
+    await expect.poll(() => reconcile(ns)).toBe(true)
+    expect((await held).stdout).toContain('The holds are in effect')
   })
 })

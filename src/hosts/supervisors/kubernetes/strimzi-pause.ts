@@ -40,20 +40,16 @@ function readKafka(scope: Scope, name: string) {
 export async function pauseStrimzi(editor: PodEditor<Described>): Promise<void> {
   const [{ scope }, name] = [editor, strimziClusterOf(editor.node)]
   if (name === undefined) return
-  const before = (await readKafka(scope, name)).metadata.annotations[PAUSE] ?? ''
-  if (before.toLowerCase() !== 'true')
-    await kubectl(scope, [
-      'annotate',
-      '--overwrite',
-      KAFKAS,
-      name,
-      `${PAUSE}=true`,
-      `${OWN_PAUSE}=${before}`,
-      FIELD_MANAGER,
-    ])
   const isPaused = async () =>
     (await readKafka(scope, name)).status?.conditions?.some(({ type }) => type === 'ReconciliationPaused')
   const text = `Waiting for Strimzi's operator to finish its reconciliation of ${name}, and to pause. That can take 5 minutes. Restarting the operator's pod ends it at once, and an operator that is down has to be started.`
+  const before = (await readKafka(scope, name)).metadata.annotations[PAUSE] ?? ''
+  if (before.toLowerCase() !== 'true') {
+    // After a resume, the status shows the old pause until the next reconciliation ends, and would confirm the new one.
+    await editor.waitFor(async () => ((await isPaused()) ? { text, isActive: true } : null))
+    const pause = [`${PAUSE}=true`, `${OWN_PAUSE}=${before}`]
+    await kubectl(scope, ['annotate', '--overwrite', KAFKAS, name, ...pause, FIELD_MANAGER])
+  }
   let checks = 0
   let needsHelper = false
   await editor.waitFor(async (node) => {

@@ -31,6 +31,8 @@ export interface Scene {
   readonly parsesImages?: boolean
   /** Set if annotations under kubectl's own field managers are reverted. */
   readonly hasFlux?: boolean
+  /** Set if the status still shows a pause that has ended. */
+  readonly showsOldPause?: boolean
   readonly publishesNotReady?: boolean
   readonly isStrimzi?: boolean
   readonly podAnnotations?: Readonly<Record<string, string>>
@@ -100,7 +102,7 @@ export function playNamespace(scene: Scene) {
   const running = `/server.properties\n${scene.running?.replaceAll('DATA', `${folder}/kafka-0-volumes/DATA`)}`
   const files = {
     scene: { log: '', denied: [], ...scene, running, others, pods: pods.map(({ metadata }) => metadata.name) },
-    kafka: { metadata: { annotations: {} }, status: scene.isReconciling ? {} : PAUSED },
+    kafka: { metadata: { annotations: {} }, status: scene.showsOldPause ? PAUSED : {} },
     ...Object.fromEntries(pods.map((pod) => [pod.metadata.name, pod])),
   }
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), JSON.stringify(content))
@@ -114,9 +116,11 @@ export function playNamespace(scene: Scene) {
   })
   return {
     folder,
+    /** Ends the reconciliation, so that the status shows whether a pause is set. */
     confirmPause() {
       const kafka = JSON.parse(readFileSync(join(folder, 'kafka'), 'utf8'))
-      writeFileSync(join(folder, 'paused'), JSON.stringify({ ...kafka, status: PAUSED }))
+      const status = 'strimzi.io/pause-reconciliation' in kafka.metadata.annotations ? PAUSED : {}
+      writeFileSync(join(folder, 'paused'), JSON.stringify({ ...kafka, status }))
       renameSync(join(folder, 'paused'), join(folder, 'kafka'))
     },
     find: (place = 'shop') => findDeployment(place, 'played', {}, async () => null),

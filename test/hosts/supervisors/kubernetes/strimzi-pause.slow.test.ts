@@ -25,7 +25,7 @@ async function holdUnder(scene: Scene, isDue: (text: string, count: number) => b
   onTestFinished(() => hosts.close())
   let [count, beforePause]: [number, string[] | null] = [0, null]
   const progress: Operator['progress'] = (event) => {
-    if (event.type !== 'waiting' || beforePause !== null || !isDue(event.text, ++count)) return
+    if (event.type !== 'waiting' || beforePause?.length || !isDue(event.text, ++count)) return
     beforePause = writes()
     confirmPause()
   }
@@ -45,6 +45,10 @@ test('the disks of a restarting pod are read while Strimzi reconciles, and a new
 test('a serving broker is not changed until Strimzi has paused', async () => {
   const serving = { ...BUSY, running: 'broker.id=0\nzookeeper.connect=zk\nlog.dirs=DATA' }
   expect((await holdUnder(serving, (_, count) => count === 5)).beforePause).toEqual(['annotate kafka'])
+}, 120_000)
+
+test('the status of an ended pause does not confirm a new one', async () => {
+  expect((await holdUnder({ ...BUSY, showsOldPause: true }, () => true)).beforePause).toEqual(['annotate kafka'])
 }, 120_000)
 
 test('the pause is set in a way that Flux does not revert', async () => {
