@@ -335,6 +335,11 @@ function unreadBrokerRule(
   const { snapshot, returned = [] } = reading
   const wasDown = (broker: number): boolean =>
     progress.brokers.some(({ id, state }) => id === broker && state === 'down')
+  // A reading can find a starting broker fenced, or unfenced before it answers. One with a failed directory is fenced without a start.
+  const wasAway = (broker: number): boolean =>
+    wasDown(broker) ||
+    (progress.brokers.some(({ id, state }) => id === broker && state === 'fenced') &&
+      !failedDirs.some((dir) => dir.broker === broker))
   const lacking = (dirs: readonly FailedDir[], others: readonly FailedDir[]): number[] =>
     dirs.filter((dir) => !others.some((other) => isSameDir(dir, other))).map(({ broker }) => broker)
   const isStopped = (broker: number): boolean =>
@@ -352,13 +357,14 @@ function unreadBrokerRule(
     isCalm(reading, failedDirs) && !declarations.some(({ by, phase }) => by === 'operator' && phase !== 'past')
   return ({ id, isUnread, hasTruncated, isRoutineRestart }) => {
     const hasLeft = left.includes(id)
+    const hasRejoined = wasAway(id) && isCountedOn(snapshot.brokers.find((broker) => broker.id === id)?.state)
     const isUp = snapshot.brokers.some((broker) => broker.id === id && broker.state === 'up')
-    const isBack = isUnread && isUp && (wasDown(id) || repaired.includes(id))
+    const isBack = isUnread && (hasRejoined || (isUp && repaired.includes(id)))
     const isDeclared = declarations.some(({ broker, phase }) => broker === id && phase !== 'past')
     const restarts = isRoutine && (isRoutineRestart || (hasLeft && !isUnread)) && !returned.includes(id) && !isDeclared
     const hasOldDisks = !emptied.has(id) && !failedDirs.some(({ broker }) => broker === id)
     const isWhole =
-      isBack && (restarts || (wasDown(id) && !hasTruncated && hasOldDisks && hasFollowedNoOne(id, snapshot, progress)))
+      isBack && (restarts || (hasRejoined && !hasTruncated && hasOldDisks && hasFollowedNoOne(id, snapshot, progress)))
     const hasRunUnread = (hasLeft && returned.includes(id)) || (isUnread && ranUnseen.includes(id))
     return {
       isUnread: hasLeft || (isUnread && !isWhole),
@@ -369,9 +375,11 @@ function unreadBrokerRule(
 }
 
 /** Each of its partitions is offline, or has had no leader but this broker since it was. */
-function hasFollowedNoOne(broker: number, { partitions, brokers }: ClusterSnapshot, progress: Progress): boolean {
+function hasFollowedNoOne(broker: number, snapshot: ClusterSnapshot, progress: Progress): boolean {
+  const { partitions, brokers } = snapshot
   const isFirstUp = brokers.every(({ id, state }) => id === broker || state === 'down')
   if (isFirstUp && lookAt(progress, broker, null)?.logs !== undefined) return true
+  if (isZookeeperBlackout(snapshot)) return false
   return partitions.every((state) => {
     if (!state.replicas.includes(broker) || state.leader === null) return true
     const before = findPartition(progress.partitions, state)?.state

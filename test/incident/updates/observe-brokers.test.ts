@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import { nodeRecordOf } from '../../../src/incident/state/node-records.js'
 import type { Reading } from '../../../src/incident/state/reading.js'
 import { type Incident, NO_PROGRESS } from '../../../src/incident/state/record.js'
 import { ledLastBy, observeBrokers } from '../../../src/incident/updates/observe-brokers.js'
-import { partition } from '../../assessment/repair/night.js'
+import { partition, snapshotOf } from '../../assessment/repair/night.js'
+import { observedNight } from '../../assessment/repair/night-guide.js'
 import { blackoutOf } from '../../assessment/steps/blackout-world.js'
 
 /** A reading of the only node's disks. Each fencing and each unfencing raises the leader epoch, so an even one has a leader. */
@@ -32,3 +34,32 @@ test.each([
   const after = later.reduce((incident, epoch) => observeBrokers(incident, readingAt(epoch), at), declared)
   expect(after.remembered.declarations).toMatchObject([{ phase }])
 })
+
+test.each([['up'], ['unreachable', 'up'], ['fenced', 'up'], ['fenced', 'unreachable', 'up']] as const)(
+  'the return of an unread broker is judged if it is next read as %s',
+  (...states) => {
+    const recordUnder = (leader: number | null) => {
+      const after = ['up', 'down', ...states].reduce<Incident>(
+        (incident, state) => {
+          const partitions = [
+            { ...partition({ replicas: [1, 2] }), leader },
+            { ...partition({}), partition: 9, leader: null, replicas: [3, 4] },
+          ]
+          const snapshot = snapshotOf({
+            brokers: [
+              [1, state as 'up'],
+              [2, 'up'],
+            ],
+            partitions,
+          })
+          return observeBrokers(incident, observedNight(snapshot, []).reading, new Date())
+        },
+        { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS },
+      )
+      const { isUnread = false, hasTruncated = false } = nodeRecordOf(after.progress, 1)
+      return { isUnread, hasTruncated }
+    }
+    expect(recordUnder(null)).toEqual({ isUnread: false, hasTruncated: false })
+    expect(recordUnder(2)).toEqual({ isUnread: true, hasTruncated: true })
+  },
+)
