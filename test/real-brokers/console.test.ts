@@ -87,7 +87,7 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
 
   opened.send('\r')
   await opened.waitFor('3 elected', LIMIT)
-  await opened.waitFor('may have lost more (?): broker')
+  await opened.waitFor('may have lost more (?): the log')
   const after = await state()
   expect(after.map((views) => views.map(({ replicas, leader }) => [replicas, leader]))).toEqual(
     TOPICS.map(({ assignment }) => assignment.map((replicas) => [replicas, 2])),

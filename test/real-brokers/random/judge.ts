@@ -213,7 +213,7 @@ function falseAlarms({
 }: Case): Faults {
   // The statement reaches back to the last partition that it names.
   const isRepeated = ({ 0: words, index, input }: RegExpExecArray): boolean => {
-    const statement = /\S+-\d+ (?:(?!\S-\d)[^.:])*$|\d+ partitions may[^.:]*$/.exec(
+    const statement = /(?:\S+-\d+ (?:(?!\S-\d)[^.:])*|\d+ partitions may[^.:]*)(?:records: )?$/.exec(
       input.slice(Math.max(0, index - 100), index),
     )
     return statement !== null && saidBefore.includes(statement[0] + words)
