@@ -59,7 +59,7 @@ test("the cluster's dynamic default is read in a blackout, and its unclean elect
   await expect.poll(snapshots, { timeout: 30_000 }).toBeGreaterThan(before + 1)
   for (const source of sources) {
     const { exit, stdout } = await status(...source)
-    expect([exit, unwrapped(stdout)]).toEqual([0, expect.stringMatching(/unclean election .* orders-0 .*all is well/)])
+    expect([exit, unwrapped(stdout)]).toEqual([0, expect.stringMatching(/orders-0 .* unclean election .*all is well/)])
     expect((await json(source)).recentUncleanElections).toMatchObject([{ topic: 'orders', partition: 0, leader: 2 }])
   }
 })
