@@ -1,11 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import {
-  diagnoseStart,
-  orderedRemedyChanges,
-  startCheckContextWithoutCluster,
-  withDiagnosis,
-} from '../../disks/inspection/diagnose.js'
-import { inspectDirs } from '../../disks/inspection/inspect-dirs.js'
+import { orderedRemedyChanges, withDiagnosis } from '../../disks/inspection/diagnose.js'
 import { type Inspection, inspectionFileJson } from '../../disks/inspection/inspection.js'
 import { InUseError, openLogDirs, pathsOf, sortOutUnusable } from '../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../hosts/disks.js'
@@ -13,13 +7,14 @@ import { nodeIdIn } from '../../hosts/find-node.js'
 import { UNNAMED_NODE } from '../../hosts/hosts.js'
 import type { LogSources } from '../../hosts/layout.js'
 import { parseRepairCommand } from '../../kafka/config/repair-command.js'
+import { systemClock } from '../../lib/clock.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
-import { startCheckContextFromAssessment } from '../../recovery/drive/inspection/examine.js'
 import { lastFailureOfStoppedBroker } from '../../recovery/drive/inspection/last-failure.js'
 import { readLastStartFromServerLog } from '../../recovery/drive/inspection/read-last-start.js'
+import { readLogDirs } from '../../recovery/drive/inspection/read-log-dirs.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { type InspectionChecks, inspectionHeadline, inspectionReport } from '../../views/inspection.js'
 import { documentText } from '../../views/render.js'
@@ -110,16 +105,13 @@ async function inspected(
     if (!(error instanceof InUseError) || typeof last === 'string' || last?.recovery == null) throw error
     throw new InputFileError(`${error.fact}. ${last.recovery}`)
   })
-  const found = await inspectDirs(dirs, { now: new Date(), stop, ...owner })
-  const expected =
-    assessment === null
-      ? startCheckContextWithoutCluster(found.broker, layout)
-      : startCheckContextFromAssessment(assessment, found.broker, layout)
-  const diagnosis = await diagnoseStart(disks, found, expected, unusable, stop)
+  const open = { disks, dirs, unusable, layout, ...owner }
+  const { inspection, diagnose } = await readLogDirs(assessment, open, { clock: systemClock, stop })
+  const diagnosis = await diagnose()
   const failure = await lastFailureOfStoppedBroker(disks, last, dirs, diagnosis.findings)
   const lastStart = typeof last === 'string' ? `${failure?.text ?? ''} ${last}`.trim() : failure?.text
   return {
-    inspection: { ...withDiagnosis(found, diagnosis), ...(lastStart != null && { lastStart }) },
+    inspection: { ...withDiagnosis(inspection, diagnosis), ...(lastStart != null && { lastStart }) },
     isCompared: diagnosis.isCompared,
     isZookeeperAssumed: diagnosis.isZookeeperAssumed,
     hasFailed: failure?.isStanding === true,

@@ -1,14 +1,7 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import {
-  type DiagnosedFault,
-  diagnoseStart,
-  type StartDiagnosis,
-  startCheckContextWithoutCluster,
-  toStartFault,
-} from '../../../disks/inspection/diagnose.js'
-import { type InspectOptions, inspectDirs } from '../../../disks/inspection/inspect-dirs.js'
+import { type DiagnosedFault, type StartDiagnosis, toStartFault } from '../../../disks/inspection/diagnose.js'
+import type { InspectOptions } from '../../../disks/inspection/inspect-dirs.js'
 import type { InspectedLog, Inspection } from '../../../disks/inspection/inspection.js'
-import type { StartCheckContext } from '../../../disks/inspection/scene.js'
 import { isAnyInUse } from '../../../disks/log-dir/broker-lock.js'
 import {
   type MountedLogDir,
@@ -22,18 +15,17 @@ import type { Disks } from '../../../hosts/disks.js'
 import { unusable } from '../../../hosts/files.js'
 import type { Layout } from '../../../hosts/layout.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
-import { securedRangesOf } from '../../../incident/ledger/ledger.js'
-import { nodeStateOf, votersOf } from '../../../incident/nodes/node-state.js'
+import { nodeStateOf } from '../../../incident/nodes/node-state.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../../incident/state/start-faults.js'
-import { hasRole, isCompacted, isNoBrokerUp, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { hasRole, partitionName } from '../../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../../lib/files/host-path.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { awaitShutdown } from '../../wait/shutdown.js'
-import { withPartitionCount } from '../ports/meter.js'
 import type { StepOutcome } from '../ports/operator.js'
 import { brokerDiskAccess, type StepPortsWithOptionalCluster } from '../ports/performing.js'
 import { compareDiskWithLeaders, type DiskReadResult, startFaultEvents } from './join-inspection.js'
+import { type DiskReadingPorts, type LogDirsReading, readLogDirs } from './read-log-dirs.js'
 
 /** A broker's log directories, on this machine or on its host. */
 export interface DiskExaminationRequest extends Pick<InspectOptions, 'unchanged'> {
@@ -56,42 +48,11 @@ export interface DiskExamination extends Pick<StartDiagnosis, 'writable'> {
   readonly isComplete: boolean
 }
 
-type DiskReadingPorts = Pick<StepPortsWithOptionalCluster, 'clock' | 'stop' | 'inspectedLogs'> &
-  Partial<Pick<StepPortsWithOptionalCluster, 'onEvent'>>
-
 export type DiskExaminationPorts = DiskReadingPorts & Pick<StepPortsWithOptionalCluster, 'cluster' | 'requestTimeoutMs'>
 
 /** False only if the log was read and ends at offset 0. An unreadable log may have records. */
 export function mayHaveRecords({ offsets }: InspectedLog): boolean {
   return offsets?.logEndOffset !== 0
-}
-
-/** Collects what the cluster knows of a broker, to check whether it can start. `layout` is null without access to its host. */
-export function startCheckContextFromAssessment(
-  { reading, incident }: Assessment,
-  broker: number,
-  layout: Layout | null,
-): StartCheckContext {
-  const { snapshot, isLive } = reading
-  const { partitions: watched } = incident.progress
-  const voters = votersOf({ reading, incident })
-  return {
-    broker,
-    layout,
-    clusterId: snapshot.clusterId,
-    partitions: new Map(snapshot.partitions.map((state) => [partitionName(state), state])),
-    hasAllPartitions: isLive,
-    topicConfigs: snapshot.topicConfigs,
-    brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
-    directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
-    quorumEpochs: snapshot.controllers?.history?.epochs ?? new Map(),
-    voters: voters.length === 0 ? null : voters,
-    ranToTheEnd:
-      snapshot.nodes?.some(({ id, isUnfenced, process }) => id === broker && isUnfenced && process === 'stopped') ===
-      true,
-    spare: new Set(),
-    saved: new Map(watched.map((one) => [partitionName(one), securedRangesOf(one, reading.missingFolders)])),
-  }
 }
 
 async function findUsableLogDirs(broker: number, disks: Disks, logDir: string | null): Promise<DiskExaminationRequest> {
@@ -162,45 +123,23 @@ export async function faultsWithoutCluster(
   ports: DiskReadingPorts,
 ): Promise<readonly DiagnosedFault[]> {
   const { diagnose } = await readStoppedDisks(null, await findUsableLogDirs(broker, disks, null), ports)
-  return (await diagnose(new Set())).findings
+  return (await diagnose()).findings
 }
 
 function isOnHost({ mounts }: DiskExaminationRequest): boolean {
   return mounts.some((path) => parseHostPath(path) !== null)
 }
 
-/** Reads the directories. Their diagnosis is a second call, since it depends on which of the logs that were read are spare. */
 async function readStoppedDisks(
   assessment: Assessment | null,
   request: DiskExaminationRequest,
   ports: DiskReadingPorts,
-) {
+): Promise<LogDirsReading & { readonly dirs: readonly MountedLogDir[]; readonly layout: Layout | null }> {
   const { broker, mounts, disks, unusable = [], unchanged } = request
-  const snapshot = assessment?.reading.snapshot
-  const { clock, stop } = ports
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
   const layout = isOnHost(request) ? await disks.layoutOf(broker) : null
-  const options: InspectOptions = {
-    config: layout?.config ?? null,
-    now: clock.now(),
-    broker,
-    isCompacted: (topic) => isCompacted(snapshot?.topicConfigs.get(topic)),
-    unchanged,
-    stop,
-  }
-  const cache = isOnHost(request) && snapshot && isNoBrokerUp(snapshot) ? ports.inspectedLogs : undefined
-  const inspection = await withPartitionCount(
-    ports.onEvent,
-    'read disk',
-    (onCount) => cache?.inspect(dirs, { ...options, onCount }) ?? inspectDirs(dirs, { ...options, onCount }),
-  )
-  const expected =
-    assessment === null
-      ? startCheckContextWithoutCluster(broker, layout)
-      : startCheckContextFromAssessment(assessment, broker, layout)
-  const diagnose = (spare: StartCheckContext['spare']) =>
-    diagnoseStart(disks, inspection, { ...expected, spare }, unusable, stop)
-  return { dirs, layout, inspection, diagnose }
+  const reading = await readLogDirs(assessment, { disks, dirs, unusable, layout, broker, unchanged }, ports)
+  return { ...reading, dirs, layout }
 }
 
 async function examineStoppedDisks(

@@ -1,0 +1,94 @@
+import type { Assessment } from '../../../assessment/assessment.js'
+import {
+  diagnoseStart,
+  type StartDiagnosis,
+  startCheckContextWithoutCluster,
+} from '../../../disks/inspection/diagnose.js'
+import { type InspectOptions, inspectDirs } from '../../../disks/inspection/inspect-dirs.js'
+import type { Inspection } from '../../../disks/inspection/inspection.js'
+import type { StartCheckContext } from '../../../disks/inspection/scene.js'
+import type { MountedLogDir, UnusableDir } from '../../../disks/log-dir/mounted-log-dir.js'
+import type { Disks } from '../../../hosts/disks.js'
+import type { Layout } from '../../../hosts/layout.js'
+import { securedRangesOf } from '../../../incident/ledger/ledger.js'
+import { votersOf } from '../../../incident/nodes/node-state.js'
+import { isCompacted, isNoBrokerUp, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { withPartitionCount } from '../ports/meter.js'
+import type { StepPortsWithOptionalCluster } from '../ports/performing.js'
+
+/** The open log directories of a node that does not run. */
+interface OpenLogDirs extends Pick<InspectOptions, 'broker' | 'unchanged'> {
+  readonly disks: Disks
+  readonly dirs: readonly MountedLogDir[]
+  /** The configured directories that cannot be listed, and are therefore left out of `dirs`. */
+  readonly unusable: readonly UnusableDir[]
+  /** Null if the directories are not on the node's host. */
+  readonly layout: Layout | null
+}
+
+export interface LogDirsReading {
+  readonly inspection: Inspection
+  /** The diagnosis is a second call, since it depends on which of the logs that were read are spare. */
+  diagnose(spare?: StartCheckContext['spare']): Promise<StartDiagnosis>
+}
+
+export type DiskReadingPorts = Pick<StepPortsWithOptionalCluster, 'clock' | 'stop' | 'inspectedLogs'> &
+  Partial<Pick<StepPortsWithOptionalCluster, 'onEvent'>>
+
+/** Reads the directories for a step or for the command `inspect`. `assessment` is null if nothing is known of the cluster. */
+export async function readLogDirs(
+  assessment: Assessment | null,
+  { disks, dirs, unusable, layout, ...wanted }: OpenLogDirs,
+  { clock, stop, inspectedLogs, onEvent }: DiskReadingPorts,
+): Promise<LogDirsReading> {
+  const snapshot = assessment?.reading.snapshot
+  const options: InspectOptions = {
+    ...wanted,
+    config: layout?.config ?? null,
+    now: clock.now(),
+    isCompacted: (topic) => isCompacted(snapshot?.topicConfigs.get(topic)),
+    stop,
+  }
+  const cache = layout !== null && snapshot && isNoBrokerUp(snapshot) ? inspectedLogs : undefined
+  const inspection = await withPartitionCount(
+    onEvent,
+    'read disk',
+    (onCount) => cache?.inspect(dirs, { ...options, onCount }) ?? inspectDirs(dirs, { ...options, onCount }),
+  )
+  const expected =
+    assessment === null
+      ? startCheckContextWithoutCluster(inspection.broker, layout)
+      : startCheckContextFromAssessment(assessment, inspection.broker, layout)
+  return {
+    inspection,
+    diagnose: (spare = new Set()) => diagnoseStart(disks, inspection, { ...expected, spare }, unusable, stop),
+  }
+}
+
+/** Collects what the cluster knows of a broker, to check whether it can start. `layout` is null without access to its host. */
+function startCheckContextFromAssessment(
+  { reading, incident }: Assessment,
+  broker: number,
+  layout: Layout | null,
+): StartCheckContext {
+  const { snapshot, isLive } = reading
+  const { partitions: watched } = incident.progress
+  const voters = votersOf({ reading, incident })
+  return {
+    broker,
+    layout,
+    clusterId: snapshot.clusterId,
+    partitions: new Map(snapshot.partitions.map((state) => [partitionName(state), state])),
+    hasAllPartitions: isLive,
+    topicConfigs: snapshot.topicConfigs,
+    brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
+    directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
+    quorumEpochs: snapshot.controllers?.history?.epochs ?? new Map(),
+    voters: voters.length === 0 ? null : voters,
+    ranToTheEnd:
+      snapshot.nodes?.some(({ id, isUnfenced, process }) => id === broker && isUnfenced && process === 'stopped') ===
+      true,
+    spare: new Set(),
+    saved: new Map(watched.map((one) => [partitionName(one), securedRangesOf(one, reading.missingFolders)])),
+  }
+}
