@@ -88,8 +88,8 @@ export function logDirsOf({ container, values }: Omit<Candidate, 'id'>): string[
 interface MissingVolume {
   /** For every command, since the node may be healthy. */
   readonly warning: string
-  /** For a command that needs its disks, with the way to them. */
-  readonly obstacle: string
+  /** For a command that needs its disks, with the way to them. Absent if the warning says all there is. */
+  readonly obstacle?: string
 }
 
 /** Null if all log directories are on volumes. */
@@ -97,15 +97,15 @@ export function missingVolumeOf(node: DockerNode, givenDirs?: readonly string[])
   const { container } = node
   const dir = (givenDirs ?? logDirsOf(node)).find((one) => storageOf(container, one) !== 'volume')
   if (dir === undefined) return null
-  const told = (warning: string, obstacle = warning): MissingVolume => ({ warning, obstacle })
   if (givenDirs === undefined && node.hasGuessedDirs)
-    return told(
-      `The log directories of container ${container.name} are not known. Give --server-properties, with the path inside it.`,
-    )
+    return {
+      warning: `The log directories of container ${container.name} are not known. Give --server-properties, with the path inside it.`,
+    }
   const fact = `${dir} of container ${container.name} is on no volume, so this program cannot read it`
-  if (storageOf(container, dir) === 'memory') return told(`${fact}. It is in memory, and a stop deletes its records.`)
-  return told(
-    `${fact}. Removing or recreating the container deletes its records.`,
-    `${fact}. While the container is stopped, run "docker cp ${container.name}:${dir} broker-${node.id}". Only then mount the copy at that path, and run "docker compose create" and recover.`,
-  )
+  if (storageOf(container, dir) === 'memory')
+    return { warning: `${fact}. It is in memory, and a stop deletes its records.` }
+  return {
+    warning: `${fact}. Removing or recreating the container deletes its records.`,
+    obstacle: `${fact}. While the container is stopped, run "docker cp ${container.name}:${dir} broker-${node.id}". Only then mount the copy at that path, and run "docker compose create" and recover.`,
+  }
 }

@@ -57,7 +57,8 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
     if (given.hostPrefix !== undefined) return null
     const { hostLogDirs } = accessTo(address)
     const givenDirs = hostLogDirs === undefined ? undefined : listOf(hostLogDirs)
-    return missingVolumeOf(nodeOf(address.broker), givenDirs)?.obstacle ?? null
+    const missing = missingVolumeOf(nodeOf(address.broker), givenDirs)
+    return missing && (missing.obstacle ?? missing.warning)
   }
 
   return {
