@@ -25,7 +25,7 @@ import { NO_TOPICS } from './new-cluster.js'
 import { allIsWellText, shownOutcomeLines } from './outcome.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } from './service.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
-import { allSupervisedSentences, supervisedSummary } from './supervised-nodes.js'
+import { allSupervisedSentences, exitSentences, supervisedSummary } from './supervised-nodes.js'
 import { voterLines, votersText } from './voters.js'
 
 export interface ScreenOptions {
@@ -180,11 +180,11 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
 }
 
-/** While there are steps, they deal with the restarts and marks, and need the room. */
+/** While there are steps, they deal with the restarts and marks, and need the room. No step quotes the cause of an exit. */
 function nodesText({ reading, steps }: Assessment, hint: string): string {
   if (steps.length === 0) return allSupervisedSentences(reading).join(' ')
   const summary = supervisedSummary(reading)
-  return summary && summary + hint
+  return [...exitSentences(reading), summary && summary + hint].filter(Boolean).join(' ')
 }
 
 /** The partitions if their names fit into one line of `room` columns. Otherwise as many topics as fit, the worst first. */

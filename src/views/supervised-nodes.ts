@@ -25,17 +25,34 @@ export function supervisedLabel({ restarts = null, marks = [], hang }: Partial<S
   ].join(', ')
 }
 
-/** A node's restarts with their cause, and its marks with the way to undo each. */
+/** A node's exit or restarts with their cause, and its marks with the way to undo each. */
 export function supervisedSentences(
   id: number,
-  { restarts = null, marks = [], obstacle, hang }: Partial<SupervisedNode> = {},
+  { restarts = null, marks = [], obstacle, hang, failure }: Partial<SupervisedNode> = {},
 ): string[] {
   return [
     ...(hang === undefined ? [] : [`Node ${id} hangs. ${hang}`]),
+    ...(failure === undefined ? [] : [exitText([id], failure)]),
     ...(restarts === null ? [] : [restartsText(id, restarts)]),
     ...(obstacle === undefined ? [] : [obstacle]),
     ...marks.map((mark) => markSentences(`Node ${id}`, mark)),
   ]
+}
+
+function exitText(ids: readonly number[], failure: string): string {
+  return `${ids.length === 1 ? `Node ${ids[0]} has` : `Nodes ${ids.join(', ')} have`} exited. ${failure}`
+}
+
+/** Why nodes have exited. Nodes with the same cause share their sentences. */
+export function exitSentences({ supervised }: Reading): string[] {
+  return [...groupBy([...(supervised ?? [])], ([, { failure }]) => failure ?? '')].flatMap(([failure, nodes]) =>
+    failure === ''
+      ? []
+      : exitText(
+          nodes.map(([id]) => id),
+          failure,
+        ),
+  )
 }
 
 export function markSentences(subject: string, { kind, undo }: NodeMark): string {

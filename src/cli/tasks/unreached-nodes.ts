@@ -1,14 +1,11 @@
 import type { Disks } from '../../hosts/disks.js'
-import type { Files } from '../../hosts/files.js'
 import { type Hosts, localDisks } from '../../hosts/hosts.js'
-import type { LogSources } from '../../hosts/layout.js'
 import type { Supervisor } from '../../hosts/supervisor.js'
 import type { UnnamedNode } from '../../hosts/supervisors/deployment.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
-import { markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
 import { answeredWithin } from '../../lib/deadline.js'
-import { failureWithExit } from '../../recovery/drive/inspection/last-failure.js'
+import { failureOfStoppedNode } from '../../recovery/drive/inspection/last-failure.js'
 import { readLastStartFromServerLog } from '../../recovery/drive/inspection/read-last-start.js'
 import { readMarkedNodes } from '../../recovery/drive/nodes/release-holds.js'
 import { RestartTracker } from '../../recovery/supervision/restart-tracker.js'
@@ -18,11 +15,7 @@ import { markSentences, releaseRisks, supervisedSentences } from '../../views/su
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
 
-interface DescribedNode extends Partial<SupervisedNode> {
-  readonly broker: number
-  /** Why it has exited, if nothing restarts it. */
-  readonly failure?: string
-}
+type DescribedNode = Partial<SupervisedNode> & { readonly broker: number }
 
 /** Says why each node is down, where neither a broker nor a disk gives an assessment, as when every pod is in a crash loop. */
 export async function noteUnreachedNodes({ output, interruption }: CommandContext, hosts: Hosts): Promise<void> {
@@ -37,21 +30,7 @@ export async function noteUnreachedNodes({ output, interruption }: CommandContex
 }
 
 async function describeNode(disks: Disks, broker: number): Promise<DescribedNode> {
-  const sighting = await sightNode(disks, broker, false)
-  const node = { broker, ...new RestartTracker().after(sighting, Date.now(), null) }
-  // The restarts of a node have their cause already, and a hold has ended its last run by itself.
-  if (sighting.state?.phase !== 'stopped' || markOf(node, 'held')) return node
-  const failure = await lastFailureText(disks, await disks.logSourcesOf(broker), sighting.state)
-  return { ...node, ...(failure !== undefined && { failure }) }
-}
-
-async function lastFailureText(
-  files: Files,
-  log: LogSources,
-  { lastExit }: SupervisedState,
-): Promise<string | undefined> {
-  const last = await readLastStartFromServerLog(files, log)
-  return failureWithExit(typeof last === 'string' ? null : (last?.failureIfRetried ?? null), lastExit)?.text
+  return { broker, ...new RestartTracker().after(await sightNode(disks, broker, false), Date.now(), null) }
 }
 
 /** Prints the commands that undo what a run leaves behind when it ends with this error. */
@@ -71,10 +50,7 @@ export async function noteHolds(
 }
 
 function noteNodes(output: Output, nodes: readonly DescribedNode[]): void {
-  const described = nodes.flatMap((node) => [
-    ...(node.failure === undefined ? [] : [`Node ${node.broker} has exited. ${node.failure}`]),
-    ...supervisedSentences(node.broker, node),
-  ])
+  const described = nodes.flatMap((node) => supervisedSentences(node.broker, node))
   for (const sentence of [...described, ...releaseRisks(nodes)]) output.note(sentence)
 }
 
@@ -84,10 +60,12 @@ export async function noteUnnamedNodes(
   nodes: readonly UnnamedNode[],
 ): Promise<void> {
   const described = nodes.map(async ({ state, logCommand, wayOn }) => {
-    const failure = await lastFailureText(localDisks, { serverLog: null, logCommand }, state)
+    const last = await readLastStartFromServerLog(localDisks, { serverLog: null, logCommand })
+    // Such a node is in a crash loop, so its log may end with a start that is still under way.
+    const { failure } = await failureOfStoppedNode(localDisks, undefined, state, last, true)
     return [
       `warning: Nothing shows the node id of ${state.name}.`,
-      failure,
+      failure?.text,
       state.obstacle,
       typeof wayOn === 'string' ? wayOn : 'The command recover offers to hold it, and then reads the id on its disk.',
       ...state.marks.map((mark) => markSentences('It', mark)),

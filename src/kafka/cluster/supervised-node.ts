@@ -28,6 +28,8 @@ export interface SupervisedNode extends Pick<SupervisedState, 'marks' | 'obstacl
   readonly isLoading?: true
   /** Its last start has only just failed, and nothing shows whether an unknown supervisor will try again. */
   readonly hasJustFailed?: true
+  /** Why its process has failed, in sentences, if its supervisor leaves it stopped and no hold has stopped it. */
+  readonly failure?: string
   /** A sentence with the host's proof that the process cannot serve. That it does not answer this machine is no proof. */
   readonly hang?: string
 }

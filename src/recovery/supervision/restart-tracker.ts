@@ -66,6 +66,7 @@ export class RestartTracker {
       restarts: this.#last,
       ...(sighting.isLoading && { isLoading: true as const }),
       ...(hasJustFailed && { hasJustFailed }),
+      ...(sighting.failure !== undefined && { failure: sighting.failure }),
       ...(sighting.hang !== undefined && { hang: sighting.hang }),
     } as const
     if (obstacle === undefined) return node

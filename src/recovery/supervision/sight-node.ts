@@ -7,8 +7,9 @@ import { hangOnHost, SUSPENDED_TEXT } from '../../hosts/hung-process.js'
 import { activityOn, processStatIn } from '../../hosts/process-activity.js'
 import { pathWord } from '../../hosts/shell.js'
 import type { NodeProcess } from '../../kafka/cluster/nodes.js'
-import type { SupervisedState } from '../../kafka/cluster/supervision.js'
-import { readServerLogEnd } from '../drive/inspection/read-last-start.js'
+import { markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
+import { failureOfStoppedNode } from '../drive/inspection/last-failure.js'
+import { readLastStartFromServerLog, readServerLogEnd } from '../drive/inspection/read-last-start.js'
 
 /** What a node's supervisor and its host show at one moment. */
 export interface NodeSighting {
@@ -26,6 +27,8 @@ export interface NodeSighting {
   readonly isLoading?: boolean
   /** The last failure in a log that marks no starts. Its age is unknown, so it is no evidence of a loop. */
   readonly undatedFailure?: StartFailure | null
+  /** As in `SupervisedNode`. */
+  readonly failure?: string
   /** How long ago its server log was written, by the host's clock. Null if that is unknown. */
   readonly logAgeMs: number | null
 }
@@ -69,7 +72,15 @@ export async function sightNode(disks: Disks, node: number, isServing: boolean):
     run !== null || isRestarted || state.phase === 'restarting'
       ? await readProgress(disks, node).catch(nullIfUnreadable)
       : null
-  return { state, marks, run, ...NOTHING_READ, ...progress }
+  // The restarts of a node have their cause already, and a hold has ended its last run by itself.
+  const hasExited = state.phase === 'stopped' && markOf(state, 'held') === null
+  const failure = hasExited ? await readFailure(disks, node, state).catch(nullIfUnreadable) : null
+  return { state, marks, run, ...NOTHING_READ, ...progress, ...(failure !== null && { failure: failure.text }) }
+}
+
+async function readFailure(disks: Disks, node: number, state: SupervisedState): Promise<StartFailure | null> {
+  const last = await readLastStartFromServerLog(disks, await disks.logSourcesOf(node))
+  return (await failureOfStoppedNode(disks, node, state, last)).failure
 }
 
 /** The locks are read first, so that the log has the entries of the process that holds them. */

@@ -5,7 +5,7 @@ import type { StartFailure } from '../../../disks/inspection/start-failure.js'
 import type { Disks } from '../../../hosts/disks.js'
 import { nullIfUnreadable, unusable } from '../../../hosts/files.js'
 import { failedExitText } from '../../../kafka/cluster/node-exit.js'
-import { markOf, type NodeExit } from '../../../kafka/cluster/supervision.js'
+import { markOf, type NodeExit, type SupervisedState } from '../../../kafka/cluster/supervision.js'
 import { parseHostPath, pathOnHost } from '../../../lib/files/host-path.js'
 
 export interface LastFailure {
@@ -35,26 +35,37 @@ export function failureWithExit(logged: StartFailure | null, exit: NodeExit | nu
 }
 
 /**
- * Weighs the last failure of a stopped broker against what its log directories show now.
- * @param wasHeld whether a step has ended its restarts. A stop command leaves no mark that would show this.
+ * Finds why a stopped node's last process failed, from its log and from its supervisor's last exit.
+ * @param wasLooping whether it was being restarted until now. A step's stop command leaves no mark that would show this.
  */
+export async function failureOfStoppedNode(
+  disks: Disks,
+  broker: number | undefined,
+  state: SupervisedState | null,
+  last: LastBrokerStart | string | null,
+  wasLooping = false,
+): Promise<{ readonly logged: StartFailure | null; readonly failure: StartFailure | null }> {
+  const log = typeof last === 'string' ? null : last
+  // In a crash loop, the log may end with one more start, which is under way or was interrupted by the hold.
+  const isRetried = wasLooping || state?.phase === 'running' || markOf(state, 'held') !== null
+  const exit = state?.lastExit ?? null
+  const isOutdated = !isRetried && broker !== undefined && (await hasRunSince(disks, broker, exit))
+  const inLoop = markOf(state, 'controllerOnly') === null ? log?.failureIfRetried : log?.failureBeforeController
+  const logged = (isRetried ? inLoop : log?.failureIfStopped) ?? null
+  return { logged, failure: failureWithExit(logged, isOutdated ? null : exit) }
+}
+
+/** Weighs the last failure of a stopped broker against what its log directories show now. */
 export async function lastFailureOfStoppedBroker(
   disks: Disks,
   last: LastBrokerStart | string | null,
   dirs: readonly { readonly path: string }[],
   findings: readonly DiagnosedFault[],
-  wasHeld = false,
+  wasLooping = false,
 ): Promise<LastFailure | null> {
   const broker = parseHostPath(dirs[0]?.path ?? '')?.broker
   const state = broker === undefined ? null : await disks.stateOf(broker).catch(nullIfUnreadable)
-  const log = typeof last === 'string' ? null : last
-  // In a crash loop, the log may end with one more start, which is under way or was interrupted by the hold.
-  const isRetried = wasHeld || state?.phase === 'running' || markOf(state, 'held') !== null
-  const exit = state?.lastExit ?? null
-  const isOutdated = !isRetried && broker !== undefined && (await hasRunSince(disks, broker, exit))
-  const inLoop = markOf(state, 'controllerOnly') === null ? log?.failureIfRetried : log?.failureBeforeController
-  const logged = (isRetried ? inLoop : log?.failureIfStopped) ?? null
-  const failure = failureWithExit(logged, isOutdated ? null : exit)
+  const { logged, failure } = await failureOfStoppedNode(disks, broker, state, last, wasLooping)
   if (failure === null) return null
   const { text, scope } = failure
   if (scope === 'quorum' && findings.some(({ code }) => code === 'noVoters'))
@@ -71,7 +82,7 @@ export async function lastFailureOfStoppedBroker(
 
 async function hasRunSince(disks: Disks, broker: number, exit: NodeExit | null): Promise<boolean> {
   if (exit?.at == null) return false
-  const { serverLog } = await disks.layoutOf(broker)
+  const { serverLog } = await disks.logSourcesOf(broker)
   const info = serverLog === null ? null : await disks.stat(serverLog).catch(unusable)
   return (info?.modifiedAt ?? 0) > exit.at.getTime() / 1000 + LATER_RUN_SECONDS
 }

@@ -86,6 +86,26 @@ test("a service with a vendor's command and no id is no second cluster", async (
   expect(await findDeployment('shop', {}, async () => null)).toMatchObject({ name: 'shop', containers: ['kafka'] })
 })
 
+const logs = [
+  '[2020-01-01 00:00:00,000] INFO [BrokerServer id=1] Transition from SHUTDOWN to STARTING (kafka.server.BrokerServer)',
+  '[2020-01-01 00:00:00,000] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)',
+  'java.lang.IllegalStateException: a cause of our own',
+].join('\n')
+
+test('the cause of an exit is also shown while other brokers answer', async () => {
+  const { simulator, server } = await played(loadNamedScenario('failed-directory'))
+  const id = 2
+  await simulator.apply({ brokerDown: id })
+  const node = container('kafka', '/etc/kafka/docker/run', `KAFKA_NODE_ID=${id}`)
+  replay([{ ...node, State: { ...node.State, Running: false, Status: 'exited' } }], { logs })
+  const status = async (...words: string[]) =>
+    (await recovery('status', '--docker', 'shop', ...server, ...words)).stdout
+  expect(unwrapped(await status())).toMatch(new RegExp(`Node ${id} has exited\\. .*a cause of our own`))
+  expect(JSON.parse(await status('--json')).supervised).toMatchObject([
+    { id, cause: expect.stringContaining('a cause of our own') },
+  ])
+})
+
 const SET_UP = [
   'KAFKA_HOME=/nonexistent',
   'KAFKA_ZOOKEEPER_CONNECT=zk.invalid:2181',
@@ -101,11 +121,6 @@ test.each([
   'the cause of a crash is shown, with and without a restart policy, although %s',
   async (_, name, command, variables) => {
     const node = container('kafka', command, ...variables)
-    const logs = [
-      '[2020-01-01 00:00:00,000] INFO [BrokerServer id=1] Transition from SHUTDOWN to STARTING (kafka.server.BrokerServer)',
-      '[2020-01-01 00:00:00,000] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)',
-      'java.lang.IllegalStateException: a cause of our own',
-    ].join('\n')
     for (const Status of ['restarting', 'exited']) {
       replay([{ ...node, State: { ...node.State, Running: Status === 'restarting', Status } }], { logs })
       expect(unwrapped((await recovery('status', '--docker', name)).stderr), Status).toContain('a cause of our own')

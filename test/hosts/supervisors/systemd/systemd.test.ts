@@ -109,7 +109,7 @@ test.each([
   const disks = {
     ...localDisks,
     stateOf: async () => state,
-    layoutOf: async () => ({ serverLog: null }),
+    logSourcesOf: async () => ({ serverLog: null }),
   } as unknown as Disks
   const failure = await lastFailureOfStoppedBroker(disks, lastStartInServerLog(log), [{ path: 'broker-1:/data' }], [])
   expect(failure?.text ?? 'none').toMatch(text)
