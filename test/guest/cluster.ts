@@ -19,8 +19,8 @@ const ASSIGNMENT = [
 /** The clients write two records a second to each partition. */
 const SLOWDOWN = 25
 
-async function ask<R extends AnyRpc>(node: number, rpc: R, body: RequestInput<R>): Promise<ResponseOf<R>> {
-  const client = await WireClient.connect(clientPort(node))
+async function ask<R extends AnyRpc>(port: number, rpc: R, body: RequestInput<R>): Promise<ResponseOf<R>> {
+  const client = await WireClient.connect(port)
   try {
     return await client.send(rpc, commonVersion(await client.versions(), rpc)!, body)
   } finally {
@@ -32,7 +32,7 @@ async function ask<R extends AnyRpc>(node: number, rpc: R, body: RequestInput<R>
 export async function untilHealthy(deadlineMs = PATIENTLY.deadlineMs): Promise<void> {
   for (const node of NODES) {
     const probe = async () => {
-      const { brokers, topics } = await ask(node, Metadata, { topics: null })
+      const { brokers, topics } = await ask(clientPort(node), Metadata, { topics: null })
       const degraded = topics.filter(({ partitions }) =>
         partitions.some(({ leaderId, isrNodes }) => leaderId < 0 || isrNodes.length < NODES.length),
       )
@@ -45,7 +45,7 @@ export async function untilHealthy(deadlineMs = PATIENTLY.deadlineMs): Promise<v
 type Partition = ResponseOf<typeof Metadata>['topics'][number]['partitions'][number]
 
 async function describePartition(topic: string, partition: number): Promise<Partition> {
-  const { topics } = await ask(1, Metadata, { topics: [{ name: topic }] })
+  const { topics } = await ask(clientPort(1), Metadata, { topics: [{ name: topic }] })
   return topics[0]!.partitions.find(({ partitionIndex }) => partitionIndex === partition)!
 }
 
@@ -64,10 +64,15 @@ export async function untilPartition(
 
 export async function consume(topic: string, partition: number): Promise<StoredRecord[]> {
   const { leaderId } = await describePartition(topic, partition)
+  return readLog(clientPort(leaderId), topic, partition)
+}
+
+/** Reads a partition from its leader, which listens on this port of loopback. */
+export async function readLog(port: number, topic: string, partition: number): Promise<StoredRecord[]> {
   const found: StoredRecord[] = []
   for (;;) {
     const fetchOffset = BigInt((found.at(-1)?.offset ?? -1) + 1)
-    const { responses } = await ask(leaderId, FetchRecords, {
+    const { responses } = await ask(port, FetchRecords, {
       maxWaitMs: 0,
       minBytes: 0,
       topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: 1_000_000 }] }],
@@ -83,7 +88,7 @@ export async function consume(topic: string, partition: number): Promise<StoredR
 export async function startClients(name: string, settings: Settings = {}): Promise<LiveLoad> {
   const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }))
   const assignments = ASSIGNMENT.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
-  const { topics } = await ask(1, CreateTopics, {
+  const { topics } = await ask(clientPort(1), CreateTopics, {
     topics: [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs }],
   })
   if (topics[0]!.errorCode !== 0) throw new Error(`creating ${name} failed: ${topics[0]!.errorMessage}`)

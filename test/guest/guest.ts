@@ -17,11 +17,16 @@ export const GUEST_PATH = `${join(RUN_FOLDER, 'bin')}:${process.env.PATH}`
 /** How to wait for something in the guest. Each look takes processor time from it. */
 export const PATIENTLY = { deadlineMs: 600_000, everyMs: 3_000 }
 
+/** The folder `libs`, which has that version's jars. */
+export async function librariesOf(version: string): Promise<string> {
+  const [, jars = ''] = (await kafkaJars(version)).classpath.split(':')
+  return dirname(jars)
+}
+
 /** Builds and boots the guest, unless it runs. Returns whether it ran already. */
 export async function bootGuest(): Promise<boolean> {
   const { failed } = await execa(SCRIPT, ['runs', CACHE], { reject: false })
-  const [, jars = ''] = (await kafkaJars(KAFKA_VERSION)).classpath.split(':')
-  await execa(SCRIPT, ['up', CACHE, dirname(jars)], { stdout: 'inherit' })
+  await execa(SCRIPT, ['up', CACHE, await librariesOf(KAFKA_VERSION)], { stdout: 'inherit' })
   return !failed
 }
 

@@ -10,6 +10,7 @@ import { NODES } from './nodes.js'
 /** Runs the program outside the guest. A test takes minutes, so its output goes to a file as it comes. */
 export class Operator {
   readonly folder: string
+  private home = ''
 
   constructor(
     private readonly deployment: Deployment,
@@ -31,12 +32,21 @@ export class Operator {
 
   /** Each run has a fresh state folder. */
   run(...command: readonly string[]) {
+    this.home = mkdtempSync(join(this.folder, 'state-'))
+    return this.launch(command)
+  }
+
+  /** The incident summary of the last run, as JSON. */
+  async summary(): Promise<unknown> {
+    return JSON.parse((await this.launch(['incident', 'show', '--json'])).stdout)
+  }
+
+  private launch(command: readonly string[]) {
     const args = [...command, ...this.deployment.options]
-    const home = mkdtempSync(join(this.folder, 'state-'))
     this.note(`$ kafka-recovery ${args.join(' ')}`)
     const program = execa(process.execPath, [bin('kafka-recovery'), ...args], {
       cwd: this.deployment.folder,
-      env: { PATH: GUEST_PATH, KAFKA_RECOVERY_HOME: home, KAFKA_RECOVERY_HOLD_MS: undefined },
+      env: { PATH: GUEST_PATH, KAFKA_RECOVERY_HOME: this.home, KAFKA_RECOVERY_HOLD_MS: undefined },
       stdin: 'ignore',
       all: true,
       reject: false,
@@ -46,9 +56,11 @@ export class Operator {
     return program
   }
 
-  async succeed(...command: readonly string[]): Promise<void> {
-    const { exitCode, all } = await this.run(...command)
+  async succeed(...command: readonly string[]) {
+    const result = await this.run(...command)
+    const { exitCode, all } = result
     this.note(`The exit code is ${exitCode}.`)
     expect(exitCode, all).toBe(0)
+    return result
   }
 }
