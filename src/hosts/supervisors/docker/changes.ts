@@ -1,5 +1,6 @@
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { nullIfUnreadable } from '../../files.js'
+import { listOf } from '../../layout.js'
 import { type Argv, type ChangeContext, type ChangeKind, type NodeChange, SIGNAL_AGAIN_MS } from '../../supervisor.js'
 import { docker } from './client.js'
 import { type Container, storageOf } from './container.js'
@@ -23,7 +24,7 @@ export function planChange(
     if (refusal !== null) throw new InputFileError(`${refusal}.`)
     await CHANGES[kind](now, context)
   }
-  return refusalOf(kind, node) ?? { ...previewOf(kind, node.container, isControllerOnly), perform }
+  return refusalOf(kind, node) ?? { ...previewOf(kind, node, isControllerOnly), perform }
 }
 
 function refusalOf(kind: ChangeKind, node: DockerNode): string | null {
@@ -38,19 +39,29 @@ function refusalOf(kind: ChangeKind, node: DockerNode): string | null {
   return `${lacking} of container ${container.name} is on no volume, so no other container can run its controller`
 }
 
-function previewOf(kind: ChangeKind, container: Container, isControllerOnly: boolean): Omit<NodeChange, 'perform'> {
+function previewOf(
+  kind: ChangeKind,
+  { container, values }: DockerNode,
+  isControllerOnly: boolean,
+): Omit<NodeChange, 'perform'> {
   const { name } = container
   const [marker, twin] = [ownName(container, 'hold'), ownName(container, 'controller')]
   const held = `The restart policy of ${name} is "no" until its start. The marker container ${marker} records the old policy.`
   const released = `If ${name} is held, its restart policy is restored.`
-  const twinRemoved = `If the temporary container ${twin} exists, it is stopped and removed.`
+  const roles = listOf(values.get('process.roles'))
+  const ifCombined = (note: string): string[] =>
+    roles.includes('broker') && roles.includes('controller') ? [note] : []
+  const twinRemoved = ifCombined(`If the temporary container ${twin} exists, it is stopped and removed.`)
   const twinCreated = `The temporary container ${twin} is created with the image, volumes and network names of ${name}, and the controller role only.`
   const previews: Record<ChangeKind, Omit<NodeChange, 'perform'>> = {
-    hold: { argv: stopCommand({ name: isControllerOnly ? twin : name }), notes: [held, twinRemoved] },
-    release: { argv: ['docker', 'rm', marker], notes: [released, `If ${twin} has stopped, it is removed.`] },
-    start: { argv: ['docker', 'start', name], notes: [released, twinRemoved] },
+    hold: { argv: stopCommand({ name: isControllerOnly ? twin : name }), notes: [held, ...twinRemoved] },
+    release: {
+      argv: ['docker', 'rm', marker],
+      notes: [released, ...ifCombined(`If ${twin} has stopped, it is removed.`)],
+    },
+    start: { argv: ['docker', 'start', name], notes: [released, ...twinRemoved] },
     startController: { argv: ['docker', 'start', twin], notes: [twinCreated, held] },
-    restart: { argv: stopCommand(container), notes: [`Then ${name} is started again.`, released, twinRemoved] },
+    restart: { argv: stopCommand(container), notes: [`Then ${name} is started again.`, released, ...twinRemoved] },
   }
   return previews[kind]
 }

@@ -169,6 +169,18 @@ describe('the supervisor', () => {
     expect(typeof (await find()).supervisor.plan('startController', place(72))).toBe(planned)
   })
 
+  it.each([
+    ['broker,controller', true],
+    ['broker', false],
+    ['', false],
+  ])('announces the removal of a twin only for a combined node: "%s"', async (roles, isAnnounced) => {
+    const node = copyOf(recorded().b, 'b', 'p', `KAFKA_PROCESS_ROLES=${roles || ' '}`)
+    replay([node])
+    const { supervisor } = await find()
+    for (const kind of ['hold', 'release', 'start', 'restart'] as const)
+      expect(JSON.stringify(supervisor.plan(kind, place(72))).includes('b-recovery-controller'), kind).toBe(isAnnounced)
+  })
+
   it('reports no new run when a twin is removed', async () => {
     const { all, a } = recorded()
     replay(all)
