@@ -6,7 +6,12 @@ export interface NodeExit {
   readonly status: number | null
   /** Set if the kernel or the supervisor ended the process. */
   readonly event: 'outOfMemory' | 'startTimeout' | 'stopTimeout' | 'failedProbe' | null
+  /** Set if the process is known to have run for less than `LAUNCH_MS`. */
+  readonly wasYoung?: true
 }
+
+/** A process that has run for longer is no longer part of a crash loop. */
+export const LAUNCH_MS = 300_000
 
 /** A temporary change by this program. It is marked where it was made, so that it is found without the state folder. */
 export interface NodeMark {

@@ -1,7 +1,8 @@
 import type { LoggedRun } from '../../disks/inspection/start-history.js'
 import { LONGEST_PAUSE_MS, type SupervisedNode } from '../../kafka/cluster/supervised-node.js'
+import { LAUNCH_MS } from '../../kafka/cluster/supervision.js'
 import { failureWithExit } from '../drive/inspection/last-failure.js'
-import { LAUNCH_MS, type NodeSighting } from './sight-node.js'
+import type { NodeSighting } from './sight-node.js'
 
 /** One restart may be a person's second try, or follow a single crash. */
 const RESTARTS_OF_A_LOOP = 2
@@ -15,7 +16,8 @@ function overdueAfter(pauseMs: number): number {
  * Decides from the sightings of one node whether it is in a crash loop.
  *
  * A supervisor's count does not prove one: a broker may have been restarted seven times in a year, and be starting
- * normally now. So a start must also have failed, as the server log or two sightings show. An unknown supervisor is
+ * normally now. So a start must also have failed, as the server log or two sightings show. A log without INFO lines
+ * marks no starts, and then the supervisor shows it, by how soon the last process exited. An unknown supervisor is
  * recognised by its rhythm. Example: three starts have failed, each 2 s after the last. The node counts as restarting
  * until 7 s have passed without a process, and a start after that is a person's.
  */
@@ -36,8 +38,9 @@ export class RestartTracker {
     const failed = ended.slice(ended.findLastIndex(({ stage }) => stage === 'started') + 1)
     const inLog = restartsInLog(sighting, failed, nowMs - (requestedAtMs ?? Number.NEGATIVE_INFINITY))
     const count = state?.restarts ?? Math.max(inLog.restarts, this.#seen.restarts, this.#last?.count ?? 0)
+    const hasStartFailed = logged.length > 0 ? failed.length > 0 : state?.lastExit?.wasYoung === true
     const isCrashLoop =
-      count >= RESTARTS_OF_A_LOOP && (failed.length + this.#seen.restarts > 0 || this.#last?.isCrashLoop === true)
+      count >= RESTARTS_OF_A_LOOP && (hasStartFailed || this.#seen.restarts > 0 || this.#last?.isCrashLoop === true)
 
     const quietMs = Math.min(sighting.logAgeMs ?? LAUNCH_MS, nowMs - (this.#lastRun?.seenAtMs ?? nowMs - LAUNCH_MS))
     const isRestartDue =

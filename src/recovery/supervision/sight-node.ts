@@ -7,7 +7,7 @@ import { hangOnHost, SUSPENDED_TEXT } from '../../hosts/hung-process.js'
 import { activityOn, processStatIn } from '../../hosts/process-activity.js'
 import { pathWord } from '../../hosts/shell.js'
 import type { NodeProcess } from '../../kafka/cluster/nodes.js'
-import { markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
+import { LAUNCH_MS, markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
 import { failureOfStoppedNode } from '../drive/inspection/last-failure.js'
 import { readLastStartFromServerLog, readServerLogEnd } from '../drive/inspection/read-last-start.js'
 
@@ -33,8 +33,6 @@ export interface NodeSighting {
   readonly logAgeMs: number | null
 }
 
-/** A process that has run for longer is no longer part of a crash loop. */
-export const LAUNCH_MS = 300_000
 /** /proc counts in hundredths of a second, whatever the kernel's own tick is. */
 const TICK_MS = 10
 const NOTHING_READ = { process: null, logged: [], logAgeMs: null } as const

@@ -1,5 +1,6 @@
 import { execa } from 'execa'
 import { z } from 'zod'
+import { LAUNCH_MS } from '../../../kafka/cluster/supervision.js'
 import { HostError } from '../../files.js'
 import { type Container, containerSchema } from './container.js'
 
@@ -107,6 +108,8 @@ export async function findDaemon(): Promise<Daemon> {
 
 const eventSchema = z.object({
   Action: z.string(),
+  /** In seconds since the epoch. */
+  time: z.number(),
   Actor: z.object({ Attributes: z.object({ exitCode: z.string().optional() }) }),
 })
 
@@ -116,11 +119,18 @@ const OOM_LEAD_MS = 5_000
 /** How the previous process of a running container ended. Docker clears that at a start, but keeps its last events. */
 export async function previousExitOf({ id, startedAt, finishedAt }: Container): Promise<Container['exit']> {
   if (startedAt === null || finishedAt === null) return null
-  const since = new Date(finishedAt.getTime() - OOM_LEAD_MS)
+  const since = new Date(finishedAt.getTime() - LAUNCH_MS)
   const span = ['--since', since.toISOString(), '--until', startedAt.toISOString()]
   const lines = await linesOf(['events', ...span, '--filter', `container=${id}`, '--format', '{{json .}}'])
   const events = lines.map((line) => parsed(eventSchema, line, 'events'))
-  const status = events.findLast(({ Action }) => Action === 'die')?.Actor.Attributes.exitCode
+  const died = events.findLastIndex(({ Action }) => Action === 'die')
+  const status = events[died]?.Actor.Attributes.exitCode
   if (status === undefined) return null
-  return { status: Number(status), isOutOfMemory: events.some(({ Action }) => Action === 'oom') }
+  const started = events.slice(0, died).findLast(({ Action }) => Action === 'start')
+  const leadFrom = Math.floor((finishedAt.getTime() - OOM_LEAD_MS) / 1_000)
+  return {
+    status: Number(status),
+    isOutOfMemory: events.some(({ Action, time }) => Action === 'oom' && time >= leadFrom),
+    startedAt: started === undefined ? null : new Date(started.time * 1_000),
+  }
 }

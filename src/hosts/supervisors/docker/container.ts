@@ -88,7 +88,7 @@ export const containerSchema = inspected.transform(({ State, Config, HostConfig,
     createdAt: top.Created,
     startedAt: State.StartedAt,
     finishedAt: State.FinishedAt,
-    exit: hasProcess ? null : { status: State.ExitCode, isOutOfMemory: State.OOMKilled },
+    exit: hasProcess ? null : { status: State.ExitCode, isOutOfMemory: State.OOMKilled, startedAt: State.StartedAt },
     mounts: [...Object.keys(HostConfig.Tmpfs).map((Destination) => ({ Type: 'tmpfs', Destination })), ...top.Mounts],
     /** A port that Docker chooses at each start is listed only while the container runs. */
     ports: [HostConfig.PortBindings, NetworkSettings.Ports].flatMap(publishedPorts),

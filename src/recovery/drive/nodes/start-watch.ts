@@ -91,7 +91,7 @@ export class BrokerStartWatch {
       if (this.#hasRun && process !== null && process.startTime !== this.#startTime) return this.#failed(observed, null)
       const measured = { ...loading, isRunning, activity: process === null ? {} : countersOf(process) }
       if (log?.loading == null)
-        return { ...measured, kind: 'waiting', text: `Broker ${this.broker} runs, and is not yet unfenced.` }
+        return { ...measured, kind: 'waiting', text: `Broker ${this.broker} runs, and has not joined the cluster yet.` }
       return {
         ...measured,
         kind: 'loading',

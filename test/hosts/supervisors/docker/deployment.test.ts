@@ -181,6 +181,29 @@ describe('the supervisor', () => {
       expect(JSON.stringify(supervisor.plan(kind, place(72))).includes('b-recovery-controller'), kind).toBe(isAnnounced)
   })
 
+  it.each([
+    [30, true],
+    [3_600, undefined],
+  ])('shows whether a process that exited after %i s was young', async (seconds, wasYoung) => {
+    const { b } = recorded()
+    const exitedAt = 1_800_000_000
+    const at = (time: number) => new Date(time * 1_000).toISOString()
+    const events = [
+      { Action: 'start', time: exitedAt - seconds, Actor: { Attributes: {} } },
+      { Action: 'oom', time: exitedAt - 20, Actor: { Attributes: {} } },
+      { Action: 'die', time: exitedAt, Actor: { Attributes: { exitCode: '137' } } },
+    ]
+    for (const now of [
+      { Status: 'restarting', Running: true, Restarting: true, ExitCode: 137, StartedAt: at(exitedAt - seconds) },
+      { Status: 'running', Running: true, StartedAt: at(exitedAt + 1) },
+    ]) {
+      const node = { ...b, RestartCount: 2, State: { ...b.State, ...now, FinishedAt: at(exitedAt) } }
+      replay([node], { events: events.map((event) => `${JSON.stringify(event)}\n`).join('') })
+      const state = await (await find()).supervisor.stateOf(place(72), localDisks)
+      expect(state?.lastExit, now.Status).toEqual({ at: new Date(at(exitedAt)), status: 137, event: null, wasYoung })
+    }
+  })
+
   it('reports no new run when a twin is removed', async () => {
     const { all, a } = recorded()
     replay(all)
