@@ -519,6 +519,7 @@ test('with the only node down, the steps go on from its disks', async () => {
     3,
     expect.stringMatching(/lost\+found.*Made 1 change.*Start broker 1\. Its partitions return/),
   ])
+  expect(unwrapped(stdout)).toContain('This state comes from the metadata log of node 1.')
 })
 
 test.each([

@@ -138,6 +138,8 @@ function withEachBroker(image: MetadataImage, nodes: readonly NodeOnHost[]): Met
 export function fromDisksText(nodes: readonly NodeOnHost[]): string {
   const serving = nodes.flatMap(({ id, process }) => (process === 'serving' ? id : []))
   const cutOff = ` The port of ${brokerList(serving)} is open on its host, so check the addresses and the firewall, unless it hangs.`
-  const source = nodes.some(({ isVoter }) => isVoter) ? "the voters' metadata logs" : "the brokers' hosts"
+  const [voter, ...others] = nodes.filter(({ isVoter }) => isVoter)
+  const logs = others.length === 0 ? `the metadata log of node ${voter?.id}` : "the voters' metadata logs"
+  const source = voter === undefined ? "the brokers' hosts" : logs
   return `No broker answers. This state comes from ${source}.${serving.length === 0 ? '' : cutOff}`
 }
