@@ -18,7 +18,7 @@ const PAUSE_MS = 500
  * which the Java clients of `startClients` cannot do.
  * @param port leads to the broker from loopback
  */
-export async function startWriter(port: number) {
+async function startWriter(port: number) {
   const client = new kafkajs.Kafka({
     brokers: [`127.0.0.1:${port}`],
     socketFactory: ({ onConnect }) => connect({ host: '127.0.0.1', port }, onConnect),
@@ -26,7 +26,7 @@ export async function startWriter(port: number) {
     retry: { retries: 0 },
     logLevel: kafkajs.logLevel.NOTHING,
   })
-  const [admin, producer] = [client.admin(), client.producer({ allowAutoTopicCreation: false })]
+  const admin = client.admin()
   const topics = [{ topic: TOPIC, numPartitions: 1, replicationFactor: 1 }]
   await vi.waitFor(async () => {
     await admin.connect()
@@ -36,20 +36,23 @@ export async function startWriter(port: number) {
 
   const acknowledged: { offset: number; value: string }[] = []
   let isWriting = true
-  async function write(): Promise<void> {
-    for (let batch = 0; isWriting; batch++) {
+  let batch = 0
+  async function writeUntilError(producer: kafkajs.Producer): Promise<void> {
+    await producer.connect()
+    for (; isWriting; await delay(PAUSE_MS)) {
+      batch++
       const values = Array.from({ length: BATCH_RECORDS }, (_, index) => `${batch}.${index}`)
-      try {
-        await producer.connect()
-        const [answer] = await producer.send({ topic: TOPIC, messages: values.map((value) => ({ value })) })
-        acknowledged.push(...values.map((value, index) => ({ offset: Number(answer!.baseOffset) + index, value })))
-        await delay(PAUSE_MS)
-      } catch {
-        await producer.disconnect()
-        await delay(PATIENTLY.everyMs)
-      }
+      const [answer] = await producer.send({ topic: TOPIC, messages: values.map((value) => ({ value })) })
+      acknowledged.push(...values.map((value, index) => ({ offset: Number(answer!.baseOffset) + index, value })))
     }
-    await producer.disconnect()
+  }
+  async function write(): Promise<void> {
+    while (isWriting) {
+      // After a crash behind a tunnel, a reconnected producer of KafkaJS can time out on every request. A new one works.
+      const producer = client.producer({ allowAutoTopicCreation: false })
+      await writeUntilError(producer).catch(() => delay(PATIENTLY.everyMs))
+      await producer.disconnect()
+    }
   }
   const writing = write()
   function stop(): Promise<void> {
