@@ -6,8 +6,8 @@ export interface NodeExit {
   readonly status: number | null
   /** Set if the kernel or the supervisor ended the process. */
   readonly event: 'outOfMemory' | 'startTimeout' | 'stopTimeout' | 'failedProbe' | null
-  /** Set if the process is known to have run for less than `LAUNCH_MS`. */
-  readonly wasYoung?: true
+  /** When that process had started. Null or absent if the supervisor no longer shows it. */
+  readonly startedAt?: Date | null
 }
 
 /** A process that has run for longer is no longer part of a crash loop. */

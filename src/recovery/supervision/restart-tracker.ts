@@ -1,6 +1,6 @@
 import type { LoggedRun } from '../../disks/inspection/start-history.js'
 import { LONGEST_PAUSE_MS, type SupervisedNode } from '../../kafka/cluster/supervised-node.js'
-import { LAUNCH_MS } from '../../kafka/cluster/supervision.js'
+import { LAUNCH_MS, type NodeExit } from '../../kafka/cluster/supervision.js'
 import { failureWithExit } from '../drive/inspection/last-failure.js'
 import type { NodeSighting } from './sight-node.js'
 
@@ -38,7 +38,7 @@ export class RestartTracker {
     const failed = ended.slice(ended.findLastIndex(({ stage }) => stage === 'started') + 1)
     const inLog = restartsInLog(sighting, failed, nowMs - (requestedAtMs ?? Number.NEGATIVE_INFINITY))
     const count = state?.restarts ?? Math.max(inLog.restarts, this.#seen.restarts, this.#last?.count ?? 0)
-    const hasStartFailed = logged.length > 0 ? failed.length > 0 : state?.lastExit?.wasYoung === true
+    const hasStartFailed = logged.length > 0 ? failed.length > 0 : wasYoung(state?.lastExit ?? null)
     const isCrashLoop =
       count >= RESTARTS_OF_A_LOOP && (hasStartFailed || this.#seen.restarts > 0 || this.#last?.isCrashLoop === true)
 
@@ -93,6 +93,10 @@ export class RestartTracker {
     this.#idleMs = run === null ? pauseMs : 0
     if (run !== null) this.#lastRun = { id: run.id, seenAtMs: nowMs, isYoung: run.uptimeMs < LAUNCH_MS }
   }
+}
+
+function wasYoung(exit: NodeExit | null): boolean {
+  return exit?.at != null && exit.startedAt != null && exit.at.getTime() - exit.startedAt.getTime() < LAUNCH_MS
 }
 
 /** Whether the end of the log was written by the present process. A JVM needs a while before its first entry. */

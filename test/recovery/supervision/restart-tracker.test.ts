@@ -32,7 +32,7 @@ function verdictOf(given: Partial<NodeSighting>, tracker = new RestartTracker(),
   return [phase, loop, restarts?.isLoading && 'loading'].filter(Boolean).join(', ')
 }
 
-const EARLY_EXIT = { at: new Date(NOW_MS), status: 1, event: null, wasYoung: true } as const
+const EARLY_EXIT = { at: new Date(NOW_MS), status: 1, event: null, startedAt: new Date(NOW_MS - 30_000) } as const
 const LOOP = [FAILED, FAILED, FAILED]
 const process = 'starting'
 
@@ -50,8 +50,13 @@ test.each<[string, string, Partial<NodeSighting>]>([
   ['a controller that runs after a loop', 'running', { logged: logOf(...LOOP, STARTED), process: 'controller' }],
   ['a unit whose starts fail', 'launched, loop of 9', { state: unit(9), logged: logOf(FAILED) }],
   ['a unit with old restarts that starts', 'launched, restarted', { state: unit(9), logged: logOf(...LOOP, STARTED) }],
+  [
+    'a quiet log after a late exit',
+    'launched, restarted',
+    { state: { ...unit(2), lastExit: { ...EARLY_EXIT, startedAt: new Date(0) } } },
+  ],
   ['a quiet log after an early exit', 'launched, loop of 2', { state: { ...unit(2), lastExit: EARLY_EXIT } }],
-  ['a quiet log after a long run', 'launched, restarted', { state: unit(9) }],
+  ['a quiet log after an unknown exit', 'launched, restarted', { state: unit(9) }],
   ['a unit with old restarts that serves', 'running', { state: unit(9), run: null, process: 'serving' }],
   ['a unit that is started on request', 'launched', { state: unit(0), logged: logOf(...LOOP) }],
   ['a unit that will be started', 'restarting, restarted', { state: unit(0, 'restarting'), run: null }],

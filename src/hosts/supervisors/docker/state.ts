@@ -1,4 +1,4 @@
-import { LAUNCH_MS, type NodeMark, type SupervisedState } from '../../../kafka/cluster/supervision.js'
+import type { NodeMark, SupervisedState } from '../../../kafka/cluster/supervision.js'
 import type { Container } from './container.js'
 import { NODE_LABEL, POLICY_LABEL } from './own-containers.js'
 
@@ -31,14 +31,13 @@ export function supervisedState(
   const exit = acting.exit ?? previousExit
   // Docker also reports a lack of memory that killed only another process, such as a health check.
   const event = exit?.isOutOfMemory && exit.status === KILLED ? 'outOfMemory' : null
-  const wasYoung = exit?.startedAt != null && Number(finishedAt) - exit.startedAt.getTime() < LAUNCH_MS
   return {
     name: `container ${name}`,
     phase,
     runId: runIdOf(acting),
     uptimeMs: phase === 'running' && startedAt !== null ? Math.max(0, daemonNow - startedAt.getTime()) : null,
     restarts,
-    lastExit: finishedAt && { at: finishedAt, status: exit?.status ?? null, event, ...(wasYoung && { wasYoung }) },
+    lastExit: finishedAt && { at: finishedAt, status: exit?.status ?? null, event, startedAt: exit?.startedAt ?? null },
     marks: marksOf(now),
   }
 }

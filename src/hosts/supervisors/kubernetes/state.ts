@@ -70,7 +70,8 @@ function lastExitOf(member: Member, events: readonly ObjectEvent[]): NodeExit | 
   if (exit === undefined) return null
   // The kubelet invents a status for a container that it finds gone, as after a power loss.
   const status = exit.reason?.endsWith('Unknown') ? null : exit.exitCode
-  const ended = { at: exit.finishedAt ? new Date(exit.finishedAt) : null, status }
+  const dateOf = (time?: string | null): Date | null => (time ? new Date(time) : null)
+  const ended = { at: dateOf(exit.finishedAt), startedAt: dateOf(exit.startedAt), status }
   if (exit.reason === 'OOMKilled') return { ...ended, event: 'outOfMemory' }
   // Only the message of the kubelet's event names the probe.
   const kill = containerEvents(member, events, exit.startedAt).findLast(

@@ -57,11 +57,17 @@ function exitIn(entries: readonly Entry[]): NodeExit | null {
   // The status of ExecStop says nothing about the node: Kafka's stop script fails whenever the node has crashed.
   const process = run.find(({ COMMAND }) => COMMAND?.startsWith('ExecStart'))
   const status = process && Number(process.EXIT_STATUS) + (process.EXIT_CODE === 'exited' ? 0 : 128)
+  const start = run.find(({ JOB_TYPE }) => JOB_TYPE === 'start')
   return {
-    at: new Date(Number(end.__REALTIME_TIMESTAMP) / 1000),
+    at: timeOf(end),
+    startedAt: start === undefined ? null : timeOf(start),
     status: status ?? (end.MESSAGE_ID === SUCCEEDED ? 0 : null),
     event: eventIn(run, end.UNIT_RESULT, status),
   }
+}
+
+function timeOf({ __REALTIME_TIMESTAMP: microseconds }: Entry): Date {
+  return new Date(Number(microseconds) / 1000)
 }
 
 function eventIn(run: readonly Entry[], result: string | undefined, status: number | undefined): NodeExit['event'] {

@@ -181,10 +181,8 @@ describe('the supervisor', () => {
       expect(JSON.stringify(supervisor.plan(kind, place(72))).includes('b-recovery-controller'), kind).toBe(isAnnounced)
   })
 
-  it.each([
-    [30, true],
-    [3_600, undefined],
-  ])('shows whether a process that exited after %i s was young', async (seconds, wasYoung) => {
+  it('shows when the process that has exited was started', async () => {
+    const seconds = 30
     const { b } = recorded()
     const exitedAt = 1_800_000_000
     const at = (time: number) => new Date(time * 1_000).toISOString()
@@ -200,7 +198,12 @@ describe('the supervisor', () => {
       const node = { ...b, RestartCount: 2, State: { ...b.State, ...now, FinishedAt: at(exitedAt) } }
       replay([node], { events: events.map((event) => `${JSON.stringify(event)}\n`).join('') })
       const state = await (await find()).supervisor.stateOf(place(72), localDisks)
-      expect(state?.lastExit, now.Status).toEqual({ at: new Date(at(exitedAt)), status: 137, event: null, wasYoung })
+      expect(state?.lastExit, now.Status).toEqual({
+        at: new Date(at(exitedAt)),
+        status: 137,
+        event: null,
+        startedAt: new Date(at(exitedAt - seconds)),
+      })
     }
   })
 

@@ -55,6 +55,10 @@ it('explains a kill after any other stop of the kubelet with the grace period', 
   expect(stateOf({ containerStatuses: exited('Error') }, [stop]).lastExit).toMatchObject({ event: 'stopTimeout' })
 })
 
+it('shows when the container that has exited was started', () => {
+  expect(stateOf({ containerStatuses: exited('Error') }, []).lastExit?.startedAt).toEqual(new Date(at(2)))
+})
+
 it('does not take the invented status of a lost container for a kill', () => {
   expect(stateOf({ containerStatuses: exited('ContainerStatusUnknown') }, []).lastExit?.status).toBeNull()
 })

@@ -15,7 +15,7 @@ test.each([
   ['running', { phase: 'running', restarts: 0, lastExit: null, marks: [], uptimeMs: expect.any(Number) }],
   ['restarted', { phase: 'running', restarts: 3, lastExit: { status: 3, event: null } }],
   ['restarting', { phase: 'restarting', uptimeMs: null, lastExit: { status: 1 } }],
-  ['start-limit', { phase: 'stopped', lastExit: { status: 1 } }],
+  ['start-limit', { phase: 'stopped', lastExit: { status: 1, startedAt: expect.any(Date) } }],
   ['out-of-memory', { phase: 'running', lastExit: { status: 137, event: 'outOfMemory' } }],
   ['start-timeout', { phase: 'running', lastExit: { event: 'startTimeout' } }],
   ['stop-timeout', { phase: 'running', lastExit: { event: 'stopTimeout' } }],
