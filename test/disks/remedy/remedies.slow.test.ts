@@ -517,7 +517,9 @@ test('with the only node down, the steps go on from its disks', async () => {
   const { exit, stdout } = await recover()
   expect([exit, unwrapped(stdout)]).toEqual([
     3,
-    expect.stringMatching(/lost\+found.*Made 1 change.*Start broker 1\. Its partitions return/),
+    expect.stringMatching(
+      /lost\+found.*Made 1 change.*Start broker 1\. This (can bring|brings) \d+ partitions? online/,
+    ),
   ])
   expect(unwrapped(stdout)).toContain('This state comes from the metadata log of node 1.')
 })

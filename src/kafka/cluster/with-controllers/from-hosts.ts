@@ -105,10 +105,13 @@ export function readOnDisks({
 /**
  * Before Kafka 4.0, the controllers fence no dead broker until one registers. That one stays in each ISR while the others
  * leave it, and so leads. Example: with an ISR of 1, 2 and 3, the broker that starts first is elected, whatever its log.
+ *
+ * In any version, no controller outlives an only node, so its metadata log still names it as every leader.
  */
 function asFirstStartFindsIt(image: MetadataImage, nodes: readonly NodeOnHost[]): MetadataImage {
   const isServed = nodes.some(({ process }) => process === 'serving')
-  if (image.fencesUnasked || isServed || brokersToFence(nodes).length === 0) return image
+  const isNeverFenced = nodes.length === 1 || (!image.fencesUnasked && brokersToFence(nodes).length > 0)
+  if (isServed || !isNeverFenced) return image
   const none = new Set<number>()
   return { ...image, partitions: image.partitions.map((state) => withoutLeader(state, none)) }
 }
