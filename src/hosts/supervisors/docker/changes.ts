@@ -11,11 +11,17 @@ import { createTwin, pathThatTwinLacks, startTwin } from './twin.js'
 
 type CurrentNode = DockerNode & NodeContainers
 
+interface TwinFacts {
+  readonly isControllerOnly: boolean
+  /** An only node brings its own quorum, and so never runs as a controller only. */
+  readonly isOnlyNode: boolean
+}
+
 /** Plans a change, or says why it is not possible. @param readAgain gives the node as it is after the confirmation */
 export function planChange(
   kind: ChangeKind,
   node: DockerNode,
-  isControllerOnly: boolean,
+  facts: TwinFacts,
   readAgain: () => Promise<CurrentNode>,
 ): NodeChange | string {
   const perform = async (context: ChangeContext): Promise<void> => {
@@ -24,7 +30,7 @@ export function planChange(
     if (refusal !== null) throw new InputFileError(`${refusal}.`)
     await CHANGES[kind](now, context)
   }
-  return refusalOf(kind, node) ?? { ...previewOf(kind, node, isControllerOnly), perform }
+  return refusalOf(kind, node) ?? { ...previewOf(kind, node, facts), perform }
 }
 
 function refusalOf(kind: ChangeKind, node: DockerNode): string | null {
@@ -42,22 +48,22 @@ function refusalOf(kind: ChangeKind, node: DockerNode): string | null {
 function previewOf(
   kind: ChangeKind,
   { container, values }: DockerNode,
-  isControllerOnly: boolean,
+  { isControllerOnly, isOnlyNode }: TwinFacts,
 ): Omit<NodeChange, 'perform'> {
   const { name } = container
   const [marker, twin] = [ownName(container, 'hold'), ownName(container, 'controller')]
   const held = `The restart policy of ${name} is "no" until its start. The marker container ${marker} records the old policy.`
   const released = `If ${name} is held, its restart policy is restored.`
   const roles = listOf(values.get('process.roles'))
-  const ifCombined = (note: string): string[] =>
-    roles.includes('broker') && roles.includes('controller') ? [note] : []
-  const twinRemoved = ifCombined(`If the temporary container ${twin} exists, it is stopped and removed.`)
+  const mayHaveTwin = !isOnlyNode && roles.includes('broker') && roles.includes('controller')
+  const ifTwin = (note: string): string[] => (mayHaveTwin ? [note] : [])
+  const twinRemoved = ifTwin(`If the temporary container ${twin} exists, it is stopped and removed.`)
   const twinCreated = `The temporary container ${twin} is created with the image, volumes and network names of ${name}, and the controller role only.`
   const previews: Record<ChangeKind, Omit<NodeChange, 'perform'>> = {
     hold: { argv: stopCommand({ name: isControllerOnly ? twin : name }), notes: [held, ...twinRemoved] },
     release: {
       argv: ['docker', 'rm', marker],
-      notes: [released, ...ifCombined(`If ${twin} has stopped, it is removed.`)],
+      notes: [released, ...ifTwin(`If ${twin} has stopped, it is removed.`)],
     },
     start: { argv: ['docker', 'start', name], notes: [released, ...twinRemoved] },
     startController: { argv: ['docker', 'start', twin], notes: [twinCreated, held] },

@@ -106,7 +106,9 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
       return { ...state, runId: lastRunIds.get(broker) ?? null }
     },
     plan: (kind, { broker, isControllerOnly = false }) =>
-      nodes.has(broker) ? planChange(kind, nodeOf(broker), isControllerOnly, () => readAgain(broker)) : null,
+      nodes.has(broker)
+        ? planChange(kind, nodeOf(broker), { isControllerOnly, isOnlyNode: nodes.size === 1 }, () => readAgain(broker))
+        : null,
     // Each helper is removed when its shell ends.
     close() {},
   }

@@ -170,12 +170,17 @@ describe('the supervisor', () => {
   })
 
   it.each([
-    ['broker,controller', true],
-    ['broker', false],
-    ['', false],
-  ])('announces the removal of a twin only for a combined node: "%s"', async (roles, isAnnounced) => {
-    const node = copyOf(recorded().b, 'b', 'p', `KAFKA_PROCESS_ROLES=${roles || ' '}`)
-    replay([node])
+    ['broker,controller', 2, true],
+    ['broker,controller', 1, false],
+    ['broker', 2, false],
+    ['', 2, false],
+  ])('announces the removal of a twin only where one can exist: "%s", %i nodes', async (roles, count, isAnnounced) => {
+    const variable = `KAFKA_PROCESS_ROLES=${roles || ' '}`
+    const nodes = [
+      copyOf(recorded().b, 'b', 'p', variable),
+      copyOf(recorded().b, 'c', 'p', variable, 'KAFKA_NODE_ID=73'),
+    ]
+    replay(nodes.slice(0, count))
     const { supervisor } = await find()
     for (const kind of ['hold', 'release', 'start', 'restart'] as const)
       expect(JSON.stringify(supervisor.plan(kind, place(72))).includes('b-recovery-controller'), kind).toBe(isAnnounced)
