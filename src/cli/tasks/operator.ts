@@ -189,8 +189,8 @@ class Printer {
   /** The step that is being performed. Null: none is, or the work belongs to no step. */
   #performing: Step | null = null
   #bar: Progress | null = null
-  /** The last measurement of the present step's wait. */
-  #waited: WaitProgress | null = null
+  /** The last measurement of each wait of the present step. */
+  readonly #waited = new Map<symbol | undefined, WaitProgress>()
 
   constructor(
     private readonly context: CommandContext,
@@ -206,10 +206,10 @@ class Printer {
     if (!EVENTS_DURING_WORK.has(event.type)) this.stopBar()
     switch (event.type) {
       case 'waiting':
-        this.#wait(event)
+        this.#wait(event, event.wait)
         return
       case 'step':
-        this.#waited = null
+        this.#waited.clear()
         this.#title(event.step, event.assessment)
         return
       case 'note':
@@ -291,14 +291,16 @@ class Printer {
     this.#bar = null
   }
 
-  #wait(progress: WaitProgress): void {
+  /** Prints a text only when it is new, so that waits which run at the same time do not repeat theirs in turns. */
+  #wait(progress: WaitProgress, wait: symbol | undefined): void {
     const { text, commands, stall } = progress
-    if (text !== '' && text !== this.#waited?.text) {
+    const shown = [...this.#waited.values()]
+    if (text !== '' && shown.every((other) => other.text !== text)) {
       this.#tell(text)
       for (const argv of commands) say(this.context.output, ...commandLines(argv, this.#width))
     }
-    if (stall !== null && this.#waited?.stall == null) this.#tell(stall)
-    this.#waited = progress
+    if (stall !== null && this.#waited.get(wait)?.stall == null) this.#tell(stall)
+    this.#waited.set(wait, progress)
     // A compact run has only short waits.
     if (this.options.isCompact === true) return
     this.#progress.wait(progress)

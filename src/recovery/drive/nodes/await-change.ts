@@ -16,14 +16,14 @@ export async function awaitChange(
   clock: Clock,
   timeLimitMs: number | undefined,
 ): Promise<void> {
-  const [meter, begunMs] = [new WaitMeter(configuredStallMs()), clock.monotonicMs()]
+  const [wait, meter, begunMs] = [Symbol('wait'), new WaitMeter(configuredStallMs()), clock.monotonicMs()]
   for (;;) {
     operator.stop.throwIfAborted()
     const pending = await untilStopped(check(), operator.stop)
     if (pending === null) return
     const waitedMs = clock.monotonicMs() - begunMs
     const progress = meter.after({ ...pending, activity: pending.isActive ? { waitedMs } : {} }, waitedMs)
-    operator.progress({ type: 'waiting', ...progress })
+    operator.progress({ type: 'waiting', wait, ...progress })
     if (timeLimitMs !== undefined && waitedMs > timeLimitMs)
       throw new InputFileError(`${pending.text} That timed out after ${timeLimitMs / 1000} s.`)
     if (timeLimitMs === undefined && progress.stall !== null && !operator.takesTimeToAnswer)

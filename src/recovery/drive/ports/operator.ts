@@ -280,7 +280,11 @@ export type DriveEvent =
       readonly by: 'hand' | 'command' | 'demo'
     }
   /** A measurement of what the driver waits for: a step's effect, a command or a shutdown. */
-  | ({ readonly type: 'waiting' } & WaitProgress)
+  | ({
+      readonly type: 'waiting'
+      /** Distinguishes waits that run at the same time, such as those of several holds. */
+      readonly wait?: symbol
+    } & WaitProgress)
   /** The driver has stopped, and reports nothing more. */
   | { readonly type: 'ended' }
   | { readonly type: 'saving'; readonly plan: PlanToSave; readonly folder: string }
