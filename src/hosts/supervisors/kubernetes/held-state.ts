@@ -25,7 +25,7 @@ export function withOwnChanges(
   const { obstacle: _, ...unhindered } = reported
   const isOwnObstacle =
     isHeld(member.pod) && IMAGE_REASONS.includes(containerStatusOf(member)?.state?.waiting?.reason ?? '')
-  const marked = { ...(isOwnObstacle ? unhindered : reported), marks: [...marksOf(scope, member), ...reported.marks] }
+  const marked = { ...(isOwnObstacle ? unhindered : reported), marks: marksOf(scope, member) }
   if (!isHeld(member.pod)) return hasNotExitedSinceHold(member) ? { ...marked, restarts: 0 } : marked
   if (!isHoldInEffect(member)) return { ...marked, phase: 'stopping' }
   const run = lastOwnRunOf(member)

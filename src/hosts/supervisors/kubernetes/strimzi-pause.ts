@@ -67,27 +67,43 @@ export async function pauseStrimzi(editor: PodEditor<Described>): Promise<void> 
   })
 }
 
-/** The arguments of kubectl that end this program's pause. Null if there is none, or the hold of another node needs it. */
+/** The arguments of kubectl that end this program's pause. Null if there is none. */
 async function resumeArgs(scope: Scope, member: Member): Promise<string[] | null> {
   const name = strimziClusterOf(member)
-  const others = member.objects.pods.filter(
-    ({ metadata }) => metadata.name !== member.name && metadata.labels?.[STRIMZI_CLUSTER_LABEL] === name,
-  )
-  if (name === undefined || others.some(isHeld)) return null
+  if (name === undefined) return null
   const before = (await readKafka(scope, name)).metadata.annotations[OWN_PAUSE]
   if (before === undefined) return null
   return ['annotate', '--overwrite', KAFKAS, name, before === '' ? `${PAUSE}-` : `${PAUSE}=${before}`, `${OWN_PAUSE}-`]
 }
 
+function isOtherPodHeld(member: Member): boolean {
+  const name = strimziClusterOf(member)
+  return member.objects.pods.some(
+    (pod) => pod.metadata.name !== member.name && pod.metadata.labels?.[STRIMZI_CLUSTER_LABEL] === name && isHeld(pod),
+  )
+}
+
+/** Ends this program's pause, unless the hold of another node needs it. */
 export async function resumeStrimzi(scope: Scope, member: Member): Promise<void> {
-  const args = await resumeArgs(scope, member)
+  const args = isOtherPodHeld(member) ? null : await resumeArgs(scope, member)
   if (args !== null) await kubectl(scope, args)
 }
 
-/** The mark of a pause that has outlasted the holds, as when someone has deleted the held pod. */
-export async function pauseMarksOf(scope: Scope, member: Member): Promise<NodeMark[]> {
-  const args = isHeld(member.pod) ? null : await resumeArgs(scope, member)
-  return args === null
-    ? []
-    : [{ kind: 'leftover', undo: `Resume Strimzi with "${kubectlArgv(scope, ...args).join(' ')}".` }]
+/**
+ * Adds the end of this program's pause to a node's marks. The pause is a part of each hold. One that has outlasted the
+ * holds, as when someone has deleted the held pod, belongs to the whole cluster, so only its first node reports it.
+ */
+export async function withPauseUndone(
+  marks: readonly NodeMark[],
+  scope: Scope,
+  member: Member,
+  isFirstNode: boolean,
+): Promise<readonly NodeMark[]> {
+  const isReported = isHeld(member.pod) || (isFirstNode && !isOtherPodHeld(member))
+  const args = isReported ? await resumeArgs(scope, member) : null
+  if (args === null) return marks
+  const command = `"${kubectlArgv(scope, ...args).join(' ')}"`
+  if (!isHeld(member.pod)) return [...marks, { kind: 'leftover', undo: `Resume Strimzi with ${command}.` }]
+  const resume = `Once no pod is held, resume Strimzi with ${command}.`
+  return marks.map((mark) => (mark.kind === 'held' ? { ...mark, undo: `${mark.undo} ${resume}` } : mark))
 }

@@ -16,7 +16,7 @@ import type { KubernetesNode, Member } from './node.js'
 import { subPathText } from './own-containers.js'
 import { scriptCall } from './script.js'
 import { allowsExec, supervisedState } from './state.js'
-import { pauseMarksOf } from './strimzi-pause.js'
+import { withPauseUndone } from './strimzi-pause.js'
 
 /** The pods of one cluster. @param given the operator's options, which replace what Kubernetes shows */
 export function kubernetesSupervisor(
@@ -79,10 +79,9 @@ export function kubernetesSupervisor(
     async stateOf({ broker }) {
       if (!has(broker)) return null
       const node = await cluster.readAgain(broker)
-      // A pause belongs to the whole cluster, so only its first node reports it.
-      const marks = broker === cluster.ids[0] ? await pauseMarksOf(scope, node).catch(nullIfUnreadable) : null
-      const reported = { ...supervisedState(node, cluster.events, Date.now()), marks: marks ?? [] }
-      return withOwnChanges(reported, scope, node, Date.now())
+      const state = withOwnChanges(supervisedState(node, cluster.events, Date.now()), scope, node, Date.now())
+      const marks = await withPauseUndone(state.marks, scope, node, broker === cluster.ids[0]).catch(nullIfUnreadable)
+      return { ...state, marks: marks ?? state.marks }
     },
     plan: (kind, { broker }) =>
       has(broker) ? planChange(kind, scope, cluster.last(broker), () => cluster.readAgain(broker)) : null,

@@ -33,7 +33,7 @@ async function holdUnder(scene: Scene, isDue: (text: string, count: number) => b
   const hold = hosts.supervisor.plan('hold', NODE) as NodeChange
   await performChange('stop', hold, { operator, disks: hosts.disks(), clock: systemClock, timeLimitMs: 60_000 })
   await hosts.disks().verifyHold(0)
-  return { beforePause, all: writes(), folder }
+  return { beforePause, all: writes(), folder, hosts }
 }
 
 test('the disks of a restarting pod are read while Strimzi reconciles, and a new helper proves the hold', async () => {
@@ -54,6 +54,13 @@ test('the status of an ended pause does not confirm a new one', async () => {
 test('the pause is set in a way that Flux does not revert', async () => {
   const { folder } = await holdUnder({ ...BUSY, hasFlux: true }, () => true)
   expect(readFileSync(`${folder}/kafka`, 'utf8')).toContain('"strimzi.io/pause-reconciliation":"true"')
+}, 120_000)
+
+test('the commands that undo a hold also resume Strimzi', async () => {
+  const { hosts } = await holdUnder(BUSY, () => true)
+  expect((await hosts.disks().stateOf(0))?.marks).toEqual([
+    { kind: 'held', undo: expect.stringMatching(/set image.*resume Strimzi.*pause-reconciliation-/) },
+  ])
 }, 120_000)
 
 const KRAFT = { KAFKA_NODE_ID: '0', KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_LOG_DIRS: 'DATA' }
