@@ -1,4 +1,5 @@
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
+import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { nodeStateOf } from '../../incident/nodes/node-state.js'
 import type { StepResult } from '../../incident/state/record.js'
 import { isRemediable, type StartFault } from '../../incident/state/start-faults.js'
@@ -14,7 +15,7 @@ import {
 import { inspectDisksOnHosts, knownStartFaults, manualFixBeforeStart, remedyFaults } from './host-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { brokerOfAction, type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
-import { skippedStepBaseIds, type World } from './world.js'
+import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
 
 /** The faults of a metadata directory that also keep a controller from starting. Faults of partition logs do not. */
 const CONTROLLER_FAULTS: readonly string[] = [
@@ -36,7 +37,8 @@ const CONTROLLER_FAULTS: readonly string[] = [
  * Faults of partition logs are remedied only after the quorum is back, because a supervisor would start a remedied node
  * with both roles.
  */
-export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
+export function quorumRecoverySteps(ofBrokers: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
+  const world = withDedicatedControllers(ofBrokers, found)
   const nodes = nodesAfterForecastStarts(world, found)
   // `atWork` is the node that a step is restarting as a broker. The restart interrupts its vote for a moment, so it
   // still counts as a running voter, and no other step deals with it meanwhile.
@@ -71,7 +73,10 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     if (remedy !== undefined && obstaclesOf(world, next).length > 0) return [remedy]
     return [startOf(next, nodes, hasMajority ? [] : starting)]
   }
-  if (counted.length < majorityOf(nodes) || next === 'staleMajority') return [blockedQuorumStep(world, nodes, next)]
+  if (counted.length < majorityOf(nodes) || next === 'staleMajority') {
+    const [fix] = next === 'tooFewVoters' ? voters.flatMap((node) => fixOfObstacles(world, node) ?? []) : []
+    return [fix ?? blockedQuorumStep(world, nodes, next)]
+  }
   const wait: ProposedStep = { action: { kind: 'wait', until: 'fenced', broker: null }, partitions: [] }
   // Enough voters run, but a running broker still reports no quorum. If a step has started a voter, wait for the quorum
   // to form. Otherwise the hosts show no cause, so no step is proposed here.
@@ -79,6 +84,18 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     return nodes.some((node) => lastStartOf(world, node) !== undefined) || world.isForecast ? [wait] : []
   const isElected = hasMajorityRunning(found) || atWork !== undefined
   return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
+}
+
+/**
+ * Adds the stopped controllers that are no brokers to the hosts, so that their disks are read and remedied like those of
+ * any voter. Only the quorum's rules get this world, since the others would take them for brokers that are down.
+ */
+function withDedicatedControllers(world: World, nodes: readonly NodeOnHost[]): World {
+  const disksOf = brokerDisksLookup(world.incident)
+  const controllers = nodes
+    .filter(({ isBroker, process }) => !isBroker && process === 'stopped')
+    .map(({ id }): [number, BrokerWithDisks] => [id, { id, state: 'down', disks: disksOf(id), failedDirs: [] }])
+  return { ...world, hosts: new Map([...controllers, ...world.hosts]) }
 }
 
 /**
@@ -110,6 +127,12 @@ function holdForMetadata(world: World, id: number): ProposedStep | null {
   const host = world.hosts.get(id)
   if (host === undefined || !knownStartFaults(world, host).some(({ code }) => code === 'metadataLost')) return null
   return manualFixBeforeStart(world, host)
+}
+
+/** The manual fix of what keeps a voter from starting. Its step reads the disks again, and so notices the repair. */
+function fixOfObstacles(world: World, node: NodeOnHost): ProposedStep | null {
+  const host = world.hosts.get(node.id)
+  return host === undefined || obstaclesOf(world, node).every(isRemediable) ? null : manualFixBeforeStart(world, host)
 }
 
 function obstaclesOf(world: World, { id, metadataDir }: NodeOnHost): readonly StartFault[] {

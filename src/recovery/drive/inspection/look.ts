@@ -122,7 +122,9 @@ export async function inspectAndDeclareHostDisks(
         nullIfUnreadable,
       ))) ||
     []
-  if (isProvisional) {
+  // A dedicated controller has no replicas, so there is nothing to declare or to compare with a leader.
+  const hasNoReplicas = assessment.reading.snapshot.nodes?.some(({ id, isBroker }) => id === broker && !isBroker)
+  if (isProvisional || hasNoReplicas) {
     return {
       isDone: true,
       text: `${subject} ${faultsFoundText(faults)}`,
