@@ -23,6 +23,7 @@ const kafkaSchema = z.object({
   metadata: z.object({ annotations: z.record(z.string(), z.string()).default({}) }),
   status: z.object({ conditions: z.array(z.object({ type: z.string().optional() })).optional() }).optional(),
 })
+type Kafka = z.output<typeof kafkaSchema>
 
 /** The name of the node's Kafka resource, if Strimzi runs it. */
 export function strimziClusterOf({ owner, definition }: Member): string | undefined {
@@ -33,6 +34,22 @@ function readKafka(scope: Scope, name: string) {
   return kubectlJson(scope, ['get', KAFKAS, name], kafkaSchema)
 }
 
+function asksForPause({ metadata }: Kafka): boolean {
+  return metadata.annotations[PAUSE]?.toLowerCase() === 'true'
+}
+
+function showsPause({ status }: Kafka): boolean {
+  return status?.conditions?.some(({ type }) => type === 'ReconciliationPaused') === true
+}
+
+/**
+ * After a resume, the status shows the old pause until the next reconciliation ends, and would confirm a new one. One
+ * reading has to show both facts, since the hold of another pod can set a pause and have it confirmed at any time.
+ */
+function showsEndedPause(kafka: Kafka): boolean {
+  return showsPause(kafka) && !asksForPause(kafka)
+}
+
 /**
  * Pauses Strimzi, whose roller deletes a pod that does not answer. A pause that someone else has set stays theirs.
  * During a long wait, a pod in a crash loop gets a helper, so that its disks can be read. That does not disturb the roller.
@@ -40,14 +57,17 @@ function readKafka(scope: Scope, name: string) {
 export async function pauseStrimzi(editor: PodEditor<Described>): Promise<void> {
   const [{ scope }, name] = [editor, strimziClusterOf(editor.node)]
   if (name === undefined) return
-  const isPaused = async () =>
-    (await readKafka(scope, name)).status?.conditions?.some(({ type }) => type === 'ReconciliationPaused')
+  const isPaused = async () => showsPause(await readKafka(scope, name))
   const text = `Waiting for Strimzi's operator to finish its reconciliation of ${name}, and to pause. That can take 5 minutes. Restarting the operator's pod ends it at once, and an operator that is down has to be started.`
-  const before = (await readKafka(scope, name)).metadata.annotations[PAUSE] ?? ''
-  if (before.toLowerCase() !== 'true') {
-    // After a resume, the status shows the old pause until the next reconciliation ends, and would confirm the new one.
-    await editor.waitFor(async () => ((await isPaused()) ? { text, isActive: true } : null))
-    const pause = [`${PAUSE}=true`, `${OWN_PAUSE}=${before}`]
+  let kafka = await readKafka(scope, name)
+  if (showsEndedPause(kafka)) {
+    await editor.waitFor(async () => {
+      kafka = await readKafka(scope, name)
+      return showsEndedPause(kafka) ? { text, isActive: true } : null
+    })
+  }
+  if (!asksForPause(kafka)) {
+    const pause = [`${PAUSE}=true`, `${OWN_PAUSE}=${kafka.metadata.annotations[PAUSE] ?? ''}`]
     await kubectl(scope, ['annotate', '--overwrite', KAFKAS, name, ...pause, FIELD_MANAGER])
   }
   let checks = 0

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import { Hosts } from '../../../../src/hosts/hosts.js'
 import type { NodeChange } from '../../../../src/hosts/supervisor.js'
@@ -19,13 +19,13 @@ const BUSY: Scene = {
 }
 
 /** Holds node 0. Strimzi confirms its pause once `isDue` holds for the wait's text and its number. */
-async function holdUnder(scene: Scene, isDue: (text: string, count: number) => boolean) {
+async function holdUnder(scene: Scene, isDue: (text: string, count: number, folder: string) => boolean) {
   const { find, folder, writes, confirmPause } = playNamespace(scene)
   const hosts = new Hosts(null, false, null, (await find()).supervisor)
   onTestFinished(() => hosts.close())
   let [count, beforePause]: [number, string[] | null] = [0, null]
   const progress: Operator['progress'] = (event) => {
-    if (event.type !== 'waiting' || beforePause?.length || !isDue(event.text, ++count)) return
+    if (event.type !== 'waiting' || beforePause?.length || !isDue(event.text, ++count, folder)) return
     beforePause = writes()
     confirmPause()
   }
@@ -49,6 +49,15 @@ test('a serving broker is not changed until Strimzi has paused', async () => {
 
 test('the status of an ended pause does not confirm a new one', async () => {
   expect((await holdUnder({ ...BUSY, showsOldPause: true }, () => true)).beforePause).toEqual(['annotate kafka'])
+}, 120_000)
+
+test('a hold accepts the pause that the hold of another pod has set meanwhile', async () => {
+  const { all } = await holdUnder({ ...BUSY, showsOldPause: true }, (_, __, folder) => {
+    const annotations = { 'strimzi.io/pause-reconciliation': 'true' }
+    writeFileSync(`${folder}/kafka`, JSON.stringify({ metadata: { annotations } }))
+    return true
+  })
+  expect(all).toEqual(['patch kafka-0', 'replace kafka-0'])
 }, 120_000)
 
 test('the pause is set in a way that Flux does not revert', async () => {
