@@ -1,4 +1,5 @@
 import { nodeStateOf, nodeStatesOf, nodesOnHosts } from '../../incident/nodes/node-state.js'
+import { hasNoQuorum } from '../../incident/nodes/observe-nodes.js'
 import { begunRestartHold, restartHoldId } from '../../incident/nodes/restart-holds.js'
 import { hasMajorityRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout, isCountedOn } from '../../kafka/cluster/snapshot.js'
@@ -43,7 +44,7 @@ function restartingNodesToHold(world: World): number[] {
   const { reading, incident, settled, hosts } = world
   const isAllDown = isBlackout(reading.snapshot) && hosts.size > 1
   return nodeStatesOf(world).flatMap(({ id, phase, restarts, isHeld }) => {
-    if (phase === 'stopped' || settled.has(restartHoldId(id))) return []
+    if (phase === 'stopped' || settled.has(restartHoldId(id)) || isControllerOfWorkingQuorum(world, id)) return []
     if (phase === 'hung') return id
     const isDue = phase === 'looping' || (isAllDown && restarts?.isLoading === false)
     const isEnding = reading.supervised?.get(id)?.phase === 'stopping'
@@ -51,6 +52,15 @@ function restartingNodesToHold(world: World): number[] {
     // The mark is all that another machine has of a hold that was interrupted.
     return hosts.get(id)?.state !== 'up' && (isDue || isUnderWay || (isEnding && isHeld)) ? id : []
   })
+}
+
+/**
+ * Whether this is a dedicated controller of a quorum that works without it. Only the rules that restore a quorum start
+ * such a node, so no step would end its hold.
+ */
+function isControllerOfWorkingQuorum({ reading: { snapshot }, hosts }: World, id: number): boolean {
+  const isVoter = snapshot.quorum?.voters.some((voter) => voter.id === id) === true
+  return isVoter && !hosts.has(id) && snapshot.nodes === undefined && !hasNoQuorum(snapshot)
 }
 
 /**
