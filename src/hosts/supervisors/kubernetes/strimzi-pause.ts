@@ -58,7 +58,7 @@ export async function pauseStrimzi(editor: PodEditor<Described>): Promise<void> 
   const [{ scope }, name] = [editor, strimziClusterOf(editor.node)]
   if (name === undefined) return
   const isPaused = async () => showsPause(await readKafka(scope, name))
-  const text = `Waiting for Strimzi's operator to finish its reconciliation of ${name}, and to pause. That can take 5 minutes. Restarting the operator's pod ends it at once, and an operator that is down has to be started.`
+  const text = `Waiting for Strimzi's operator to finish its reconciliation of ${name}, and to pause. That can take 10 minutes. Restarting the operator's pod ends it at once, and an operator that is down has to be started.`
   let kafka = await readKafka(scope, name)
   if (showsEndedPause(kafka)) {
     await editor.waitFor(async () => {
