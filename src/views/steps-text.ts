@@ -118,7 +118,10 @@ export function hostAdvice(
     if (start === undefined)
       return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY_INSTRUCTIONS} If it is lost, run "declare --broker ID --disks gone".`
     const { host, rolesFile } = start.node
-    const where = `Its host is ${host}${rolesFile === null ? '' : `, and its settings are in ${pathOnHost(rolesFile)}`}.`
+    const where =
+      host === null
+        ? ''
+        : `Its host is ${host}${rolesFile === null ? '' : `, and its settings are in ${pathOnHost(rolesFile)}`}.`
     const unseen =
       rolesFile === null && others.length > 0
         ? ` If the host prefix cannot see its process, start node ${others.join(' and node ')} in the same way, and go on with --bootstrap-controller.`

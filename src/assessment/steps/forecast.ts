@@ -36,7 +36,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
   switch (action.kind) {
     case 'stop':
       if (action.cause === 'restarts') {
-        const held = worldAfterRestartHold(world, action.broker)
+        const held = worldAfterRestartHold(settled(), action.broker)
         return action.hang !== undefined && isCountedOn(world.hosts.get(action.broker)?.state)
           ? worldAfterStop(held, action.broker)
           : held

@@ -18,17 +18,7 @@ import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js
 /** Inspects stopped brokers and failed directories on their hosts, if those can be reached, before the operator is asked. */
 export function inspectDisksOnHosts(world: World): ProposedStep[] {
   if (world.reading.hostsVia === undefined) return []
-  const choosesFirstStart = world.hosts.size > 1 && isZookeeperBlackout(world.reading.snapshot)
-  const look = (broker: number, logDir: string | null): ProposedStep => ({
-    action: {
-      kind: 'inspect',
-      broker,
-      mounts: [hostPath(broker, logDir ?? '')],
-      look: { logDir, ...(choosesFirstStart && { choosesFirstStart }) },
-    },
-    partitions: [],
-  })
-  const stopped = neededDownOrFencedBrokers(world).filter((host) => host.state === 'down' && isToLookAt(world, host))
+  const stopped = neededDownOrFencedBrokers(world).flatMap((host) => inspectStoppedNode(world, host) ?? [])
   const failed = [...world.hosts.values()]
     .filter(({ state }) => state === 'up')
     .flatMap(({ id, failedDirs, disks }) =>
@@ -39,9 +29,20 @@ export function inspectDisksOnHosts(world: World): ProposedStep[] {
           // Inspect a directory again after it is declared emptied, because its records may still be readable.
           return fact.disks === 'emptied' && (last === undefined || fact.at > last.at)
         })
-        .map((path) => look(id, path)),
+        .map((path) => inspectionStep(world, id, path)),
     )
-  return [...stopped.map(({ id }) => look(id, null)), ...failed]
+  return [...stopped, ...failed]
+}
+
+/** The inspection of a node's disks on its host. Null if the node runs, or the last inspection still holds. */
+export function inspectStoppedNode(world: World, host: BrokerWithDisks): ProposedStep | null {
+  return host.state === 'down' && isToLookAt(world, host) ? inspectionStep(world, host.id, null) : null
+}
+
+function inspectionStep({ hosts, reading }: World, broker: number, logDir: string | null): ProposedStep {
+  const choosesFirstStart = hosts.size > 1 && isZookeeperBlackout(reading.snapshot)
+  const look = { logDir, ...(choosesFirstStart && { choosesFirstStart }) }
+  return { action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look }, partitions: [] }
 }
 
 /**
@@ -104,25 +105,27 @@ export function isFailedDirRemedied(world: World, host: BrokerWithDisks, logDir:
  * a step of its own.
  */
 export function remedyFaults(world: World): ProposedStep[] {
-  return [...world.hosts.values()].flatMap((host) => {
-    const faults = faultsOf(world, host)
-    const kinds = groupBy(faults.filter(isRemediable), ({ code, accept }) =>
-      accept === undefined ? '' : `${code} ${accept}`,
+  return [...world.hosts.values()].flatMap((host) => nextRemedyOf(world, host) ?? [])
+}
+
+export function nextRemedyOf(world: World, host: BrokerWithDisks): ProposedStep | null {
+  const faults = faultsOf(world, host)
+  const kinds = groupBy(faults.filter(isRemediable), ({ code, accept }) =>
+    accept === undefined ? '' : `${code} ${accept}`,
+  )
+  const remedies = [...kinds]
+    .toSorted(([a], [b]) => Number(a !== '') - Number(b !== ''))
+    .map(
+      ([, alike]): ProposedStep => ({
+        action: { kind: 'remedy', broker: host.id, faults: alike },
+        partitions: [],
+        accept: alike.slice(0, 1).flatMap(({ accept }) => accept ?? []),
+      }),
     )
-    const remedies = [...kinds]
-      .toSorted(([a], [b]) => Number(a !== '') - Number(b !== ''))
-      .map(
-        ([, alike]): ProposedStep => ({
-          action: { kind: 'remedy', broker: host.id, faults: alike },
-          partitions: [],
-          accept: alike.slice(0, 1).flatMap(({ accept }) => accept ?? []),
-        }),
-      )
-    const next = remedies.find(({ action }) => !world.settled.has(stepKey(action)))
-    // The question about the disks comes before a fix by hand, because its answer may let a step do that work.
-    const isAnswered = host.disks.pending.length > 0
-    return next ?? (isAnswered && faults.some(faultHidesRecords) ? manualFixBeforeStart(world, host) : null) ?? []
-  })
+  const next = remedies.find(({ action }) => !world.settled.has(stepKey(action)))
+  // The question about the disks comes before a fix by hand, because its answer may let a step do that work.
+  const isAnswered = host.disks.pending.length > 0
+  return next ?? (isAnswered && faults.some(faultHidesRecords) ? manualFixBeforeStart(world, host) : null)
 }
 
 /**

@@ -26,7 +26,8 @@ export function endsAtFirstBroker(last: Step | undefined): boolean {
 /** Whether a forecast with this last step leaves out all that follows the return of a controller. */
 export function endsAtQuorum(last: Step | undefined): boolean {
   if (endsAtFirstBroker(last)) return true
-  return last?.kind === 'restoreQuorum' || (last?.action.kind === 'wait' && last.action.until === 'fenced')
+  if (last?.action.kind === 'restoreQuorum') return !('joinsQuorum' in (last.action.start?.node ?? {}))
+  return last?.action.kind === 'wait' && last.action.until === 'fenced'
 }
 
 /** Whether Auto takes the next step without a form or a dry run: it is urgent, or no dry run leads to a quorum. */

@@ -7,7 +7,7 @@ import type { World } from './world.js'
 export type VoterRunModes = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'>
 
 /** How long the quorum may still report a voter as caught up after it has stopped. */
-const STALE_CAUGHT_UP_MS = 10_000
+export const STALE_CAUGHT_UP_MS = 10_000
 
 /**
  * Determines how each voter runs. A voter that the quorum reports as behind counts as stopped. A voter whose broker is

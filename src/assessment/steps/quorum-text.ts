@@ -49,6 +49,11 @@ export function quorumStepTitleAndReason({
 }
 
 function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
+  if ('joinsQuorum' in node)
+    return {
+      title: `Start controller ${node.id}.`,
+      reason: 'The quorum works without it, but tolerates one failure fewer until it votes again.',
+    }
   const { id, isBroker, isCurrent, log } = node
   const what = isBroker ? asControllersOnlyText([id]) : `controller ${id}`
   const reasons = [

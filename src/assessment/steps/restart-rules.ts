@@ -1,5 +1,4 @@
-import { nodeStateOf, nodeStatesOf, nodesOnHosts } from '../../incident/nodes/node-state.js'
-import { hasNoQuorum } from '../../incident/nodes/observe-nodes.js'
+import { controllersBesideQuorum, nodeStateOf, nodeStatesOf, nodesOnHosts } from '../../incident/nodes/node-state.js'
 import { begunRestartHold, restartHoldId } from '../../incident/nodes/restart-holds.js'
 import { hasMajorityRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout, isCountedOn } from '../../kafka/cluster/snapshot.js'
@@ -8,28 +7,35 @@ import type { ProposedStep } from './step.js'
 import { outageOfStop } from './stop-outage.js'
 import type { World } from './world.js'
 
-/** Holds the restarting nodes, and before them any broker to which their votes could give a quorum. */
+/**
+ * Holds the restarting nodes, and before them any broker to which their votes could give a quorum. The dedicated
+ * controllers of a working quorum endanger no record, so they are left to `restoreFailedControllers`.
+ */
 export function holdRestartingNodes(world: World): ProposedStep[] {
-  const restarting = restartingNodesToHold(world)
+  const later = controllersBesideQuorum(world)
+  const restarting = restartingNodesToHold(world).filter((id) => !later.includes(id))
   const waiting = restarting.length === 0 ? [] : brokersAwaitingVotesOf(world, restarting)
-  return [...new Set([...waiting, ...restarting])].map((broker) => {
-    const { restarts, hang } = nodeStateOf(world, broker)
-    const isListed = hang !== null && isCountedOn(world.hosts.get(broker)?.state)
-    const save = isListed ? saveFromBrokers(world, { broker, isUrgent: true }) : null
-    if (save !== null) return save
-    const endangered = { brokers: [], offsets: 0, isEmpty: false }
-    const outage = isListed ? outageOfStop(world, broker, true) : { offline: [], unwritable: [], minIsrUnknown: [] }
-    const why = {
-      ...(restarts && { restarts }),
-      ...(hang && { hang }),
-      ...(waiting.includes(broker) && { awaitsQuorum: true }),
-    }
-    return {
-      action: { kind: 'stop', broker, cause: 'restarts', endangered, outage, ...why },
-      partitions: [],
-      ...(hang && { accept: ['killHung'] }),
-    }
-  })
+  return [...new Set([...waiting, ...restarting])].map((node) => holdOf(world, node, waiting.includes(node)))
+}
+
+/** The step that holds a node down, or the save that has to precede it. */
+export function holdOf(world: World, broker: number, awaitsQuorum = false): ProposedStep {
+  const { restarts, hang } = nodeStateOf(world, broker)
+  const isListed = hang !== null && isCountedOn(world.hosts.get(broker)?.state)
+  const save = isListed ? saveFromBrokers(world, { broker, isUrgent: true }) : null
+  if (save !== null) return save
+  const endangered = { brokers: [], offsets: 0, isEmpty: false }
+  const outage = isListed ? outageOfStop(world, broker, true) : { offline: [], unwritable: [], minIsrUnknown: [] }
+  const why = {
+    ...(restarts && { restarts }),
+    ...(hang && { hang }),
+    ...(awaitsQuorum && { awaitsQuorum }),
+  }
+  return {
+    action: { kind: 'stop', broker, cause: 'restarts', endangered, outage, ...why },
+    partitions: [],
+    ...(hang && { accept: ['killHung'] }),
+  }
 }
 
 /**
@@ -40,11 +46,11 @@ export function holdRestartingNodes(world: World): ProposedStep[] {
  * before the steps have compared any logs. A node that is loading its logs is left alone, since that start may succeed.
  * In a blackout, one restart is enough, because each can give another broker the quorum with which it becomes leader.
  */
-function restartingNodesToHold(world: World): number[] {
+export function restartingNodesToHold(world: World): number[] {
   const { reading, incident, settled, hosts } = world
   const isAllDown = isBlackout(reading.snapshot) && hosts.size > 1
   return nodeStatesOf(world).flatMap(({ id, phase, restarts, isHeld }) => {
-    if (phase === 'stopped' || settled.has(restartHoldId(id)) || isControllerOfWorkingQuorum(world, id)) return []
+    if (phase === 'stopped' || settled.has(restartHoldId(id))) return []
     if (phase === 'hung') return id
     const isDue = phase === 'looping' || (isAllDown && restarts?.isLoading === false)
     const isEnding = reading.supervised?.get(id)?.phase === 'stopping'
@@ -52,15 +58,6 @@ function restartingNodesToHold(world: World): number[] {
     // The mark is all that another machine has of a hold that was interrupted.
     return hosts.get(id)?.state !== 'up' && (isDue || isUnderWay || (isEnding && isHeld)) ? id : []
   })
-}
-
-/**
- * Whether this is a dedicated controller of a quorum that works without it. Only the rules that restore a quorum start
- * such a node, so no step would end its hold.
- */
-function isControllerOfWorkingQuorum({ reading: { snapshot }, hosts }: World, id: number): boolean {
-  const isVoter = snapshot.quorum?.voters.some((voter) => voter.id === id) === true
-  return isVoter && !hosts.has(id) && snapshot.nodes === undefined && !hasNoQuorum(snapshot)
 }
 
 /**

@@ -7,6 +7,7 @@ import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
 import { startBroker, stopBrokerThatEndangersRecords } from './broker-rules.js'
 import { brokersToStop, findActiveAlarm, possiblyEmptiedBrokers, uncleanElectionTopics } from './check-start.js'
+import { restoreFailedControllers } from './controller-rules.js'
 import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
 import { isOnlyDamage } from './damaged-records.js'
@@ -64,6 +65,7 @@ const RULES: readonly Rule[] = [
   awaitMinIsr,
   produce,
   restoreUnclean,
+  restoreFailedControllers,
   awaitFreshView,
   awaitCoordinators,
 ]

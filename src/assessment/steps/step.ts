@@ -104,6 +104,10 @@ export interface StopOutage {
  */
 export type QuorumRestoreBlocker = 'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'tooFewVoters'
 
+/** A voter as its host shows it, or one that joins a working quorum. The metadata log of the latter is not compared. */
+export type VoterToStart =
+  NodeOnHost | (Pick<NodeOnHost, 'id' | 'host' | 'isBroker' | 'rolesFile'> & { readonly joinsQuorum: true })
+
 /** What a step does, with all its parameters. Front ends display and perform an action, and decide nothing themselves. */
 export type Action =
   | { readonly kind: 'fixRecord' | 'chooseLeader'; readonly problem: string }
@@ -120,7 +124,7 @@ export type Action =
       /** Set if the quorum that is down is ZooKeeper's. */
       readonly isZookeeper?: true
       /** The voter to start, if the hosts were read. `stops` lists the brokers that wait for a quorum and must stop first. */
-      readonly start?: { readonly node: NodeOnHost; readonly stops: readonly number[] }
+      readonly start?: { readonly node: VoterToStart; readonly stops: readonly number[] }
       /** Why no voter may start, judging by the hosts. `faults` lists the faults that keep a controller from starting. */
       readonly held?: {
         readonly obstacle: QuorumRestoreBlocker

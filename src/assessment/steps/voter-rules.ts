@@ -1,5 +1,4 @@
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
-import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { nodeStateOf } from '../../incident/nodes/node-state.js'
 import type { StepResult } from '../../incident/state/record.js'
 import { isRemediable, type StartFault } from '../../incident/state/start-faults.js'
@@ -12,6 +11,7 @@ import {
   majorityOf,
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
+import { stoppedControllerOf } from './controller-rules.js'
 import { inspectDisksOnHosts, knownStartFaults, manualFixBeforeStart, remedyFaults } from './host-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { brokerOfAction, type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
@@ -91,10 +91,9 @@ export function quorumRecoverySteps(ofBrokers: World, found: readonly NodeOnHost
  * any voter. Only the quorum's rules get this world, since the others would take them for brokers that are down.
  */
 function withDedicatedControllers(world: World, nodes: readonly NodeOnHost[]): World {
-  const disksOf = brokerDisksLookup(world.incident)
   const controllers = nodes
     .filter(({ isBroker, process }) => !isBroker && process === 'stopped')
-    .map(({ id }): [number, BrokerWithDisks] => [id, { id, state: 'down', disks: disksOf(id), failedDirs: [] }])
+    .map(({ id }): [number, BrokerWithDisks] => [id, stoppedControllerOf(world, id)])
   return { ...world, hosts: new Map([...controllers, ...world.hosts]) }
 }
 

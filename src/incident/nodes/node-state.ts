@@ -1,6 +1,6 @@
 import { metadataLagOf } from '../../kafka/cluster/metadata-lag.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
-import { isCountedOn, isNoBrokerUp } from '../../kafka/cluster/snapshot.js'
+import { isCountedOn, isDedicatedController, isNoBrokerUp } from '../../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import { type Hold, nodeRecordOf, nodesWith, type Voter } from '../state/node-records.js'
@@ -107,6 +107,12 @@ export function nodeStatesOf(evidence: Evidence): NodeState[] {
 /** The voters of the controller quorum, also while it is lost. Empty: they are unknown, or this is ZooKeeper mode. */
 export function votersOf({ reading, incident }: Evidence): number[] {
   return reading.snapshot.quorum?.voters.map(({ id }) => id) ?? nodesWith(incident.progress, 'voter')
+}
+
+/** The voters that are no brokers, while the quorum works. Without a quorum, the list is empty. */
+export function controllersBesideQuorum({ reading: { snapshot } }: Evidence): number[] {
+  if (snapshot.nodes !== undefined || hasNoQuorum(snapshot)) return []
+  return (snapshot.quorum?.voters ?? []).map(({ id }) => id).filter((id) => isDedicatedController(id, snapshot))
 }
 
 /**

@@ -147,6 +147,15 @@ export function controllerRole(
   return quorum?.voters.some(({ id }) => id === broker) ? 'voter' : null
 }
 
+/** Whether the node is a voter without the broker role. */
+export function isDedicatedController(
+  node: number,
+  { nodes, quorum, brokers }: Pick<ClusterSnapshot, 'nodes' | 'quorum' | 'brokers'>,
+): boolean {
+  if (nodes !== undefined) return nodes.some(({ id, isBroker }) => id === node && !isBroker)
+  return quorum?.voters.some(({ id }) => id === node) === true && brokers.every(({ id }) => id !== node)
+}
+
 /** Something that could not be read, with what would help. The rest is still shown. */
 export interface ReadProblem {
   readonly code:

@@ -83,7 +83,7 @@ export class SupervisionReader implements Supervision {
 
   /** The nodes that do not serve, and those whose last answer has to be revised now that they do. */
   #unsteadyNodes(snapshot: ClusterSnapshot): number[] {
-    const ids = [...snapshot.brokers, ...(snapshot.nodes ?? [])].map(({ id }) => id)
+    const ids = [...snapshot.brokers, ...(snapshot.nodes ?? snapshot.quorum?.voters ?? [])].map(({ id }) => id)
     return [...new Set([...ids, ...this.#followers.keys()])].filter((id) => {
       const node = this.#followers.get(id)?.node
       return (

@@ -35,17 +35,6 @@ test.each(['start', 'restoreQuorum'])('a %s step answers for a broker only until
   expect(heldIfRanAt(4, [...timeline, ...finished])).toEqual([3, 1, 2])
 })
 
-test('a dedicated controller is held only if a step will start it again', () => {
-  const world = blackoutOf({}, 'looping')
-  const { nodes, ...read } = world.reading.snapshot
-  const voters = [1, 2, 3].map((id) => ({ id, logEndOffset: 9, caughtUp: id > 1 }))
-  const snapshot = { ...read, brokers: [], quorum: { leader: 2, highWatermark: 9, voters, observers: new Map() } }
-  const holdsIn = (one: typeof world.reading.snapshot) =>
-    holdRestartingNodes({ ...world, hosts: new Map(), reading: { ...world.reading, snapshot: one } })
-  expect(holdsIn(snapshot)).toEqual([])
-  expect(holdsIn({ ...snapshot, nodes: nodes! })).toHaveLength(1)
-})
-
 test('a controller is not held for the crash loops of others', () => {
   expect(heldOf('looping', 'looping', 'controller')).toEqual([1, 2])
 })

@@ -17,7 +17,12 @@ import {
   type StartFault,
 } from '../../../incident/state/start-faults.js'
 import { ledLastBy } from '../../../incident/updates/observe-brokers.js'
-import { areRolesOpen, byTopicPartition, isZookeeperBlackout } from '../../../kafka/cluster/snapshot.js'
+import {
+  areRolesOpen,
+  byTopicPartition,
+  isDedicatedController,
+  isZookeeperBlackout,
+} from '../../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../../lib/files/host-path.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
@@ -123,8 +128,7 @@ export async function inspectAndDeclareHostDisks(
       ))) ||
     []
   // A dedicated controller has no replicas, so there is nothing to declare or to compare with a leader.
-  const hasNoReplicas = assessment.reading.snapshot.nodes?.some(({ id, isBroker }) => id === broker && !isBroker)
-  if (isProvisional || hasNoReplicas) {
+  if (isProvisional || isDedicatedController(broker, assessment.reading.snapshot)) {
     return {
       isDone: true,
       text: `${subject} ${faultsFoundText(faults)}`,

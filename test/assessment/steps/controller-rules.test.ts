@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest'
+import { restoreFailedControllers } from '../../../src/assessment/steps/controller-rules.js'
+import { worldAfter } from '../../../src/assessment/steps/forecast.js'
+import { holdRestartingNodes } from '../../../src/assessment/steps/restart-rules.js'
+import type { World } from '../../../src/assessment/steps/world.js'
+import { blackoutOf, NODES } from './blackout-world.js'
+
+const VIA = 'ssh'
+const DAMAGED = { code: 'metadataFile', reaction: 'unknown', directory: '/meta', isAutomatic: true }
+const HELD = { ...NODES.held, marks: [{ kind: 'held', undo: '' }] }
+
+/** The voters 7 and 8 are a quorum, and the supervisor shows the dedicated controller 9 like this. */
+function worldWith(shown: object, progress: object = {}, caughtUp = false): World {
+  const world = blackoutOf(progress, 'held')
+  const { nodes: _, ...read } = world.reading.snapshot
+  const voters = [7, 8, 9].map((id) => ({ id, logEndOffset: 9, caughtUp: id < 9 || caughtUp }))
+  const snapshot = { ...read, quorum: { leader: 7, highWatermark: 9, voters, observers: new Map() } }
+  const supervised = new Map([[9, { ...world.reading.supervised!.get(1)!, ...shown }]])
+  return { ...world, reading: { ...world.reading, snapshot, supervised, hostsVia: VIA } }
+}
+
+function forecastOf(world: World): string[] {
+  const [next] = restoreFailedControllers(world)
+  if (next === undefined) return []
+  return next.action.kind === 'restoreQuorum' ? ['start'] : [next.action.kind, ...forecastOf(worldAfter(world, next))]
+}
+
+const found = (...faults: object[]) => ({ looks: [{ broker: 9, logDir: null, faults, via: VIA, at: new Date(1) }] })
+const after = (id: string, kind: string, result: string, at = new Date(1)) => ({
+  timeline: [{ at, text: '', step: { id, kind, broker: 9, result } }],
+})
+
+test('a controller in a crash loop is held only by the rule that also starts it again', () => {
+  const world = worldWith(NODES.looping)
+  expect(holdRestartingNodes(world)).toEqual([])
+  expect(forecastOf(world)).toEqual(['stop', 'inspect', 'start'])
+})
+
+test('a held or failed controller gets the remedy or the fix of its faults before its start', () => {
+  expect(forecastOf(worldWith(HELD, found(DAMAGED)))).toEqual(['remedy', 'start'])
+  expect(forecastOf(worldWith(HELD, found({ ...DAMAGED, isAutomatic: false })))).toEqual(['fix', 'start'])
+  expect(forecastOf(worldWith({ ...NODES.held, failure: 'It exited.' }))).toEqual(['inspect', 'start'])
+})
+
+test('a controller that its operator has stopped is left alone, and so is one whose hold was skipped', () => {
+  expect(forecastOf(worldWith(NODES.held))).toEqual([])
+  expect(forecastOf(worldWith(NODES.looping, after('stopRestarts-9', 'stop', 'skipped')))).toEqual([])
+})
+
+test('the vote of a controller that a step has stopped ends the steps only once it cannot be stale', () => {
+  const { readAt } = worldWith({}).reading.snapshot
+  const stoppedAt = (at: Date) => worldWith(NODES.held, after('stopRestarts-9', 'stop', 'done', at), true)
+  expect(forecastOf(stoppedAt(readAt))).toEqual(['inspect', 'start'])
+  expect(forecastOf(stoppedAt(new Date(readAt.getTime() - 60_000)))).toEqual([])
+})
+
+test('a start that has begun is awaited until the controller votes', () => {
+  const begun = after('restoreQuorum-9', 'restoreQuorum', 'begun')
+  expect(forecastOf(worldWith(NODES.controller, begun))).toEqual(['start'])
+  expect(forecastOf(worldWith(NODES.controller, begun, true))).toEqual([])
+})
