@@ -4,16 +4,17 @@ import { expect, test } from 'vitest'
 import { unwrapped } from '../../cli/played.js'
 import { saveProfile } from '../guided/host-commands.js'
 import { sharedCluster } from '../guided/stage.js'
+import { BUSY_LOGS } from '../harness/busy-logs.js'
 import { restartLoops } from './restart-loops.js'
 
 const FAILING = 101
 
-const current = sharedCluster({ brokers: 2, controllers: 3 })
+const current = sharedCluster({ brokers: 3, controllers: 3, config: BUSY_LOGS })
 
 test('a dedicated controller in a crash loop is remedied while the brokers serve', async () => {
   const stage = current()
   const { kafka } = stage
-  const load = await stage.load('served', [[1, 2]], 2)
+  const load = await stage.load('served', [[1, 2, 3]], 2)
   await load.untilFlowing(100)
   const { process: controller } = kafka.controllers.find(({ id }) => id === FAILING)!
   const supervisor = restartLoops(() => ({
@@ -35,7 +36,7 @@ test('a dedicated controller in a crash loop is remedied while the brokers serve
   const log = join(kafka.folder, `controller${FAILING}`, 'metadata', '__cluster_metadata-0')
   writeFileSync(join(log, 'leader-epoch-checkpoint'), Buffer.alloc(80))
   await supervisor.start(FAILING)
-  await expect.poll(async () => JSON.stringify(await status()), { timeout: 90_000 }).toContain('stopRestarts-101')
+  await expect.poll(async () => JSON.stringify(await status()), { timeout: 60_000 }).toContain('stopRestarts-101')
 
   const output = await robot.succeed('recover', '--yes').then(unwrapped).finally(supervisor.end)
   expect(output).toMatch(/Hold node 101 down.+Made \d+ change.+Start controller 101/s)
