@@ -144,9 +144,8 @@ async function recover(way: string): Promise<Times> {
       env: { KAFKA_RECOVERY_HOME: home },
       all: true,
     })
-  // On a terminal this is the answer to a question of the same run, so its own reading is not timed.
-  if (way !== 'host') await run('declare', '--broker', String(LAST_LEADER), '--disks', 'intact')
   const begunAt = performance.now()
+  if (way !== 'host') await run('declare', '--broker', String(LAST_LEADER), '--disks', 'intact')
   const lines: { readonly at: number; readonly text: string }[] = []
   for await (const text of run('recover', '--yes', '--accept', RISKS).iterable({ from: 'all' })) {
     lines.push({ at: performance.now(), text })
