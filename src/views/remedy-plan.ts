@@ -9,7 +9,9 @@ import { changesTable } from './inspection.js'
 import { riskSentences } from './risks.js'
 
 export function remedySummary({ findings, changes, asides }: RemedyPlan, subject = 'The remedy'): Document {
-  const why = asides.some(isInsideLogDir) ? ' Under that name, Kafka leaves the files alone on their volume.' : ''
+  const why = asides.some(isInsideLogDir)
+    ? ' That new folder holds no metadata: its name only makes Kafka ignore it.'
+    : ''
   const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.${why}`
   const costs = [...groupBy(findings, ({ cost }) => cost)].flatMap(([cost, same]) =>
     cost === null ? [] : `${[...new Set(same.map(({ paths }) => basename(paths[0] ?? '')))].join(', ')}: ${cost}`,

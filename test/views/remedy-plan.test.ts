@@ -6,7 +6,7 @@ import { documentText } from '../../src/views/render.js'
 
 it.each([
   ['usable', /What is moved goes to \/data\/a\.aside\.$/],
-  ['otherMount', /goes to \/data\/a\/__cluster_metadata-\d+\. Under that name, Kafka leaves the files alone/],
+  ['otherMount', /goes to \/data\/a\/__cluster_metadata-\d+\. That new folder holds no metadata/],
 ] as const)('explains the folder for moved files only if it looks like metadata (parent: %s)', (parent, sentence) => {
   const asides = [asideFolderOf('/data/a', parent, new Set())]
   const summary = remedySummary({ dirs: new Map(), findings: [], changes: [], asides })

@@ -52,8 +52,8 @@ function previewOf(
 ): Omit<NodeChange, 'perform'> {
   const { name } = container
   const [marker, twin] = [ownName(container, 'hold'), ownName(container, 'controller')]
-  const held = `The restart policy of ${name} is "no" until its start. The marker container ${marker} records the old policy.`
-  const released = `If ${name} is held, its restart policy is restored.`
+  const held = `This sets the restart policy of ${name} to "no" until its start. The marker container ${marker} records the old policy.`
+  const released = `A restart policy that a hold of ${name} has changed is restored.`
   const roles = listOf(values.get('process.roles'))
   const mayHaveTwin = !isOnlyNode && roles.includes('broker') && roles.includes('controller')
   const ifTwin = (note: string): string[] => (mayHaveTwin ? [note] : [])

@@ -159,7 +159,7 @@ describe('repair --run', () => {
     const argv = ['docker', 'stop', '-t', '-1', 'kafka-1']
     const dry = await repair('--run', 'stop', '--dry-run')
     expect(JSON.parse(dry.stdout)).toEqual({ run: { step: 'stop', argv, dryRun: true } })
-    expect(unwrapped(dry.stderr)).toContain('The restart policy of kafka-1 is "no" until its start.')
+    expect(unwrapped(dry.stderr)).toContain('This sets the restart policy of kafka-1 to "no" until its start.')
     expect(await repair('--run', 'stop')).toMatchObject({ exit: 4 })
     expect(changes()).toEqual([])
     const { exit, stdout } = await repair('--run', 'stop', '--yes')
