@@ -83,8 +83,9 @@ export async function withHeldNodes<T>(
     await performHolds(context, holds, ports).finally(() => hosts.close())
     return await withSession(context, options, handOver, undefined, own)
   } catch (error) {
-    if (isHandedOver || context.interruption.exit !== null) throw error
-    const found = (await deploymentOf(context, options).catch(nullIfUnreadable)) ?? deployment
+    if (isHandedOver) throw error
+    const isInterrupted = context.interruption.exit !== null
+    const found = (isInterrupted ? null : await deploymentOf(context, options).catch(nullIfUnreadable)) ?? deployment
     await offerRelease(messageOf(error), { ...ports, read: () => readMarkedNodes(found, localDisks) })
     await noteHolds(context, found.supervisor, localDisks, error)
     throw error

@@ -15,6 +15,9 @@ import { markSentences, releaseRisks, supervisedSentences } from '../../views/su
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
 
+/** How long an interrupted run still asks the supervisor for its holds. A second signal ends it at once. */
+const AFTER_SIGNAL_MS = 5_000
+
 type DescribedNode = Partial<SupervisedNode> & { readonly broker: number }
 
 /** Says why each node is down, where neither a broker nor a disk gives an assessment, as when every pod is in a crash loop. */
@@ -41,8 +44,12 @@ export async function noteHolds(
   error: unknown,
 ): Promise<void> {
   // The session itself describes each node if no broker answers.
-  if (interruption.exit !== null || error instanceof NoBrokerReachableError) return
-  const nodes = await interruption.whileReading(readMarkedNodes({ supervisor }, disks))
+  if (error instanceof NoBrokerReachableError) return
+  const reading = readMarkedNodes({ supervisor }, disks)
+  const nodes =
+    interruption.exit === null
+      ? await interruption.whileReading(reading)
+      : ((await answeredWithin(AFTER_SIGNAL_MS, reading)) ?? [])
   noteNodes(
     output,
     nodes.flatMap(({ broker, marks }) => (broker === null ? [] : { broker, marks })),
