@@ -62,7 +62,7 @@ export function hostsReport(checks: readonly HostCheck[]): Document {
       ...groupBy(all, ({ works, detail }) => `${works ? 'ok' : works === null ? 'not tested' : 'FAILS'}: ${detail}`),
     ].map(([text, alike]) => [`${name} ${alike.map(({ broker }) => broker).join(',')}`, text] as const),
   )
-  return section('Hosts, by broker:', facts(...lines), sentences(['No start or stop command was run.']))
+  return section('Hosts, by node:', facts(...lines), sentences(['No start or stop command was run.']))
 }
 
 function idsOf(brokers: Capabilities['brokers']): string {

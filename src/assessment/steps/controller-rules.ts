@@ -1,6 +1,7 @@
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { controllersBesideQuorum, nodeStateOf } from '../../incident/nodes/node-state.js'
 import { lastStopOrStartOf, pendingChangesOf, restartHoldId } from '../../incident/nodes/restart-holds.js'
+import { isCaughtUpVoter } from '../../kafka/cluster/snapshot.js'
 import { inspectStoppedNode, manualFixBeforeStart, nextRemedyOf } from './host-rules.js'
 import { lastKnownHostname } from './inspect-rules.js'
 import { STALE_CAUGHT_UP_MS } from './quorum-rules.js'
@@ -43,7 +44,7 @@ function awaitsStart(world: World, id: number): boolean {
   if (nodeStateOf(world, id).isHeld || reading.supervised?.get(id)?.failure !== undefined) return true
   const last = lastStopOrStartOf(incident.progress, id)
   if (last === undefined) return false
-  const votes = reading.snapshot.quorum?.voters.some((voter) => voter.id === id && voter.caughtUp) === true
+  const votes = isCaughtUpVoter(id, reading.snapshot)
   if (last.step?.kind !== 'stop') return !votes && last.step?.result !== 'done'
   return !votes || reading.snapshot.readAt.getTime() - last.at.getTime() < STALE_CAUGHT_UP_MS
 }

@@ -1,7 +1,7 @@
 import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
 import { brokerDiskAccess } from '../../recovery/drive/ports/performing.js'
 import { checkCluster } from '../../recovery/read/check-cluster.js'
-import { checkHost } from '../../recovery/read/check-hosts.js'
+import { checkHost, nodesToCheck } from '../../recovery/read/check-hosts.js'
 import { readAssessment } from '../../recovery/read/read-assessment.js'
 import { closingLines } from '../../views/advice-text.js'
 import { checkReport, hostsReport, kubernetesReport, missingPermissionText } from '../../views/check.js'
@@ -31,7 +31,8 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = async (cont
     )
     const { snapshot } = checked
     const disks = brokerDiskAccess(connected.hosts, assessment)
-    const onHosts = (connected.hosts.key === null ? [] : snapshot.brokers).map((broker) => {
+    const nodes = connected.hosts.key === null ? [] : await nodesToCheck(snapshot, connected.hosts.supervisor)
+    const onHosts = nodes.map((broker) => {
       const host = lastKnownHostname(broker.id, assessment.reading, assessment.incident.progress)
       return checkHost(
         disks,

@@ -1,6 +1,6 @@
 import { metadataLagOf } from '../../kafka/cluster/metadata-lag.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
-import { isCountedOn, isDedicatedController, isNoBrokerUp } from '../../kafka/cluster/snapshot.js'
+import { isCaughtUpVoter, isCountedOn, isDedicatedController, isNoBrokerUp } from '../../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import { type Hold, nodeRecordOf, nodesWith, type Voter } from '../state/node-records.js'
@@ -145,12 +145,7 @@ function phaseOf(evidence: Evidence, id: number): Exclude<NodePhase, 'hung'> {
   const { reading, incident } = evidence
   const listed = reading.snapshot.brokers.find((broker) => broker.id === id)?.state
   if (listed === 'up') return 'serving'
-  if (
-    listed === undefined &&
-    reading.snapshot.quorum?.voters.some((voter) => voter.id === id && voter.caughtUp) &&
-    !reading.supervised?.has(id)
-  )
-    return 'controller'
+  if (listed === undefined && isCaughtUpVoter(id, reading.snapshot) && !reading.supervised?.has(id)) return 'controller'
   const { phase, restarts, isLoading } = reading.supervised?.get(id) ?? {}
   const process = reading.snapshot.nodes?.find((node) => node.id === id)?.process
   const last = lastStopOrStartOf(incident.progress, id)?.step

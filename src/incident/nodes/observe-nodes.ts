@@ -1,4 +1,4 @@
-import { type ClusterSnapshot, isCountedOn } from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, isCaughtUpVoter, isCountedOn } from '../../kafka/cluster/snapshot.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import type { AdvisedNodes } from '../state/event.js'
 import {
@@ -59,7 +59,7 @@ function observeVoter(
   if (state === 'up') return {}
   if (voter.isAsked !== true && isShownNotToRunAlone(node, reading)) return silent
   if (snapshot.quorum === null) return hasNoQuorum(snapshot) ? silent : voter
-  const votes = snapshot.quorum.voters.some(({ id, caughtUp }) => id === node && caughtUp)
+  const votes = isCaughtUpVoter(node, snapshot)
   // A combined node votes before its broker answers, too.
   const isBooting = isAskedToStart && voter.isAsked !== true && voter.aloneSince === undefined
   return votes && state === 'down' && !isBooting ? { ...voter, aloneSince } : silent

@@ -147,6 +147,11 @@ export function controllerRole(
   return quorum?.voters.some(({ id }) => id === broker) ? 'voter' : null
 }
 
+/** Whether the quorum reports this voter as caught up. It does so for some seconds after the voter's exit, too. */
+export function isCaughtUpVoter(node: number, { quorum }: Pick<ClusterSnapshot, 'quorum'>): boolean {
+  return quorum?.voters.some(({ id, caughtUp }) => id === node && caughtUp) === true
+}
+
 /** Whether the node is a voter without the broker role. */
 export function isDedicatedController(
   node: number,

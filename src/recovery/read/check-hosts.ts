@@ -9,7 +9,12 @@ import { pathWord } from '../../hosts/shell.js'
 import type { Supervisor } from '../../hosts/supervisor.js'
 import { isChange, withCommands } from '../../hosts/supervisors/commands.js'
 import { verifyRecovery } from '../../hosts/supervisors/preflight.js'
-import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import {
+  type Broker,
+  type ClusterSnapshot,
+  isCaughtUpVoter,
+  isDedicatedController,
+} from '../../kafka/cluster/snapshot.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
@@ -25,11 +30,24 @@ export interface HostCheck {
 
 type Result = readonly [works: HostCheck['works'], detail: string]
 
-/** Tests what a recovery needs of a broker's host. It writes nothing there, and runs none of the profile's commands. */
+type CheckedNode = Pick<Broker, 'id' | 'host' | 'state'>
+
+/** The brokers, and the dedicated controllers that the supervisor lists. No broker reports the hosts of other controllers. */
+export async function nodesToCheck(snapshot: ClusterSnapshot, supervisor: Supervisor): Promise<CheckedNode[]> {
+  const controllers = (await supervisor.findNodes()).filter(({ broker }) => isDedicatedController(broker, snapshot))
+  return [
+    ...snapshot.brokers,
+    ...controllers.map(
+      ({ broker: id, host }): CheckedNode => ({ id, host, state: isCaughtUpVoter(id, snapshot) ? 'up' : 'down' }),
+    ),
+  ]
+}
+
+/** Tests what a recovery needs of a node's host. It writes nothing there, and runs none of the profile's commands. */
 export async function checkHost(
   disks: Disks,
   snapshot: ClusterSnapshot,
-  { id: broker, host, state }: Broker,
+  { id: broker, host, state }: CheckedNode,
   commands: RepairCommands | null,
   supervisor: Supervisor,
   readOnly = false,
@@ -110,5 +128,7 @@ async function checkDirectories(disks: Disks, snapshot: ClusterSnapshot, broker:
     return [mayBeMapped ? null : false, `the broker reports ${path}, which the settings do not name`]
   }
   const paths = logDirs.map(pathOnHost).join(', ')
-  return reported.length === 0 ? [null, `${paths}; the broker reports none to compare`] : [true, paths]
+  return reported.length === 0 && !isDedicatedController(broker, snapshot)
+    ? [null, `${paths}; the broker reports none to compare`]
+    : [true, paths]
 }

@@ -6,7 +6,7 @@ import { brokerExaminedBy, nodesChangedBy, type Step } from '../../assessment/st
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Reading } from '../../incident/state/reading.js'
 import type { Progress } from '../../incident/state/record.js'
-import { type ClusterSnapshot, isCountedOn } from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, isCaughtUpVoter, isCountedOn } from '../../kafka/cluster/snapshot.js'
 import type { SupervisedNodes } from '../../kafka/cluster/supervised-node.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import type { Supervision } from '../read/read-assessment.js'
@@ -138,7 +138,7 @@ export class SupervisionReader implements Supervision {
 function isServing(node: number, { brokers, quorum }: ClusterSnapshot): boolean {
   const state = brokers.find(({ id }) => id === node)?.state
   if (state !== undefined) return state === 'up'
-  return typeof quorum?.leader === 'number' && quorum.voters.some(({ id, caughtUp }) => id === node && caughtUp)
+  return typeof quorum?.leader === 'number' && isCaughtUpVoter(node, { quorum })
 }
 
 /**

@@ -1,7 +1,14 @@
 import type { AclOperation } from '../../../kafka/cluster/answers.js'
 import type { Capabilities, Cluster } from '../../../kafka/cluster/cluster.js'
 import type { NotReadCause, PartitionEvidence } from '../../../kafka/cluster/replica-log.js'
-import type { Broker, ClusterSnapshot, Quorum, TopicConfig, TopicPartition } from '../../../kafka/cluster/snapshot.js'
+import {
+  type Broker,
+  type ClusterSnapshot,
+  isCaughtUpVoter,
+  type Quorum,
+  type TopicConfig,
+  type TopicPartition,
+} from '../../../kafka/cluster/snapshot.js'
 import { addTo, groupBy } from '../../../lib/groups.js'
 import { checkMadeScenario, type Scenario, withPartitions } from '../../../simulator/scenario.js'
 import { scenarioDirectories } from './directories.js'
@@ -43,9 +50,7 @@ function scenarioOf(reading: ClusterReading): Scenario {
         id: broker.id,
         ...(broker.rack === null ? {} : { rack: broker.rack }),
         ...stateOf(broker),
-        ...(stateOf(broker).state === 'down' && quorum?.voters.some(({ id, caughtUp }) => id === broker.id && caughtUp)
-          ? { controllerOnly: true }
-          : {}),
+        ...(stateOf(broker).state === 'down' && isCaughtUpVoter(broker.id, { quorum }) ? { controllerOnly: true } : {}),
         logDirs,
         ...(failedLogDirs.length === 0 ? {} : { failedLogDirs }),
         ...(metadataLogDir === null || failedLogDirs.includes(metadataLogDir) ? {} : { metadataLogDir }),

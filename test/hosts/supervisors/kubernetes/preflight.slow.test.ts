@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { InterruptedError } from '../../../../src/cli/process/exit.js'
 import { kafkaRecovery } from '../../../../src/cli/programs/kafka-recovery.js'
 import { runProgram } from '../../../../src/cli/programs/program.js'
 import { whileConnected } from '../../../../src/cli/tasks/connected.js'
@@ -9,7 +10,7 @@ import { Hosts, localDisks } from '../../../../src/hosts/hosts.js'
 import type { ChangeContext, ChangeKind, NodeChange } from '../../../../src/hosts/supervisor.js'
 import { isChange } from '../../../../src/hosts/supervisors/commands.js'
 import type { Broker, ClusterSnapshot } from '../../../../src/kafka/cluster/snapshot.js'
-import { checkHost } from '../../../../src/recovery/read/check-hosts.js'
+import { checkHost, nodesToCheck } from '../../../../src/recovery/read/check-hosts.js'
 import { playNamespace, type Scene } from './played-namespace.js'
 
 const RECOVER = ['recover', '--kubernetes', 'shop', '--kube-context', 'played']
@@ -48,6 +49,16 @@ test.each(OBSTACLES)('%s is found before the first hold, and by check', async (_
   expect(serving.writes()).toEqual([])
 })
 
+test('check also tests the dedicated controllers that Kubernetes lists', async () => {
+  const { supervisor } = await playNamespace({ replicas: 2, variables: COMBINED }).find()
+  const voters = [0, 1, 9].map((id) => ({ id, caughtUp: true }))
+  const snapshot = { brokers: [{ id: 0, state: 'down' }], quorum: { voters } } as unknown as ClusterSnapshot
+  expect((await nodesToCheck(snapshot, supervisor)).map(({ id, state }) => `${id} ${state}`)).toEqual([
+    '0 down',
+    '1 up',
+  ])
+})
+
 test.each(OBSTACLES.slice(0, 2))('with %s, Strimzi is not paused', async (_, obstacle, text) => {
   const { find, writes } = playNamespace({ isStrimzi: true, variables: COMBINED, ...obstacle })
   const hold = (await find()).supervisor.plan('hold', PLACE)
@@ -73,6 +84,30 @@ test.each([
     expect((await run('status')).includes('has a hold by this program')).toBe(isHeld)
   },
 )
+
+test('a run that a signal ends after its holds prints the commands that undo them', async () => {
+  const { context, printed } = playNamespace({ variables: COMBINED }).terminal('hold')
+  const stop = new AbortController()
+  const interruption = {
+    ...context.interruption,
+    signal: stop.signal,
+    get exit() {
+      return stop.signal.aborted ? 143 : null
+    },
+  }
+  const interrupted = { ...context, interruption }
+  const options = { kubernetes: 'shop', kubeContext: 'played' }
+  const run = withOperator(interrupted, {}, (operator) => {
+    const progress: typeof operator.progress = (event) => {
+      if (event.type !== 'result') return
+      stop.abort(new InterruptedError('SIGTERM'))
+      stop.signal.throwIfAborted()
+    }
+    return holdUnreadNodes(interrupted, { ...operator, progress }, options)
+  })
+  await expect(run).rejects.toThrow(InterruptedError)
+  expect(printed()).toContain('set image pod/kafka-0 kafka=example/kafka:1')
+})
 
 const zookeeperBroker = (id: Scene['variables']): Scene => ({
   variables: {
