@@ -123,11 +123,16 @@ function timeOffline({ ledgers }: LiveLoad): Promise<string> {
   return until('every partition to take writes', probe, PATIENT)
 }
 
+/**
+ * Counts the acknowledged records that the topic lacks, without waiting for the producer to end. It may never do so: if
+ * a new producer's first batch is refused and its second is accepted, the first stays out of sequence, and is retried.
+ */
 async function countMissing(kafka: TestCluster, { ledgers }: LiveLoad): Promise<number> {
   let missing = 0
   for (const [partition, { acknowledged }] of [...ledgers.values()].entries()) {
+    const soFar = [...acknowledged]
     const stored = new Set((await kafka.consume(TOPIC.name, partition)).map(({ value }) => Number(value)))
-    missing += acknowledged.filter(({ value }) => !stored.has(value)).length
+    missing += soFar.filter(({ value }) => !stored.has(value)).length
   }
   return missing
 }
@@ -170,7 +175,7 @@ describe.each(Object.entries(INCIDENTS))('%s', (name, incident) => {
     for (const { process } of kafka.controllers) await process.untilAnswering()
     await kafka.start(...incident.running)
     const [seconds] = await Promise.all([timeOffline(load), bringBack(kafka, incident)])
-    const lost = (await load.finish()).missing + (await countMissing(kafka, before))
+    const lost = (await countMissing(kafka, load)) + (await countMissing(kafka, before))
     row[HEADINGS.indexOf(method)] = `${count(lost)} lost, ${seconds} s offline`
   })
 })
