@@ -105,7 +105,7 @@ export interface StopOutage {
 export type QuorumRestoreBlocker = 'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'tooFewVoters'
 
 /** A voter as its host shows it, or one that joins a working quorum. The metadata log of the latter is not compared. */
-export type VoterToStart =
+type VoterToStart =
   NodeOnHost | (Pick<NodeOnHost, 'id' | 'host' | 'isBroker' | 'rolesFile'> & { readonly joinsQuorum: true })
 
 /** What a step does, with all its parameters. Front ends display and perform an action, and decide nothing themselves. */

@@ -109,9 +109,9 @@ export function votersOf({ reading, incident }: Evidence): number[] {
   return reading.snapshot.quorum?.voters.map(({ id }) => id) ?? nodesWith(incident.progress, 'voter')
 }
 
-/** The voters that are no brokers, while the quorum works. Without a quorum, the list is empty. */
-export function controllersBesideQuorum({ reading: { snapshot } }: Evidence): number[] {
-  if (snapshot.nodes !== undefined || hasNoQuorum(snapshot)) return []
+/** The voters that are no brokers, while the quorum works. Empty without a quorum, or without metadata that lists the brokers. */
+export function controllersBesideQuorum({ reading: { snapshot, isLive } }: Evidence): number[] {
+  if (!isLive || snapshot.nodes !== undefined || hasNoQuorum(snapshot)) return []
   return (snapshot.quorum?.voters ?? []).map(({ id }) => id).filter((id) => isDedicatedController(id, snapshot))
 }
 
