@@ -18,6 +18,7 @@ const ON_REQUEST = { mountsOnRequest: true, ignoresOffers: true }
 export const RULES_TESTED_ELSEWHERE = {
   moveLeadersOffDamagedLogs: ['test/real-brokers/hosts/service.test.ts', 'Move the leadership'],
   cancelMovesToGoneBrokers: ['test/real-brokers/hosts/service.test.ts', 'Cancel the reassignment'],
+  restoreFailedControllers: ['test/real-brokers/hosts/dedicated-controllers.test.ts', 'Start controller 101'],
   awaitCoordinators: ['test/cli/service.slow.test.ts', 'Wait for the coordinators'],
 } as const
 
