@@ -122,7 +122,8 @@ export const FAILURES: readonly Failure[] = [
     name: 'mutual TLS 1.2 without a certificate',
     listener: 'mutual',
     settings: (c) => tls({ ...pemTrust(c), 'ssl.enabled.protocols': 'TLSv1.2' }),
-    says: /the broker wants a client certificate: set ssl\.keystore/,
+    // A newer Java sends the alert handshake_failure instead of bad_certificate, and that alert has other causes too.
+    says: /wants a client certificate: .*ssl\.keystore/,
   },
   {
     name: 'mutual TLS with a certificate that has expired',
