@@ -145,6 +145,7 @@ describe('key stores', () => {
 
   test.each([
     ['JKS with a key password of its own', identity('client.jks', 'store-secret', 'key-secret'), 'client'],
+    ['JKS of a newer keytool', identity('client-no-parameter.jks', 'store-secret', 'key-secret'), 'client'],
     ['JKS with an EC key', identity('ec-client.jks', 'store-secret', null), 'ec-client'],
     ['PKCS12 by keytool', identity('client.p12', 'store-secret', null, 'PKCS12'), 'client'],
     ['PKCS12 by openssl', identity('client-openssl.p12', 'store-secret', 'store-secret', 'PKCS12'), 'client'],

@@ -69,8 +69,8 @@ function checkDigest(bytes: Buffer, password: string): void {
 /** Sun's key protection: salt, key XOR a chain of SHA-1 over password and the digest before, digest over the plain key. */
 function recoverKey(encryptedKeyInfo: Buffer, password: string): Buffer {
   const found = encryptedKeyInfo.indexOf(KEY_PROTECTOR_OID)
-  // The octet string is the last element: what follows the algorithm is a NULL, a tag and a length.
-  const at = found + KEY_PROTECTOR_OID.length + 2
+  // The octet string follows the algorithm, whose length precedes the OID. Only an older Java adds a NULL parameter to it.
+  const at = found + (encryptedKeyInfo[found - 1] ?? 0)
   if (found < 0 || found > 16 || encryptedKeyInfo[at] !== 0x04) {
     throw new StoreError('store', 'its key uses an unknown protection method')
   }
