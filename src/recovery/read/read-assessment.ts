@@ -17,7 +17,6 @@ import {
   recordApplied,
   recordedLogs,
 } from '../../incident/incident-stores.js'
-import { hasNoQuorum } from '../../incident/nodes/observe-nodes.js'
 import { hasNothingToWipe } from '../../incident/origin/log-origin.js'
 import { canOrderStarts, isOpen } from '../../incident/outcome/lifecycle.js'
 import { hasNewUnseenElection } from '../../incident/outcome/unseen-elections.js'
@@ -39,6 +38,7 @@ import {
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { type CheckedCluster, withCheckedReplicas } from './check-replicas.js'
+import { configuredVoters } from './configured-voters.js'
 import { GroupFollower } from './group-follower.js'
 import { ledToRead } from './led-logs.js'
 import { missingFoldersOf } from './missing-salvages.js'
@@ -227,16 +227,6 @@ async function readMoves(
   const failed = (error: unknown): typeof NO_MOVES | Promise<never> =>
     options.needsMoves ? Promise.reject(error) : NO_MOVES
   return { capabilities, moves: isAsked ? await cluster.pendingMoves(mayMove).catch(failed) : NO_MOVES }
-}
-
-/** Without a quorum no controller names the voters, while a broker still reports its own configuration. */
-async function configuredVoters(
-  cluster: ClusterToRead,
-  snapshot: ClusterSnapshot,
-): Promise<Pick<Reading, 'configuredVoters'>> {
-  const broker = hasNoQuorum(snapshot) ? snapshot.brokers.find(({ state }) => state === 'up') : undefined
-  const read = broker === undefined ? null : await cluster.brokerConfig(broker.id)
-  return read?.kind === 'read' && read.voters !== undefined ? { configuredVoters: read.voters } : {}
 }
 
 type AssessPorts = IncidentStores &

@@ -11,6 +11,7 @@ import {
   type TopicConfig,
   type TopicPartition,
 } from '../../../kafka/cluster/snapshot.js'
+import { configuredVoters } from '../../read/configured-voters.js'
 
 export interface CaptureOptions {
   /** How long the logs of all replicas may take. ms */
@@ -31,6 +32,8 @@ export interface ClusterReading {
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
   /** By broker id. */
   readonly brokerConfigs: ReadonlyMap<number, BrokerConfig>
+  /** Present only without a quorum. */
+  readonly configuredVoters?: readonly number[]
   readonly evidences: readonly PartitionEvidence[]
   /** Where replicas lie whose logs were not read, as far as their brokers reported it; by broker id. */
   readonly unreadPlaces: ReadonlyMap<number, PartitionMap<ReplicaDirAndSize>>
@@ -59,15 +62,26 @@ export async function readForCapture(cluster: Cluster, options: CaptureOptions):
           history: true,
           ...(options.onProgress ? { onProgress: options.onProgress } : {}),
         })
-  const [evidences, unreadPlaces, permissions, topicConfigs, brokerConfigs, reassigning] = await Promise.all([
+  const [evidences, unreadPlaces, permissions, topicConfigs, brokerConfigs, reassigning, voters] = await Promise.all([
     only === undefined ? withElr(cluster, read, capabilities) : allOf(partitions, read),
     only === undefined ? readUnreadPlaces(cluster, read, snapshot) : new Map<number, PartitionMap<ReplicaDirAndSize>>(),
     cluster.permissions(names),
     cluster.topicConfigs(names).catch(() => new Map<string, TopicConfig>()),
     readBrokerConfigs(cluster, snapshot),
     readReassigning(cluster, toRead, snapshot, capabilities),
+    configuredVoters(cluster, snapshot),
   ])
-  return { snapshot, capabilities, permissions, topicConfigs, brokerConfigs, evidences, unreadPlaces, reassigning }
+  return {
+    snapshot,
+    capabilities,
+    permissions,
+    topicConfigs,
+    brokerConfigs,
+    evidences,
+    unreadPlaces,
+    reassigning,
+    ...voters,
+  }
 }
 
 /** With the partitions whose logs were not wanted. */

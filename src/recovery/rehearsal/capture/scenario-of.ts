@@ -28,7 +28,15 @@ function simulatedId(clusterId: string): string {
  * missing, `faults` of brokers that did not answer.
  */
 function scenarioOf(reading: ClusterReading): Scenario {
-  const { snapshot, capabilities, evidences, brokerConfigs, topicConfigs, reassigning } = reading
+  const {
+    snapshot,
+    capabilities,
+    evidences,
+    brokerConfigs,
+    topicConfigs,
+    reassigning,
+    configuredVoters: voters,
+  } = reading
   const directories = scenarioDirectories(reading)
   const topics = groupBy(evidences, ({ state }) => state.topic)
   const { quorum } = snapshot
@@ -42,7 +50,7 @@ function scenarioOf(reading: ClusterReading): Scenario {
     ...(quorum === null || quorum.voters.length === 0
       ? {}
       : { quorum: { voters: quorum.voters.map(({ id }) => id), ...(noQuorum ? { leader: -1 } : leaderOf(quorum)) } }),
-    ...(quorum === null && noQuorum ? { quorum: { leader: -1 } } : {}),
+    ...(quorum === null && noQuorum ? { quorum: { ...(voters && { voters: [...voters] }), leader: -1 } } : {}),
     brokers: snapshot.brokers.map((broker) => {
       const { logDirs, failedLogDirs } = directories.of(broker.id)
       const metadataLogDir = brokerConfigs.get(broker.id)?.metadataLogDir ?? null
