@@ -9,6 +9,8 @@ export interface CommandPlace {
   readonly host: string | null
   /** Null: the step is not about one directory. */
   readonly logDir: string | null
+  /** Present if the node is a dedicated controller. Its host is `shared` unless no broker can be on it. */
+  readonly controllerHost?: 'own' | 'shared'
 }
 
 export type FilledCommand =
@@ -25,7 +27,7 @@ export type FilledCommand =
 export function fillCommand(
   commands: RepairCommands | null,
   name: RepairCommandName,
-  { broker, host, logDir }: CommandPlace,
+  { broker, host, logDir, controllerHost }: CommandPlace,
 ): FilledCommand {
   const [program, ...args] = commands?.[name] ?? []
   if (program === undefined) return { kind: 'none' }
@@ -34,6 +36,9 @@ export function fillCommand(
     kind: 'impossible',
     reason: `repair.commands.${name}${why}; run it by hand`,
   })
+  // The commands are written for brokers. One that does not single out the controller would stop or start a broker.
+  if (controllerHost !== undefined && !uses('{broker}') && !(controllerHost === 'own' && uses('{host}')))
+    return impossible(` has no {broker}, so it could reach a broker instead of controller ${broker}`)
   if (uses('{host}')) {
     if (host === null) return impossible(` needs {host}, and the address of broker ${broker} is not known`)
     if (!SAFE_HOST.test(host)) return impossible(`: broker ${broker} advertises no proper host name`)

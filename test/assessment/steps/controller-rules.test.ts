@@ -1,8 +1,9 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { restoreFailedControllers } from '../../../src/assessment/steps/controller-rules.js'
 import { worldAfter } from '../../../src/assessment/steps/forecast.js'
 import { holdRestartingNodes } from '../../../src/assessment/steps/restart-rules.js'
 import type { World } from '../../../src/assessment/steps/world.js'
+import { hostCommandOf } from '../../../src/recovery/drive/nodes/host-command.js'
 import { blackoutOf, NODES } from './blackout-world.js'
 
 const VIA = 'ssh'
@@ -58,4 +59,31 @@ test('a start that has begun is awaited until the controller votes', () => {
   const begun = after('restoreQuorum-9', 'restoreQuorum', 'begun')
   expect(forecastOf(worldWith(NODES.controller, begun))).toEqual(['start'])
   expect(forecastOf(worldWith(NODES.controller, begun, true))).toEqual([])
+})
+
+describe("the operator's commands for a dedicated controller", () => {
+  const [OWN_HOST, SHARED_HOST] = ['controller-9', 'broker-1']
+  const cases = [
+    ['systemctl', null, false],
+    ['systemctl', OWN_HOST, false],
+    ['ssh {host} systemctl', SHARED_HOST, false],
+    ['ssh {host} systemctl', OWN_HOST, true],
+    ['node-{broker}', null, true],
+    ['ssh {host} node-{broker}', SHARED_HOST, true],
+  ] as const
+
+  describe.each([
+    ['stop', NODES.looping, {}],
+    ['start', HELD, found()],
+  ])('%s', (name, shown, progress) => {
+    test.each(cases)('"%s" with the host %s is used: %s', (program, host, isUsed) => {
+      const world = worldWith(shown, progress)
+      const foundHosts = new Map([...world.hosts.keys()].map((id): [number, string | null] => [id, `broker-${id}`]))
+      const reading = { ...world.reading, foundHosts: foundHosts.set(9, host) }
+      const [{ action }] = restoreFailedControllers({ ...world, reading })
+      const repairCommands = { [name]: [...program.split(' '), name] }
+      const command = hostCommandOf({ action, broker: 9 }, { ...world, reading }, { repairCommands, readOnly: false })
+      expect(command).toEqual(isUsed ? expect.objectContaining({ name }) : expect.stringContaining('{broker}'))
+    })
+  })
 })

@@ -8,6 +8,7 @@ import type { ChangeKind, NodePlace, Supervisor } from '../../../hosts/superviso
 import { isChange, withCommands } from '../../../hosts/supervisors/commands.js'
 import { lastStopOrStartOf } from '../../../incident/nodes/restart-holds.js'
 import type { Progress } from '../../../incident/state/record.js'
+import { isDedicatedController } from '../../../kafka/cluster/snapshot.js'
 import { markOf } from '../../../kafka/cluster/supervision.js'
 import type { RepairCommands } from '../../../kafka/config/profile-schema.js'
 import { utcText } from '../../../lib/text/wording.js'
@@ -33,15 +34,15 @@ export function hostCommandOf(
   { reading, incident: { progress } }: Assessment,
   settings: HostCommandSettings,
 ): HostCommand | string | null {
-  const { repairCommands, readOnly } = settings
   const name = commandNameOf(action)
-  if (name === null || broker === null || readOnly) return null
+  if (name === null || broker === null || settings.readOnly) return null
   const roles = rolesOf(action, reading, progress)
   const placeOf = (id: number): NodePlace => ({
     broker: id,
     host: lastKnownHostname(id, reading, progress),
     logDir: onlyDirectoryOf(action, progress),
     isControllerOnly: (id === broker && roles === 'own') || isMarkedAsController(id, reading),
+    ...(isDedicatedController(id, reading.snapshot) && { controllerHost: controllerHostOf(id, reading, progress) }),
   })
   if (name === 'inspect') return readingCommandOf(name, placeOf(broker), settings)
   const plan = (kind: ChangeKind, id: number) => planNodeChange(kind, placeOf(id), settings)
@@ -52,8 +53,6 @@ export function hostCommandOf(
   const stops = nodesToStopFirst(action).map((id) => plan('hold', id))
   if (!stops.every(isChange))
     return stops.find((stop) => typeof stop === 'string') ?? 'This step also needs a stop command: give --repair-stop'
-  if (mayStartAnotherNode(action, reading, repairCommands?.start))
-    return 'Your start command would also fit the broker on the host of this controller'
   const stopIfBroker = roles === 'controller' ? plan('hold', broker) : null
   return {
     name,
@@ -88,15 +87,12 @@ export function planNodeChange(
 
 const OPT_IN_TEXT = "Add --systemd to let an unattended run stop and start the node's unit"
 
-/** On a host with both a controller and a broker, a start command without `{broker}` would start the broker. */
-function mayStartAnotherNode(
-  action: Action,
-  { snapshot }: Assessment['reading'],
-  start: RepairCommands['start'],
-): boolean {
-  const node = action.kind === 'restoreQuorum' ? action.start?.node : undefined
-  const isShared = node?.isBroker === false && snapshot.brokers.some(({ host }) => host === node.host)
-  return isShared && start !== undefined && !start.some((word) => word.includes('{broker}'))
+/** Whether a broker can be on the host of a dedicated controller. A host that is unknown can be the same one. */
+function controllerHostOf(id: number, reading: Assessment['reading'], progress: Progress): 'own' | 'shared' {
+  const hostOf = (node: number): string | null => lastKnownHostname(node, reading, progress)
+  const host = hostOf(id)
+  const ofBrokers = reading.snapshot.brokers.map((broker) => hostOf(broker.id))
+  return host === null || ofBrokers.some((other) => (other ?? host) === host) ? 'shared' : 'own'
 }
 
 function nodesToStopFirst(action: Action): readonly number[] {
