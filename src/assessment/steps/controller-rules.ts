@@ -1,13 +1,12 @@
-import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { controllersBesideQuorum, nodeStateOf } from '../../incident/nodes/node-state.js'
 import { lastStopOrStartOf, pendingChangesOf, restartHoldId } from '../../incident/nodes/restart-holds.js'
 import { isCaughtUpVoter } from '../../kafka/cluster/snapshot.js'
-import { inspectStoppedNode, manualFixBeforeStart, nextRemedyOf } from './host-rules.js'
+import { inspectStoppedNode, manualFixBeforeStart, nextRemedyOf, stoppedControllerOf } from './host-rules.js'
 import { lastKnownHostname } from './inspect-rules.js'
 import { STALE_CAUGHT_UP_MS } from './quorum-rules.js'
 import { holdOf, restartingNodesToHold } from './restart-rules.js'
 import { type ProposedStep, stepKey } from './step.js'
-import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
+import { skippedStepBaseIds, type World } from './world.js'
 
 /**
  * Brings back the dedicated controllers that have failed while their quorum works: a hold, a look at the disks, the
@@ -27,11 +26,6 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
       : [inspectStoppedNode(world, node), nextRemedyOf(world, node), manualFixBeforeStart(world, node)]
     return work.find((step) => step !== null && !world.settled.has(stepKey(step.action))) ?? startOf(world, id)
   })
-}
-
-/** A dedicated controller in the form that the rules for the disks of a stopped broker take. */
-export function stoppedControllerOf({ incident }: World, id: number): BrokerWithDisks {
-  return { id, state: 'down', disks: brokerDisksLookup(incident)(id), failedDirs: [] }
 }
 
 /**

@@ -1,4 +1,5 @@
 import { dirsOfTarget } from '../../incident/disks/copies.js'
+import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { lookAt } from '../../incident/disks/host-reads.js'
 import type { HostRead } from '../../incident/state/record.js'
 import {
@@ -34,9 +35,15 @@ export function inspectDisksOnHosts(world: World): ProposedStep[] {
   return [...stopped, ...failed]
 }
 
-/** The inspection of a node's disks on its host. Null if the node runs, or the last inspection still holds. */
+/** The inspection of a node's disks on its host. Null if the node runs, the last inspection still holds, or no host is reached. */
 export function inspectStoppedNode(world: World, host: BrokerWithDisks): ProposedStep | null {
-  return host.state === 'down' && isToLookAt(world, host) ? inspectionStep(world, host.id, null) : null
+  const isDue = world.reading.hostsVia !== undefined && host.state === 'down' && isToLookAt(world, host)
+  return isDue ? inspectionStep(world, host.id, null) : null
+}
+
+/** A stopped dedicated controller in the form that these rules take. It is not among the world's hosts, which are brokers. */
+export function stoppedControllerOf({ incident }: World, id: number): BrokerWithDisks {
+  return { id, state: 'down', disks: brokerDisksLookup(incident)(id), failedDirs: [] }
 }
 
 function inspectionStep({ hosts, reading }: World, broker: number, logDir: string | null): ProposedStep {

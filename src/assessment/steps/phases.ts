@@ -26,7 +26,7 @@ export function endsAtFirstBroker(last: Step | undefined): boolean {
 /** Whether a forecast with this last step leaves out all that follows the return of a controller. */
 export function endsAtQuorum(last: Step | undefined): boolean {
   if (endsAtFirstBroker(last)) return true
-  if (last?.action.kind === 'restoreQuorum') return !('joinsQuorum' in (last.action.start?.node ?? {}))
+  if (last?.action.kind === 'restoreQuorum') return last.action.start === undefined
   return last?.action.kind === 'wait' && last.action.until === 'fenced'
 }
 

@@ -11,10 +11,15 @@ import {
   majorityOf,
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
-import { stoppedControllerOf } from './controller-rules.js'
-import { inspectDisksOnHosts, knownStartFaults, manualFixBeforeStart, remedyFaults } from './host-rules.js'
+import {
+  inspectStoppedNode,
+  knownStartFaults,
+  manualFixBeforeStart,
+  nextRemedyOf,
+  stoppedControllerOf,
+} from './host-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
-import { brokerOfAction, type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
+import { type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
 import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
 
 /** The faults of a metadata directory that also keep a controller from starting. Faults of partition logs do not. */
@@ -37,8 +42,7 @@ const CONTROLLER_FAULTS: readonly string[] = [
  * Faults of partition logs are remedied only after the quorum is back, because a supervisor would start a remedied node
  * with both roles.
  */
-export function quorumRecoverySteps(ofBrokers: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
-  const world = withDedicatedControllers(ofBrokers, found)
+export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
   const nodes = nodesAfterForecastStarts(world, found)
   // `atWork` is the node that a step is restarting as a broker. The restart interrupts its vote for a moment, so it
   // still counts as a running voter, and no other step deals with it meanwhile.
@@ -58,20 +62,18 @@ export function quorumRecoverySteps(ofBrokers: World, found: readonly NodeOnHost
   const isBack = counted.filter(({ isCurrent }) => isCurrent).length >= majorityOf(nodes)
   const stopped = voters
     .filter((node) => node.process === 'stopped' && node !== atWork && lastStartOf(world, node) !== 'begun')
-    .map(({ id }) => id)
-  const isAboutStopped = ({ action }: ProposedStep): boolean => stopped.includes(brokerOfAction(action) ?? -1)
-  const looks = inspectDisksOnHosts(world).filter(
-    (proposed) => isAboutStopped(proposed) && !world.settled.has(stepKey(proposed.action)),
-  )
+    .flatMap((node) => disksOf(world, node) ?? [])
+  const looks = stopped
+    .flatMap((host) => inspectStoppedNode(world, host) ?? [])
+    .filter(({ action }) => !world.settled.has(stepKey(action)))
   if (looks.length > 0) return looks
-  const held = isBack ? [] : stopped.flatMap((id) => holdForMetadata(world, id) ?? [])
+  const held = isBack ? [] : stopped.flatMap((host) => holdForMetadata(world, host) ?? [])
   if (held.length > 0) return held.slice(0, 1)
 
   const next = nextVoter(world, nodes, counted)
   if (typeof next !== 'string') {
-    const remedy = remedyFaults(world).find(({ action }) => action.kind === 'remedy' && action.broker === next.id)
-    if (remedy !== undefined && obstaclesOf(world, next).length > 0) return [remedy]
-    return [startOf(next, nodes, hasMajority ? [] : starting)]
+    const remedy = obstaclesOf(world, next).length > 0 ? remedyOf(world, next) : null
+    return [remedy ?? startOf(next, nodes, hasMajority ? [] : starting)]
   }
   if (counted.length < majorityOf(nodes) || next === 'staleMajority') {
     const [fix] = next === 'tooFewVoters' ? voters.flatMap((node) => fixOfObstacles(world, node) ?? []) : []
@@ -86,15 +88,15 @@ export function quorumRecoverySteps(ofBrokers: World, found: readonly NodeOnHost
   return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
 }
 
-/**
- * Adds the stopped controllers that are no brokers to the hosts, so that their disks are read and remedied like those of
- * any voter. Only the quorum's rules get this world, since the others would take them for brokers that are down.
- */
-function withDedicatedControllers(world: World, nodes: readonly NodeOnHost[]): World {
-  const controllers = nodes
-    .filter(({ isBroker, process }) => !isBroker && process === 'stopped')
-    .map(({ id }): [number, BrokerWithDisks] => [id, stoppedControllerOf(world, id)])
-  return { ...world, hosts: new Map([...controllers, ...world.hosts]) }
+/** A voter as the rules for disks take it. Undefined for a dedicated controller that is not known to be stopped. */
+function disksOf(world: World, { id, isBroker, process }: NodeOnHost): BrokerWithDisks | undefined {
+  return !isBroker && process === 'stopped' ? stoppedControllerOf(world, id) : world.hosts.get(id)
+}
+
+function remedyOf(world: World, node: NodeOnHost): ProposedStep | null {
+  const host = disksOf(world, node)
+  const next = host === undefined ? null : nextRemedyOf(world, host)
+  return next?.action.kind === 'remedy' ? next : null
 }
 
 /**
@@ -122,20 +124,20 @@ function lastStartOf({ incident }: World, { id }: NodeOnHost): StepResult | unde
  * Returns the manual fix that must precede this voter's start if it has the fault `metadataLost`, or else null. For
  * example, its partition logs are newer than the best metadata log, and Kafka would set them aside or delete them.
  */
-function holdForMetadata(world: World, id: number): ProposedStep | null {
-  const host = world.hosts.get(id)
-  if (host === undefined || !knownStartFaults(world, host).some(({ code }) => code === 'metadataLost')) return null
-  return manualFixBeforeStart(world, host)
+function holdForMetadata(world: World, host: BrokerWithDisks): ProposedStep | null {
+  const isLost = knownStartFaults(world, host).some(({ code }) => code === 'metadataLost')
+  return isLost ? manualFixBeforeStart(world, host) : null
 }
 
 /** The manual fix of what keeps a voter from starting. Its step reads the disks again, and so notices the repair. */
 function fixOfObstacles(world: World, node: NodeOnHost): ProposedStep | null {
-  const host = world.hosts.get(node.id)
+  const host = disksOf(world, node)
   return host === undefined || obstaclesOf(world, node).every(isRemediable) ? null : manualFixBeforeStart(world, host)
 }
 
-function obstaclesOf(world: World, { id, metadataDir }: NodeOnHost): readonly StartFault[] {
-  const host = world.hosts.get(id)
+function obstaclesOf(world: World, node: NodeOnHost): readonly StartFault[] {
+  const { id, metadataDir } = node
+  const host = disksOf(world, node)
   const faults = host === undefined ? [] : knownStartFaults(world, host)
   const isRemediedInForecast = (fault: StartFault): boolean => {
     const key = stepKey({ kind: 'remedy', broker: id, faults: [fault] })
@@ -176,12 +178,10 @@ function nextVoter(
     !isVoter && problem === null && log?.isDamaged === false && byLogEnd(log, best?.log ?? null) > 0
   if (!isProven && nodes.some(isBetterCopy)) return 'betterCopy'
   if (best === undefined) return 'metadataLost'
-  const isRemedyLeft = (node: NodeOnHost): boolean =>
-    remedyFaults(world).some(({ action }) => action.kind === 'remedy' && action.broker === node.id)
   const canStart = (node: NodeOnHost): boolean => {
     const obstacles = obstaclesOf(world, node)
-    const isFit = obstacles.length === 0 || (obstacles.every(isRemediable) && isRemedyLeft(node))
-    const returns = world.hosts.get(node.id)?.disks.returns !== false
+    const isFit = obstacles.length === 0 || (obstacles.every(isRemediable) && remedyOf(world, node) !== null)
+    const returns = disksOf(world, node)?.disks.returns !== false
     return isFit && returns && node.problem === null && node.log?.isDamaged !== true && !counted.includes(node)
   }
   if (counted.length + voters.filter(canStart).length < needed) return 'tooFewVoters'

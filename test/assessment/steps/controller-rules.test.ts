@@ -80,9 +80,9 @@ describe("the operator's commands for a dedicated controller", () => {
       const world = worldWith(shown, progress)
       const foundHosts = new Map([...world.hosts.keys()].map((id): [number, string | null] => [id, `broker-${id}`]))
       const reading = { ...world.reading, foundHosts: foundHosts.set(9, host) }
-      const [{ action }] = restoreFailedControllers({ ...world, reading })
+      const step = { ...restoreFailedControllers({ ...world, reading })[0], broker: 9 } as never
       const repairCommands = { [name]: [...program.split(' '), name] }
-      const command = hostCommandOf({ action, broker: 9 }, { ...world, reading }, { repairCommands, readOnly: false })
+      const command = hostCommandOf(step, { ...world, reading } as never, { repairCommands, readOnly: false })
       expect(command).toEqual(isUsed ? expect.objectContaining({ name }) : expect.stringContaining('{broker}'))
     })
   })
