@@ -206,7 +206,7 @@ class Printer {
     if (!EVENTS_DURING_WORK.has(event.type)) this.stopBar()
     switch (event.type) {
       case 'waiting':
-        this.#wait(event, event.wait)
+        this.#wait(event)
         return
       case 'step':
         this.#waited.clear()
@@ -292,8 +292,8 @@ class Printer {
   }
 
   /** Prints a text only when it is new, so that waits which run at the same time do not repeat theirs in turns. */
-  #wait(progress: WaitProgress, wait: symbol | undefined): void {
-    const { text, commands, stall } = progress
+  #wait(progress: WaitProgress & { readonly wait?: symbol }): void {
+    const { text, commands, stall, wait } = progress
     const shown = [...this.#waited.values()]
     if (text !== '' && shown.every((other) => other.text !== text)) {
       this.#tell(text)
