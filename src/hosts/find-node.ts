@@ -5,7 +5,7 @@ import { InputFileError } from '../lib/input-file-error.js'
 import { type Files, unusable } from './files.js'
 import { type KnownNode, knownNodes, rememberNodes } from './known-nodes.js'
 import { type Launch, runningLaunches, serviceLaunches } from './launches.js'
-import { configIn, type FoundNode, listOf, type NodeSettings, readSettings } from './layout.js'
+import { configIn, type FoundNode, hasBrokerRole, listOf, type NodeSettings, readSettings } from './layout.js'
 import { ownUnitOf } from './own-unit.js'
 import type { Shell } from './shell.js'
 
@@ -44,7 +44,7 @@ export async function findSettings(search: NodeSearch): Promise<NodeSettings> {
   // A stopped node may have another cluster's disk, which is a fault to report. One that runs belongs to that cluster.
   const named = all.filter((node) => (id ?? node.id) === node.id && (isOurs(node) || node.source !== 'process'))
   const ours = preferring(named, isOurs)
-  const [node, ...others] = preferring(ours, ({ values }) => values.get('process.roles')?.trim() !== 'controller')
+  const [node, ...others] = preferring(ours, ({ values }) => hasBrokerRole(values))
   const rival = others
     .filter(({ file }) => file !== node?.file)
     .find(

@@ -144,16 +144,16 @@ export function layoutOf(
   const isComplete = hostLogDirs === undefined
   const dataDirs = listOf(hostLogDirs ?? config.get('log.dirs') ?? config.get('log.dir') ?? DEFAULT_LOG_DIR).map(placed)
   const ownDirs = isComplete ? listOf(config.get('metadata.log.dir')).map(placed) : []
-  const roles = listOf(config.get('process.roles'))
-  const usesZookeeper = roles.length === 0 && config.has('zookeeper.connect')
+  const hasRoles = listOf(config.get('process.roles')).length > 0
+  const usesZookeeper = !hasRoles && config.has('zookeeper.connect')
   const metadataDir = isComplete && !usesZookeeper ? (ownDirs[0] ?? dataDirs[0] ?? null) : null
   const isOn = (key: string): boolean => config.get(key)?.trim().toLowerCase() === 'true'
   const voters = listOf(config.get('controller.quorum.voters'))
   // One reference can stand for any number of voters, and must not pass for a quorum of one.
   const hasUnreadVoters = voters.some((voter) => voter.includes('${') && !/^\d+@/.test(voter))
   const node: NodeConfig = {
-    mode: usesZookeeper ? 'zookeeper' : roles.length > 0 ? 'kraft' : null,
-    isController: roles.includes('controller'),
+    mode: usesZookeeper ? 'zookeeper' : hasRoles ? 'kraft' : null,
+    isController: hasControllerRole(config),
     voters: hasUnreadVoters ? null : voters.length || null,
     ...(hasUnreadVoters && { hasUnreadVoters }),
     metadataDir,
@@ -193,6 +193,20 @@ export function logDirsIn(values: NodeSettings['values'], workingDir: string): s
 /** The items of a setting that is a comma-separated list. */
 export function listOf(text = ''): string[] {
   return text.split(',').flatMap((item) => item.trim() || [])
+}
+
+/** Whether these settings make a node a broker. Without process.roles it is one, as in ZooKeeper mode. */
+export function hasBrokerRole(values: NodeSettings['values']): boolean {
+  return listOf(values.get('process.roles')).includes('broker') || !hasControllerRole(values)
+}
+
+export function hasControllerRole(values: NodeSettings['values']): boolean {
+  return listOf(values.get('process.roles')).includes('controller')
+}
+
+/** Whether a recovery may start the node as a controller only. The only node of a cluster brings its own quorum. */
+export function mayRunAsControllerOnly(values: NodeSettings['values'], nodeCount: number): boolean {
+  return nodeCount !== 1 && hasBrokerRole(values) && hasControllerRole(values)
 }
 
 /** Reads server.properties as it is with the node's own roles. The file holds passwords, so no message quotes it. */

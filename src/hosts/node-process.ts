@@ -1,6 +1,6 @@
 import type { NodeProcess } from '../kafka/cluster/nodes.js'
 import { type Files, unusable } from './files.js'
-import { configIn, listenersIn, type NodeSettings } from './layout.js'
+import { configIn, hasBrokerRole, listenersIn, type NodeSettings } from './layout.js'
 import { pathWord, type Shell } from './shell.js'
 
 /** The settings of a temporary controller in a container. The folder is in memory. */
@@ -34,8 +34,8 @@ async function isSetUpAsController(files: Files, settings: NodeSettings | null):
   if (settings?.file == null) return false
   // The roles may have been changed since the settings were read.
   const now = settings.found?.source === 'container' ? settings : await configIn(files, settings.file).catch(unusable)
-  const roles = (settings.overridden.includes('process.roles') ? settings : now)?.values.get('process.roles')
-  return now?.isControllerOnly === true || roles?.trim() === 'controller'
+  const values = (settings.overridden.includes('process.roles') ? settings : now)?.values
+  return now?.isControllerOnly === true || (values !== undefined && !hasBrokerRole(values))
 }
 
 async function isHeldByTwin(shell: Shell, locks: readonly string[]): Promise<boolean> {

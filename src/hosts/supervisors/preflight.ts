@@ -1,7 +1,7 @@
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import type { Disks } from '../disks.js'
-import { listOf } from '../layout.js'
+import { mayRunAsControllerOnly } from '../layout.js'
 import type { NodeChange, NodePlace, Supervisor } from '../supervisor.js'
 import { isChange } from './commands.js'
 
@@ -15,9 +15,8 @@ export async function verifyRecovery(supervisor: Supervisor, disks: Disks, node:
   const hold = supervisor.plan('hold', node)
   if (!isChange(hold) || hold.verify === undefined) return null
   await hold.verify()
-  const roles = listOf((await disks.settingsOf(node.broker)).values.get('process.roles'))
-  const isCombined = roles.includes('broker') && roles.includes('controller')
-  if (!isCombined || (await supervisor.findNodes()).length === 1) return null
+  const [{ values }, nodes] = await Promise.all([disks.settingsOf(node.broker), supervisor.findNodes()])
+  if (!mayRunAsControllerOnly(values, nodes.length)) return null
   const start = supervisor.plan('startController', node)
   if (typeof start === 'string') return `${start}.`
   await start?.verify?.()

@@ -9,7 +9,13 @@ import type { Disks } from '../../hosts/disks.js'
 import { HostError, NoShellError, nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { nodeIdIn } from '../../hosts/find-node.js'
 import { type Hosts, UNNAMED_NODE } from '../../hosts/hosts.js'
-import { controllerListenerNamesIn, listOf, type NodeConfig, type NodeSettings } from '../../hosts/layout.js'
+import {
+  controllerListenerNamesIn,
+  hasBrokerRole,
+  listOf,
+  type NodeConfig,
+  type NodeSettings,
+} from '../../hosts/layout.js'
 import { controllerAddressesIn, isLoopback, protocolOf } from '../../hosts/listeners.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
@@ -268,18 +274,20 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   const best = bestOf(voting)
   const image = best?.log.image ?? null
   const leads = [...voters, ...leadsOf(best ?? witness)]
-  const ids = new Set([...leads, ...found.filter((node) => image === null && hasBrokerRole(node))].map(({ id }) => id))
+  const ids = new Set(
+    [...leads, ...found.filter((node) => image === null && hasBrokerRole(node.settings.values))].map(({ id }) => id),
+  )
   const staticOf = staticSettingsOf(found)
   const nodes = [...ids].map((id): NodeOnHost => {
     const node = found.find((one) => one.id === id)
     const registered = image?.brokers.find((broker) => broker.id === id)
     const { end = null } = node?.log ?? {}
-    const isOwn = node !== undefined && hasBrokerRole(node) && canSetRoles(node.settings)
+    const isOwn = node !== undefined && hasBrokerRole(node.settings.values) && canSetRoles(node.settings)
     const seen = {
       id,
       host: node?.host ?? leads.find((lead) => lead.id === id)?.host ?? null,
       isVoter: isVoter(id),
-      isBroker: registered !== undefined || (node === undefined ? image === null : hasBrokerRole(node)),
+      isBroker: registered !== undefined || (node === undefined ? image === null : hasBrokerRole(node.settings.values)),
       isUnfenced: registered?.fenced === false,
       isFencedSoon: registered?.fenced === false && image?.fencesUnasked === true,
       process: node?.process ?? null,
@@ -335,10 +343,6 @@ function withStaticSettings(
   const unclean = image.configs.uncleanOf(voterIds, staticOf)
   const topicConfigs = image.configs.topicConfigs([...image.topicConfigs.keys()], unclean, brokerIds, staticOf)
   return { image: { ...image, topicConfigs }, uncleanLeaderElection: unclean }
-}
-
-function hasBrokerRole({ settings }: Found): boolean {
-  return settings.values.get('process.roles')?.trim() !== 'controller'
 }
 
 function usesZookeeper({ config }: Found): boolean {

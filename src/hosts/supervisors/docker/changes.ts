@@ -1,6 +1,6 @@
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { nullIfUnreadable } from '../../files.js'
-import { listOf } from '../../layout.js'
+import { mayRunAsControllerOnly } from '../../layout.js'
 import { type Argv, type ChangeContext, type ChangeKind, type NodeChange, SIGNAL_AGAIN_MS } from '../../supervisor.js'
 import { docker } from './client.js'
 import { type Container, storageOf } from './container.js'
@@ -13,8 +13,7 @@ type CurrentNode = DockerNode & NodeContainers
 
 interface TwinFacts {
   readonly isControllerOnly: boolean
-  /** An only node brings its own quorum, and so never runs as a controller only. */
-  readonly isOnlyNode: boolean
+  readonly nodeCount: number
 }
 
 /** Plans a change, or says why it is not possible. @param readAgain gives the node as it is after the confirmation */
@@ -48,15 +47,13 @@ function refusalOf(kind: ChangeKind, node: DockerNode): string | null {
 function previewOf(
   kind: ChangeKind,
   { container, values }: DockerNode,
-  { isControllerOnly, isOnlyNode }: TwinFacts,
+  { isControllerOnly, nodeCount }: TwinFacts,
 ): Omit<NodeChange, 'perform'> {
   const { name } = container
   const [marker, twin] = [ownName(container, 'hold'), ownName(container, 'controller')]
   const held = `This sets the restart policy of ${name} to "no" until its start. The marker container ${marker} records the old policy.`
   const released = `A restart policy that a hold of ${name} has changed is restored.`
-  const roles = listOf(values.get('process.roles'))
-  const mayHaveTwin = !isOnlyNode && roles.includes('broker') && roles.includes('controller')
-  const ifTwin = (note: string): string[] => (mayHaveTwin ? [note] : [])
+  const ifTwin = (note: string): string[] => (mayRunAsControllerOnly(values, nodeCount) ? [note] : [])
   const twinRemoved = ifTwin(`If the temporary container ${twin} exists, it is stopped and removed.`)
   const twinCreated = `The temporary container ${twin} is created with the image, volumes and network names of ${name}, and the controller role only.`
   const previews: Record<ChangeKind, Omit<NodeChange, 'perform'>> = {

@@ -1,5 +1,6 @@
 import { type Endpoint, endpointText } from '../../../kafka/config/endpoint.js'
 import type { FoundBroker } from '../../../kafka/config/routes.js'
+import { hasBrokerRole } from '../../layout.js'
 import { boundHostOf, brokerListenersIn, isLoopback, protocolOf } from '../../listeners.js'
 import { type Container, hostNamesOf } from './container.js'
 import type { DockerNode } from './node.js'
@@ -16,7 +17,7 @@ export function brokersOf(
   daemonHost: string,
   all: readonly Container[],
 ): FoundBroker[] {
-  const brokers = nodes.filter(({ values }) => values.get('process.roles')?.trim() !== 'controller')
+  const brokers = nodes.filter(({ values }) => hasBrokerRole(values))
   const published = brokers.map((node) => publishedBroker(node, protocol, daemonHost, all))
   return published.every((broker) => broker !== null) ? published : brokers.map((node) => relayedBroker(node, protocol))
 }

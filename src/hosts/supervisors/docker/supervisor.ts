@@ -107,7 +107,7 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
     },
     plan: (kind, { broker, isControllerOnly = false }) =>
       nodes.has(broker)
-        ? planChange(kind, nodeOf(broker), { isControllerOnly, isOnlyNode: nodes.size === 1 }, () => readAgain(broker))
+        ? planChange(kind, nodeOf(broker), { isControllerOnly, nodeCount: nodes.size }, () => readAgain(broker))
         : null,
     // Each helper is removed when its shell ends.
     close() {},

@@ -1,7 +1,7 @@
 import { propertyText } from '../../controller-only.js'
 import { HostError, nullIfUnreadable } from '../../files.js'
 import { BITNAMI } from '../../image-layouts.js'
-import { listOf } from '../../layout.js'
+import { hasBrokerRole, hasControllerRole, listOf } from '../../layout.js'
 import { activityOn } from '../../process-activity.js'
 import {
   isHoldInEffect,
@@ -35,7 +35,7 @@ export async function runController(editor: PodEditor): Promise<void> {
  */
 export async function recoverLogs(editor: PodEditor): Promise<void> {
   if (liveContainersOf(editor.node, ['loader']).length === 0 && !(await needsLoader(editor))) return
-  if (editor.node.values.get('process.roles')?.includes('controller')) await requirePublishedName(editor)
+  if (hasControllerRole(editor.node.values)) await requirePublishedName(editor)
   const name = await startKafka(editor, 'loader', '')
   const { disks } = editor.context
   await editor.waitFor(async (node) => {
@@ -64,7 +64,7 @@ async function needsLoader(editor: PodEditor): Promise<boolean> {
   if (lastOwnRunOf(node)?.purpose === 'loader') return false
   // Without a mounted file or Bitnami's entry point, a broker could run with other settings, such as a shorter retention.
   if (node.container.volumeMounts?.some(isPartial) || node.layout === BITNAMI) return false
-  if (node.values.get('process.roles')?.trim() === 'controller') return false
+  if (!hasBrokerRole(node.values)) return false
   const dataDirs = node.values.has('log.dirs') ? listOf(node.values.get('log.dirs')) : logDirsOf(node).slice(-1)
   return (await editor.call(helper, ['list_unclean_dirs', ...dataDirs])) !== ''
 }

@@ -3,7 +3,7 @@ import type { FoundBroker, Login, Routes } from '../../../kafka/config/routes.js
 import { isSecurityProtocol } from '../../../kafka/config/security-protocols.js'
 import type { BrokerAddress } from '../../../kafka/protocol/transport/address.js'
 import { TunnelError } from '../../../kafka/protocol/transport/transport-error.js'
-import { listenersIn, listOf } from '../../layout.js'
+import { hasBrokerRole, hasControllerRole, listenersIn, listOf } from '../../layout.js'
 import {
   boundHostOf,
   brokerListenersIn,
@@ -32,11 +32,11 @@ export function routesTo(
   forward: (node: RoutedPod, port: number) => Promise<BrokerAddress>,
 ): Routes {
   const { namespace } = scope
-  const withRole = (role: string) =>
-    nodes.filter(({ values }) => (values.get('process.roles') ?? 'broker').includes(role))
+  const brokers = nodes.filter(({ values }) => hasBrokerRole(values))
+  const controllers = nodes.filter(({ values }) => hasControllerRole(values))
   return {
-    findBrokers: (login) => withRole('broker').map((node) => brokerOf(node, scope, login)),
-    findControllers: (login) => withRole('controller').flatMap((node) => controllerOf(node, namespace, login) ?? []),
+    findBrokers: (login) => brokers.map((node) => brokerOf(node, scope, login)),
+    findControllers: (login) => controllers.flatMap((node) => controllerOf(node, namespace, login) ?? []),
     tunnel(address) {
       const node = nodes.find((one) => isOwnName(one, namespace, address.host))
       if (node === undefined) return null
