@@ -7,6 +7,7 @@ import { ClusterQuorum, QUORUM_SOON_MS } from './cluster-quorum.js'
 import { BrokerConnections, type NoBrokerReachableError } from './connections.js'
 import { ForgottenEpochs } from './forgotten-epochs.js'
 import { type Identity, identify } from './identity.js'
+import { KeptLogs } from './kept-logs.js'
 import { isInSync, withoutFenced } from './migration.js'
 import { type MetadataRead, readMetadata } from './read-metadata.js'
 import type { QuorumRead } from './read-quorum.js'
@@ -55,6 +56,7 @@ interface SessionState {
   readonly connections: BrokerConnections
   readonly replicaLogInfo: ReplicaLogInfo
   readonly forgottenEpochs: ForgottenEpochs
+  readonly keptLogs: KeptLogs
   readonly brokers: Map<number, BrokerState>
   /** Brokers that serve, and have no address on the listener that is asked. */
   notOnListener: ReadonlySet<number>
@@ -113,6 +115,10 @@ export class ClusterSession {
 
   get forgottenEpochs(): ForgottenEpochs {
     return this.#state.forgottenEpochs
+  }
+
+  get keptLogs(): KeptLogs {
+    return this.#state.keptLogs
   }
 
   get replicaLogInfo(): ReplicaLogInfo {
@@ -414,7 +420,7 @@ export class ClusterSession {
 
 function connectionsOf(
   options: SessionOptions,
-): Pick<SessionState, 'connections' | 'replicaLogInfo' | 'forgottenEpochs' | 'quorum'> {
+): Pick<SessionState, 'connections' | 'replicaLogInfo' | 'forgottenEpochs' | 'keptLogs' | 'quorum'> {
   const connections = new BrokerConnections(
     options.transport,
     options.bootstrapServers,
@@ -422,7 +428,13 @@ function connectionsOf(
     options.whenAllDown,
   )
   const replicaLogInfo = new ReplicaLogInfo(options.replicaLogInfoApiKey, (id) => connections.furtherLink(id))
-  return { connections, replicaLogInfo, forgottenEpochs: new ForgottenEpochs(), quorum: new ClusterQuorum(connections) }
+  return {
+    connections,
+    replicaLogInfo,
+    forgottenEpochs: new ForgottenEpochs(),
+    keptLogs: new KeptLogs(),
+    quorum: new ClusterQuorum(connections),
+  }
 }
 
 /** Mid-session another cluster answers: a tunnel or a DNS name was moved under us. Nothing read before is valid. */

@@ -1,5 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
+import type { RereadOptions } from '../read/read-assessment.js'
 import { AutoApproval } from './approval/auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
 import type { AssessedCluster, DriveSession, PerformedStep, StepAttemptResult } from './drive-session.js'
@@ -34,10 +35,10 @@ export class DriveRun<R extends AssessedCluster> {
     this.awaited = new AwaitedHostSteps(operator, this.performed)
   }
 
-  async read(): Promise<R> {
+  async read(options?: RereadOptions): Promise<R> {
     this.operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
     const begunMs = performance.now()
-    const assessed = await untilStopped(this.session.read(), this.operator.stop)
+    const assessed = await untilStopped(this.session.read(options), this.operator.stop)
     this.lastReadMs = performance.now() - begunMs
     this.lastAssessed = assessed
     return assessed

@@ -89,7 +89,7 @@ export class Driver<R extends AssessedCluster> {
   }
 
   async #loop(first: R, turnAt: Turn<R>): Promise<DriverResult<R>> {
-    for (let assessed = first; ; assessed = await this.#run.read()) {
+    for (let assessed = first; ; assessed = await this.#run.read({ reusesLogs: true })) {
       const [step] = assessed.assessment.steps
       if (await this.#run.saves.settleBefore(step)) continue
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }

@@ -11,7 +11,13 @@ import { NONE } from '../../lib/shared-lists.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { pendingStopOrStartCommand } from '../drive/nodes/host-command.js'
 import { assessFromRecord } from '../read/from-record.js'
-import { type ClusterToRead, type ReadOptions, type RecordPorts, readAssessment } from '../read/read-assessment.js'
+import {
+  type ClusterToRead,
+  type ReadOptions,
+  type RecordPorts,
+  type RereadOptions,
+  readAssessment,
+} from '../read/read-assessment.js'
 import type { DirectoryQuery } from '../read/read-directories.js'
 import type { LagCluster } from '../wait/follower-lag.js'
 import type { WaitProgress } from '../wait/wait-meter.js'
@@ -185,10 +191,13 @@ export class Watch {
     await this.#inTurn(() => this.#assess())
   }
 
-  /** An assessment that rests on nothing read earlier, for the check before a write. Rejects if the cluster cannot be read. */
-  assessNow(): Promise<Assessment> {
+  /**
+   * An assessment from a new reading. Without options it rests on nothing read earlier, as the check before a write needs.
+   * Rejects if the cluster cannot be read.
+   */
+  assessNow(options: RereadOptions = {}): Promise<Assessment> {
     return this.#inTurn(async () => {
-      const assessment = await this.#read({})
+      const assessment = await this.#read(options)
       // An automated recovery is busy from its first step to its last, and only these readings show how far it is.
       if (this.#isBusy()) {
         this.#advised = assessment
