@@ -89,7 +89,7 @@ export class Driver<R extends AssessedCluster> {
   }
 
   async #loop(first: R, turnAt: Turn<R>): Promise<DriverResult<R>> {
-    for (let assessed = first; ; assessed = await this.#run.read({ reusesLogs: true })) {
+    for (let assessed = first; ; assessed = await this.#readAfterTurn()) {
       const [step] = assessed.assessment.steps
       if (await this.#run.saves.settleBefore(step)) continue
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
@@ -102,6 +102,11 @@ export class Driver<R extends AssessedCluster> {
       if (turn === 'failed' && startsNode(step)) return this.#endAfterFailedStart(step, assessed)
       if (turn !== 'next') return { lastAssessed: assessed, turn }
     }
+  }
+
+  /** After a failure all logs are read, since a broker may have stopped answering for logs that have not changed. */
+  #readAfterTurn(): Promise<R> {
+    return this.#run.read({ reusesLogs: this.performed.at(-1)?.outcome.isDone !== false })
   }
 
   async #endAfterFailedStart(step: Step, first: R): Promise<DriverResult<R>> {
