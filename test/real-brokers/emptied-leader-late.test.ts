@@ -167,6 +167,9 @@ test('an emptied leader that was written to, or whose directory was taken out, i
   await kafka.produce(TOPIC, 0, ['new'], { acks: 1 })
   const { stdout } = await recovery('status', '--all', ...server)
   expect(stdout).not.toMatch(/^ALARM/m)
+  // The leader's directory has old records of late-1, so its question waits for the answer about a stopped disk.
+  expect((await openSteps(server))[0]).toMatchObject({ kind: 'declare', broker: 2 })
+  await recovery('declare', '--broker', '2', '--disks', 'intact', ...server)
   const [question] = await openSteps(server)
   expect(question).toMatchObject({ kind: 'declare', broker: 1, partitions: [{ topic: TOPIC, partition: 0 }] })
   expect(question?.reason).toMatch(/no record from before the outage/)
