@@ -374,14 +374,14 @@ function unreadBrokerRule(
   }
 }
 
-/** Each of its partitions is offline, or has had no leader but this broker since it was. */
+/** Each of its partitions is offline, has no other replica, or has had no leader but this broker since it was. */
 function hasFollowedNoOne(broker: number, snapshot: ClusterSnapshot, progress: Progress): boolean {
   const { partitions, brokers } = snapshot
   const isFirstUp = brokers.every(({ id, state }) => id === broker || state === 'down')
   if (isFirstUp && lookAt(progress, broker, null)?.logs !== undefined) return true
   if (isZookeeperBlackout(snapshot)) return false
   return partitions.every((state) => {
-    if (!state.replicas.includes(broker) || state.leader === null) return true
+    if (!state.replicas.includes(broker) || state.leader === null || state.replicas.length === 1) return true
     const before = findPartition(progress.partitions, state)?.state
     // A second epoch can be that of another leader, from which the preferred replica has taken over.
     return state.leader === broker && before?.leader === null && state.leaderEpoch === before.leaderEpoch + 1

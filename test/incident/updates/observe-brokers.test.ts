@@ -63,3 +63,22 @@ test.each([['up'], ['unreachable', 'up'], ['fenced', 'up'], ['fenced', 'unreacha
     expect(recordUnder(2)).toEqual({ isUnread: true, hasTruncated: true })
   },
 )
+
+test.each([
+  [[1], false],
+  [[1, 2], true],
+])('a broker that leads the replicas %j after several unseen starts stays unread: %s', (replicas, isUnread) => {
+  const readingWith = (state: 'up' | 'down', leader: number | null, leaderEpoch: number): Reading => {
+    const partitions = [{ ...partition({ replicas }), leader, leaderEpoch }]
+    const brokers: [number, 'up' | 'down'][] = [
+      [1, state],
+      [2, 'up'],
+    ]
+    return observedNight(snapshotOf({ brokers, partitions }), []).reading
+  }
+  const { progress } = [readingWith('down', null, 1), readingWith('up', 1, 6)].reduce<Incident>(
+    (incident, reading) => observeBrokers(incident, reading, new Date()),
+    { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS },
+  )
+  expect(nodeRecordOf(progress, 1).isUnread ?? false).toBe(isUnread)
+})
