@@ -69,7 +69,9 @@ test.each([
   [[1, 2], true],
 ])('a broker that leads the replicas %j after several unseen starts stays unread: %s', (replicas, isUnread) => {
   const readingWith = (state: 'up' | 'down', leader: number | null, leaderEpoch: number): Reading => {
-    const partitions = [{ ...partition({ replicas }), leader, leaderEpoch }]
+    // The offline neighbour keeps the return from being a routine restart.
+    const offline = { ...partition({}), partition: 9, leader: null, replicas: [3, 4] }
+    const partitions = [{ ...partition({ replicas }), leader, leaderEpoch }, offline]
     const brokers: [number, 'up' | 'down'][] = [
       [1, state],
       [2, 'up'],
