@@ -89,7 +89,9 @@ export class Driver<R extends AssessedCluster> {
   }
 
   async #loop(first: R, turnAt: Turn<R>): Promise<DriverResult<R>> {
-    for (let assessed = first; ; assessed = await this.#readAfterTurn()) {
+    let before = 0
+    for (let assessed = first; ; assessed = await this.#readAfter(this.performed.slice(before))) {
+      before = this.performed.length
       const [step] = assessed.assessment.steps
       if (await this.#run.saves.settleBefore(step)) continue
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
@@ -104,9 +106,12 @@ export class Driver<R extends AssessedCluster> {
     }
   }
 
-  /** After a failure all logs are read, since a broker may have stopped answering for logs that have not changed. */
-  #readAfterTurn(): Promise<R> {
-    return this.#run.read({ reusesLogs: this.performed.at(-1)?.outcome.isDone !== false })
+  /**
+   * Reuses logs only after a turn that has done a step. After a failure or a wait all logs are read, since a broker may
+   * have stopped answering for logs that have not changed.
+   */
+  #readAfter(ofTurn: readonly PerformedStep[]): Promise<R> {
+    return this.#run.read({ reusesLogs: ofTurn.at(-1)?.outcome.isDone === true })
   }
 
   async #endAfterFailedStart(step: Step, first: R): Promise<DriverResult<R>> {
