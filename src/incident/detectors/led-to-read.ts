@@ -1,4 +1,3 @@
-import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { LogStart } from '../../kafka/cluster/replica-log.js'
 import {
   type BrokerState,
@@ -116,11 +115,6 @@ export function needsAllLogsRead(state: PartitionState, start: FirstRecordEpochK
   return start === 'begins' || start === 'late' || (start === 'unread' && state.isr.length === 1)
 }
 
-export interface ReplicaDirAndSize {
-  readonly logDir: string
-  readonly sizeBytes: number
-}
-
 export interface LogDirsOfBroker {
   readonly broker: number
   /** Null if the broker did not report its directories. */
@@ -154,17 +148,4 @@ export function isInSyncForOtherPartition(
   return partitions.some(
     (state) => state.leader !== null && state.isr.includes(broker) && !except.has(partitionName(state)),
   )
-}
-
-/** Maps each replica that a broker has reported to its log directory and size. Future replicas are skipped. */
-export function replicaDirsAndSizes(
-  logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[],
-): PartitionMap<ReplicaDirAndSize> {
-  const index = new PartitionMap<ReplicaDirAndSize>()
-  for (const { path, replicas } of logDirs) {
-    for (const replica of replicas ?? []) {
-      if (!replica.isFuture) index.set(replica, { logDir: path, sizeBytes: replica.sizeBytes })
-    }
-  }
-  return index
 }

@@ -1,9 +1,11 @@
+import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import type { BrokerConnection } from '../protocol/transport/connection.js'
 import type { ReplicaLogResults } from './log-reading.js'
-import { byPartition, PartitionMap } from './partition-map.js'
+import { byPartitionInSlices, PartitionMap } from './partition-map.js'
+import type { ReplicaDirAndSize } from './replica-dirs.js'
 import type { PartitionEvidence } from './replica-log.js'
-import { sameState } from './same-reads.js'
-import type { LogDir, PartitionState } from './snapshot.js'
+import { logBefore, sameState } from './same-reads.js'
+import type { PartitionState } from './snapshot.js'
 
 /**
  * The logs of offline partitions as they were last read, so that a reading can leave out those that cannot have changed.
@@ -14,39 +16,40 @@ import type { LogDir, PartitionState } from './snapshot.js'
  * size. No epoch changes, but its connection is a new one, so all its logs are read again.
  */
 export class KeptLogs {
-  #evidences = new PartitionMap<PartitionEvidence>()
+  #evidences: readonly PartitionEvidence[] = []
   #connections: ReadonlyMap<number, BrokerConnection> = new Map()
+  /** The index is built at the first reuse, since most readings are followed by none. */
+  #index: Promise<PartitionMap<PartitionEvidence>> | null = null
 
   /** @param connections by broker: the one that was open before its logs were read. Other brokers' logs are not reused. */
   keep(evidences: readonly PartitionEvidence[], connections: ReadonlyMap<number, BrokerConnection>): void {
-    this.#evidences = byPartition(evidences)
+    this.#evidences = evidences
     this.#connections = connections
+    this.#index = null
   }
 
   /**
    * The logs of a broker that are proven to be as they were read.
-   * @param dirs what the broker has just reported of the offline partitions
+   * @param places what the broker has just reported of the offline partitions
    */
-  unchangedOn(
+  async unchangedOn(
     broker: number,
     connection: BrokerConnection,
     partitions: readonly PartitionState[],
-    dirs: readonly LogDir[],
-  ): ReplicaLogResults {
+    places: PartitionMap<ReplicaDirAndSize>,
+  ): Promise<ReplicaLogResults> {
     const unchanged: ReplicaLogResults = new PartitionMap()
     if (this.#connections.get(broker) !== connection) return unchanged
-    const leaderless = new PartitionMap<PartitionState>()
-    for (const state of partitions) if (state.leader === null && state.leaderEpoch >= 0) leaderless.set(state, state)
-    for (const { path, replicas } of dirs) {
-      for (const placed of replicas ?? []) {
-        const [state, kept] = [leaderless.get(placed), this.#evidences.get(placed)]
-        if (placed.isFuture || state === undefined || kept === undefined || !sameState(kept.state, state)) continue
-        const log = kept.replicas.find((replica) => replica.broker === broker)
-        // The search for the missing epochs of a partial history may succeed at the next reading.
-        if (log?.kind !== 'read' || log.epochCoverage === 'partial') continue
-        if (log.logDir === path && log.sizeBytes === placed.sizeBytes) unchanged.set(state, { ...log })
-      }
-    }
+    this.#index ??= byPartitionInSlices(this.#evidences)
+    const index = await this.#index
+    await eachInSlices(partitions, sharedSlices, 64, (state) => {
+      const [kept, place] = [index.get(state), places.get(state)]
+      if (state.leader !== null || state.leaderEpoch < 0 || kept === undefined || !sameState(kept.state, state)) return
+      const log = logBefore(kept, state, broker)
+      // The search for the missing epochs of a partial history may succeed at the next reading.
+      if (log === undefined || log.epochCoverage === 'partial') return
+      if (log.logDir === place?.logDir && log.sizeBytes === place.sizeBytes) unchanged.set(state, { ...log })
+    })
     return unchanged
   }
 }

@@ -1,3 +1,4 @@
+import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import type { TopicPartition } from './snapshot.js'
 import { byTopicPartition, type PartitionLeader } from './snapshot.js'
 
@@ -47,6 +48,15 @@ export function byPartition<Entry extends { readonly state: TopicPartition }>(
   const found = new PartitionMap<Entry>()
   for (const entry of entries) found.set(entry.state, entry)
   return found
+}
+
+/** `byPartition` for so many entries that keys and sockets must be served meanwhile. */
+export async function byPartitionInSlices<Entry extends { readonly state: TopicPartition }>(
+  entries: readonly Entry[],
+): Promise<PartitionMap<Entry>> {
+  const map = new PartitionMap<Entry>()
+  await eachInSlices(entries, sharedSlices, 64, (entry) => map.set(entry.state, entry))
+  return map
 }
 
 /** Finds a partition in a list that is ordered by topic, then partition. */

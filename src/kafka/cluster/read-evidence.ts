@@ -7,11 +7,12 @@ import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import type { ReplicaLogOptions } from './cluster.js'
 import { type BrokerReadOptions, type OwnRead, type ReplicaLogResults, remainingTime } from './log-reading.js'
-import { PartitionMap } from './partition-map.js'
+import { byPartitionInSlices, PartitionMap } from './partition-map.js'
 import { readLogDirs } from './read-log-dirs.js'
 import { readBrokerLogs } from './read-replica-logs.js'
+import { type ReplicaDirAndSize, replicaDirsAndSizes } from './replica-dirs.js'
 import type { NotReadCause, PartitionEvidence, ReplicaLog, ReplicaNotRead, ReplicaRead } from './replica-log.js'
-import { sameEpochs, sameRead } from './same-reads.js'
+import { logBefore, sameEpochs, sameRead } from './same-reads.js'
 import type { ClusterSession } from './session.js'
 import { isCountedOn, type LogDir, type PartitionState } from './snapshot.js'
 
@@ -40,10 +41,7 @@ export async function readEvidence(
   options: ReplicaLogOptions,
 ): Promise<PartitionEvidence[]> {
   const deadline = performance.now() + Math.min(options.durationMs, session.timeLeftMs)
-  const expected = new PartitionMap<PartitionEvidence>()
-  await eachInSlices(options.expected ?? [], sharedSlices, 64, (evidence) => {
-    expected.set(evidence.state, evidence)
-  })
+  const expected = await byPartitionInSlices(options.expected ?? [])
   // A replica whose directory the cluster itself calls offline is not asked: the answer is known (56).
   const onOfflineLogDir = (partition: PartitionState, broker: number) =>
     partition.offlineReplicas.includes(broker) && isCountedOn(session.brokerState(broker))
@@ -189,8 +187,12 @@ async function readBroker(
       }
       const known = options.offlinePlacements?.filter((dir) => dir.broker === broker) ?? []
       const connection = await link.connection(remainingTime(readOptions))
-      if (options.reusesLogs) results = session.keptLogs.unchangedOn(broker, connection, partitions, known)
-      const unread = partitions.filter((partition) => results.get(partition) === undefined)
+      const places = replicaDirsAndSizes(known)
+      let unread = partitions
+      if (options.reusesLogs) {
+        results = await session.keptLogs.unchangedOn(broker, connection, partitions, places)
+        unread = partitions.filter((partition) => results.get(partition) === undefined)
+      }
       for (const some of chunks(unread, atOnce)) {
         const unplaced = known.length === 0 ? some : some.filter(({ leader }) => leader !== null)
         const isAsked = (options.placements ?? options.history) && unplaced.length > 0
@@ -198,7 +200,8 @@ async function readBroker(
           isAsked ? readPlacements(link, broker, unplaced, deadline) : [],
           readBrokerLogs(link, some, readOptions, results),
         ])
-        notePlacements(results, [...known, ...logDirs])
+        const asked = replicaDirsAndSizes(logDirs)
+        notePlacements(results, some, (partition) => asked.get(partition) ?? places.get(partition))
       }
       await session.forgottenEpochs.complete(link, shortHistories, readOptions, results)
       if (known.length > 0) connections.set(broker, connection)
@@ -218,17 +221,6 @@ async function readBroker(
 function isDown(session: ClusterSession, broker: number): boolean {
   const state = session.brokerState(broker)
   return state === 'down' || state === null || session.connections.link(broker) === null
-}
-
-/** Of another topic of the same name nothing is known. */
-function logBefore(
-  evidence: PartitionEvidence | undefined,
-  { topicId }: PartitionState,
-  broker: number,
-): ReplicaLog | undefined {
-  if (evidence === undefined || evidence.state.topicId !== topicId) return undefined
-  const replica = evidence.replicas.find((one) => one.broker === broker)
-  return replica?.kind === 'read' ? replica : undefined
 }
 
 class WrongBrokerError extends Error {}
@@ -269,13 +261,15 @@ async function readPlacements(
   }
 }
 
-function notePlacements(results: ReplicaLogResults, logDirs: readonly LogDir[]): void {
-  for (const { path, replicas } of logDirs) {
-    for (const replica of replicas ?? []) {
-      const log = replica.isFuture ? undefined : results.get(replica)
-      if (log?.kind !== 'read') continue
-      log.logDir = path
-      log.sizeBytes = replica.sizeBytes
-    }
+function notePlacements(
+  results: ReplicaLogResults,
+  partitions: readonly PartitionState[],
+  placeOf: (partition: PartitionState) => ReplicaDirAndSize | undefined,
+): void {
+  for (const partition of partitions) {
+    const [log, place] = [results.get(partition), placeOf(partition)]
+    if (log?.kind !== 'read' || place === undefined) continue
+    log.logDir = place.logDir
+    log.sizeBytes = place.sizeBytes
   }
 }

@@ -24,6 +24,17 @@ function sameList(a: readonly number[] | null, b: readonly number[] | null): boo
   return a.every((member, index) => member === b[index])
 }
 
+/** A broker's log in an earlier reading. Of another topic of the same name nothing is known. */
+export function logBefore(
+  evidence: PartitionEvidence | undefined,
+  { topicId }: PartitionState,
+  broker: number,
+): ReplicaLog | undefined {
+  if (evidence === undefined || evidence.state.topicId !== topicId) return undefined
+  const replica = evidence.replicas.find((one) => one.broker === broker)
+  return replica?.kind === 'read' ? replica : undefined
+}
+
 export function sameMembers<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): boolean {
   return a.size === b.size && [...a].every((member) => b.has(member))
 }

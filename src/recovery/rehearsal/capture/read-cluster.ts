@@ -1,8 +1,8 @@
-import { type ReplicaDirAndSize, replicaDirsAndSizes } from '../../../incident/detectors/led-to-read.js'
 import type { BrokerConfig, Permissions } from '../../../kafka/cluster/answers.js'
 import { reportsReassignments } from '../../../kafka/cluster/capabilities.js'
 import type { Capabilities, Cluster, LogReadProgress } from '../../../kafka/cluster/cluster.js'
 import { PartitionMap } from '../../../kafka/cluster/partition-map.js'
+import { type ReplicaDirAndSize, replicaDirsAndSizes } from '../../../kafka/cluster/replica-dirs.js'
 import type { PartitionEvidence } from '../../../kafka/cluster/replica-log.js'
 import {
   type ClusterSnapshot,
