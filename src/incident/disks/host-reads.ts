@@ -1,12 +1,32 @@
 import type { IncidentEvent } from '../state/event.js'
-import { nodeRecordOf } from '../state/node-records.js'
+import { type NodeRecord, nodeRecordOf } from '../state/node-records.js'
 import type { HostRead, Progress } from '../state/record.js'
 
 /** The last look at a broker's host, unless the broker has run since. */
 export function lookAt(progress: Progress, broker: number, logDir: string | null): HostRead | undefined {
-  const last = progress.looks?.find((look) => look.broker === broker && look.logDir === logDir)
-  const { ranAfter } = nodeRecordOf(progress, broker)
-  return last !== undefined && ranAfter !== undefined && ranAfter > last.at ? undefined : last
+  const last = lastLookAt(progress, broker, logDir)
+  return last === undefined || hasRunSince(nodeRecordOf(progress, broker), last) ? undefined : last
+}
+
+/**
+ * Whether the broker's logs were read in a blackout in ZooKeeper mode, and it has not run beside another broker since.
+ *
+ * A run of its own outdates the look, but gives the broker no one to follow. Example: broker 1 was killed. At its start
+ * it opens its port, exits on its own stale registration, and is restarted. The other brokers were down all that time.
+ */
+export function hasBeenAloneSinceBlackout(progress: Progress, broker: number): boolean {
+  const look = lastLookAt(progress, broker, null)
+  if (look?.logs === undefined) return false
+  const ran = progress.nodes.filter((node) => hasRunSince(node, look))
+  return ran.length === 1 || ran.every(({ id }) => id !== broker)
+}
+
+function lastLookAt({ looks }: Progress, broker: number, logDir: string | null): HostRead | undefined {
+  return looks?.find((look) => look.broker === broker && look.logDir === logDir)
+}
+
+function hasRunSince({ ranAfter }: NodeRecord, look: HostRead): boolean {
+  return ranAfter !== undefined && ranAfter > look.at
 }
 
 export function withHostRead(

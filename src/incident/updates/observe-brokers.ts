@@ -15,7 +15,7 @@ import type { AlarmCode } from '../detectors/alarm.js'
 import type { Declaration } from '../detectors/declarations.js'
 import { groupBrokersByDeclaration } from '../detectors/declarations.js'
 import { afterTargetsStarted } from '../disks/copies.js'
-import { lookAt } from '../disks/host-reads.js'
+import { hasBeenAloneSinceBlackout } from '../disks/host-reads.js'
 import { mayLackRecords, salvageFoldersIn } from '../ledger/ledger.js'
 import { hasNoQuorum, observeNodes, startedVoters } from '../nodes/observe-nodes.js'
 import { finishedRestartHolds, isRestartHold } from '../nodes/restart-holds.js'
@@ -378,7 +378,7 @@ function unreadBrokerRule(
 function hasFollowedNoOne(broker: number, snapshot: ClusterSnapshot, progress: Progress): boolean {
   const { partitions, brokers } = snapshot
   const isFirstUp = brokers.every(({ id, state }) => id === broker || state === 'down')
-  if (isFirstUp && lookAt(progress, broker, null)?.logs !== undefined) return true
+  if (isFirstUp && hasBeenAloneSinceBlackout(progress, broker)) return true
   if (isZookeeperBlackout(snapshot)) return false
   return partitions.every((state) => {
     if (!state.replicas.includes(broker) || state.leader === null || state.replicas.length === 1) return true

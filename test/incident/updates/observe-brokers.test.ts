@@ -3,6 +3,7 @@ import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.j
 import { nodeRecordOf } from '../../../src/incident/state/node-records.js'
 import type { Reading } from '../../../src/incident/state/reading.js'
 import { type Incident, NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { update } from '../../../src/incident/update.js'
 import { ledLastBy, observeBrokers } from '../../../src/incident/updates/observe-brokers.js'
 import { partition, snapshotOf } from '../../assessment/repair/night.js'
 import { observedNight } from '../../assessment/repair/night-guide.js'
@@ -81,6 +82,48 @@ test.each([
   const { progress } = [readingWith('down', null, 1), readingWith('up', 1, 6)].reduce<Incident>(
     (incident, reading) => observeBrokers(incident, reading, new Date()),
     { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS },
+  )
+  expect(nodeRecordOf(progress, 1).isUnread ?? false).toBe(isUnread)
+})
+
+test.each([
+  ['starts at once', ['down down'], false],
+  ['opens its port and exits first', ['unreachable down', 'down down'], false],
+  ['does so twice', ['unreachable down', 'down down', 'unreachable down', 'down down'], false],
+  ['starts after another one has run', ['down unreachable', 'down down'], false],
+  ['may have run beside another one', ['unreachable down', 'down unreachable', 'down down'], true],
+])('the first broker after a blackout in ZooKeeper mode %s', (_, between, isUnread) => {
+  const { reading } = blackoutOf({}, 'held', 'held')
+  const blackout = (states: string): Reading => {
+    const brokers = states.split(' ').map((state, index): [number, 'down'] => [index + 1, state as 'down'])
+    const snapshot = {
+      ...snapshotOf({ brokers, partitions: [] }),
+      nodes: reading.snapshot.nodes!,
+      usesZookeeper: true as const,
+    }
+    return { ...observedNight(snapshot, []).reading, isLive: false }
+  }
+  const partitions = [
+    { ...partition({ replicas: [1, 2] }), leader: 1 },
+    { ...partition({ replicas: [2, 3] }), partition: 9, leader: null },
+  ]
+  const live = observedNight(
+    snapshotOf({
+      brokers: [
+        [1, 'up'],
+        [2, 'down'],
+      ],
+      partitions,
+    }),
+    [],
+  ).reading
+  const observe = (incident: Incident, reading: Reading, second: number) =>
+    update(incident, { type: 'observed', reading, servers: [], at: new Date(1_000 * second) })
+  const down = observe({ remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS }, blackout('down down'), 0)
+  const look = { broker: 1, logDir: null, faults: [], via: null, logs: [], at: new Date(1_000) }
+  const { progress } = [...between.map(blackout), live].reduce(
+    (incident, reading, index) => observe(incident, reading, 2 + index),
+    update(down, { type: 'hostRead', ...look }),
   )
   expect(nodeRecordOf(progress, 1).isUnread ?? false).toBe(isUnread)
 })
