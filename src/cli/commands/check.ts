@@ -1,4 +1,3 @@
-import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
 import { brokerDiskAccess } from '../../recovery/drive/ports/performing.js'
 import { checkCluster } from '../../recovery/read/check-cluster.js'
 import { checkHost, nodesToCheck } from '../../recovery/read/check-hosts.js'
@@ -32,17 +31,9 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = async (cont
     const { snapshot } = checked
     const disks = brokerDiskAccess(connected.hosts, assessment)
     const nodes = connected.hosts.key === null ? [] : await nodesToCheck(snapshot, connected.hosts.supervisor)
-    const onHosts = nodes.map((broker) => {
-      const host = lastKnownHostname(broker.id, assessment.reading, assessment.incident.progress)
-      return checkHost(
-        disks,
-        snapshot,
-        { ...broker, host },
-        connected.repairCommands,
-        connected.hosts.supervisor,
-        readOnly,
-      )
-    })
+    const onHosts = nodes.map((node) =>
+      checkHost(disks, assessment, node, connected.repairCommands, connected.hosts.supervisor, readOnly),
+    )
     const hosts = (await context.interruption.whileReading(Promise.all(onHosts))).flat()
     if (output.json)
       output.document({

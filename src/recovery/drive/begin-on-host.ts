@@ -6,6 +6,7 @@ import { verifyBeforeHolds } from '../../hosts/supervisors/preflight.js'
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import { isBlackout } from '../../kafka/cluster/snapshot.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
+import { nodePlaceOf } from '../read/node-place.js'
 import { canDemoPerform } from './approval/ceremony.js'
 import { confirmAndRecheck, followsRepair, previewStep } from './confirm-step.js'
 import type { DriveRun } from './drive-run.js'
@@ -84,11 +85,7 @@ async function verifyBeforeFirstHold<R extends AssessedCluster>(
   const isFirst = ![...(supervised?.values() ?? [])].some((node) => markOf(node, 'held') !== null)
   if (session.supervisor === undefined || !isRestartHold(step) || !isBlackout(snapshot) || !isFirst) return
   const changed = assessment.steps.filter((next) => isRestartHold(next) || next.kind === 'restoreQuorum')
-  const nodes = [...new Set(changed.flatMap(({ broker }) => broker ?? []))].map((broker) => ({
-    broker,
-    host: null,
-    logDir: null,
-  }))
+  const nodes = [...new Set(changed.flatMap(({ broker }) => broker ?? []))].map((id) => nodePlaceOf(id, assessment))
   const disks = brokerDiskAccess(session.portsAt(assessed).hosts, assessment)
   for (const limit of await untilStopped(verifyBeforeHolds(session.supervisor, disks, nodes), operator.stop))
     run.note(limit)

@@ -9,10 +9,10 @@ import { type CommandExit, type CommandResult, commandSucceeded } from '../../ho
 import { isChange } from '../../hosts/supervisors/commands.js'
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
-import { markOf } from '../../kafka/cluster/supervision.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { capitalized } from '../../lib/text/wording.js'
+import { nodePlaceOf } from '../read/node-place.js'
 import { hostJobOf } from './begin-on-host.js'
 import { recordDiskDeclaration } from './declarations/declare.js'
 import type { DriveRun } from './drive-run.js'
@@ -37,16 +37,17 @@ export async function repairCommandOf(
   repair: Repair,
   session: DriveSession<Repair>,
 ): Promise<HostCommand | string> {
-  const { broker, host, path, assessment } = repair
-  const place = { broker, host, logDir: path }
+  const { broker, path, assessment } = repair
   const none = `the profile has no repair.commands.${name}`
-  if (name === 'checkDisk') return readingCommandOf(name, place, session) ?? none
+  if (name === 'checkDisk')
+    return readingCommandOf(name, { ...nodePlaceOf(broker, assessment), logDir: path }, session) ?? none
   // A supervisor plans from the state that it has read last.
   const state = await brokerDiskAccess(session.portsAt(repair).hosts, assessment)
     .stateOf(broker)
     .catch(nullIfUnreadable)
+  const place = { ...nodePlaceOf(broker, assessment, state), logDir: path }
   // Restoring the roles stops a controller, and only the steps know when the quorum can spare it.
-  if (name !== 'stop' && markOf(state, 'controllerOnly') !== null) {
+  if (name !== 'stop' && place.isControllerOnly) {
     const why = `node ${broker} is set up as a controller only, and the steps of recover restore its roles`
     throw new RefusedError('step', `${why}; nothing was run`)
   }

@@ -1,5 +1,6 @@
 import { access, constants } from 'node:fs/promises'
 import { delimiter, resolve } from 'node:path'
+import type { Assessment } from '../../assessment/assessment.js'
 import { isInUse } from '../../disks/log-dir/broker-lock.js'
 import { metaIn } from '../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../hosts/disks.js'
@@ -15,10 +16,10 @@ import {
   isCaughtUpVoter,
   isDedicatedController,
 } from '../../kafka/cluster/snapshot.js'
-import { markOf } from '../../kafka/cluster/supervision.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { nodePlaceOf } from './node-place.js'
 
 export interface HostCheck {
   readonly broker: number
@@ -30,24 +31,22 @@ export interface HostCheck {
 
 type Result = readonly [works: HostCheck['works'], detail: string]
 
-type CheckedNode = Pick<Broker, 'id' | 'host' | 'state'>
+type CheckedNode = Pick<Broker, 'id' | 'state'>
 
 /** The brokers, and the dedicated controllers that the supervisor lists. No broker reports the hosts of other controllers. */
 export async function nodesToCheck(snapshot: ClusterSnapshot, supervisor: Supervisor): Promise<CheckedNode[]> {
   const controllers = (await supervisor.findNodes()).filter(({ broker }) => isDedicatedController(broker, snapshot))
   return [
     ...snapshot.brokers,
-    ...controllers.map(
-      ({ broker: id, host }): CheckedNode => ({ id, host, state: isCaughtUpVoter(id, snapshot) ? 'up' : 'down' }),
-    ),
+    ...controllers.map(({ broker: id }): CheckedNode => ({ id, state: isCaughtUpVoter(id, snapshot) ? 'up' : 'down' })),
   ]
 }
 
 /** Tests what a recovery needs of a node's host. It writes nothing there, and runs none of the profile's commands. */
 export async function checkHost(
   disks: Disks,
-  snapshot: ClusterSnapshot,
-  { id: broker, host, state }: CheckedNode,
+  assessment: Pick<Assessment, 'reading' | 'incident'>,
+  { id: broker, state }: CheckedNode,
   commands: RepairCommands | null,
   supervisor: Supervisor,
   readOnly = false,
@@ -64,7 +63,7 @@ export async function checkHost(
   const isFound = (await test('shell', shell)) && (await test('settings', settings))
   if (isFound) {
     const { logDirs, serverLog, logCommand } = await disks.layoutOf(broker)
-    await test('directories', () => checkDirectories(disks, snapshot, broker))
+    await test('directories', () => checkDirectories(disks, assessment.reading.snapshot, broker))
     await test('lock', async () => {
       if (state !== 'up') return [null, `the broker is ${state}`]
       if ((await Promise.all(logDirs.map((dir) => isInUse(disks, dir)))).includes(true)) return [true, 'it is visible']
@@ -78,8 +77,7 @@ export async function checkHost(
     })
   }
   const supervised = isFound ? await disks.stateOf(broker).catch(errorText) : null
-  const isControllerOnly = typeof supervised !== 'string' && markOf(supervised, 'controllerOnly') !== null
-  const place = { broker, host, logDir: null, isControllerOnly }
+  const place = nodePlaceOf(broker, assessment, typeof supervised === 'string' ? null : supervised)
   for (const name of ['start', 'stop'] as const) {
     await test(name, async () => {
       const kind = name === 'stop' ? 'hold' : name

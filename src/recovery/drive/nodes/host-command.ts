@@ -1,6 +1,6 @@
 import type { Assessment } from '../../../assessment/assessment.js'
 import { fillCommand } from '../../../assessment/repair/repair-commands.js'
-import { lastKnownHostname, runsInspectCommand } from '../../../assessment/steps/inspect-rules.js'
+import { runsInspectCommand } from '../../../assessment/steps/inspect-rules.js'
 import { manualStepReason } from '../../../assessment/steps/node-text.js'
 import type { Action, Step } from '../../../assessment/steps/step.js'
 import { prefixSupervisor } from '../../../hosts/prefix.js'
@@ -8,10 +8,10 @@ import type { ChangeKind, NodePlace, Supervisor } from '../../../hosts/superviso
 import { isChange, withCommands } from '../../../hosts/supervisors/commands.js'
 import { lastStopOrStartOf } from '../../../incident/nodes/restart-holds.js'
 import type { Progress } from '../../../incident/state/record.js'
-import { isDedicatedController } from '../../../kafka/cluster/snapshot.js'
 import { markOf } from '../../../kafka/cluster/supervision.js'
 import type { RepairCommands } from '../../../kafka/config/profile-schema.js'
 import { utcText } from '../../../lib/text/wording.js'
+import { nodePlaceOf } from '../../read/node-place.js'
 import type { HostCommand, PlannedChange } from '../ports/operator.js'
 
 /** What may be run on the brokers' hosts. */
@@ -31,18 +31,17 @@ export interface HostCommandSettings {
  */
 export function hostCommandOf(
   { action, broker }: Step,
-  { reading, incident: { progress } }: Assessment,
+  assessment: Assessment,
   settings: HostCommandSettings,
 ): HostCommand | string | null {
   const name = commandNameOf(action)
   if (name === null || broker === null || settings.readOnly) return null
-  const roles = rolesOf(action, reading, progress)
+  const { progress } = assessment.incident
+  const roles = rolesOf(action, assessment.reading, progress)
   const placeOf = (id: number): NodePlace => ({
-    broker: id,
-    host: lastKnownHostname(id, reading, progress),
+    ...nodePlaceOf(id, assessment),
     logDir: onlyDirectoryOf(action, progress),
-    isControllerOnly: (id === broker && roles === 'own') || isMarkedAsController(id, reading),
-    ...(isDedicatedController(id, reading.snapshot) && { controllerHost: controllerHostOf(id, reading, progress) }),
+    ...(id === broker && roles === 'own' && { isControllerOnly: true }),
   })
   if (name === 'inspect') return readingCommandOf(name, placeOf(broker), settings)
   const plan = (kind: ChangeKind, id: number) => planNodeChange(kind, placeOf(id), settings)
@@ -87,14 +86,6 @@ export function planNodeChange(
 
 const OPT_IN_TEXT = "Add --systemd to let an unattended run stop and start the node's unit"
 
-/** Whether a broker can be on the host of a dedicated controller. A host that is unknown can be the same one. */
-function controllerHostOf(id: number, reading: Assessment['reading'], progress: Progress): 'own' | 'shared' {
-  const hostOf = (node: number): string | null => lastKnownHostname(node, reading, progress)
-  const host = hostOf(id)
-  const ofBrokers = reading.snapshot.brokers.map((broker) => hostOf(broker.id))
-  return host === null || ofBrokers.some((other) => (other ?? host) === host) ? 'shared' : 'own'
-}
-
 function nodesToStopFirst(action: Action): readonly number[] {
   if (action.kind === 'restoreQuorum') return action.start?.stops ?? []
   return action.kind === 'start' && action.restoreRoles === true ? [action.broker] : []
@@ -113,7 +104,7 @@ function rolesOf(
   if (action.kind === 'restoreQuorum')
     return action.start?.node.isBroker && action.start.node.rolesFile ? 'controller' : null
   if (action.kind !== 'start' || reading.hostsVia === undefined) return null
-  if (isMarkedAsController(action.broker, reading)) return 'own'
+  if (markOf(reading.supervised?.get(action.broker), 'controllerOnly') !== null) return 'own'
   const last = timeline.findLast(
     ({ step }) =>
       step?.broker === action.broker &&
@@ -121,10 +112,6 @@ function rolesOf(
       ['start', 'restoreQuorum'].includes(step.kind),
   )
   return last?.step?.kind === 'restoreQuorum' ? 'own' : null
-}
-
-function isMarkedAsController(node: number, { supervised }: Assessment['reading']): boolean {
-  return markOf(supervised?.get(node), 'controllerOnly') !== null
 }
 
 function commandNameOf(action: Action): Exclude<HostCommand['name'], 'checkDisk'> | null {

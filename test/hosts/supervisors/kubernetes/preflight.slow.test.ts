@@ -9,8 +9,9 @@ import { withOperator } from '../../../../src/cli/tasks/operator.js'
 import { Hosts, localDisks } from '../../../../src/hosts/hosts.js'
 import type { ChangeContext, ChangeKind, NodeChange } from '../../../../src/hosts/supervisor.js'
 import { isChange } from '../../../../src/hosts/supervisors/commands.js'
-import type { Broker, ClusterSnapshot } from '../../../../src/kafka/cluster/snapshot.js'
+import type { ClusterSnapshot } from '../../../../src/kafka/cluster/snapshot.js'
 import { checkHost, nodesToCheck } from '../../../../src/recovery/read/check-hosts.js'
+import { blackoutOf } from '../../../assessment/steps/blackout-world.js'
 import { playNamespace, type Scene } from './played-namespace.js'
 
 const RECOVER = ['recover', '--kubernetes', 'shop', '--kube-context', 'played']
@@ -39,8 +40,7 @@ test.each(OBSTACLES)('%s is found before the first hold, and by check', async (_
 
   const serving = playNamespace({ replicas: 2, variables: COMBINED, running: running.slice(1).join('\n'), ...obstacle })
   const hosts = new Hosts(null, true, null, (await serving.find()).supervisor)
-  const broker = { id: 0, host: null, state: 'down' } as Broker
-  const checks = await checkHost(hosts.disks(), {} as ClusterSnapshot, broker, null, hosts.supervisor)
+  const checks = await checkHost(hosts.disks(), blackoutOf({}), { id: 0, state: 'down' }, null, hosts.supervisor)
   hosts.close()
   expect(checks.find(({ name }) => name === 'stop')).toMatchObject({
     works: false,
