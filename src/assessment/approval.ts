@@ -3,8 +3,8 @@ import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js
 import { brokersOf, mayYieldRecords } from '../kafka/replication/unknown-losses.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
-import { endsAtFirstBroker, endsAtQuorum } from './steps/phases.js'
-import type { Step, StepRiskCode } from './steps/step.js'
+import { CUT_SHORT_UNTIL } from './steps/forecast-end.js'
+import type { ForecastCut, Step, StepRiskCode } from './steps/step.js'
 import { STEP_TRAITS } from './steps/traits.js'
 
 /** Whether a step can cost records or take a broker down, so that it is confirmed with a typed phrase. */
@@ -73,15 +73,14 @@ export class Approval {
   /** By broker: its last stop or start. Both outcomes may list the same one, and it is still approved once. */
   readonly #lastDone = new Map<number | null, Step['kind']>()
   readonly #hasCommittedLoss: boolean
-  /** The last step of a dry run that ended where a controller returns. */
-  readonly #cutShortAt: Step | undefined
+  readonly #cutShort: ForecastCut | undefined
   readonly #allowances = new PartitionMap<Allowance>()
 
   /** `ifKilled`: the other outcome that the dry run showed. Each partition may lose as much as in either. */
-  constructor(steps: readonly ForecastStep[], ifKilled: readonly ForecastStep[] = []) {
+  constructor(steps: readonly ForecastStep[], ifKilled: readonly ForecastStep[] = [], cutShort?: ForecastCut) {
     this.#steps = [...steps, ...ifKilled]
     this.#hasCommittedLoss = this.#steps.some(({ risks }) => risks.includes('committedLoss'))
-    this.#cutShortAt = endsAtQuorum(steps.at(-1)?.step) ? steps.at(-1)?.step : undefined
+    this.#cutShort = cutShort
     for (const path of [steps, ifKilled]) {
       const sums = new PartitionMap<Allowance>()
       const add = (partition: TopicPartition, key: 'truncated' | 'lost' | 'replayed', offsets: number): void => {
@@ -113,8 +112,8 @@ export class Approval {
     // A fix is the operator's own work, and is confirmed when it is finished. The program only checks it.
     if (['wait', 'inspect', 'fix'].includes(step.kind) && risks.length === 0) return null
     const alike = this.#steps.filter((approved) => approved.step.kind === step.kind)
-    if (this.#cutShortAt !== undefined && alike.length === 0)
-      return `the first dry run had only the steps that ${endsAtFirstBroker(this.#cutShortAt) ? 'start one broker' : 'restore the quorum'}`
+    if (this.#cutShort !== undefined && alike.length === 0)
+      return `the first dry run could not show what follows once ${CUT_SHORT_UNTIL[this.#cutShort]}`
     if (step.kind === 'save' && risks.length === 0) return null
     if (step.kind === 'declare' || !this.#covers(alike, step)) return 'the dry run did not have this step'
     // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.

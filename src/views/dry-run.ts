@@ -1,7 +1,7 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
 import { DISK_STATE_ANSWERS } from '../assessment/steps/declare-text.js'
-import { endsAtFirstBroker, endsAtQuorum } from '../assessment/steps/phases.js'
+import { CUT_SHORT_UNTIL } from '../assessment/steps/forecast-end.js'
 import { STEP_RISK_CODES, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
 import { mayLackRecords } from '../incident/ledger/ledger.js'
 import { isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
@@ -88,7 +88,8 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const effects = steps.flatMap((forecast) => forecast.effects).sort(worstFirst)
   const stepColumn: Column<PartitionEffect> = { title: 'STEP', align: 'right', cell: ({ step }) => numberOf(step) }
   const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
-  const isCutShort = endsAtQuorum(steps.at(-1)?.step)
+  const { cutShort } = assessment
+  const isCutShort = cutShort !== undefined
   const obstacles = path.preflight?.obstacles ?? []
   const undecided = totals.truncated > 0 ? null : isCutShort ? 'not known yet' : undecidedText(dryRun)
   const arePartitionsUnknown = isCutShort || isZookeeperBlackout(assessment.reading.snapshot)
@@ -128,9 +129,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
       [
         isOpen ? UNDECLARED_DISKS : null,
         steps.some(({ step }) => isLook(step.action)) ? UNREAD_DISKS : null,
-        isCutShort
-          ? `The later steps and their losses are unknown until ${endsAtFirstBroker(steps.at(-1)?.step) ? 'a broker runs' : 'the controllers have a quorum'}.`
-          : null,
+        isCutShort ? `The later steps and their losses are unknown until ${CUT_SHORT_UNTIL[cutShort]}.` : null,
       ],
       'unknown',
     ),
@@ -356,7 +355,6 @@ function undecidedText({ steps, totals, assessment }: DryRun): string | null {
   const actions = steps.map(({ step }) => step.action)
   const differing = actions.reduce((sum, action) => sum + (action.kind === 'save' ? action.offsets : 0), 0)
   const difference = differing === 0 ? '' : `; the logs that were read differ by ${offsetsText(differing)}`
-  if (actions.some(({ kind }) => kind === 'returnLogs')) return 'not known until any stray logs are returned'
   if (actions.some((action) => action.kind === 'declare' && action.question in DISK_STATE_ANSWERS))
     return `not known until the disks are declared${difference}`
   if (actions.some(({ kind }) => kind === 'inspect')) return `not known until the disks are read${difference}`

@@ -64,7 +64,7 @@ function emptyRows({ steps }: DryRun): string[] {
 
 function approvalOf(run: DryRun) {
   const ifKilled = runAtOnce(dryRunningIfKilled(run.assessment))
-  return { run, ifKilled, approval: new Approval(run.steps, ifKilled?.steps) }
+  return { run, ifKilled, approval: new Approval(run.steps, ifKilled?.steps, run.assessment.cutShort) }
 }
 
 /**

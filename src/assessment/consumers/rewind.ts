@@ -35,7 +35,7 @@ export function withRewindStep(assessment: Assessment, choice: RewindChoice): As
     .filter(({ moves }) => moves.length > 0)
   if (due.length === 0) return assessment
   const action = { kind: 'rewind', moves: due.flatMap(({ moves }) => moves) } as const
-  return { ...assessment, ...withLastStep(assessment, { action, partitions: due.map(({ watched }) => watched) }) }
+  return withLastStep(assessment, { action, partitions: due.map(({ watched }) => watched) })
 }
 
 /** Each group goes to its lowest truncation. Below the log start, auto.offset.reset could send it to the end instead. */

@@ -6,12 +6,12 @@ import { type Blocker, startBlockersOf } from './check-start.js'
 import { withDamageResolved } from './damaged-records.js'
 import { groupPartitionsByRiskInSlices } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
+import { type ForecastEnd, forecastEndAfter } from './forecast-end.js'
 import { runsInspectCommand } from './inspect-rules.js'
 import { mayReturnWithRecords, type Partition } from './partition.js'
 import { phaseOf } from './phases.js'
 import {
   brokerToConfirmDownBeforeStart,
-  endsForecast,
   nextStepsWithSafeguards,
   stoppedBrokersThatMayRestart,
   votersAndUnconfirmedStopsAfter,
@@ -50,7 +50,8 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
   let world = yield* buildWorldInSlices(lazyWorld)
   let nodes = votersAndUnconfirmedStopsOf(world)
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
-  while (steps.length < most) {
+  let end: ForecastEnd | null = null
+  while (end === null && steps.length < most) {
     yield* groupPartitionsByRiskInSlices(world)
     const proposals = nextStepsWithSafeguards(world, nodes).map((step) => withDamageResolved(world, step))
     if (proposals.length === 0) break
@@ -64,11 +65,16 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
       nodes = votersAndUnconfirmedStopsAfter(world, nodes, proposed)
       world = worldAfter(world, proposed)
     }
-    if (proposals.some(({ action }) => endsForecast(world, action))) break
+    for (const { action } of proposals) end ??= forecastEndAfter(world, action)
   }
   const last = steps.length < most ? undefined : steps.pop()
   if (last !== undefined) steps.push({ ...last, reason: `${last.reason} ${FORECAST_CAP}` })
-  return { done, steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds])) }
+  const cutShort = end ?? (last === undefined ? 'complete' : 'lastStep')
+  return {
+    done,
+    steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds])),
+    ...(cutShort !== 'complete' && { cutShort }),
+  }
 }
 
 function withSupervisorRisk({ reading: { supervisorRisk } }: World, proposed: ProposedStep): ProposedStep {
@@ -77,9 +83,10 @@ function withSupervisorRisk({ reading: { supervisorRisk } }: World, proposed: Pr
 }
 
 /** Appends a step that no rule proposes. */
-export function withLastStep({ done, steps }: RecoveryAdvice, proposed: ProposedStep): RecoveryAdvice {
+export function withLastStep<Advice extends RecoveryAdvice>(advice: Advice, proposed: ProposedStep): Advice {
+  const { done, steps } = advice
   const id = freeId(proposed.action, new Set(done.map((step) => step.id)))
-  return { done, steps: [...steps, stepOf(proposed, id, steps.length === 0 ? 'ready' : 'blocked')] }
+  return { ...advice, steps: [...steps, stepOf(proposed, id, steps.length === 0 ? 'ready' : 'blocked')] }
 }
 
 /**

@@ -9,7 +9,7 @@ import {
   type StartFault,
 } from '../../incident/state/start-faults.js'
 import { hasInspection } from '../../incident/updates/disk-reads.js'
-import { areRolesOpen, isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
+import { areRolesOpen } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { neededDownOrFencedBrokers } from './path.js'
@@ -30,7 +30,7 @@ export function inspectDisksOnHosts(world: World): ProposedStep[] {
           // Inspect a directory again after it is declared emptied, because its records may still be readable.
           return fact.disks === 'emptied' && (last === undefined || fact.at > last.at)
         })
-        .map((path) => inspectionStep(world, id, path)),
+        .map((path) => inspectionStep(id, path)),
     )
   return [...stopped, ...failed]
 }
@@ -38,7 +38,7 @@ export function inspectDisksOnHosts(world: World): ProposedStep[] {
 /** The inspection of a node's disks on its host. Null if the node runs, the last inspection still holds, or no host is reached. */
 export function inspectStoppedNode(world: World, host: BrokerWithDisks): ProposedStep | null {
   const isDue = world.reading.hostsVia !== undefined && host.state === 'down' && isToLookAt(world, host)
-  return isDue ? inspectionStep(world, host.id, null) : null
+  return isDue ? inspectionStep(host.id, null) : null
 }
 
 /** A stopped dedicated controller in the form that these rules take. It is not among the world's hosts, which are brokers. */
@@ -46,9 +46,8 @@ export function stoppedControllerOf({ incident }: World, id: number): BrokerWith
   return { id, state: 'down', disks: brokerDisksLookup(incident)(id), failedDirs: [] }
 }
 
-function inspectionStep({ hosts, reading }: World, broker: number, logDir: string | null): ProposedStep {
-  const choosesFirstStart = hosts.size > 1 && isZookeeperBlackout(reading.snapshot)
-  const look = { logDir, ...(choosesFirstStart && { choosesFirstStart }) }
+function inspectionStep(broker: number, logDir: string | null): ProposedStep {
+  const look = { logDir }
   return { action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look }, partitions: [] }
 }
 

@@ -17,23 +17,10 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhas
   return traits[kind]?.phase ?? 'restore'
 }
 
-/** Whether a forecast with this last step leaves out all that follows the first start in ZooKeeper mode. */
-export function endsAtFirstBroker(last: Step | undefined): boolean {
-  if (last?.action.kind === 'start') return last.action.isFirst === true
-  return last?.action.kind === 'inspect' && last.action.look?.choosesFirstStart === true
-}
-
-/** Whether a forecast with this last step leaves out all that follows the return of a controller. */
-export function endsAtQuorum(last: Step | undefined): boolean {
-  if (endsAtFirstBroker(last)) return true
-  if (last?.action.kind === 'restoreQuorum') return last.action.start === undefined
-  return last?.action.kind === 'wait' && last.action.until === 'fenced'
-}
-
 /** Whether Auto takes the next step without a form or a dry run: it is urgent, or no dry run leads to a quorum. */
-export function precedesDryRun({ steps }: RecoveryAdvice): boolean {
-  const first = steps.find(({ kind }) => kind !== 'save')
-  return first?.isUrgent === true || (first?.action.kind === 'restoreQuorum' && first.action.start === undefined)
+export function precedesDryRun({ steps, cutShort }: RecoveryAdvice): boolean {
+  const [first, second] = steps.filter(({ kind }) => kind !== 'save' && kind !== 'rewind')
+  return first?.isUrgent === true || (cutShort === 'quorum' && first?.kind === 'restoreQuorum' && second === undefined)
 }
 
 export interface PhaseSteps {

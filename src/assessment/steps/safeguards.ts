@@ -82,20 +82,6 @@ export function nextStepsWithSafeguards(
   return onHosts.length > 0 ? onHosts : [restoreQuorumStep(world, voters, lost.text)]
 }
 
-/**
- * Whether the forecast ends after this step, because later steps cannot be known. Without a quorum the metadata may be
- * stale, and stray logs cannot be read before they are returned.
- */
-export function endsForecast(world: World, action: Action): boolean {
-  if (action.kind === 'wait' && ['fenced', 'started', 'notRestarted'].includes(action.until)) return true
-  if (action.kind === 'returnLogs' || (action.kind === 'inspect' && action.look?.choosesFirstStart)) return true
-  if (isZookeeperBlackout(world.reading.snapshot)) return action.kind === 'start' || action.kind === 'wait'
-  if (action.kind === 'restoreQuorum') return action.start === undefined
-  if (holdsRestartingNode(action)) return false
-  const isPreparing = world.reading.snapshot.nodes !== undefined && ['inspect', 'remedy'].includes(action.kind)
-  return findActiveAlarm(world, 'noQuorum') !== undefined && !isPreparing
-}
-
 /** A node whose broker hangs may still vote. */
 function withQuorumRisk(voters: VoterRunModes, hold: ProposedStep): ProposedStep {
   const { action, accept = [] } = hold

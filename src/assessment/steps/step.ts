@@ -211,11 +211,7 @@ export type Action =
       readonly broker: number
       readonly mounts: readonly string[]
       /** Set if the disks are inspected on the broker's host to learn their state. A null `logDir` means all directories. */
-      readonly look?: {
-        readonly logDir: string | null
-        /** Set in ZooKeeper mode while no broker answers. No start can be forecast before such a look. */
-        readonly choosesFirstStart?: true
-      }
+      readonly look?: { readonly logDir: string | null }
     }
   /**
    * A remedy and a fix both deal with faults on a stopped broker's disks. In a remedy, the program changes the files,
@@ -323,10 +319,15 @@ export interface Step extends StepSummary {
   readonly isUrgent: boolean
 }
 
+/** What has to happen before a forecast can go on. `CUT_SHORT_UNTIL` has the words for each. */
+export type ForecastCut = 'quorum' | 'firstBroker' | 'strayLogs' | 'lastStep'
+
 export interface RecoveryAdvice {
   readonly done: readonly StepSummary[]
   /** The remaining steps, in order. Empty if nothing is left to do. */
   readonly steps: readonly Step[]
+  /** Present if more steps follow these, and cannot be known yet. */
+  readonly cutShort?: ForecastCut
 }
 
 /** The key by which a step is recognized as already forecast or skipped, so that the rules do not propose it again. */

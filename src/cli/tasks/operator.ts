@@ -1,5 +1,4 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { endsAtQuorum } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
@@ -66,8 +65,8 @@ export async function withOperator<T>(
       async confirm(request) {
         printer.stopBar()
         const answer = await decide(context, request, options, isAsked, printer.numbers)
-        // A compact dry run shows no steps, so their numbers would mean nothing. One that ends at the quorum lacks most.
-        const isWhole = request.kind === 'dryRun' && !endsAtQuorum(request.dryRun.assessment.steps.at(-1))
+        // A compact dry run shows no steps, so their numbers would mean nothing. One that is cut short lacks most.
+        const isWhole = request.kind === 'dryRun' && request.dryRun.assessment.cutShort === undefined
         if (isWhole && answer === 'yes' && options.isCompact !== true)
           printer.numbers = keptNumbers(request.dryRun.assessment, printer.numbers)
         return answer

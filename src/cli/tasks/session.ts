@@ -53,7 +53,7 @@ export function withIncident(read: SessionRead, incident: Incident): SessionRead
   const { reading, choices, steps } = read.assessment
   const assessment = runAtOnce(assessing(reading, incident, choices))
   const rewind = steps.find(({ kind }) => kind === 'rewind')
-  return { ...read, assessment: { ...assessment, ...(rewind && withLastStep(assessment, rewind)) } }
+  return { ...read, assessment: rewind === undefined ? assessment : withLastStep(assessment, rewind) }
 }
 
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */

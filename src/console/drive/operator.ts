@@ -1,5 +1,4 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { endsAtQuorum } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import { commandText } from '../../lib/text/command-text.js'
@@ -178,7 +177,7 @@ class Dialogs {
       const shortcut = { key: OPTIONS_KEY, answer: 'options' }
       const answer = await this.#asked({ title: `Dry run: ${view.title}`, table, shortcut }, request.phrase)
       const { assessment } = request.dryRun
-      if (answer === 'yes' && !endsAtQuorum(assessment.steps.at(-1))) this.#keepNumbers(assessment)
+      if (answer === 'yes' && assessment.cutShort === undefined) this.#keepNumbers(assessment)
       return answer
     }
     if (request.kind === 'release') {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { assess } from '../../../src/assessment/assessment.js'
 import { nextStepsWithSafeguards, votersAndUnconfirmedStopsOf } from '../../../src/assessment/steps/safeguards.js'
 import { awaitingStartingBroker } from '../../../src/assessment/steps/starting-brokers.js'
 import { stepKey } from '../../../src/assessment/steps/step.js'
@@ -126,4 +127,12 @@ describe.each(['hosts', 'controllers', 'brokers'])('in a state from the %s', (so
       LOOK,
     )
   })
+})
+
+test.each([
+  [['held', 'held', 'held'], 'quorum'],
+  [['booted', 'controller', 'controller'], 'lastStep'],
+] as const)('the forecast for the nodes %j is cut short at: %s', (kinds, cutShort) => {
+  const { reading, incident } = blackoutOf({}, ...kinds)
+  expect(assess(reading, incident).cutShort).toBe(cutShort)
 })

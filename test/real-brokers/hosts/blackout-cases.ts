@@ -74,7 +74,7 @@ export function testBlackouts(setup: { readonly version: string; readonly metada
     const logReads = countLogReads()
     const { confirmed, said } = await autoWithPerson(stage, fresh.home)
     expect(said).toContain('Stop broker 1, and start')
-    expect(confirmed).toEqual(['dry run', expect.stringContaining('only the steps that restore the quorum')])
+    expect(confirmed).toEqual(['dry run', expect.stringContaining('what follows once the controllers have a quorum')])
     const soundLogs = Object.entries(logReads()).filter(([path]) => !/broker[23]\/.*\/torn-\d$/.test(path))
     expect(soundLogs.length).toBeGreaterThan(20)
     expect(soundLogs.filter(([, reads]) => reads > 1)).toEqual([])

@@ -37,7 +37,8 @@ export class AutoApproval {
     const remedies = await untilStopped(planRemedies(assessment, ports), operator.stop)
     const phrase = dryRunConfirmationPhrase(path, access.savedAs)
     const answer = await operator.confirm({ kind: 'dryRun', ...path, remedies, phrase, beyond })
-    this.#approval = answer === 'yes' ? new Approval(path.dryRun.steps, path.ifKilled?.steps) : null
+    this.#approval =
+      answer === 'yes' ? new Approval(path.dryRun.steps, path.ifKilled?.steps, assessment.cutShort) : null
     this.#commands = [...path.onHosts.values()].filter((by) => typeof by !== 'string')
     this.#remedies = new Map(remedies)
     this.#obstacles = answer === 'yes' ? (path.preflight?.obstacles ?? []) : []

@@ -1,0 +1,38 @@
+import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
+import { findActiveAlarm } from './check-start.js'
+import { type Action, type ForecastCut, holdsRestartingNode } from './step.js'
+import type { World } from './world.js'
+
+/** Why a forecast ends. It is `complete` after the start of an only broker, which is the whole recovery. */
+export type ForecastEnd = ForecastCut | 'complete'
+
+/** The clause that follows "until" or "once". */
+export const CUT_SHORT_UNTIL: Readonly<Record<ForecastCut, string>> = {
+  quorum: 'the controllers have a quorum',
+  firstBroker: 'a broker runs',
+  strayLogs: 'any stray logs are returned',
+  lastStep: 'the last step shown is done',
+}
+
+/**
+ * Why the forecast ends after this step, or null if it goes on. Without a quorum the metadata may be stale, and stray
+ * logs cannot be read before they are returned. In ZooKeeper mode, only a running broker shows the partitions, and the
+ * looks at the disks decide which one starts first.
+ * @param world the world after the step
+ */
+export function forecastEndAfter(world: World, action: Action): ForecastEnd | null {
+  const { snapshot } = world.reading
+  const isLastStart = action.kind === 'start' && action.isAlone === true
+  if (action.kind === 'returnLogs') return 'strayLogs'
+  if (action.kind === 'wait' && action.until === 'fenced') return 'quorum'
+  if (action.kind === 'wait' && (action.until === 'started' || action.until === 'notRestarted')) return 'lastStep'
+  if (isZookeeperBlackout(snapshot)) {
+    if (isLastStart) return 'complete'
+    const choosesStart = action.kind === 'inspect' && action.look !== undefined && world.hosts.size > 1
+    return choosesStart || action.kind === 'start' || action.kind === 'wait' ? 'firstBroker' : null
+  }
+  if (action.kind === 'restoreQuorum') return action.start === undefined ? 'quorum' : null
+  const isPreparing = snapshot.nodes !== undefined && (action.kind === 'inspect' || action.kind === 'remedy')
+  if (isPreparing || holdsRestartingNode(action) || findActiveAlarm(world, 'noQuorum') === undefined) return null
+  return isLastStart ? 'complete' : 'quorum'
+}
