@@ -71,8 +71,9 @@ export function repairSummary(repair: Repair): Document {
   const erased = `a start with an empty disk would ERASE ${partitionsText(impact.emptiedLeads)} on every broker`
   const dangers = [impact.noGoAhead, ...keepTexts(repair), impact.emptiedLeads.length > 0 ? erased : null]
   const isAssumed = declared === null && repair.method !== 'keep' && !isEmptied(repair)
-  const assumed = isAssumed ? '; until that is declared, the steps keep its data' : ''
-  const method = `${methodText(repair)}${declared === null ? assumed : `; treated as ${declared}`}`
+  const method = isAssumed
+    ? `not declared, so the steps keep its data. The advice is to ${methodText(repair)}`
+    : `${methodText(repair)}${declared === null ? '' : `; treated as ${declared}`}`
   return facts(
     ...dangers.map((text): Fact | null => (isPending && text !== null ? ['Danger', text, 'danger'] : null)),
     ['Held', heldSummary(repair)],

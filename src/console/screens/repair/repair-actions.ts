@@ -62,6 +62,12 @@ export async function chooseMethod(
         ['replace', 'a new, empty disk: the data is lost (declares it emptied)'],
         ['remove', 'it is taken out of log.dirs: the data is lost (the same)'],
       ),
+      ...sentences(
+        [
+          'If the old disk can still be read, cancel this. Answer "readable" at the step that declares its state, and its records are saved first.',
+        ],
+        'warning',
+      ),
     ],
   })
   if (typed === null) return
