@@ -167,7 +167,8 @@ function unknownBranchFacts({ ofUnknownBranch }: IncidentTotals): Fact[] {
 function acknowledgedFacts({ acknowledged }: IncidentTotals): Fact[] {
   if (acknowledged === undefined) return []
   const { keptIn, recovered } = acknowledged
-  const where = `${someNames(keptIn)} (${count(keptIn.length)} of ${counted(recovered, 'partition')} that had been offline)`
+  const others = keptIn.length < recovered ? '; for the others, the lack of a proof is itself no sign of a loss' : ''
+  const where = `${someNames(keptIn)} (${count(keptIn.length)} of ${counted(recovered, 'partition')} that had been offline${others})`
   return [['Proven', `no acknowledged record (acks=all) was lost in ${where}`]]
 }
 

@@ -94,14 +94,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const undecided = totals.truncated > 0 ? null : isCutShort ? 'not known yet' : undecidedText(dryRun)
   const arePartitionsUnknown = isCutShort || isZookeeperBlackout(assessment.reading.snapshot)
   const figures = facts(
-    [
-      'Comes online',
-      totals.recovers > 0
-        ? counted(totals.recovers, 'partition')
-        : arePartitionsUnknown
-          ? 'not known yet'
-          : 'no partition',
-    ],
+    ['Comes online', comesOnlineText(totals, effects, arePartitionsUnknown)],
     outageFact(steps),
     ...Object.values(
       totalFacts(totals, {
@@ -348,6 +341,16 @@ function titleCell({ steps, partitions }: Row, room: CellRoom | null): Cell {
 
 function isLook(action: Step['action']): boolean {
   return action.kind === 'inspect' && action.look !== undefined
+}
+
+function comesOnlineText(
+  { recovers }: DryRun['totals'],
+  effects: readonly PartitionEffect[],
+  isUnknown: boolean,
+): string {
+  if (recovers > 0) return counted(recovers, 'partition')
+  if (isUnknown) return 'not known yet'
+  return effects.some((effect) => effect.recovers) ? 'what a stop takes offline' : 'no partition'
 }
 
 /** Why a path that truncates no known offset may still truncate many. Null: its leaders and their logs are known. */

@@ -72,3 +72,12 @@ test.each(['failed-directory', 'wait-for-the-return'])('in %s the advice fits th
   expect(advice.state.join()).not.toMatch(/mount or copy|--host-prefix/i)
   expect(advice.paths.join().match(/broker stopped/g) ?? []).toHaveLength(action.question === 'down' ? 1 : 0)
 })
+
+test('a dry run with no offline partition says that what its stop takes offline comes back', async () => {
+  const { events: _, ...scenario } = loadNamedScenario('failing-directory')
+  const night = await played(scenario)
+  await night.simulator.apply({ failLogDir: { broker: 1, path: '/data/b' } })
+  await night.run('declare', '--broker', '1', '--disks', 'emptied')
+  await night.run('recover', '--step', 'elect', '--yes')
+  expect(await dryRunOf(night)).toContain('Comes online what a stop takes offline Goes offline 1 partition')
+})

@@ -16,7 +16,7 @@ const onA = (end: number) => log(0, end, EPOCHS)
 export const failingDirectory: NamedScenario = {
   clusterId: 'SIMULATED-failing-directory',
   teaches:
-    'when a directory fails (here after 12 s), elect before you replace the disk, or its empty log wipes the others',
+    'a directory fails after 12 s, and a start with a new disk before the election would wipe the other replicas',
   brokers: [
     broker(1, { logDirs: ['/data/a', '/data/b'], disks: 'readable' }),
     broker(2, { logDirs: ['/data/a', '/data/b'] }),

@@ -81,7 +81,7 @@ export function nothingToElect({ plan }: Pick<ConsoleData, 'plan'>): string | nu
   const why =
     selection.plan.skipped.length > 0
       ? 'what is planned needs your decision; the list says why'
-      : 'none of it is planned'
+      : 'the plan has no leader for any partition'
   return `There is nothing to elect: ${why}.`
 }
 
