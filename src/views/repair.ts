@@ -72,7 +72,7 @@ export function repairSummary(repair: Repair): Document {
   const dangers = [impact.noGoAhead, ...keepTexts(repair), impact.emptiedLeads.length > 0 ? erased : null]
   const isAssumed = declared === null && repair.method !== 'keep' && !isEmptied(repair)
   const method = isAssumed
-    ? `not declared, so the steps keep its data. The advice is to ${methodText(repair)}`
+    ? `the steps keep its data until you declare this method: ${methodText(repair)}`
     : `${methodText(repair)}${declared === null ? '' : `; treated as ${declared}`}`
   return facts(
     ...dangers.map((text): Fact | null => (isPending && text !== null ? ['Danger', text, 'danger'] : null)),

@@ -173,7 +173,7 @@ describe('the Repair screen', () => {
         /Step 1: Save .* now .* Stop broker 1/,
       ],
       stopped: [/the broker is down/, /Steps for broker 1/],
-      'gate open': [/the broker is down/, /Method replace the disk/],
+      'gate open': [/the broker is down/, /keep its data until you declare this method: replace the disk/],
       'coming back': [/back, catching up/, /In sync 0 of 3/],
       emptied: [/BACK AND EMPTY/, /Stop broker 1/],
       wiped: [/MAYBE WIPED/, /PROBABLY WIPED: clicks-0|MAYBE WIPED: clicks-0/],
