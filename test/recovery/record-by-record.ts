@@ -83,15 +83,6 @@ function follow(leader: SimulatedLog, follower: SimulatedLog, fetch: number): vo
   follower.records.push(...leader.records.filter(({ offset }) => offset >= next).slice(0, fetch))
 }
 
-/** The first offset of the follower that differs from what the leader holds or once held. */
-export function partFrom(leader: SimulatedLog, follower: SimulatedLog): number {
-  for (const { offset, epoch } of follower.records) {
-    const there = leader.deleted.get(offset) ?? leader.records[offset - leader.logStart]?.epoch
-    if (there !== epoch) return offset
-  }
-  return logEnd(follower)
-}
-
 /** Offsets that stay on the follower: from the leader's start, as long as the records are the same. */
 export function keptUnder(leader: SimulatedLog, follower: SimulatedLog): Set<number> {
   const kept = new Set<number>()

@@ -11,7 +11,6 @@ import {
   keptUnder,
   logEnd,
   lostUnder,
-  partFrom,
   type SimulatedLog,
   type SimulatedRecord,
   toldLog,
@@ -89,22 +88,15 @@ describe('loss against a record-by-record comparison', () => {
     )
   })
 
-  it('counts as committed what lies below the high watermark and after the cut, never too much', () => {
+  it('counts as committed exactly the lost records that lie below the high watermark', () => {
     fc.assert(
       fc.property(histories(), pair, fc.nat(30), (logs, [l, f], lag) => {
         const leader = logs[l]!
         const follower = logs[f]!
         const highWatermark = Math.max(0, logEnd(follower) - lag)
-        const committed = follower.records.filter(({ offset }) => offset < highWatermark)
-        // Where they part below the leader's log start, its epochs tell more than its records, but not all that it once held.
-        const seen = lostUnder(leader, follower).filter(
-          ({ offset }) => offset < highWatermark && offset >= leader.logStart,
-        )
-        const parted = committed.filter(({ offset }) => offset >= partFrom(leader, follower))
+        const committed = lostUnder(leader, follower).filter(({ offset }) => offset < highWatermark)
         const told = [toldLog(l, leader), toldLog(f, follower, highWatermark)]
-        const atLeast = committedUnder(told[0]!, told)
-        expect(atLeast).toBeLessThanOrEqual(parted.length)
-        expect(atLeast).toBeGreaterThanOrEqual(seen.length)
+        expect(committedUnder(told[0]!, told)).toBe(committed.length)
       }),
       RUNS,
     )
