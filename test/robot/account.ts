@@ -45,7 +45,7 @@ export function differencesFromRows(account: Account): Failure[] {
   const withFate = fates.reduce((total, { offsets }) => total + offsets, 0)
   const holds = {
     lostEntirely: isAll(account.lostEntirely, (row) => row.isLostEntirely),
-    unknown: isAll(account.unknown, (row) => row.unknownOn.length > 0 && !row.isLostEntirely),
+    unknown: isAll(account.unknown, (row) => row.isUnknown && !row.isLostEntirely),
     // The statement of an unknown or total loss can stand for the unsaved offsets of its partition.
     unsaved:
       fates.every((fate) => isAmong(fate, (row) => row.truncated > row.saved)) &&

@@ -26,6 +26,8 @@ export interface PrintedRow {
   readonly isLostEntirely: boolean
   readonly saved: number
   readonly replayed: number
+  /** Whether the row gives a reason for an unknown loss. An unseen election is one that names no broker. */
+  readonly isUnknown: boolean
   readonly unknownOn: readonly number[]
 }
 
@@ -279,6 +281,7 @@ function rowOf(line: string): PrintedRow {
     isLostEntirely: truncated.startsWith('ALL'),
     saved: numberOf(saved),
     replayed: numberOf(replayed),
+    isUnknown: cause !== '-',
     unknownOn: idsIn(cause),
   }
 }

@@ -266,7 +266,16 @@ function needlessDoubts({ stuck, fates, postMortem }: Case): Faults {
 
 /** A partition without a row is stated to have lost nothing. */
 function rowOf(summary: PrintedSummary | null, { evidence: { name } }: Fates): PrintedRow {
-  const untouched = { name, truncated: 0, isExact: true, isLostEntirely: false, saved: 0, replayed: 0, unknownOn: [] }
+  const untouched = {
+    name,
+    truncated: 0,
+    isExact: true,
+    isLostEntirely: false,
+    saved: 0,
+    replayed: 0,
+    isUnknown: false,
+    unknownOn: [],
+  }
   return summary?.rows?.find((row) => row.name === name) ?? untouched
 }
 
