@@ -273,11 +273,13 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
   const { remembered, progress } = incident
   const brokers = new Set(declarations.map(({ broker }) => broker))
   const isReplaced = (old: Declaration): boolean =>
-    declarations.some(({ broker, logDir }) => {
+    declarations.some(({ broker, logDir, phase }) => {
       if (old.broker !== broker) return false
       // That a disk was lost earlier in the incident still explains short logs.
       if (old.phase === 'past') return old.disks === 'intact' || isOldDiskBack
       if (logDir === null) return true
+      // The question about a broker that has returned with an empty log can be answered by naming that directory.
+      if (old.logDir === null && old.contradiction !== undefined && phase === 'returned') return true
       return old.logDir === logDir || (old.logDir === null && old.phase !== 'returned' && old.disks !== 'intact')
     })
   const seenEmpty = remembered.seenEmpty.filter(({ broker }) => !isOldDiskBack || !brokers.has(broker))

@@ -59,6 +59,7 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
       states.get(fact.broker) ?? 'down',
       fact.broker === stopped,
       isFailed(fact.broker, fact.logDir),
+      remembered.declarations ?? [],
     ),
   )
   const ranUnseen = declarations
@@ -182,6 +183,7 @@ function advance(
   state: BrokerState,
   wasStopped: boolean,
   isFailed: boolean,
+  all: readonly Declaration[],
 ): Declaration {
   const { contradiction: _, ...uncontested } = fact
   switch (fact.phase) {
@@ -190,7 +192,7 @@ function advance(
       if (wasStopped) return { ...fact, phase: 'down', lastLed: ledLastBy(fact.broker, reading) }
       return state === 'down' ? { ...uncontested, phase: 'past' } : fact
     case 'down':
-      return state === 'up' ? returned(fact, reading, isFailed) : stillDown(fact, reading)
+      return state === 'up' ? returned(fact, reading, isFailed, all) : stillDown(fact, reading)
     case 'returned':
       return state === 'down' || wasStopped ? { ...uncontested, phase: 'past' } : fact
     case 'past':
@@ -198,12 +200,15 @@ function advance(
   }
 }
 
-function returned(fact: Declaration, { alarms }: Reading, isFailed: boolean): Declaration {
+function returned(fact: Declaration, { alarms }: Reading, isFailed: boolean, all: readonly Declaration[]): Declaration {
   const { broker, disks, logDir, by } = fact
   if (logDir !== null && isFailed) return { ...fact, phase: 'failed', contradiction: 'it is offline after a restart' }
   const back: Declaration = { ...fact, phase: 'returned', lastLed: [] }
   if (logDir !== null || by === 'stop' || disks === 'emptied') return back
   if (disks !== 'intact') return { ...back, contradiction: 'the broker is up' }
+  // Beside a directory that is declared lost, "intact" is about the other ones, and an empty log is expected.
+  const beside = all.filter((other) => other.phase === 'down')
+  if (groupBrokersByDeclaration(beside).emptied.has(broker)) return back
   const isEmpty = alarms.some((alarm) => alarm.broker === broker && EMPTY_LOG_ALARMS.has(alarm.code))
   return isEmpty ? { ...back, contradiction: 'it came back with an empty log' } : back
 }

@@ -127,3 +127,30 @@ test.each([
   )
   expect(nodeRecordOf(progress, 1).isUnread ?? false).toBe(isUnread)
 })
+
+test.each([
+  ['before its start', ['whole', 'directory', 'start'], 0],
+  ['never', ['whole', 'start'], 1],
+  ['after its start', ['whole', 'start', 'directory'], 0],
+])(
+  'a broker that was declared intact returns with an empty log, whose directory is declared %s',
+  (_, events, doubts) => {
+    const at = new Date()
+    const { reading } = observedNight(snapshotOf({ brokers: [[1, 'up']], partitions: [] }), [])
+    const alarms = [{ code: 'emptyLogMayLead' as const, broker: 1, text: '', partitions: [] }]
+    const { remembered } = events.reduce<Incident>(
+      (incident, event, index) => {
+        if (event === 'start') return observeBrokers(incident, { ...reading, alarms }, at)
+        const phase = events.indexOf('start') < index ? 'returned' : 'down'
+        const what =
+          event === 'whole'
+            ? ({ disks: 'intact', logDir: null } as const)
+            : ({ disks: 'emptied', logDir: '/a' } as const)
+        const fact = { ...what, broker: 1, mounts: [], at, by: 'operator', phase, lastLed: null } as const
+        return update(incident, { type: 'declared', declarations: [fact], isOldDiskBack: false, at })
+      },
+      { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS },
+    )
+    expect(remembered.declarations?.filter(({ contradiction }) => contradiction !== undefined)).toHaveLength(doubts)
+  },
+)
