@@ -27,7 +27,7 @@ test.each(NAMES)('%s costs the same by Auto as by single steps, and its dry run 
   const confirm = async (request: ConfirmationRequest) => (asked.push(request) ? 'yes' : 'no')
   expect((await night.auto({ takesTimeToAnswer: true, confirm })).turn).toBe('next')
   expect(await totalsOf(night)).toEqual(expected)
-  const afterQuorum = name === 'blackout' ? [expect.stringContaining('restore the quorum')] : []
+  const afterQuorum = name === 'blackout' ? [expect.stringContaining('once the controllers have a quorum')] : []
   expect(asked.flatMap((request) => (request.kind === 'dryRun' ? [request.beyond] : []))).toEqual([
     null,
     ...afterQuorum,
