@@ -186,6 +186,11 @@ test.each([
   expect(surprises(runs, account)).toEqual([])
 })
 
+test('a copy to the last leader leaves the loss of its emptied disk unknown in the dry run', async () => {
+  const { runs } = await readsOf(await calmed(await incidentOf(172)))
+  expect(secondApprovals(runs).needless).toEqual([])
+})
+
 test('a recovery that nothing disturbs needs one approval', { timeout: 60_000 + 2_000 * SEEDS.length }, async () => {
   const seeds = SEEDS.slice(0, Math.ceil(SEEDS.length / 2))
   const found: string[] = []

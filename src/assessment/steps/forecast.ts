@@ -1,5 +1,5 @@
 import { copiesAfterTry } from '../../incident/disks/copies.js'
-import { originAfterStart, WHOLE_LOG } from '../../incident/origin/replica-origin.js'
+import { originAfterCopy, originAfterStart, WHOLE_LOG } from '../../incident/origin/replica-origin.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import {
@@ -84,7 +84,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
           ...replica,
           log: log ?? null,
           held: log ?? null,
-          ...WHOLE_LOG,
+          ...originAfterCopy(replica, partition.state),
         })
         if (log === undefined) return partition
         const replicas = withReplica(partition, action.broker, replaced)

@@ -69,6 +69,14 @@ export function replicaOriginOf(
   }
 }
 
+/** A copy makes the log whole. It cannot show what a last leader held before, so that doubt stays. */
+export function originAfterCopy(
+  { broker, doubt, mayBeAnotherLog }: ReplicaOrigin & { readonly broker: number },
+  state: PartitionState,
+): ReplicaOrigin {
+  return broker === lastLeader(state) ? { ...WHOLE_LOG, doubt, mayBeAnotherLog } : WHOLE_LOG
+}
+
 /**
  * The origin that a replica is expected to have once its broker has started. An `unsure` one is assumed to return
  * intact, since the reading after the real start shows whether it is empty.
