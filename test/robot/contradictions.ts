@@ -77,11 +77,11 @@ function choiceClaims({ state, choice }: Verdict, draft: Draft): Claim[] {
 function claimsOf(assessment: Assessment, verdict: Verdict, draft: Draft): Claim[] {
   const { state, kind, leader, waitsFor, replicas } = verdict
   const name = partitionName(state)
-  const { logs, planning, snapshot, capabilities } = assessment.reading
+  const { planning, snapshot, capabilities } = assessment.reading
   // A partition may wait for an emptied broker, if no other can bring it back.
   const hasOther = replicas.some(({ access, log }) => access === 'live' && log !== null && log.logEndOffset > 0)
   const own = { view: 'the verdict', verdict: kind, leader, awaited: waitsFor !== null && hasOther ? [waitsFor] : [] }
-  const evidence = logs.get(name)
+  const { evidence } = verdict
   if (evidence === undefined || capabilities == null) return [own]
 
   const summary = summaryOf(verdict, evidence, planning)
