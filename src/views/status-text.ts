@@ -1,4 +1,4 @@
-import type { Assessment } from '../assessment/assessment.js'
+import { type Assessment, rankedEvidenceOf } from '../assessment/assessment.js'
 import type { ClusterStatus } from '../assessment/status.js'
 import { replacedDisks, replacedDiskText } from '../incident/detectors/replaced-disks.js'
 import type { SeenFailure } from '../incident/state/directories.js'
@@ -102,7 +102,7 @@ function offlineLines({ offline, snapshot }: ClusterStatus, assessment: Assessme
   if (offline.length === 0) return [`offline partitions: none of ${count(snapshot.partitions.length)}`]
   const { reading, verdicts, choices } = assessment
   const rows = offline.map((state): OfflineRow => {
-    const [verdict, evidence = null] = [verdicts.of(state), reading.logs.get(partitionName(state))]
+    const [verdict, evidence = null] = [verdicts.of(state), rankedEvidenceOf(assessment, state)]
     const summary =
       verdict === undefined || evidence === null ? NO_VERDICT : summaryOf(verdict, evidence, reading.planning)
     return { topic: state.topic, partition: state.partition, state, evidence, ...summary }
