@@ -2,10 +2,10 @@ import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import type { BrokerConnection } from '../protocol/transport/connection.js'
 import type { ReplicaLogResults } from './log-reading.js'
 import { byPartitionInSlices, PartitionMap } from './partition-map.js'
-import type { ReplicaDirAndSize } from './replica-dirs.js'
+import { replicaDirsAndSizes } from './replica-dirs.js'
 import type { PartitionEvidence } from './replica-log.js'
 import { logBefore, sameState } from './same-reads.js'
-import type { PartitionState } from './snapshot.js'
+import type { LogDir, PartitionState } from './snapshot.js'
 
 /**
  * The logs of offline partitions as they were last read, so that a reading can leave out those that cannot have changed.
@@ -30,18 +30,19 @@ export class KeptLogs {
 
   /**
    * The logs of a broker that are proven to be as they were read.
-   * @param places what the broker has just reported of the offline partitions
+   * @param logDirs what the broker has just reported of the offline partitions
    */
   async unchangedOn(
     broker: number,
     connection: BrokerConnection,
     partitions: readonly PartitionState[],
-    places: PartitionMap<ReplicaDirAndSize>,
+    logDirs: readonly LogDir[],
   ): Promise<ReplicaLogResults> {
     const unchanged: ReplicaLogResults = new PartitionMap()
     if (this.#connections.get(broker) !== connection) return unchanged
     this.#index ??= byPartitionInSlices(this.#evidences)
     const index = await this.#index
+    const places = replicaDirsAndSizes(logDirs)
     await eachInSlices(partitions, sharedSlices, 64, (state) => {
       const [kept, place] = [index.get(state), places.get(state)]
       if (state.leader !== null || state.leaderEpoch < 0 || kept === undefined || !sameState(kept.state, state)) return

@@ -10,7 +10,7 @@ import { type BrokerReadOptions, type OwnRead, type ReplicaLogResults, remaining
 import { byPartitionInSlices, PartitionMap } from './partition-map.js'
 import { readLogDirs } from './read-log-dirs.js'
 import { readBrokerLogs } from './read-replica-logs.js'
-import { type ReplicaDirAndSize, replicaDirsAndSizes } from './replica-dirs.js'
+import { eachCurrentReplica } from './replica-dirs.js'
 import type { NotReadCause, PartitionEvidence, ReplicaLog, ReplicaNotRead, ReplicaRead } from './replica-log.js'
 import { logBefore, sameEpochs, sameRead } from './same-reads.js'
 import type { ClusterSession } from './session.js'
@@ -187,10 +187,9 @@ async function readBroker(
       }
       const known = options.offlinePlacements?.filter((dir) => dir.broker === broker) ?? []
       const connection = await link.connection(remainingTime(readOptions))
-      const places = replicaDirsAndSizes(known)
       let unread = partitions
       if (options.reusesLogs) {
-        results = await session.keptLogs.unchangedOn(broker, connection, partitions, places)
+        results = await session.keptLogs.unchangedOn(broker, connection, partitions, known)
         unread = partitions.filter((partition) => results.get(partition) === undefined)
       }
       for (const some of chunks(unread, atOnce)) {
@@ -200,8 +199,7 @@ async function readBroker(
           isAsked ? readPlacements(link, broker, unplaced, deadline) : [],
           readBrokerLogs(link, some, readOptions, results),
         ])
-        const asked = replicaDirsAndSizes(logDirs)
-        notePlacements(results, some, (partition) => asked.get(partition) ?? places.get(partition))
+        notePlacements(results, [...known, ...logDirs])
       }
       await session.forgottenEpochs.complete(link, shortHistories, readOptions, results)
       if (known.length > 0) connections.set(broker, connection)
@@ -261,15 +259,11 @@ async function readPlacements(
   }
 }
 
-function notePlacements(
-  results: ReplicaLogResults,
-  partitions: readonly PartitionState[],
-  placeOf: (partition: PartitionState) => ReplicaDirAndSize | undefined,
-): void {
-  for (const partition of partitions) {
-    const [log, place] = [results.get(partition), placeOf(partition)]
-    if (log?.kind !== 'read' || place === undefined) continue
-    log.logDir = place.logDir
-    log.sizeBytes = place.sizeBytes
-  }
+function notePlacements(results: ReplicaLogResults, logDirs: readonly LogDir[]): void {
+  eachCurrentReplica(logDirs, (replica, logDir) => {
+    const log = results.get(replica)
+    if (log?.kind !== 'read') return
+    log.logDir = logDir
+    log.sizeBytes = replica.sizeBytes
+  })
 }
