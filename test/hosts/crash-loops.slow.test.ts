@@ -1,4 +1,5 @@
-import { appendFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { appendFileSync, existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -105,4 +106,21 @@ test('a suspended process is held before its disks are read, and only while it s
   expect(unwrapped((await run('status')).stdout)).toMatch(/1: HUNG.*Stop broker 1, because it hangs.*Look at the disks/)
   jvm.kill('SIGCONT')
   expect(await stops()).toEqual([])
+})
+
+test('a suspended process whose start still advances is left alone, as under cpulimit', async () => {
+  const { host, disk, json } = await onHosts()
+  const log = join(host, 'server.log')
+  appendFileSync(log, `[2027-01-01 00:00:00,000] INFO Recovering 5 logs from ${disk.a}\n`)
+  const java = [join(fakeHost().root, 'java'), '-c', 'echo; read line', 'kafka.Kafka', 'server.properties']
+  const jvm = execa('flock', ['--no-fork', join(disk.a, '.lock'), ...java], { cwd: host, reject: false })
+  onTestFinished(() => void jvm.kill('SIGKILL'))
+  await once(jvm.stdout, 'data')
+  jvm.kill('SIGSTOP')
+  const hang = async () => (await json('status')).supervised.find(({ id }: { id: number }) => id === 1).hang
+  const writeLogAt = (ms: number) => utimesSync(log, new Date(ms), new Date(ms))
+  writeLogAt(Date.now())
+  expect(await hang()).toBeUndefined()
+  writeLogAt(Date.now() - 2 * SILENCE_MS)
+  expect(await hang()).toContain('suspended')
 })

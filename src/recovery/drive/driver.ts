@@ -116,8 +116,10 @@ export class Driver<R extends AssessedCluster> {
 
   async #endAfterFailedStart(step: Step, first: R): Promise<DriverResult<R>> {
     const { operator, session } = this.#run
-    if (!startsNode(step))
-      operator.progress({ type: 'result', isDone: false, text: `Node ${step.broker} has exited after its start.` })
+    if (step.action.kind === 'stop') {
+      const fate = step.action.hang === undefined ? 'has exited' : 'hangs'
+      operator.progress({ type: 'result', isDone: false, text: `Node ${step.broker} ${fate} after its start.` })
+    }
     const pause = () => untilStopped(session.portsAt(first).clock.sleep(session.pollMs), operator.stop)
     const lastAssessed = await holdAfterFailedStart(step.broker, first, {
       read: () => pause().then(() => this.#run.read()),

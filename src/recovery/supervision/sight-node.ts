@@ -6,6 +6,7 @@ import { nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { hangOnHost, SUSPENDED_TEXT } from '../../hosts/hung-process.js'
 import { activityOn, processStatIn } from '../../hosts/process-activity.js'
 import { pathWord } from '../../hosts/shell.js'
+import { SILENCE_MS } from '../../incident/nodes/node-state.js'
 import type { NodeProcess } from '../../kafka/cluster/nodes.js'
 import { LAUNCH_MS, markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
 import { failureOfStoppedNode } from '../drive/inspection/last-failure.js'
@@ -60,9 +61,10 @@ export async function sightNode(disks: Disks, node: number, isServing: boolean):
   const state = reported?.restarts == null && reported?.runId == null ? null : reported
   if (isServing) return { state, marks, run: null, ...NOTHING_READ, process: 'serving' }
   if (state === null) {
-    const { run, logAgeMs, ...hung } = await readWithoutSupervisor(disks, node)
+    const { run, logAgeMs, isSuspended } = await readWithoutSupervisor(disks, node)
     const isRecent = run !== null || (logAgeMs ?? LAUNCH_MS) < LAUNCH_MS
-    return { state, marks, run, ...(isRecent ? await readProgress(disks, node) : NOTHING_READ), logAgeMs, ...hung }
+    const sighting = { state, marks, run, ...(isRecent ? await readProgress(disks, node) : NOTHING_READ), logAgeMs }
+    return isSuspended && !isStartAdvancing(sighting) ? { ...sighting, hang: SUSPENDED_TEXT } : sighting
   }
   const run = state.phase === 'running' ? { id: state.runId ?? '', uptimeMs: state.uptimeMs ?? 0 } : null
   const isRestarted = state.phase !== 'stopped' && state.restarts !== 0
@@ -74,6 +76,14 @@ export async function sightNode(disks: Disks, node: number, isServing: boolean):
   const hasExited = state.phase === 'stopped' && markOf(state, 'held') === null
   const failure = hasExited ? await readFailure(disks, node, state).catch(nullIfUnreadable) : null
   return { state, marks, run, ...NOTHING_READ, ...progress, ...(failure !== null && { failure: failure.text }) }
+}
+
+/**
+ * A suspended process proves no hang while its start advances. Example: cpulimit slows the loading of the logs with
+ * SIGSTOP and SIGCONT. Most sightings find the process suspended, but its server log keeps growing.
+ */
+function isStartAdvancing({ isLoading, logAgeMs }: NodeSighting): boolean {
+  return isLoading === true && logAgeMs !== null && logAgeMs < SILENCE_MS
 }
 
 async function readFailure(disks: Disks, node: number, state: SupervisedState): Promise<StartFailure | null> {
@@ -106,7 +116,7 @@ async function readProgress(
 async function readWithoutSupervisor(
   disks: Disks,
   node: number,
-): Promise<Pick<NodeSighting, 'run' | 'logAgeMs' | 'hang'>> {
+): Promise<Pick<NodeSighting, 'run' | 'logAgeMs'> & { readonly isSuspended: boolean }> {
   const [{ file }, { logDirs, serverLog }] = [await disks.settingsOf(node), await disks.layoutOf(node)]
   const script = `show_jvms ${pathWord(file ?? '/')}`
   const output = String((await disks.shellOf(node).run(script, { uses: 'hosts/scripts/jvm.sh' })).output)
@@ -118,7 +128,7 @@ async function readWithoutSupervisor(
       id: String(stat.startTime),
       uptimeMs: uptime * 1_000 - stat.startTime * TICK_MS,
     },
-    ...(stat?.isSuspended && { hang: SUSPENDED_TEXT }),
+    isSuspended: stat?.isSuspended === true,
     logAgeMs: log === null || Number.isNaN(now) ? null : Math.max(0, now - log.modifiedAt) * 1_000,
   }
 }
