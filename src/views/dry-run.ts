@@ -2,7 +2,7 @@ import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, wors
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
 import { DISK_STATE_ANSWERS } from '../assessment/steps/declare-text.js'
 import { CUT_SHORT_UNTIL } from '../assessment/steps/forecast-end.js'
-import { STEP_RISK_CODES, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
+import { inspectsHost, STEP_RISK_CODES, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
 import { mayLackRecords } from '../incident/ledger/ledger.js'
 import { isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
 import { mayYieldRecords } from '../kafka/replication/unknown-losses.js'
@@ -121,7 +121,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ...sentences(
       [
         isOpen ? UNDECLARED_DISKS : null,
-        steps.some(({ step }) => isLook(step.action)) ? UNREAD_DISKS : null,
+        steps.some(({ step }) => inspectsHost(step.action)) ? UNREAD_DISKS : null,
         isCutShort ? `The later steps and their losses are unknown until ${CUT_SHORT_UNTIL[cutShort]}.` : null,
       ],
       'unknown',
@@ -337,10 +337,6 @@ function titleCell({ steps, partitions }: Row, room: CellRoom | null): Cell {
   if (replayed > 0) return `Replay up to ${counted(replayed, 'record')}`
   const isWhole = steps.length === 1 && title.length <= (room?.width ?? title.length)
   return span(step.isUrgent ? 'danger' : 'plain', isWhole ? title : (short[kind] ?? title))
-}
-
-function isLook(action: Step['action']): boolean {
-  return action.kind === 'inspect' && action.look !== undefined
 }
 
 function comesOnlineText(

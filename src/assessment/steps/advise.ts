@@ -38,7 +38,7 @@ import { buildWorldInSlices, type LazyWorld, type World, worldOf } from './world
 /** A forecast may have this many steps per broker, plus `OTHER_STEPS`. A longer one is looping, and is stopped there. */
 const STEPS_PER_BROKER = 10
 const OTHER_STEPS = 30
-const FORECAST_CAP = 'The forecast has reached its limit here, so later steps and their losses are not shown.'
+const FORECAST_CAP = 'The forecast of further steps has reached its limit here.'
 
 /** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
 export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvice> {

@@ -1,6 +1,6 @@
 import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { findActiveAlarm } from './check-start.js'
-import { type Action, type ForecastCut, holdsRestartingNode } from './step.js'
+import { type Action, type ForecastCut, holdsRestartingNode, inspectsHost, leavesQuorumToOperator } from './step.js'
 import type { World } from './world.js'
 
 /** Why a forecast ends. It is `complete` after the start of an only broker, which is the whole recovery. */
@@ -28,10 +28,10 @@ export function forecastEndAfter(world: World, action: Action): ForecastEnd | nu
   if (action.kind === 'wait' && (action.until === 'started' || action.until === 'notRestarted')) return 'lastStep'
   if (isZookeeperBlackout(snapshot)) {
     if (isLastStart) return 'complete'
-    const choosesStart = action.kind === 'inspect' && action.look !== undefined && world.hosts.size > 1
+    const choosesStart = inspectsHost(action) && world.hosts.size > 1
     return choosesStart || action.kind === 'start' || action.kind === 'wait' ? 'firstBroker' : null
   }
-  if (action.kind === 'restoreQuorum') return action.start === undefined ? 'quorum' : null
+  if (action.kind === 'restoreQuorum') return leavesQuorumToOperator(action) ? 'quorum' : null
   const isPreparing = snapshot.nodes !== undefined && (action.kind === 'inspect' || action.kind === 'remedy')
   if (isPreparing || holdsRestartingNode(action) || findActiveAlarm(world, 'noQuorum') === undefined) return null
   return isLastStart ? 'complete' : 'quorum'

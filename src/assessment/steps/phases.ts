@@ -1,7 +1,7 @@
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import type { StepSummary } from '../../incident/state/record.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { isPartOfLogCopy, type RecoveryAdvice, type Step } from './step.js'
+import { isPartOfLogCopy, leavesQuorumToOperator, type RecoveryAdvice, type Step } from './step.js'
 import { STEP_PHASES, STEP_TRAITS, type StepPhase } from './traits.js'
 
 /** The phase of a step. It uses only the fields that the incident state stores, so a finished step keeps its phase. */
@@ -18,9 +18,9 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhas
 }
 
 /** Whether Auto takes the next step without a form or a dry run: it is urgent, or no dry run leads to a quorum. */
-export function precedesDryRun({ steps, cutShort }: RecoveryAdvice): boolean {
-  const [first, second] = steps.filter(({ kind }) => kind !== 'save' && kind !== 'rewind')
-  return first?.isUrgent === true || (cutShort === 'quorum' && first?.kind === 'restoreQuorum' && second === undefined)
+export function precedesDryRun({ steps }: RecoveryAdvice): boolean {
+  const next = steps.find(({ kind }) => kind !== 'save')
+  return next !== undefined && (next.isUrgent || leavesQuorumToOperator(next.action))
 }
 
 export interface PhaseSteps {

@@ -395,6 +395,16 @@ export function isPartOfLogCopy(action: Action): boolean {
 
 export const LOG_COPY_STEP_KEYS: readonly string[] = ['copyTarget', 'stopForCopy', 'copy']
 
+/** Whether the step reads a stopped broker's disks on its host, instead of a mounted disk. */
+export function inspectsHost(action: Action): boolean {
+  return action.kind === 'inspect' && action.look !== undefined
+}
+
+/** Whether the operator has to restore the quorum, because the program knows no voter to start. */
+export function leavesQuorumToOperator(action: Action): boolean {
+  return action.kind === 'restoreQuorum' && action.start === undefined
+}
+
 /** The stopped broker whose disks a step looks at or remedies on its host. Null for any other step. */
 export function brokerExaminedBy({ action }: Pick<Step, 'action'>): number | null {
   const isLook = action.kind === 'inspect' && action.look?.logDir === null

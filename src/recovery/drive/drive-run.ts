@@ -1,10 +1,11 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
+import { inspectsHost } from '../../assessment/steps/step.js'
 import type { RereadOptions } from '../read/read-assessment.js'
 import { AutoApproval } from './approval/auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
 import type { AssessedCluster, DriveSession, PerformedStep, StepAttemptResult } from './drive-session.js'
-import { isHostInspectionStep, type PrefetchedHostInspections } from './inspection/look.js'
+import type { PrefetchedHostInspections } from './inspection/look.js'
 import { StepWaits } from './nodes/step-waits.js'
 import { skipStep } from './perform/perform.js'
 import { SavesUntilStopped } from './perform/save-until-stopped.js'
@@ -52,7 +53,7 @@ export class DriveRun<R extends AssessedCluster> {
 
   announce(step: Step, assessment: Assessment): void {
     // Any other step may change a disk or take long, which outdates the disk readings that were prefetched.
-    if (!isHostInspectionStep(step)) this.prefetchedLooks.clear()
+    if (!inspectsHost(step.action)) this.prefetchedLooks.clear()
     const last = this.announced?.step
     if (last?.id === step.id) return
     if (last !== undefined) this.awaited.stopAwaiting(last, assessment)

@@ -1,10 +1,11 @@
 import type { Step } from '../../assessment/steps/step.js'
+import { inspectsHost } from '../../assessment/steps/step.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import { confirmAndRecheck, previewStep } from './confirm-step.js'
 import type { DriveRun } from './drive-run.js'
 import type { AssessedCluster, StepAttemptResult } from './drive-session.js'
-import { isHostInspectionStep, prefetchHostInspections } from './inspection/look.js'
+import { prefetchHostInspections } from './inspection/look.js'
 import { canRunWhileNoBrokerAnswers, performStep, writesToClusterOrBrokerDisk } from './perform/perform.js'
 import type { StepPortsWithOptionalCluster } from './ports/performing.js'
 
@@ -51,7 +52,7 @@ export async function performOwnStep<R extends AssessedCluster>(
   operator.progress({ type: 'performed', outcome })
   operator.stop.throwIfAborted()
   // If a host's disks could not be read, the next step asks the operator about them instead.
-  if (outcome.isDone || isHostInspectionStep(step)) return 'next'
+  if (outcome.isDone || inspectsHost(step.action)) return 'next'
   if (step.kind === 'fix' && !operator.takesTimeToAnswer) return 'byHand'
   // A failure may only mean that a partition changed meanwhile, so the driver reads again. It stops instead if this
   // run has tried the step before. An earlier success does not count, because a finished step's id is not used again.

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import type { Step } from '../../../assessment/steps/step.js'
+import { inspectsHost, type Step } from '../../../assessment/steps/step.js'
 import { toStartFault } from '../../../disks/inspection/diagnose.js'
 import { inspectedLogDirsOf, inspectedLogsOf, isTorn } from '../../../disks/inspection/inspection.js'
 import { InUseError } from '../../../disks/log-dir/mounted-log-dir.js'
@@ -44,10 +44,6 @@ export type PrefetchedHostInspections = Map<string, NonNullable<StepPortsWithOpt
 /** Maximum hosts that are read at once. Each reading holds the ends of many logs in memory. */
 const HOSTS_AT_ONCE = 8
 
-export function isHostInspectionStep({ action }: Step): boolean {
-  return action.kind === 'inspect' && action.look !== undefined
-}
-
 /**
  * If `step` reads a host's disks, this starts reading the hosts of the other stopped brokers in the background. Returns
  * this step's prefetched result, if any.
@@ -60,7 +56,7 @@ export function prefetchHostInspections(
 ) {
   const own = early.get(step.id)
   early.delete(step.id)
-  for (const { id, state, action } of isHostInspectionStep(step) ? assessment.steps : []) {
+  for (const { id, state, action } of inspectsHost(step.action) ? assessment.steps : []) {
     if (id === step.id || state !== step.state || early.has(id) || early.size + 1 >= HOSTS_AT_ONCE) continue
     if (action.kind !== 'inspect' || action.look?.logDir !== null) continue
     // The progress meter shows only the current step, so a background reading reports nothing.
