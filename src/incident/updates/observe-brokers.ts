@@ -52,15 +52,14 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
   const failedDirs = failedDirsOf(progress.failedDirs, snapshot, states)
   const isFailed = (broker: number, path: string | null): boolean =>
     failedDirs.some((dir) => dir.broker === broker && (path === null || dir.path === path))
+  const { emptied } = groupBrokersByDeclaration(remembered.declarations?.filter(({ phase }) => phase === 'down'))
   const declarations = (remembered.declarations ?? []).map((fact) =>
-    advance(
-      fact,
-      reading,
-      states.get(fact.broker) ?? 'down',
-      fact.broker === stopped,
-      isFailed(fact.broker, fact.logDir),
-      remembered.declarations ?? [],
-    ),
+    advance(fact, reading, {
+      state: states.get(fact.broker) ?? 'down',
+      wasStopped: fact.broker === stopped,
+      isFailed: isFailed(fact.broker, fact.logDir),
+      hasLostDirectory: emptied.has(fact.broker),
+    }),
   )
   const ranUnseen = declarations
     .filter(({ phase }, index) => phase === 'past' && remembered.declarations?.[index]?.phase === 'down')
@@ -177,14 +176,19 @@ function restarting(progress: Progress, states: ReadonlyMap<number, BrokerState>
   return broker?.state === 'fenced' && states.get(broker.id) === 'down' ? broker.id : null
 }
 
-function advance(
-  fact: Declaration,
-  reading: Reading,
-  state: BrokerState,
-  wasStopped: boolean,
-  isFailed: boolean,
-  all: readonly Declaration[],
-): Declaration {
+/** What is known of the broker and the disks that a declaration is about. */
+interface Circumstances {
+  readonly state: BrokerState
+  /** Whether a step has just stopped the broker. */
+  readonly wasStopped: boolean
+  /** Whether the declared directory is offline, or any directory if the declaration is about all of them. */
+  readonly isFailed: boolean
+  /** Whether a directory was declared lost while the broker was down. */
+  readonly hasLostDirectory: boolean
+}
+
+function advance(fact: Declaration, reading: Reading, circumstances: Circumstances): Declaration {
+  const { state, wasStopped, isFailed } = circumstances
   const { contradiction: _, ...uncontested } = fact
   switch (fact.phase) {
     case 'failed':
@@ -192,7 +196,7 @@ function advance(
       if (wasStopped) return { ...fact, phase: 'down', lastLed: ledLastBy(fact.broker, reading) }
       return state === 'down' ? { ...uncontested, phase: 'past' } : fact
     case 'down':
-      return state === 'up' ? returned(fact, reading, isFailed, all) : stillDown(fact, reading)
+      return state === 'up' ? returned(fact, reading, circumstances) : stillDown(fact, reading)
     case 'returned':
       return state === 'down' || wasStopped ? { ...uncontested, phase: 'past' } : fact
     case 'past':
@@ -200,15 +204,14 @@ function advance(
   }
 }
 
-function returned(fact: Declaration, { alarms }: Reading, isFailed: boolean, all: readonly Declaration[]): Declaration {
+function returned(fact: Declaration, { alarms }: Reading, { isFailed, hasLostDirectory }: Circumstances): Declaration {
   const { broker, disks, logDir, by } = fact
   if (logDir !== null && isFailed) return { ...fact, phase: 'failed', contradiction: 'it is offline after a restart' }
   const back: Declaration = { ...fact, phase: 'returned', lastLed: [] }
   if (logDir !== null || by === 'stop' || disks === 'emptied') return back
   if (disks !== 'intact') return { ...back, contradiction: 'the broker is up' }
   // Beside a directory that is declared lost, "intact" is about the other ones, and an empty log is expected.
-  const beside = all.filter((other) => other.phase === 'down')
-  if (groupBrokersByDeclaration(beside).emptied.has(broker)) return back
+  if (hasLostDirectory) return back
   const isEmpty = alarms.some((alarm) => alarm.broker === broker && EMPTY_LOG_ALARMS.has(alarm.code))
   return isEmpty ? { ...back, contradiction: 'it came back with an empty log' } : back
 }
