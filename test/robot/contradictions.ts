@@ -6,8 +6,9 @@ import type { Verdict } from '../../src/assessment/steps/verdicts.js'
 import type { ConsoleData } from '../../src/console/model/console-data.js'
 import { comparedPartition } from '../../src/console/screens/compare/compared.js'
 import { planToJson } from '../../src/election/files/plan-json.js'
-import { declarationAppliesToNextStart } from '../../src/incident/detectors/declarations.js'
-import { partitionName } from '../../src/kafka/cluster/snapshot.js'
+import { type Declaration, declarationAppliesToNextStart } from '../../src/incident/detectors/declarations.js'
+import type { BrokerSeenEmpty } from '../../src/incident/detectors/seen-empty.js'
+import { partitionName, type TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../../src/kafka/replication/planning-context.js'
 import { summaryOf } from '../../src/recovery/watch/outage.js'
 import { notNowText } from '../../src/views/plan.js'
@@ -38,7 +39,7 @@ export function contradictions(advised: Assessment, draft: Draft, shown = advise
   })
 }
 
-/** It reads the steps and the declarations alone, and never a verdict. */
+/** It reads the steps and what is remembered of the disks alone, and never a verdict. */
 function judgeOf({ steps, incident }: Assessment, name: string): (claim: Claim) => string[] {
   const own = steps.filter(({ partitions }) => partitions.some((one) => partitionName(one) === name))
   const first = own.find(({ kind }) => ['elect', 'start', 'stop', 'copy', 'recreate', 'chooseLeader'].includes(kind))
@@ -54,6 +55,7 @@ function judgeOf({ steps, incident }: Assessment, name: string): (claim: Claim) 
   const elected = leaders.find((one) => partitionName(one) === name)?.leader ?? null
   const lost = (incident.remembered.declarations ?? [])
     .filter((fact) => declarationAppliesToNextStart(fact) && fact.logDir === null && fact.disks !== 'intact')
+    .filter((fact) => !hasLedSinceEmptied(fact, incident.remembered.seenEmpty, name))
     .map(({ broker }) => broker)
   const starting = steps.filter(({ kind, state }) => kind === 'start' && state === 'ready').map(({ broker }) => broker)
   return ({ verdict, leader, awaited = [], blocked = [] }) => [
@@ -62,6 +64,16 @@ function judgeOf({ steps, incident }: Assessment, name: string): (claim: Claim) 
     ...awaited.filter((id) => lost.includes(id)).map((id) => `awaits broker ${id}, which returns no record`),
     ...blocked.filter((id) => starting.includes(id)).map((id) => `forbids the start of broker ${id}`),
   ]
+}
+
+/** A broker that has led on its new disk returns with whatever it has taken since, although it is declared emptied. */
+function hasLedSinceEmptied(fact: Declaration, seen: readonly BrokerSeenEmpty[], name: string): boolean {
+  const epochIn = (logs: readonly (TopicPartition & { leaderEpoch: number })[] | null) =>
+    logs?.find((log) => partitionName(log) === name)?.leaderEpoch ?? Number.NaN
+  const empty = seen
+    .filter(({ broker }) => broker === fact.broker)
+    .flatMap((one) => [...one.partitions, ...one.elected])
+  return fact.disks === 'emptied' && epochIn(fact.lastLed) > epochIn(empty)
 }
 
 function asksAboutLogs({ action }: Step): boolean {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { Approval } from '../../src/assessment/approval.js'
 import type { Assessment } from '../../src/assessment/assessment.js'
+import { comparisonIn } from '../../src/assessment/comparison/comparison.js'
 import { type DryRun, dryRunning, dryRunningIfKilled } from '../../src/assessment/dry-run.js'
 import { ruledOutBy } from '../../src/assessment/missing-replicas.js'
 import { holdersOfMore } from '../../src/assessment/plan/election-policy.js'
@@ -8,6 +9,7 @@ import { isPlanned } from '../../src/assessment/plan/plan.js'
 import { wordedBy } from '../../src/assessment/plan-of.js'
 import { diskStepsDueNow, precedesDryRun } from '../../src/assessment/steps/phases.js'
 import { worldOf } from '../../src/assessment/steps/world.js'
+import { groupBrokersByDeclaration } from '../../src/incident/detectors/declarations.js'
 import { totalsOf } from '../../src/incident/outcome/totals.js'
 import { hasRole, partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../src/lib/slices.js'
@@ -184,6 +186,18 @@ test.each([
 ])('the dry run %s', async (_case, seed) => {
   const { account, runs } = await readsOf(await incidentOf(seed))
   expect(surprises(runs, account)).toEqual([])
+})
+
+test.each([475, 524])('an emptied broker that has led on its new disk is awaited, with seed %i', async (seed) => {
+  const { read } = await readsOf(await incidentOf(seed))
+  const awaited = read.flatMap((assessment) => {
+    const { emptied } = groupBrokersByDeclaration(assessment.incident.remembered.declarations)
+    return assessment.verdicts.all
+      .flatMap(({ evidence }) => (evidence === undefined ? [] : comparisonIn(assessment, evidence).replicas))
+      .filter(({ broker, isAwaited }) => isAwaited && emptied.has(broker))
+  })
+  expect(awaited).not.toEqual([])
+  expect(contradictionsDuring(read, seed, new Set())).toEqual([])
 })
 
 test('a copy to the last leader leaves the loss of its emptied disk unknown in the dry run', async () => {
