@@ -37,6 +37,13 @@ test('checkHost tests the stop that a recovery would use', async () => {
 })
 
 test("a command that cannot be filled in fails the check, and a supervisor's refusal does not", async () => {
+  const world = blackoutOf({}, 'held')
+  const { snapshot } = world.reading
+  const brokers = snapshot.brokers.map((broker) => ({ ...broker, host: null }))
+  const hostless = { ...world, reading: { ...world.reading, snapshot: { ...snapshot, brokers } } }
+  expect(await resultOf({ stop: ['sh', '{host}'] }, [], 'It is masked', 'stop', hostless)).toMatch(
+    /^false: .*needs \{host\}/,
+  )
   expect(await resultOf({ stop: ['sh', '{logDir}'] }, [], 'It is masked')).toMatch(/^false: .*needs \{logDir\}/)
   expect(await resultOf({}, [], 'It is masked')).toMatch(/^null: .*by hand\. It is masked$/)
 })

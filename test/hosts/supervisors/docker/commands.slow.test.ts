@@ -177,6 +177,13 @@ describe('repair --run', () => {
     },
   )
 
+  test("stop runs neither the operator's command nor the engine's for a node that is a controller only", async () => {
+    const { repair, changes } = await failedDirectory('controller', '--repair-stop', 'docker stop kafka-{broker}')
+    const { exit, stdout } = await repair('--run', 'stop', '--yes')
+    expect(stdout).toContain('broker 1 is down already')
+    expect([exit, changes()]).toEqual([4, []])
+  })
+
   test('start leaves a node that is set up as a controller only to recover', async () => {
     const { repair, changes } = await failedDirectory('controller')
     const { exit, stdout } = await repair('--run', 'start', '--yes')
