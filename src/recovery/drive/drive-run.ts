@@ -1,6 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { Step } from '../../assessment/steps/step.js'
-import { inspectsHost } from '../../assessment/steps/step.js'
+import { inspectsHost, type Step } from '../../assessment/steps/step.js'
 import type { RereadOptions } from '../read/read-assessment.js'
 import { AutoApproval } from './approval/auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'

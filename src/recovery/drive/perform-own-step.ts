@@ -1,5 +1,4 @@
-import type { Step } from '../../assessment/steps/step.js'
-import { inspectsHost } from '../../assessment/steps/step.js'
+import { inspectsHost, type Step } from '../../assessment/steps/step.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import { confirmAndRecheck, previewStep } from './confirm-step.js'
