@@ -1,5 +1,7 @@
+import type { DiskState } from '../../incident/detectors/declarations.js'
 import { type UnreadDisk, withoutUnreadLogsWhere } from '../../incident/detectors/unread-disks.js'
 import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
+import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import type { Directory, HeldPartitions } from '../../incident/state/directories.js'
 import type { RunRecord } from '../../incident/state/repair-runs.js'
 import { type BrokerState, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -28,6 +30,8 @@ export interface RepairFacts extends Gates {
   /** All directories of the broker. */
   readonly directories: readonly Directory[]
   readonly phase: RepairPhase
+  /** The declared state of the directory, which the steps follow. Null: none is declared. */
+  readonly declared: DiskState | null
   readonly held: HeldPartitions
   readonly affected: readonly AffectedPartition[]
   readonly impact: RestartImpact
@@ -72,6 +76,7 @@ export function factsOf(
     directory,
     directories: all.map((one) => one.directory),
     phase: phaseOf(own, progress, wiped),
+    declared: declaredState(assessment, broker, path),
     held,
     affected,
     impact,
@@ -86,6 +91,13 @@ export function factsOf(
     ),
     runs: reading.directories?.runs ?? [],
   }
+}
+
+/** A statement that all of a broker's disks are lost outweighs one about this directory. */
+function declaredState({ incident }: Assessment, broker: number, path: string): DiskState | null {
+  const stated = brokerDisksLookup(incident)(broker).pending.filter(({ by }) => by === 'operator')
+  const whole = stated.find(({ logDir }) => logDir === null)?.disks ?? null
+  return whole !== null && whole !== 'intact' ? whole : (stated.find(({ logDir }) => logDir === path)?.disks ?? whole)
 }
 
 function phaseOf(own: Contents, progress: ReturnProgress, wiped: readonly MaybeWiped[]): RepairPhase {

@@ -104,7 +104,8 @@ function replaceWork(repair: RepairFacts): HostWork {
     why: 'The old disk may hold the only copy of what was never replicated.',
     how: [
       say(`${mount}. Label the old disk and keep it, unformatted, until all is in sync and checked`),
-      ...(saving.length > 0 ? saving : [say(maySave)]),
+      // The steps save a disk that is declared readable.
+      ...(saving.length > 0 || repair.declared === 'readable' ? saving : [say(maySave)]),
     ],
     check: `${path} is there, empty and writable`,
   }

@@ -1,5 +1,3 @@
-import type { DiskState } from '../../incident/detectors/declarations.js'
-import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import type { Assessment } from '../assessment.js'
 import type { Step } from '../steps/step.js'
 import { type Contents, contentsOf, hasFailed } from './contents.js'
@@ -25,8 +23,6 @@ export interface RepairChoices extends RepairTarget {
 
 export interface Repair extends RepairFacts, TakenMethod {
   readonly choices: RepairChoices
-  /** The declared state of the directory, which the steps follow. Null: none is declared. */
-  readonly declared: DiskState | null
 }
 
 /**
@@ -42,7 +38,7 @@ export function repairOf(assessment: Assessment, choices: RepairChoices, previou
   const taken = takeMethod(choices.method, previous, facts)
   const instead = choices.method === null ? declaredInstead(taken.method, facts) : null
   const { method, reason, changedFrom } = instead === null ? taken : takeMethod(instead, null, facts)
-  return { ...facts, method, reason, changedFrom, choices, declared: declaredState(facts) }
+  return { ...facts, method, reason, changedFrom, choices }
 }
 
 /** The directories of a broker that need a repair, by path. @throws one line if none of its directories is known */
@@ -61,16 +57,9 @@ export function stepsUpTo({ steps }: Pick<Assessment, 'steps'>, broker: number):
   return steps.slice(0, steps.findLastIndex((step) => step.broker === broker) + 1)
 }
 
-/** A statement that all of a broker's disks are lost outweighs one about this directory. */
-function declaredState({ assessment, broker, path }: RepairFacts): DiskState | null {
-  const stated = brokerDisksLookup(assessment.incident)(broker).pending.filter(({ by }) => by === 'operator')
-  const whole = stated.find(({ logDir }) => logDir === null)?.disks ?? null
-  return whole !== null && whole !== 'intact' ? whole : (stated.find(({ logDir }) => logDir === path)?.disks ?? whole)
-}
-
 /** The method that the declaration implies, where it rules this one out. A log that was seen empty outweighs both. */
 export function declaredInstead(method: RepairMethod, facts: RepairFacts): RepairMethod | null {
-  const declared = declaredState(facts)
+  const { declared } = facts
   if (declared === null || isEmptied(facts) || (declared === 'intact') === (method === 'keep')) return null
   return declared === 'intact' ? 'keep' : 'replace'
 }

@@ -18,6 +18,7 @@ import type { Notice } from '../../recovery/watch/notices.js'
 import type { Outage } from '../../recovery/watch/outage.js'
 import type { AdvisedSteps } from '../../recovery/watch/watch.js'
 import type { SeenPartition } from '../../salvage/compare/diverging-records.js'
+import type { Program } from '../../views/program.js'
 import type { KeptNumbers } from '../../views/step-numbers.js'
 import type { OfflineSince } from './offline-history.js'
 import type { OpenedPlan } from './opened-plan.js'
@@ -156,4 +157,9 @@ interface SentEntry {
 /** What a confirmation calls the cluster; the same text as on the command line. */
 export function confirmedIn({ place, watched }: Pick<ConsoleData, 'place' | 'watched'>): string {
   return confirmedName(place.savedAs, watched.snapshot?.clusterId ?? place.name)
+}
+
+/** Makes a command line of this program for the cluster that the console shows. */
+export function programIn({ place }: ConsoleData): Program {
+  return (words) => [...place.program, ...words, ...place.connectionOptions]
 }

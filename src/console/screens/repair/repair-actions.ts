@@ -12,13 +12,14 @@ import { bytesText } from '../../../lib/text/bytes.js'
 import { Driver } from '../../../recovery/drive/driver.js'
 import { untilStopped } from '../../../recovery/drive/ports/operator.js'
 import { declareDisksFromRepairMethod, repairCommandOf } from '../../../recovery/drive/repair-command.js'
-import { facts, sentences, table } from '../../../views/document.js'
+import { type Document, facts, sentences, table } from '../../../views/document.js'
+import type { Program } from '../../../views/program.js'
 import { methodText } from '../../../views/repair.js'
 import type { ActionContext, ConsoleControl } from '../../app/screen.js'
 import { drive } from '../../drive/operator.js'
 import { sessionOf } from '../../drive/steps.js'
 import type { Action } from '../../engine/keys/registry.js'
-import { type ConsoleData, confirmedIn } from '../../model/console-data.js'
+import { type ConsoleData, confirmedIn, programIn } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { openPlan } from '../plan/draft/open-plan.js'
 import { changeChoices, changeRepair, readRepairNow, repairIn } from './repair-state.js'
@@ -59,15 +60,10 @@ export async function chooseMethod(
       ...sentences([`Now: ${methodText(shown)}. The steps follow your answer.`]),
       ...facts(
         ['keep', 'the cause is fixed, and the data stays (declares it intact)'],
-        ['replace', 'a new, empty disk: the data is lost (declares it emptied)'],
-        ['remove', 'it is taken out of log.dirs: the data is lost (the same)'],
+        ['replace', 'a new, empty disk takes its place'],
+        ['remove', 'it is taken out of log.dirs'],
       ),
-      ...sentences(
-        [
-          'If the old disk can still be read, cancel this. Answer "readable" at the step that declares its state, and its records are saved first.',
-        ],
-        'warning',
-      ),
+      ...oldDiskFate(shown, programIn(control.data)),
     ],
   })
   if (typed === null) return
@@ -90,6 +86,35 @@ export async function chooseMethod(
     )
   }
   changeChoices(control, after, { method, oldDiskBack })
+}
+
+/** What "replace" and "remove" do with the records on the old disk, and how to have those saved. */
+export function oldDiskFate(
+  { broker, path, declared }: Pick<Repair, 'broker' | 'path' | 'declared'>,
+  program: Program,
+): Document {
+  if (declared === 'readable')
+    return sentences([
+      'With "replace" or "remove", the old disk stays declared readable, so the steps save its records.',
+    ])
+  const lost =
+    '"replace" and "remove" declare the data lost. If the old disk can still be read, cancel this, so that its records are saved first.'
+  if (declared === null) return sentences([`${lost} Answer "readable" at the step that declares its state.`], 'warning')
+  const words = [
+    'declare',
+    '--broker',
+    String(broker),
+    '--disks',
+    'readable',
+    '--log-dir',
+    path,
+    '--log-dir',
+    'MOUNTED_DIR',
+  ]
+  return [
+    ...sentences([`${lost} Mount it, and correct the declaration in another shell:`], 'warning'),
+    { command: program(words) },
+  ]
 }
 
 function methodRefusal(repair: Repair, method: RepairMethod, oldDiskBack: boolean): string | null {

@@ -1,14 +1,13 @@
 import type { RepairCommandName } from '../../../assessment/repair/repair-commands.js'
 import { type Document, sentences } from '../../../views/document.js'
 import type { Line } from '../../../views/layout/line.js'
-import type { Program } from '../../../views/program.js'
 import { documentLines } from '../../../views/render.js'
 import { diskAdvice, repairReport, repairSummary } from '../../../views/repair.js'
 import { documentScreen, lastOf } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { panelColumns } from '../../components/panel.js'
 import type { Action } from '../../engine/keys/registry.js'
-import type { ConsoleData } from '../../model/console-data.js'
+import { type ConsoleData, programIn } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { chooseMethod, repairAction, runRepairCommand } from './repair-actions.js'
 import { gateScreen, returnScreen } from './repair-lists.js'
@@ -55,10 +54,6 @@ function runState({ stepRun }: ConsoleData): Document {
   const { title, state, text } = stepRun
   if (state === 'running') return sentences([`${title} This step is running, and ctrl-c stops it. ${text}`], 'warning')
   return sentences([state === 'done' ? text : `FAILED: ${text}`], state === 'done' ? 'ok' : 'danger')
-}
-
-function programIn({ place }: ConsoleData): Program {
-  return (words) => [...place.program, ...words, ...place.connectionOptions]
 }
 
 const COMMANDS: readonly (readonly [Exclude<RepairCommandName, 'inspect'>, label: string, ...keys: string[]])[] = [
