@@ -346,7 +346,7 @@ function comesOnlineText(
 ): string {
   if (recovers > 0) return counted(recovers, 'partition')
   if (isUnknown) return 'not known yet'
-  return effects.some((effect) => effect.recovers) ? 'what a stop takes offline' : 'no partition'
+  return effects.some((effect) => effect.recovers) ? 'only those that a stop takes offline' : 'no partition'
 }
 
 /** Why a path that truncates no known offset may still truncate many. Null: its leaders and their logs are known. */

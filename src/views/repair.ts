@@ -11,7 +11,7 @@ import { partitionsText } from '../assessment/steps/words.js'
 import { commandExitText } from '../hosts/run-command.js'
 import { TRUNCATED_SEGMENTS_ADVICE } from '../incident/detectors/alarm-lines.js'
 import { partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { brokerList, capitalized, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
+import { asSentence, brokerList, capitalized, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
 import { namesText } from './grouping.js'
 import type { Column } from './layout/columns.js'
@@ -267,7 +267,7 @@ function hostWork(works: readonly HostWork[], program: Program): Document {
 }
 
 function hostAction(action: HostAction, program: Program): Document[number] {
-  if (action.kind === 'words') return { sentence: `${capitalized(action.text).replace(/\.$/, '')}.` }
+  if (action.kind === 'words') return { sentence: asSentence(action.text) }
   if (action.kind === 'config') return { sentence: action.line, token: 'input' }
   return { command: action.kind === 'program' ? program(action.words) : action.words }
 }

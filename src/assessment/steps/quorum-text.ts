@@ -1,7 +1,7 @@
 import { faultText } from '../../incident/state/start-faults.js'
 import { byLogEnd, isRunning, majorityOf, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
-import { brokerList, capitalized } from '../../lib/text/wording.js'
+import { asSentence, brokerList, capitalized } from '../../lib/text/wording.js'
 import type { Action, Step } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
@@ -39,7 +39,7 @@ export function quorumStepTitleAndReason({
       title: isZookeeper
         ? 'Start a majority of the ZooKeeper servers. If they run, check that they do not hang, and that the brokers reach them.'
         : 'Bring the controller quorum back.',
-      reason: `${capitalized(problem).replace(/\.$/, '')}.${keep}`,
+      reason: `${asSentence(problem)}${keep}`,
     }
   const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
   return {

@@ -1,5 +1,5 @@
 import { canDestroyRecords, faultCausesText, faultText, isRemediable } from '../../incident/state/start-faults.js'
-import { capitalized, count, counted } from '../../lib/text/wording.js'
+import { asSentence, count, counted } from '../../lib/text/wording.js'
 import { declareWords } from './declare-text.js'
 import { BEST, electWords } from './elect-text.js'
 import { withNodeWords } from './node-text.js'
@@ -25,9 +25,9 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
     case 'restoreQuorum':
       return quorumStepTitleAndReason(action)
     case 'fixRecord':
-      return { title: 'Fix the incident state.', reason: sentence(action.problem) }
+      return { title: 'Fix the incident state.', reason: asSentence(action.problem) }
     case 'chooseLeader':
-      return { title: `Remove what blocks the election of ${names}.`, reason: sentence(action.problem) }
+      return { title: `Remove what blocks the election of ${names}.`, reason: asSentence(action.problem) }
     case 'returnLogs':
       return strayWords(action, names)
     case 'restoreAssignments':
@@ -138,10 +138,6 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
             : `The leaders lack up to ${count(action.offsets)} of the saved records.`,
       }
   }
-}
-
-function sentence(text: string): string {
-  return `${capitalized(text).replace(/\.$/, '')}.`
 }
 
 function remedyWords({ broker, faults }: Action & { readonly kind: 'remedy' }): Words {

@@ -7,6 +7,7 @@ import { PANEL_EDGES, type PanelProps, panelColumns, panelRows } from '../compon
 import { moreLine } from '../components/section.js'
 import { cursorOf } from '../state/list-state.js'
 import type { Rows } from '../state/rows.js'
+import { askingIn } from '../state/ui-state.js'
 import type { AppView } from './screen.js'
 
 /** What the panels of a list show. In each `view`, `body.columns` is the room inside the panel concerned. */
@@ -145,7 +146,7 @@ export function listPanels<Data, Row>(props: ShownList<Data, Row>): PanelProps[]
     return {
       title,
       lines: lines.slice(0, panelRows(rowsOf)).map((make) => make()),
-      footer: hidden > 0 ? moreLine(hidden) : '',
+      footer: hidden > 0 ? moreLine(hidden, askingIn(view.ui) !== null) : '',
       width: columnsOf,
       height: rowsOf,
     }

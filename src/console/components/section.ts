@@ -21,7 +21,8 @@ export function withMore(title: string, above: number, below: number, glyphs: Gl
   return more.length === 0 ? title : `${title} (${more.join(' ')} more)`
 }
 
-/** Counts the lines for which a panel has no room, and names the key that shows them. */
-export function moreLine(hidden: number): Line {
-  return [span('warning', `${counted(hidden, 'more line')}: `), span('key', 'z'), ' shows all']
+/** Counts the lines for which a panel has no room, and names the key that shows them. An open question takes that key as text. */
+export function moreLine(hidden: number, isAsking: boolean): Line {
+  const count = span('warning', `${counted(hidden, 'more line')}: `)
+  return [count, span('key', isAsking ? 'esc, then z' : 'z'), ' shows all']
 }

@@ -1,7 +1,7 @@
 import type { Step } from '../../assessment/steps/step.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { groupBy } from '../../lib/groups.js'
-import { brokerList } from '../../lib/text/wording.js'
+import { asSentence, brokerList } from '../../lib/text/wording.js'
 import type { UiState } from '../state/ui-state.js'
 import type { ConsoleData } from './console-data.js'
 
@@ -9,7 +9,7 @@ import type { ConsoleData } from './console-data.js'
 export function alarmTexts(alarms: readonly Alarm[]): string[] {
   return [...groupBy(alarms, ({ code }) => code).values()].map(([first, ...others]) => {
     const brokers = others.flatMap(({ broker }) => broker ?? [])
-    return `${first?.text ?? ''}${brokers.length === 0 ? '' : ` The same holds for ${brokerList(brokers)}.`}`
+    return `${asSentence(first?.text ?? '')}${brokers.length === 0 ? '' : ` The same holds for ${brokerList(brokers)}.`}`
   })
 }
 

@@ -75,6 +75,11 @@ export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1)
 }
 
+/** A clause or a sentence, with a capital letter and one full stop. */
+export function asSentence(text: string): string {
+  return `${capitalized(text).replace(/\.$/, '')}.`
+}
+
 /** "Broker 2 (kafka-2.eu-a1)", "Broker 2" where its host is unknown: at the beginning of a sentence. */
 export function brokerWithHost(broker: number, host: string | null): string {
   return host === null ? `Broker ${broker}` : `Broker ${broker} (${host})`

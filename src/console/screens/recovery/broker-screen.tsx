@@ -5,6 +5,7 @@ import { PANEL_EDGES, type PanelProps, Panels, panelRows } from '../../component
 import { moreLine } from '../../components/section.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
+import { askingIn } from '../../state/ui-state.js'
 import { keepOutput } from '../repair/repair-actions.js'
 import { diagnosisLines, directoryActions } from '../repair/repair-screen.js'
 import { REPAIR_SCREEN, repairIn, repairStateOf } from '../repair/repair-state.js'
@@ -53,7 +54,7 @@ function repairPanels(view: AppView<ConsoleData>): PanelProps[][] {
   const hidden = lines.length - panelRows(top)
   const title = repair === null ? `${logDir} on broker ${broker}` : repairHeadline(repair)
   const panels: PanelProps[] = [
-    { title, lines, footer: hidden > 0 ? moreLine(hidden) : '', width, height: top },
+    { title, lines, footer: hidden > 0 ? moreLine(hidden, askingIn(view.ui) !== null) : '', width, height: top },
     // Unless a step runs, its footer names keys of Recovery.
     view.data.stepRun?.state === 'running' ? next : { ...next, footer: '' },
     {

@@ -19,7 +19,7 @@ import { alarmActions } from './alarm-actions.js'
 import { dashboard } from './panels/dashboard.js'
 import { nowPanel } from './panels/now-panel.js'
 import { hasOfflineFocus, offlineList, offlineRows, selectedOffline } from './panels/offline-rows.js'
-import { NEXT, stepRows } from './panels/step-rows.js'
+import { endOfStepsText, NEXT, stepRows } from './panels/step-rows.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -113,7 +113,9 @@ export function stepActions(
     if (!steps.isCurrent || steps.assessment === null) return 'the steps are not current: wait a moment'
     const step = stepRows(context).rows.find(({ key }) => key === context.row)?.step ?? null
     if (step?.state === 'ready') return { step, assessment: steps.assessment }
-    return stepRows(context).rows.some((row) => row.step !== null) ? 'move to a step that is ready' : 'no step is left'
+    return stepRows(context).rows.some((row) => row.step !== null)
+      ? 'move to a step that is ready'
+      : endOfStepsText(context)
   }
   /** The leaders chosen for the step under the cursor, and the partitions that were taken out of every step. */
   const chosen = (context: Context): TopicPartition[] => {

@@ -228,7 +228,8 @@ async function nameCopyTarget(
     )
   }
   if (target === undefined) {
-    const text = 'The copy was declined. Records that only the disk holds are saved and replayed instead.'
+    const text =
+      'No directory was named, so no log is copied. Records that only the disk holds are saved and replayed instead.'
     await record(ports, clusterId, { type: 'step', step, result: 'skipped', text, at })
     return text
   }

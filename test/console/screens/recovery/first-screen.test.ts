@@ -274,3 +274,13 @@ it.each(['ce', 'cje', ':elect\re'])('%j plans the election of the replica under 
   expect(drawn.frame().bottom.join('\n')).toMatch(new RegExp(`^a-0 +${leader} `, 'm'))
   await console.close()
 })
+
+it('calls nothing needless or hopeless beyond the end of a forecast', async () => {
+  const data = await dataOf(loadNamedScenario('night-shift'))
+  const first = { ...data.steps.assessment!, steps: data.steps.assessment!.steps.slice(0, 1) }
+  const textWith = (assessment: typeof first) => shown({ ...data, steps: { ...data.steps, assessment } }, 100, 30)
+  expect(textWith(first)).toContain('Restore not needed')
+  const text = textWith({ ...first, cutShort: 'quorum' })
+  expect(text).toContain('Restore not known yet')
+  expect(text).not.toMatch(/not needed|no step helps/)
+})

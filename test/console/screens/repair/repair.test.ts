@@ -192,6 +192,13 @@ describe('the Repair screen', () => {
     )
   })
 
+  it("leads on to Recovery when only other brokers' steps are left", () => {
+    const { steps } = dataIn('failed')
+    const others = steps.assessment!.steps.slice(0, 1).map((step) => ({ ...step, broker: null }))
+    const data = dataIn('failed', { steps: { ...steps, assessment: { ...steps.assessment!, steps: others } } })
+    expect(flat(draw(data, REPAIR_SCREEN))).toContain('for broker 1. Press ! for the others.')
+  })
+
   it("has the host's commands to copy", () => {
     expect(flat(draw(dataIn('failed'), REPAIR_TEXT_SCREEN, [120, 80]))).toContain('df -h /data/b')
   })

@@ -101,7 +101,9 @@ export function nowPanel(
         ],
         tone: dangers.length > 0 ? 'offline' : tone,
         lines:
-          lines.length > room && room > 1 ? [...lines.slice(0, room - 1), moreLine(lines.length - room + 1)] : lines,
+          lines.length > room && room > 1
+            ? [...lines.slice(0, room - 1), moreLine(lines.length - room + 1, isAsking)]
+            : lines,
         footer: footerOf(view),
         width,
         height,

@@ -16,12 +16,13 @@ import { hasOfflineFocus, type OfflineRow, offlineList, offlineRows, selectedOff
 type View = AppView<ConsoleData>
 
 function columnsOf(data: ConsoleData): Column<OfflineRow>[] {
-  const { isCurrent } = data.steps
+  const { isCurrent, assessment } = data.steps
+  const withoutStep = assessment?.cutShort === undefined ? 'no step helps' : 'not known yet'
   const name = ({ partition, count: number }: OfflineRow): string =>
     number === 1 ? partitionName(partition) : `${partition.topic} (${count(number)})`
   const needs = ({ need, isAtRisk }: OfflineRow) => {
     if (isAtRisk) return span('danger', `AT RISK${need === null ? '' : `, step ${stepNumber(data, need)}`}`)
-    if (need === null) return span('warning', isCurrent ? 'no step helps' : '')
+    if (need === null) return span('warning', isCurrent ? withoutStep : '')
     return span(isCurrent ? 'plain' : 'muted', needText(data, need))
   }
   return [

@@ -36,6 +36,14 @@ export function stepRows({ data, view }: Pick<AppView<ConsoleData>, 'data' | 'vi
   return { rows, length, total: length, sort: null, sorts: [], markable: false, start: done.length, keyAt }
 }
 
+/** What a list without a further step says. The steps of one broker can end before the recovery does. */
+export function endOfStepsText({ data, view }: Pick<AppView<ConsoleData>, 'data' | 'view'>): string {
+  const { broker } = view.params
+  if (broker === undefined) return 'no step is left'
+  const hasOthers = (data.steps.assessment?.steps.length ?? 0) > 0
+  return `no step is left for broker ${broker}${hasOthers ? '. Press ! for the others' : ''}`
+}
+
 /** A step's title as a heading or a row, without its full stop. */
 export function headline(title: string): string {
   return title.replace(/\.$/, '')

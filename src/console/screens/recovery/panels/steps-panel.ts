@@ -3,7 +3,7 @@ import type { Step } from '../../../../assessment/steps/step.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { STEP_PHASES } from '../../../../assessment/steps/traits.js'
 import type { IncidentTotals } from '../../../../incident/outcome/totals.js'
-import { count, counted } from '../../../../lib/text/wording.js'
+import { asSentence, count, counted } from '../../../../lib/text/wording.js'
 import { uncertainOf } from '../../../../views/cost-facts.js'
 import { type Line, lineWidth, type Span, span, spansOf, type Token, withRight } from '../../../../views/layout/line.js'
 import { clauseWithin, factLines } from '../../../../views/layout/sentence.js'
@@ -17,7 +17,7 @@ import { cursorOf } from '../../../state/list-state.js'
 import { stepNumber } from '../../../steps/step-lines.js'
 import { shownSummary } from '../../summary/follow-summary.js'
 import { hasOfflineFocus } from './offline-rows.js'
-import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
+import { endOfStepsText, headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
 type View = AppView<ConsoleData>
 
@@ -63,7 +63,10 @@ function phaseLine(phase: PhaseSteps, cells: number, { data: { stepRun, steps },
     return [span('title', `${glyphs.current} ${name}`), ...bar('key'), span('title', text)]
   }
   if (state === 'done') return [span('ok', `${glyphs.ok} ${name}`), ...bar('ok'), `done: ${phaseSummary(phase)}`]
-  if (state === 'none') return [span('muted', `  ${name}${' '.repeat(lineWidth(bar('ok')))}not needed`)]
+  if (state === 'none') {
+    const need = steps.assessment?.cutShort === undefined ? 'not needed' : 'not known yet'
+    return [span('muted', `  ${name}${' '.repeat(lineWidth(bar('ok')))}${need}`)]
+  }
   return [`  ${name}`, ...bar('ok'), span(steps.isCurrent ? 'plain' : 'muted', phaseSummary(phase))]
 }
 
@@ -123,8 +126,10 @@ export function stepsPanel(view: View, width: number, height: number, withProgre
 }
 
 function stepLine({ summary, step }: StepRow, digits: number, width: number, { data, look, view }: View): Line {
-  const scope = view.params.broker === undefined ? '' : ` for broker ${view.params.broker}`
-  if (summary === null) return [span(data.steps.isCurrent ? 'ok' : 'muted', `No step is left${scope}.`)]
+  if (summary === null) {
+    const end = span(data.steps.isCurrent ? 'ok' : 'muted', asSentence(endOfStepsText({ data, view })))
+    return withRight([end], [], width, look.glyphs.ellipsis)
+  }
   const [token, note] = step === null ? (['ok', `${look.glyphs.ok} done`] as const) : stepBadge(step, data)
   const titleToken = step === null || !data.steps.isCurrent ? 'muted' : token === 'muted' ? 'plain' : token
   const title = `${stepNumber(data, summary).padStart(digits)}  ${headline(summary.title)}`
