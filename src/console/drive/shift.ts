@@ -4,7 +4,7 @@ import { untilStopped } from '../../recovery/drive/ports/operator.js'
 import type { DrivePorts } from '../../recovery/drive/ports/performing.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
 import type { ConsoleControl } from '../app/screen.js'
-import type { ConsoleData } from '../model/console-data.js'
+import { type ConsoleData, programIn } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import type { Question } from '../state/ui-state.js'
 
@@ -84,7 +84,7 @@ export async function inShift(
 }
 
 /** The cluster and this machine, as the console hands them to the driver. */
-export function drivePortsIn({ place }: ConsoleData, services: ConsoleServices): DrivePorts {
+export function drivePortsIn(data: ConsoleData, services: ConsoleServices): DrivePorts {
   const { cluster, journals, recordPorts, readOnly, requestTimeoutMs, stepTools } = services
   return {
     ...recordPorts,
@@ -94,8 +94,8 @@ export function drivePortsIn({ place }: ConsoleData, services: ConsoleServices):
     requestTimeoutMs,
     clock: systemClock,
     folders: stepTools.folders,
-    clusterName: place.name,
-    commandOf: (...words) => [...place.program, ...words, ...place.connectionOptions],
+    clusterName: data.place.name,
+    commandOf: (...words) => programIn(data)(words),
     maxBytesPerSecond: DEFAULT_MAX_BYTES_PER_SECOND,
     replayRate: stepTools.replayRate,
   }
