@@ -4,6 +4,7 @@ import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { startCluster } from './harness/cluster.js'
 import { startJavaClients } from './harness/java-clients.js'
 import { pathWithTools } from './harness/tools-in-path.js'
+import { startZookeeperCluster } from './harness/zookeeper.js'
 
 // A coordinator of Kafka 4.4.0 takes a partition without a leader for deleted, and never sends it the end marker.
 
@@ -51,4 +52,34 @@ test('transactions that were aborted while their partitions were offline are nam
   expect((await recovery('recover', '--yes', ...server)).exit).toBe(0)
   const { incidents } = documentOf(await recovery('status', '--json', ...server))
   expect(incidents).toMatchObject([{ outcome: 'servesAborted' }])
+})
+
+test('on Kafka 2.8, a transaction that its coordinator has lost is told from one that goes on', async () => {
+  const config = { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' }
+  const kafka = await startZookeeperCluster({ version: '2.8.2', brokers: 2, config })
+  onTestFinished(() => kafka.dispose())
+  const server = ['--bootstrap-server', kafka.bootstrapServers]
+  await kafka.createTopic('__transaction_state', [[2]])
+  const begin = async (topic: string) => {
+    await kafka.createTopic(topic, [[1]])
+    const java = await startJavaClients('4.4.0')
+    onTestFinished(() => java.stop())
+    await java.ask(`begin ${kafka.bootstrapServers} ${topic} ${topic}`)
+  }
+  await begin('forgotten')
+  const coordinator = kafka.broker(2)
+  await coordinator.stop()
+  for (const dir of coordinator.logDirs) await coordinator.emptyLogDir(dir)
+  expect(await recovery('declare', '--broker', '2', '--disks', 'emptied', ...server)).toMatchObject({ exit: 0 })
+  await kafka.start(2)
+  await begin('known')
+
+  const ran = await recovery('recover', '--yes', ...server)
+  expect(ran.exit).toBe(1)
+  const findings = async () => documentOf(await recovery('incident', 'show', '--json', ...server)).totals.transactions
+  expect(await findings()).toEqual([{ topic: 'forgotten', partition: 0, kind: 'open', offset: 0 }])
+  const [abort] = /kafka-transactions\.sh .*/.exec(ran.stderr)!
+  await execa('sh', ['-c', abort], { env: { PATH: await pathWithTools(kafka.folder) } })
+  expect((await recovery('recover', '--yes', ...server)).exit).toBe(0)
+  expect(await findings()).toBeUndefined()
 })

@@ -13,7 +13,7 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import { mayLackRecords } from '../ledger/ledger.js'
 import type { Progress, TransactionFinding } from '../state/record.js'
 
-const STATE_TOPIC = '__transaction_state'
+export const STATE_TOPIC = '__transaction_state'
 /** Batches that could not be read are tried again after this time, since each attempt can fetch megabytes. ms */
 const RETRY_MS = 60_000
 
@@ -39,8 +39,13 @@ export function partitionsToCheckForMarkers(
     [...truncated, ...unsettled].map(partitionName).concat(isFirst ? ledAgain.flatMap((led) => led.partitions) : []),
   )
   if (names.size === 0) return []
-  const isAll = truncated.some(({ topic }) => topic === STATE_TOPIC)
+  const isAll = isFirst && mayCoordinatorsLackRecords(progress)
   return partitions.filter((state) => !INTERNAL_TOPICS.has(state.topic) && (isAll || names.has(partitionName(state))))
+}
+
+/** Whether the transaction coordinators may have forgotten transactions that their producers go on with. */
+export function mayCoordinatorsLackRecords({ partitions }: Progress): boolean {
+  return partitions.some((one) => one.topic === STATE_TOPIC && mayLackRecords(one))
 }
 
 /** The partitions with a finding whose topic has been deleted. */

@@ -14,7 +14,7 @@ import type { ClusterSession } from './session.js'
 import { byTopicPartition, groupByTopic, type TopicPartition } from './snapshot.js'
 
 /** Kafka's states of a transaction that has not ended (TransactionState, 4.4.0). */
-const UNFINISHED_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
+export const UNFINISHED_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
 const TRANSACTIONS_PER_REQUEST = 100
 /** Most transactions that one coordinator is asked to describe. */
 const MAXIMUM_TRANSACTIONS = 2_000

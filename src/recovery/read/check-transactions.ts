@@ -1,40 +1,34 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Assessment } from '../../assessment/assessment.js'
 import { unendedTransactions } from '../../assessment/consumers/hanging-transactions.js'
-import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import {
   deletedSinceCheck,
   MarkerSearch,
+  mayCoordinatorsLackRecords,
   outageOffsetsOf,
   partitionsToCheckForMarkers,
 } from '../../incident/outcome/transaction-checks.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
-import type { TransactionFinding } from '../../incident/state/record.js'
+import type { Progress, TransactionFinding } from '../../incident/state/record.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { knownLeader, type PartitionState, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
-import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
-import { batchesIn } from '../../kafka/records/read-batches.js'
+import {
+  type ClusterSnapshot,
+  knownLeader,
+  type PartitionState,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
+import { PRODUCER_RETRY_MS } from '../../salvage/produce/retries.js'
+import { transactionsByCoordinatorLogs } from './coordinator-logs.js'
+import { type BatchesCluster, type BatchSearch, fetchableLogsOf, searchBatches } from './leader-batches.js'
 
-export type TransactionsCluster = Pick<
-  Cluster,
-  | 'readPartitions'
-  | 'readReplicaLogs'
-  | 'transactions'
-  | 'transactionalTopics'
-  | 'directories'
-  | 'records'
-  | 'capabilities'
->
+export type TransactionsCluster = BatchesCluster &
+  Pick<Cluster, 'readPartitions' | 'transactions' | 'transactionalTopics' | 'capabilities'>
 
 /** A recovery can take a partition offline a second time, so this many of its last outages are searched. */
 const SEARCHED_OUTAGES = 2
 /** The search begins this many offsets before an outage. */
 const OFFSETS_BEFORE_OUTAGE = 1_000
-const BYTES_PER_FETCH = 1024 * 1024
-const FETCHES_PER_OUTAGE = 32
 
 /** Finds the transactions that have lost their end marker. Only the batches of topics with transactional producers are read. */
 export async function checkTransactions(
@@ -48,12 +42,25 @@ export async function checkTransactions(
   })
   const partitions = [...due, ...deletedSinceCheck(incident.progress, snapshot)]
   if (partitions.length === 0) return []
-  const findings = await findingsIn(cluster, due, durationMs)
+  await untilProducersHaveRetried(incident.progress, snapshot.readAt)
+  const findings = await findingsIn(cluster, snapshot, due, durationMs)
   return [{ type: 'transactionsChecked', partitions, findings, at: snapshot.readAt }]
+}
+
+/**
+ * A transaction that its coordinator has forgotten can begin to block consumers only after the last step, because brokers
+ * before Kafka 3.6 do not ask the coordinator. Example: the only broker returns with an empty disk. A second later, a
+ * producer retries a record of its old transaction, and no marker ever follows.
+ */
+async function untilProducersHaveRetried(progress: Progress, now: Date): Promise<void> {
+  if (progress.finishedAt === null || !mayCoordinatorsLackRecords(progress)) return
+  const sinceMs = Math.max(0, now.getTime() - progress.finishedAt.getTime())
+  if (sinceMs < PRODUCER_RETRY_MS) await sleep(PRODUCER_RETRY_MS - sinceMs)
 }
 
 async function findingsIn(
   cluster: TransactionsCluster,
+  snapshot: ClusterSnapshot,
   due: readonly (PartitionState & { readonly broker: number })[],
   durationMs: number,
 ): Promise<TransactionFinding[]> {
@@ -64,7 +71,10 @@ async function findingsIn(
   const topics = await cluster.transactionalTopics(due, durationMs)
   const used = due.filter(({ topic }) => topics.get(topic) === true)
   const unanswered = due.filter(({ topic }) => !topics.has(topic)).map((state) => findingOf(state, 'unread'))
-  const open = used.length === 0 ? [] : await findOpen(cluster, used)
+  const transactions = capabilities?.brokers.some(({ apis }) => !apis.has('ListTransactions'))
+    ? transactionsByCoordinatorLogs(cluster, snapshot)
+    : cluster.transactions
+  const open = used.length === 0 ? [] : await findOpen({ ...cluster, transactions }, used)
   const inBatches = await Promise.all(
     [...groupBy(used, ({ broker }) => broker)].map(([broker, states]) =>
       searchLeader(cluster, broker, states, durationMs),
@@ -91,58 +101,30 @@ function findOpen(cluster: TransactionsCluster, states: readonly PartitionState[
   )
 }
 
-/** A broker with a failed log directory is not made to read its segments. */
 async function searchLeader(
   cluster: TransactionsCluster,
   broker: number,
   states: readonly PartitionState[],
   durationMs: number,
 ): Promise<TransactionFinding[]> {
-  if ((await readReadingDanger(cluster, broker)) !== null) return states.map((state) => findingOf(state, 'unread'))
   const deadline = performance.now() + durationMs
-  const ofLeader = states.map((state) => ({ ...state, replicas: [broker] }))
   const findings: TransactionFinding[] = []
-  for (const evidence of await cluster.readReplicaLogs(ofLeader, { durationMs, history: true, placements: false })) {
-    const { state } = evidence
-    const log = logOfLeader(state, evidence)
+  for (const { state, log } of await fetchableLogsOf(cluster, broker, states, durationMs)) {
     if (log === null) {
       findings.push(findingOf(state, 'unread'))
       continue
     }
     for (const outage of outageOffsetsOf(log, state.leaderEpoch).slice(-SEARCHED_OUTAGES)) {
-      const search = new MarkerSearch(outage)
-      const isRead = await readAround(cluster, state, log, search, deadline).catch((error: unknown) => {
-        if (error instanceof TransportError || error instanceof MalformedBatchError) return false
-        throw error
-      })
-      findings.push(...search.merged.map((offset) => findingOf(state, 'merged', offset)))
-      if (!isRead || search.isAnyOpen) findings.push(findingOf(state, isRead ? 'ending' : 'unread'))
+      const markers = new MarkerSearch(outage)
+      const search: BatchSearch = {
+        from: Math.max(log.logStartOffset, outage - OFFSETS_BEFORE_OUTAGE),
+        end: () => (markers.isAnyOpen ? log.logEndOffset : outage),
+        accept: (batch) => markers.accept(batch),
+      }
+      const isRead = await searchBatches(cluster, broker, state, search, deadline)
+      findings.push(...markers.merged.map((offset) => findingOf(state, 'merged', offset)))
+      if (!isRead || markers.isAnyOpen) findings.push(findingOf(state, isRead ? 'ending' : 'unread'))
     }
   }
   return findings
-}
-
-/** Feeds the search until it is settled or the log ends. False: the batches could not be read that far. */
-async function readAround(
-  { records }: TransactionsCluster,
-  { topic, partition }: TopicPartition,
-  log: ReplicaLog,
-  search: MarkerSearch,
-  deadline: number,
-): Promise<boolean> {
-  let offset = Math.max(log.logStartOffset, search.outageOffset - OFFSETS_BEFORE_OUTAGE)
-  for (let fetches = 0; offset < (search.isAnyOpen ? log.logEndOffset : search.outageOffset); fetches += 1) {
-    const timeoutMs = Math.ceil(deadline - performance.now())
-    if (fetches === FETCHES_PER_OUTAGE || timeoutMs <= 0) return false
-    const [answer] = await records.fetch(log.broker, [{ topic, partition, offset }], {
-      maxBytes: BYTES_PER_FETCH,
-      timeoutMs,
-    })
-    if (answer?.kind !== 'records') return false
-    for (const batch of batchesIn(answer.bytes)) {
-      search.accept(batch)
-      offset = batch.lastOffset + 1
-    }
-  }
-  return true
 }

@@ -1,3 +1,5 @@
+import type { CoordinatedTransaction } from '../../kafka/cluster/consumers.js'
+
 /** What a record of an internal topic says. Schemas: Kafka's OffsetCommitKey, OffsetCommitValue, TransactionLogKey, TransactionLogValue. */
 export type InternalRecord =
   | {
@@ -93,11 +95,29 @@ function transactionRecord(key: Buffer, value: Buffer | null): InternalRecord | 
 
 function stateIn(value: Buffer): string | null {
   const fields = new Fields(value)
-  if (fields.int16() > 1) return null
-  fields.int64() // producer id
-  fields.int16() // producer epoch
+  return fields.int16() > 1 ? null : producerAndState(fields).state
+}
+
+function producerAndState(fields: Fields): { producerId: number; producerEpoch: number; state: string | null } {
+  const [producerId, producerEpoch] = [Number(fields.int64()), fields.int16()]
   fields.int32() // timeout
-  return TRANSACTION_STATES[fields.int8()] ?? null
+  return { producerId, producerEpoch, state: TRANSACTION_STATES[fields.int8()] ?? null }
+}
+
+/**
+ * The transaction in a value of `__transaction_state`, with its partitions.
+ * @throws RangeError unless the value is whole and of version 0, which is the only one before Kafka 3.5
+ */
+export function loggedTransaction(value: Buffer): Omit<CoordinatedTransaction, 'transactionalId'> {
+  const fields = new Fields(value)
+  const version = fields.int16()
+  const { state, ...producer } = producerAndState(fields)
+  if (version !== 0 || state === null) throw new RangeError('the transaction is of an unknown version or state')
+  const partitions = fields.array(() => {
+    const topic = fields.string()
+    return fields.array(() => ({ topic, partition: fields.int32() }))
+  })
+  return { ...producer, state, partitions: partitions.flat() }
 }
 
 /** Kafka's message fields, one after the other. @throws RangeError behind the end */
@@ -124,6 +144,13 @@ class Fields {
 
   string(): string {
     return this.text(this.int16())
+  }
+
+  /** A null array is empty. */
+  array<Item>(item: () => Item): Item[] {
+    const items: Item[] = []
+    for (let left = this.int32(); left > 0; left -= 1) items.push(item())
+    return items
   }
 
   /** Its length plus 1 comes first, as an unsigned varint. */
