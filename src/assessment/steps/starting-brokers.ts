@@ -5,6 +5,7 @@ import { isNoBrokerUp, isZookeeperBlackout } from '../../kafka/cluster/snapshot.
 import { startBlockersOf } from './check-start.js'
 import { electWhereWaitingGainsNothing } from './elect-rules.js'
 import { partitionsByRisk } from './findings.js'
+import { replicaOnBroker } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import { type Action, brokerExaminedBy, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
@@ -32,20 +33,26 @@ export function awaitingStartingBroker(world: World, proposals: readonly Propose
 
 /**
  * Until it is remedied, a fault is all that keeps an unknown supervisor from starting the broker. So a remedy waits out
- * the longest pause of one, unless that start is the next anyway. Example: broker 1 has a torn log, and has exited on a
- * damaged checkpoint. A shell loop starts it again 10 s later. Once that shows, the broker is held.
+ * the longest pause of one, unless the logs show that this start is the next anyway. Example: broker 1 has a torn log, and
+ * has exited on a damaged checkpoint. A shell loop starts it again 10 s later. Once that shows, the broker is held.
  */
 function waitBeforeRemedy(world: World, { action }: ProposedStep): ProposedStep | null {
   if (action.kind !== 'remedy' || world.hosts.size === 1) return null
   const { broker } = action
   const wait: Action = { kind: 'wait', until: 'notRestarted', broker }
   if (!nodeStateOf(world, broker).mayBeRestarted || world.settled.has(stepKey(wait))) return null
-  const isOutOfTurn =
+  const { offline } = partitionsByRisk(world)
+  // The fault may hide the logs until it is remedied, and they decide the order of the starts.
+  const isOrderOpen = offline.some(
+    ({ replicas }) => replicas.length > 1 && replicaOnBroker(replicas, broker)?.log === null,
+  )
+  const mayBeOutOfTurn =
+    isOrderOpen ||
     isZookeeperBlackout(world.reading.snapshot) ||
     startBlockersOf(world, broker).length > 0 ||
     electWhereWaitingGainsNothing(world) !== null ||
-    (partitionsByRisk(world).offline.length > 0 && cheapestRecoveryOf(world).best.brokers[0] !== broker)
-  return isOutOfTurn ? { action: wait, partitions: [] } : null
+    (offline.length > 0 && cheapestRecoveryOf(world).best.brokers[0] !== broker)
+  return mayBeOutOfTurn ? { action: wait, partitions: [] } : null
 }
 
 /** Of these nodes, the brokers that a supervisor or a person is starting out of turn. */
