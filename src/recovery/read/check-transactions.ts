@@ -71,10 +71,7 @@ async function findingsIn(
   const topics = await cluster.transactionalTopics(due, durationMs)
   const used = due.filter(({ topic }) => topics.get(topic) === true)
   const unanswered = due.filter(({ topic }) => !topics.has(topic)).map((state) => findingOf(state, 'unread'))
-  const transactions = capabilities?.brokers.some(({ apis }) => !apis.has('ListTransactions'))
-    ? transactionsByCoordinatorLogs(cluster, snapshot)
-    : cluster.transactions
-  const open = used.length === 0 ? [] : await findOpen({ ...cluster, transactions }, used)
+  const open = used.length === 0 ? [] : await findUnendedTransactions(cluster, snapshot, used)
   const inBatches = await Promise.all(
     [...groupBy(used, ({ broker }) => broker)].map(([broker, states]) =>
       searchLeader(cluster, broker, states, durationMs),
@@ -91,13 +88,22 @@ function findingOf(
   return { topic, partition, kind, offset }
 }
 
-function findOpen(cluster: TransactionsCluster, states: readonly PartitionState[]): Promise<TransactionFinding[]> {
-  return unendedTransactions(cluster, states).then(
+/** The transactions in these partitions that their coordinators do not end. Never rejects. */
+export async function findUnendedTransactions(
+  cluster: TransactionsCluster,
+  snapshot: ClusterSnapshot,
+  partitions: readonly TopicPartition[],
+): Promise<TransactionFinding[]> {
+  const capabilities = await cluster.capabilities().catch(() => null)
+  const transactions = capabilities?.brokers.some(({ apis }) => !apis.has('ListTransactions'))
+    ? transactionsByCoordinatorLogs(cluster, snapshot)
+    : cluster.transactions
+  return unendedTransactions({ ...cluster, transactions }, partitions).then(
     ({ hanging, stuck }) => [
       ...hanging.map((one) => findingOf(one, one.ends === 'no' ? 'open' : 'unread', one.startOffset)),
       ...stuck.map((one) => ({ ...findingOf(one, 'stuck'), transactionalId: one.transactionalId })),
     ],
-    () => states.map((state) => findingOf(state, 'unread')),
+    () => partitions.map((partition) => findingOf(partition, 'unread')),
   )
 }
 

@@ -1,6 +1,5 @@
 import type { Assessment } from '../../../assessment/assessment.js'
 import { assessing } from '../../../assessment/assessment.js'
-import { unendedTransactions } from '../../../assessment/consumers/hanging-transactions.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import { deletedRangesOf } from '../../../incident/ledger/deletions.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
@@ -10,6 +9,7 @@ import { counted } from '../../../lib/text/wording.js'
 import { rememberedSalvages, rememberSalvage } from '../../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../../salvage/produce/produce-plan.js'
+import { findUnendedTransactions } from '../../read/check-transactions.js'
 import { withPartitionCount } from '../ports/meter.js'
 import type { StepOutcome } from '../ports/operator.js'
 import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from '../ports/performing.js'
@@ -90,9 +90,19 @@ export async function performReplay(job: StepJob<'produce'>, performer: Confirme
     await rememberSalvage(folders.salvageIndex, reading.snapshot.clusterId, folder)
   const failures = report.partitions.filter(({ failure }) => failure !== null)
   const stored = finishedReplays(plan, report)
-  const { hanging } = await untilStopped(unendedTransactions(cluster, job.step.partitions), stop).catch(() => ({
-    hanging: [],
-  }))
+  const { snapshot } = reading
+  const findings = await untilStopped(findUnendedTransactions(cluster, snapshot, job.step.partitions), stop).catch(
+    () => [],
+  )
+  const hanging = findings.filter(({ offset }) => offset !== null)
+  // An open transaction can block the replay, so its abort command must not wait for the check after the last step.
+  const checked = {
+    type: 'transactionsChecked',
+    partitions: job.step.partitions,
+    findings: hanging,
+    at: snapshot.readAt,
+  } as const
+  const isNews = hanging.length > 0 || job.assessment.incident.progress.transactions !== undefined
   const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))
   return {
     isDone: open.length === 0,
@@ -104,7 +114,7 @@ export async function performReplay(job: StepJob<'produce'>, performer: Confirme
         (transaction) => `${partitionName(transaction)}: an open transaction holds back read_committed consumers`,
       ),
     ],
-    events: [replayedEvent(plan, report, clock.now())],
+    events: [replayedEvent(plan, report, clock.now()), ...(isNews ? [checked] : [])],
     produced: { plan, findings: findingsIn(plan, report) },
   }
 }
