@@ -69,7 +69,9 @@ export class BatchRuns {
     // Only the first batch can have offset 0. In any other, zeros have overwritten the base offset.
     if (run.batches === 1 && run.from === 0 && run.at > 0) return
     // Several batches that agree with each other outweigh the checkpoint.
-    if (run.batches === 1 && !fitsEpochs({ ...run, to: run.from }, this.rules.epochs)) return
+    const { epochs, fileBytes } = this.rules
+    const isExplained = run.end === fileBytes && isLastEpochDropped(run, epochs)
+    if (run.batches === 1 && !isExplained && !fitsEpochs({ ...run, to: run.from }, epochs)) return
     appendAscending(this.runs, run, (rival) => this.isAnchored(rival))
     const index = this.runs.length - OPEN_RUNS
     if (!this.rules.isCompacted || index < 0) return
@@ -101,6 +103,20 @@ export function appendAscending(runs: Run[], run: Run, isAnchored: (run: Run) =>
 
 export function fitsEpochs({ from, to, epoch }: Extent, epochs: readonly EpochStart[]): boolean {
   return epoch === NO_EPOCH || [from, to].every((offset) => (epochAt(epochs, offset) ?? epoch) === epoch)
+}
+
+/**
+ * Whether Kafka has dropped the epoch of a log's last run from its checkpoint, as it does with every epoch that is not
+ * below a new leader's. Example: offset 1 has epoch 4, and controllers that were restored from a backup elect the broker
+ * in epoch 3. The checkpoint then has epoch 0 from offset 0 on, and epoch 3 from offset 2 on.
+ */
+export function isLastEpochDropped(
+  { to, epoch }: Pick<Extent, 'to' | 'epoch'>,
+  epochs: readonly EpochStart[],
+): boolean {
+  const last = epochs.at(-1)
+  // An only entry can also have been moved there by DeleteRecords.
+  return epochs.length > 1 && last?.startOffset === to + 1 && last.epoch <= epoch
 }
 
 function isJoinable(first: Run, second: Run): boolean {

@@ -92,6 +92,14 @@ describe('damage inside a log', () => {
     expect((await taken({}, electedAt(15, 12))).saved).toEqual(WANTED)
   })
 
+  it.each([30, 39])('saves the batches from %i on, whose epoch a leader of a lower one has dropped', async (from) => {
+    const dropped = {
+      't-0/leader-epoch-checkpoint': checkpoint('5 10', '7 40'),
+      [fileAt(30)]: Buffer.concat([segment(30, from), segment(from, 40, 8)]),
+    }
+    expect(await taken(dropped)).toMatchObject(COMPLETE)
+  })
+
   it.each(['\0\0\0', checkpoint('4 10')])('takes epochs from the batches if the checkpoint is %j', async (text) => {
     expect(await taken({ 't-0/leader-epoch-checkpoint': text })).toMatchObject(COMPLETE)
   })

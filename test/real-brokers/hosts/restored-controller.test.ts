@@ -20,8 +20,8 @@ test('brokers whose disks are newer than a restored controller serve all records
     await kafka.controller.untilAnswering()
   }
   const untilInSync = () => kafka.untilDescribed('orders', 'a whole ISR', ([view]) => view?.isr.length === 2)
-  await kafka.createTopics([stage.topic('orders', [1, 2])])
-  await kafka.produce('orders', 0, ['before'], { acks: -1 })
+  await kafka.createTopics([stage.topic('orders', [1, 2]), { name: 'busy', assignment: [[1, 2]] }])
+  for (const topic of ['orders', 'busy']) await kafka.produce(topic, 0, ['before'], { acks: -1 })
   await whileControllerIsDown(() => cpSync(metadata, backup, { recursive: true }))
   // No partition's log on broker 2 shows the epochs after the backup. Only its copy of the metadata log does.
   await kafka.createTopic('later', [[2]])
@@ -30,7 +30,8 @@ test('brokers whose disks are newer than a restored controller serve all records
     await kafka.broker(1).stop()
     await kafka.start(1)
   }
-  await kafka.produce('orders', 0, ['after'], { acks: -1 })
+  // A disk's reader weighs one batch against the epoch checkpoint in another way than several.
+  for (const topic of ['orders', 'busy', 'busy']) await kafka.produce(topic, 0, ['after'], { acks: -1 })
   await kafka.broker(1).stop()
   await whileControllerIsDown(() => {
     rmSync(metadata, { recursive: true })
@@ -41,10 +42,11 @@ test('brokers whose disks are newer than a restored controller serve all records
   const robot = await operator(stage, true)
   const said = unwrapped((await robot.run(...RECOVER)).stdout)
   for (const id of [1, 2]) expect(said).toContain(`Decide on a remedy with a risk for broker ${id}`)
-  expect(said).toMatch(/Followers refuse the records of orders-0 .* stop broker 1, and run recover/)
+  expect(said).toMatch(/Followers refuse the records of (busy|orders)-0 .* stop broker 1, and run recover/)
   await kafka.broker(1).stop()
   await kafka.untilFenced(1)
   await robot.succeed(...RECOVER)
   await untilInSync()
   expect(await auditor.committedValues('orders', 0)).toEqual(['before', 'after'])
+  expect(await auditor.committedValues('busy', 0)).toEqual(['before', 'after', 'after'])
 })
