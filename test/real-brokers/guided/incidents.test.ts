@@ -183,11 +183,13 @@ describe('four brokers, without ELR', () => {
       async stop(id) {
         commands.push(`stop ${id}`)
         await kafka.broker(id).stop()
+        // The program reads this directory, and starts no broker on it while the cause of its failure is there.
+        await site.change(id, [{ path, disks: 'intact' }])
         killed.kill()
       },
       async start(id) {
         commands.push(`start ${id}`)
-        await site.start(id, id === 1 ? [{ path, disks: 'intact' }] : [])
+        await site.start(id)
       },
     })
     await robot.succeed('declare', '--broker', '2', '--disks', 'intact')

@@ -61,6 +61,13 @@ export class Site {
   async start(id: number, changed: NonNullable<StepJson['disks']> = []): Promise<void> {
     const broker = this.kafka.broker(id)
     if (this.#dead.has(id)) throw new Error(`broker ${id} is ${this.#dead.get(id)} and cannot start`)
+    await this.change(id, changed)
+    await broker.start({ format: broker.logDirs.some((path) => !existsSync(join(path, 'meta.properties'))) })
+  }
+
+  /** Repairs or empties the directories of a stopped broker. */
+  async change(id: number, changed: NonNullable<StepJson['disks']>): Promise<void> {
+    const broker = this.kafka.broker(id)
     for (const { path: named, disks } of changed) {
       for (const path of named === null ? broker.logDirs : [named]) {
         if (disks !== 'intact') await this.empty(id, [path])
@@ -68,7 +75,6 @@ export class Site {
         this.#failed.delete(path)
       }
     }
-    await broker.start({ format: broker.logDirs.some((path) => !existsSync(join(path, 'meta.properties'))) })
   }
 
   /** Brings every stopped broker back for the next incident; the dead ones return with empty disks. */
