@@ -6,7 +6,6 @@ import { counting, type OnCount } from '../../lib/counting.js'
 import { absolutePath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { count } from '../../lib/text/wording.js'
-import { isLastEpochDropped } from '../log-dir/batch-runs.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { mapEntries } from '../log-dir/entries.js'
 import { METADATA_TOPIC, parseFolder } from '../log-dir/folder-names.js'
@@ -175,7 +174,6 @@ async function inspectLog(
 function offsetsOf({ intact, files, context }: StoredLog): InspectedLog['offsets'] {
   const { highWatermark } = context.checkpoints
   const { logStartOffset, logEndOffset, epochs, historyStart } = intact
-  const hasDropped = isLastEpochDropped({ to: logEndOffset - 1, epoch: epochs.at(-1)?.epoch ?? -1 }, files.epochs)
   return {
     logStartOffset,
     logEndOffset,
@@ -183,7 +181,6 @@ function offsetsOf({ intact, files, context }: StoredLog): InspectedLog['offsets
     highWatermark: highWatermark === null ? null : Math.min(Math.max(highWatermark, logStartOffset), logEndOffset),
     epochs: [...epochs],
     ...(historyStart != null && { historyStart }),
-    ...(hasDropped && { firstDroppedEpoch: lastEpochOf(files.epochs) }),
     latestEpoch:
       files.epochs.length + epochs.length === 0 ? null : Math.max(...[files.epochs, epochs].map(lastEpochOf)),
     sizeBytes: files.bytes,

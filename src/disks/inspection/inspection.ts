@@ -32,8 +32,6 @@ export const logOffsetsSchema = z
     epochs: z.array(z.strictObject({ epoch: whole, startOffset: whole })),
     /** The start of the epoch checkpoint, if batches lie below it, as after DeleteRecords and a kill. */
     historyStart: whole.exactOptional(),
-    /** The epoch from which on the checkpoint lacks the entries of `epochs`, as after a restore of the controllers. */
-    firstDroppedEpoch: whole.exactOptional(),
     /** The last epoch that the broker knew of, even if it has no records. Null if the log has no epochs. */
     latestEpoch: whole.nullable(),
     sizeBytes: whole,

@@ -110,10 +110,7 @@ export function fitsEpochs({ from, to, epoch }: Extent, epochs: readonly EpochSt
  * below a new leader's. Example: offset 1 has epoch 4, and controllers that were restored from a backup elect the broker
  * in epoch 3. The checkpoint then has epoch 0 from offset 0 on, and epoch 3 from offset 2 on.
  */
-export function isLastEpochDropped(
-  { to, epoch }: Pick<Extent, 'to' | 'epoch'>,
-  epochs: readonly EpochStart[],
-): boolean {
+function isLastEpochDropped({ to, epoch }: Extent, epochs: readonly EpochStart[]): boolean {
   const last = epochs.at(-1)
   // An only entry can also have been moved there by DeleteRecords.
   return epochs.length > 1 && last?.startOffset === to + 1 && last.epoch <= epoch

@@ -1,7 +1,14 @@
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
-import { diskLogsOf, distinctOffsets, lackedElsewhere, lossOf, lossOnDisk } from '../../kafka/replication/loss.js'
+import {
+  diskLogsOf,
+  distinctOffsets,
+  lackedElsewhere,
+  lossOf,
+  lossOnDisk,
+  rangesOfDroppedEpochs,
+} from '../../kafka/replication/loss.js'
 import { type EpochHistory, hasUnknownEpochs } from '../../kafka/replication/truncation.js'
 import { chunks } from '../../lib/groups.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -85,11 +92,10 @@ async function measureSome(run: Run, elected: readonly Elected[], losses: Map<st
  */
 export function measuredLoss(before: PartitionEvidence, leaderAfter: ReplicaLog): number | null {
   const logsBefore = before.replicas.flatMap((replica) => reportedLog(replica) ?? [])
-  const takenOver = asItTookOver(
-    leaderAfter,
-    before.state.leaderEpoch,
-    logsBefore.find(({ broker }) => broker === leaderAfter.broker),
-  )
+  const own = logsBefore.find(({ broker }) => broker === leaderAfter.broker)
+  const { leaderEpoch } = before.state
+  const hasDroppedEpochs = own !== undefined && rangesOfDroppedEpochs(own, leaderAfter, leaderEpoch).length > 0
+  const takenOver = hasDroppedEpochs ? own : asItTookOver(leaderAfter, leaderEpoch, own)
   if (takenOver === null) return null
   const losses = logsBefore.map((log) => lossOf(takenOver, log))
   if (losses.some(({ offsets }) => offsets === null)) return null

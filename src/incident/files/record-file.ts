@@ -149,6 +149,7 @@ const watched = z.object({
   writtenOff: ranges.exactOptional(),
   deleted: ranges.exactOptional(),
   ofUnknownBranch: ranges.exactOptional(),
+  ofDroppedEpochs: ranges.exactOptional(),
   servedAgain: z.object({ from: z.int(), end: z.int().nullable() }).exactOptional(),
   produced: ranges,
   leftOut: z.object({ deleted: ranges, expired: ranges }).exactOptional(),

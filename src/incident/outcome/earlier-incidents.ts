@@ -79,6 +79,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     unknownLosses: lossListOf(unknownLosses.filter(isOfLog).filter(({ broker }) => isOnDisk(broker))),
     ...(writtenOff && { writtenOff }),
     ...(damaged && { damaged }),
+    ...(watched.ofDroppedEpochs && { ofDroppedEpochs: watched.ofDroppedEpochs }),
     ...(watched.deleted && { deleted: watched.deleted }),
     ...openFindingsOf(watched),
     ...(truncations.length > 0 && { truncations }),

@@ -331,6 +331,8 @@ export interface WatchedPartition extends TopicPartition {
   readonly deleted?: readonly LostRange[]
   /** Offsets that the leader has either deleted or never had (`rangesOfUnknownBranch`). Absent: none. */
   readonly ofUnknownBranch?: readonly LostRange[]
+  /** Offsets with the epochs of their batches, which the leader has dropped. `held` has them as the leader reports them. */
+  readonly ofDroppedEpochs?: readonly LostRange[]
   /** The deleted offsets that the leader serves again. Absent: none. */
   readonly servedAgain?: ServedAgain
   /** Saved offsets that a finished run of produce has dealt with. */

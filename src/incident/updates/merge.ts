@@ -155,7 +155,7 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
   const epochsAhead = (imported.state?.leaderEpoch ?? -1) - (local.state?.leaderEpoch ?? -1)
   const later = epochsAhead > 0 ? imported : local
   const united = (
-    key: 'held' | 'cut' | 'givenUp' | 'writtenOff' | 'deleted' | 'ofUnknownBranch' | 'produced',
+    key: 'held' | 'cut' | 'givenUp' | 'writtenOff' | 'deleted' | 'ofUnknownBranch' | 'ofDroppedEpochs' | 'produced',
   ): WatchedPartition['held'] => mergeRanges([...(local[key] ?? []), ...(imported[key] ?? [])])
   const truncations = mergeTruncations(local.truncations ?? [], imported.truncations ?? [])
   // What one operator's replay has left out, the other may have replayed.
@@ -184,6 +184,7 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
     ...((local.writtenOff ?? imported.writtenOff) && { writtenOff: united('writtenOff') }),
     ...((local.deleted ?? imported.deleted) && { deleted: united('deleted') }),
     ...((local.ofUnknownBranch ?? imported.ofUnknownBranch) && { ofUnknownBranch: united('ofUnknownBranch') }),
+    ...((local.ofDroppedEpochs ?? imported.ofDroppedEpochs) && { ofDroppedEpochs: united('ofDroppedEpochs') }),
     saved: unionBy(
       local.saved,
       imported.saved,

@@ -11,7 +11,7 @@ import {
   sameTopic,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
-import { allRangesOf, rangesBelowHistories, rangesOf } from '../../kafka/replication/loss.js'
+import { allRangesOf, rangesBelowHistories, rangesOf, rangesOfDroppedEpochs } from '../../kafka/replication/loss.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
@@ -255,7 +255,8 @@ function withLogs(
   const read = (evidence?.replicas ?? []).map(reportedLog).filter((log) => log !== undefined)
   const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
   const leaderLog = read.find(({ broker }) => broker === state.leader)
-  const secured = securedRangesOf(watched, knowledge.missingFolders)
+  const dropped = withEpochsDroppedAtTakeover(watched, state, leaderLog)
+  const secured = dropped.concat(securedRangesOf(watched, knowledge.missingFolders))
   const hasLeaderShrunk = leaderLog !== undefined && hasShrunk(leaderLog, earlier(leaderLog.broker), secured, state)
   const logs = state.replicas.map((broker): SeenLog | undefined => {
     const before = earlier(broker)
@@ -284,7 +285,8 @@ function withLogs(
       : rangesOf(log)
   const lastSeen = state.leader === null && watched.state?.leader !== null ? watched.logs.map(({ log }) => log) : []
   const known = logsSeenIn(watched).concat(read)
-  const everHeld = ofThisIncident(watched, mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted))))
+  const seenHeld = mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted)))
+  const everHeld = ofThisIncident(watched, dropped.length === 0 ? seenHeld : withoutRanges(seenHeld, dropped))
   const held =
     leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))
   // A follower that is read after its leader may be ahead of it in the present epoch.
@@ -305,6 +307,7 @@ function withLogs(
   const isSettled = leaderLog !== undefined && state.replicas.every((id) => state.isr.includes(id))
   const after: WatchedPartition = {
     ...watched,
+    ...(dropped.length > 0 && { ofDroppedEpochs: dropped }),
     ...(cut.length > 0 && rangesBelowHistories(cut, read).length > 0 && { mayDiffer: true }),
     // Without logs the epoch stays, so that they are read next time.
     state: evidence === undefined && watched.logs.length === 0 && state.leader !== null ? watched.state : state,
@@ -316,6 +319,19 @@ function withLogs(
     unknownLosses: lossesLeftBy(watched, isFirstWholeRead),
   }
   return withDeletions(watched, after, state, read)
+}
+
+/** `ofDroppedEpochs`, with what the first leader after an outage has just dropped. */
+function withEpochsDroppedAtTakeover(
+  { state: outage, logs, ofDroppedEpochs = NONE }: WatchedPartition,
+  state: PartitionState,
+  leaderLog: ReplicaLog | undefined,
+): readonly LostRange[] {
+  if (outage?.leader !== null || leaderLog === undefined || state.leaderEpoch !== outage.leaderEpoch + 1)
+    return ofDroppedEpochs
+  const before = logs.find((seen) => seen.log.broker === leaderLog.broker && isExact(seen, outage.leaderEpoch))
+  const dropped = before === undefined ? NONE : rangesOfDroppedEpochs(before.log, leaderLog, outage.leaderEpoch)
+  return dropped.length === 0 ? ofDroppedEpochs : mergeRanges(ofDroppedEpochs.concat(dropped))
 }
 
 /**

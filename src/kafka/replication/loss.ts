@@ -10,6 +10,7 @@ import {
   reportedLog,
   type UnknownLoss,
 } from '../cluster/replica-log.js'
+import { isUnreachedEpoch } from '../cluster/snapshot.js'
 import { type LostRange, within } from './ranges.js'
 import { SharedParts } from './shared-parts.js'
 import { agreement, type EpochHistory, epochAt, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
@@ -120,6 +121,25 @@ export function allRangesOf(log: ReplicaLog): LostRange[] {
 /** The offsets of a log whose leader epochs are known. */
 export function rangesOf(log: ReplicaLog): LostRange[] {
   return allRangesOf(log).filter(({ epoch }) => epoch !== null)
+}
+
+/**
+ * The offsets that a new leader has kept, but reports under an older epoch than their batches have. A leader drops from
+ * its history every epoch that is not below its own, which takes controllers that were restored from a backup.
+ *
+ * Example: broker 1 has offsets 1-2 in epoch 4, and is elected in epoch 3. It then reports epoch 0 for them. Had it lost
+ * them, its log would be shorter, or would have epoch 3 there.
+ * @param before the leader's log while the partition was offline in `outageEpoch`
+ */
+export function rangesOfDroppedEpochs(
+  before: ReplicaLog,
+  after: ReplicaLog,
+  outageEpoch: number,
+): readonly LostRange[] {
+  if (!isUnreachedEpoch(before.epochs.at(-1)?.epoch ?? 0, { leaderEpoch: outageEpoch })) return NONE
+  const isKept = (offset: number): boolean =>
+    offset < after.logEndOffset && (epochAt(after.epochs, offset) ?? Number.POSITIVE_INFINITY) <= outageEpoch
+  return rangesOf(before).filter(({ to, epoch }) => epoch !== null && epoch > outageEpoch && isKept(to))
 }
 
 /** The number of distinct (epoch, offset) in these ranges, by interval arithmetic. */

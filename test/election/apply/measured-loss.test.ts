@@ -37,6 +37,12 @@ function later(log: SimulatedLog, written: number, deleted: number): SimulatedLo
 }
 
 describe('measured loss', () => {
+  it('counts nothing of an epoch that the leader has only dropped from its history', () => {
+    const logOf = (...epochs: [number, number][]) =>
+      replicaLog(1, { logStartOffset: 0, logEndOffset: 3, epochs, highWatermark: 3 })
+    expect(measuredLoss(evidenceBefore([logOf([0, 0], [EPOCH_BEFORE + 2, 1])]), logOf([0, 0]))).toBe(0)
+  })
+
   it('counts what the others held and the leader did not, whatever the leader wrote or deleted since', () => {
     fc.assert(
       fc.property(histories(), fc.nat(REPLICAS - 1), fc.nat(5), fc.nat(5), (logs, l, written, deleted) => {

@@ -8,6 +8,7 @@ import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 import { emptyLog } from '../../../src/kafka/replication/return-effect.js'
 import { partition, snapshotOf } from '../../assessment/repair/night.js'
 import { observedNight } from '../../assessment/repair/night-guide.js'
+import { replicaLog } from '../../recovery/scenario-evidence.js'
 import { played } from '../../robot/incident.js'
 import { modelProgram } from '../../robot/model-program.js'
 import { incidentOfCase, stop, write } from '../../robot/written-incident.js'
@@ -110,5 +111,39 @@ describe('broker 2 lacked offsets 10-14 of broker 1 in an outage, and its log st
     ['its log was replaced by hand', { later: [logOf(2, 12, 15, 0)] }],
   ])('they count as expired if %s', (_, given) => {
     expect(cutAfter(given)).toEqual([])
+  })
+})
+
+describe('broker 1 has offsets 1-2 in epoch 4, and restored controllers elect it in epoch 3', () => {
+  const logOf = (broker: number, logEndOffset: number, ...epochs: [number, number][]) =>
+    replicaLog(broker, { logStartOffset: 0, logEndOffset, epochs, highWatermark: logEndOffset })
+  const whole = (broker: number) => logOf(broker, 3, [0, 0], [4, 1])
+
+  /** The truncated offsets after the outage and these readings, each of a leader epoch. */
+  function cutAfter(...readings: [number, ...ReplicaLog[]][]) {
+    const all: [number, ...ReplicaLog[]][] = [[2, whole(1)], ...readings]
+    return all.reduce<Incident>(
+      (incident, [leaderEpoch, ...replicas]) => {
+        const leader = leaderEpoch % 2 === 0 ? null : 1
+        const state = partition({ replicas: [1, 2], isr: leader === null ? [] : [1], leader, leaderEpoch })
+        const snapshot = snapshotOf({ brokers: [1, 2].map((id) => [id, 'up']), partitions: [state] })
+        const { reading } = observedNight(snapshot, [{ state, replicas, readAt: snapshot.readAt }])
+        return update(incident, { type: 'observed', reading, servers: [], at: snapshot.readAt })
+      },
+      { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS },
+    ).progress.partitions[0]?.cut
+  }
+  const relabelled = logOf(1, 3, [0, 0])
+
+  test('the offsets are not truncated, also once a follower reports their real epoch', () => {
+    expect(cutAfter([3, relabelled], [4, relabelled], [5, relabelled, whole(2)])).toEqual([])
+  })
+
+  test.each([
+    ['at the election', [[3, logOf(1, 1, [0, 0])]], 4],
+    ['and overwritten', [[3, logOf(1, 3, [0, 0], [3, 1])]], 4],
+    ['later', [[3, relabelled]], 0],
+  ] as [string, [number, ReplicaLog][], number][])('a real loss counts: %s', (_, readings, epoch) => {
+    expect(cutAfter(...readings, [5, logOf(1, 1, [0, 0])])).toContainEqual({ from: 1, to: 2, epoch })
   })
 })

@@ -6,7 +6,6 @@ import {
   inspectedLogDirsOf,
 } from '../../../disks/inspection/inspection.js'
 import { CHECK_AFTER_RENAME, foldersOf, withoutSuffix } from '../../../disks/log-dir/folder-names.js'
-import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { logTruncatedTo, type ReplicaLog, replicaLogOf } from '../../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
@@ -89,7 +88,6 @@ export function logsLoadedAtStart(
   const { broker } = inspection
   const isSurelyAbsent = surelyAbsentTest(assessment, inspection)
   const isNewlyAssigned = newlyAssignedTest(assessment, inspection)
-  const starts = !brokerDisksLookup(assessment.incident)(broker).pending.some(({ disks }) => disks === 'readable')
   return replicas.map((replica): LogLoadedAtStart => {
     const { state, current, rejected } = replica
     const [first] = current
@@ -101,8 +99,7 @@ export function logsLoadedAtStart(
     if (loadsNothing(state.leader !== null) && isNewlyAssigned(replica))
       return { state, log: emptyLog(broker), isFolderMissing, problems: [] }
     const isRecreated = state.replicas.includes(broker) && loadsNothing(false)
-    const leadsAgain = starts && state.leader === null && hasRole(broker, state)
-    const onDisk = first === undefined ? null : logIn(broker, leadsAgain ? asReported(first) : first)
+    const onDisk = first === undefined ? null : logIn(broker, first)
     const loaded = onDisk === null ? null : logTruncatedTo(onDisk, first?.loaded?.endOffset ?? onDisk.logEndOffset)
     const log = isRecreated ? emptyLog(broker) : loaded
     // If the broker would start empty, records may still be saved from a folder that Kafka ignores.
@@ -144,18 +141,6 @@ function longestIgnoredFolder({ rejected, aside }: ReplicaFolders): Folder | und
     ...rejected.filter(({ topicId }) => topicId === null),
     ...aside.filter(({ role, topicId }) => role === 'stray' && topicId !== null),
   ].toSorted((a, b) => (b.offsets?.logEndOffset ?? 0) - (a.offsets?.logEndOffset ?? 0))[0]
-}
-
-/**
- * A log with the epochs that its broker will report. After a clean stop, Kafka keeps a checkpoint from which it has dropped
- * epochs. Example: the batch at offset 1 has epoch 4, and the broker reports epoch 0 for it. With the batch's epoch, that
- * record would pass for truncated as soon as the broker leads again.
- */
-function asReported(folder: Folder): Folder {
-  const { offsets, directory } = folder
-  const dropped = offsets?.firstDroppedEpoch
-  if (offsets === null || dropped === undefined || directory.cleanShutdown === null) return folder
-  return { ...folder, offsets: { ...offsets, epochs: offsets.epochs.filter(({ epoch }) => epoch < dropped) } }
 }
 
 function logIn(broker: number, { path, offsets }: Folder): ReplicaLog | null {
