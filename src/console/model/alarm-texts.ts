@@ -1,7 +1,7 @@
 import type { Step } from '../../assessment/steps/step.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { groupBy } from '../../lib/groups.js'
-import { asSentence, brokerList } from '../../lib/text/wording.js'
+import { brokerList } from '../../lib/text/wording.js'
 import type { UiState } from '../state/ui-state.js'
 import type { ConsoleData } from './console-data.js'
 
@@ -9,7 +9,8 @@ import type { ConsoleData } from './console-data.js'
 export function alarmTexts(alarms: readonly Alarm[]): string[] {
   return [...groupBy(alarms, ({ code }) => code).values()].map(([first, ...others]) => {
     const brokers = others.flatMap(({ broker }) => broker ?? [])
-    return `${asSentence(first?.text ?? '')}${brokers.length === 0 ? '' : ` The same holds for ${brokerList(brokers)}.`}`
+    // An alarm can begin with the name of a setting, so it is not capitalized.
+    return `${(first?.text ?? '').replace(/\.?$/, '.')}${brokers.length === 0 ? '' : ` The same holds for ${brokerList(brokers)}.`}`
   })
 }
 
