@@ -46,6 +46,8 @@ const FAILED_START = [
   "org.apache.kafka.common.KafkaException: Found directory $WORK/disks/3/lost+found, 'lost+found' is not in the form of topic-partition",
 ]
 
+export const FAILED_START_SECONDS = Date.parse('2026-01-01T03:00:01Z') / 1_000
+
 const INTACT = { scenario: 'stoppedLeader', inputs: hostFiles(3), disks: [3] }
 const DAMAGED = {
   ...INTACT,

@@ -9,6 +9,7 @@ import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process
 import { type Ran, runMain } from '../cli/run-main.js'
 import { CORRECTIONS, withAcknowledgements } from './corrections.js'
 import { type Files, readFiles, writeFiles, writeTimes } from './files.js'
+import { FAILED_START_SECONDS } from './host-stories.js'
 import { contentsOf, readerOf } from './readers.js'
 import type { RecordedStory, Recording } from './recording.js'
 import { missingFrom, shapeOf, valueAt, withoutAdvice } from './shape.js'
@@ -50,7 +51,9 @@ describe.each(RELEASES)('release %s', (release) => {
     if (hasIncident({ files })) continueFromLastTime(files)
     const stage = await setStage(scenarios[scenario]!, env)
     writeFiles(stage.work, files, stage.fill)
-    writeTimes(stage.work, times)
+    // The program takes a server log's age from its file, and the recorded entries are of this time.
+    const serverLogs = Object.keys(files).filter((path) => path.endsWith('/server.log'))
+    writeTimes(stage.work, { ...Object.fromEntries(serverLogs.map((path) => [path, FAILED_START_SECONDS])), ...times })
     for (const past of history) await ('frame' in past ? replayWrite(stage.simulator, past) : stage.apply(past))
     return stage
   }
