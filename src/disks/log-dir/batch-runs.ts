@@ -68,9 +68,9 @@ export class BatchRuns {
   private close(run: Run): void {
     // Only the first batch can have offset 0. In any other, zeros have overwritten the base offset.
     if (run.batches === 1 && run.from === 0 && run.at > 0) return
-    // Several batches that agree with each other outweigh the checkpoint.
     const { epochs, fileBytes } = this.rules
     const isExplained = run.end === fileBytes && isLastEpochDropped(run, epochs)
+    // Several batches that agree with each other outweigh the checkpoint.
     if (run.batches === 1 && !isExplained && !fitsEpochs({ ...run, to: run.from }, epochs)) return
     appendAscending(this.runs, run, (rival) => this.isAnchored(rival))
     const index = this.runs.length - OPEN_RUNS

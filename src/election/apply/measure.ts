@@ -94,9 +94,11 @@ export function measuredLoss(before: PartitionEvidence, leaderAfter: ReplicaLog)
   const logsBefore = before.replicas.flatMap((replica) => reportedLog(replica) ?? [])
   const own = logsBefore.find(({ broker }) => broker === leaderAfter.broker)
   const { leaderEpoch } = before.state
-  const hasDroppedEpochs = own !== undefined && rangesOfDroppedEpochs(own, leaderAfter, leaderEpoch).length > 0
-  const takenOver = hasDroppedEpochs ? own : asItTookOver(leaderAfter, leaderEpoch, own)
-  if (takenOver === null) return null
+  const reported = asItTookOver(leaderAfter, leaderEpoch, own)
+  if (reported === null) return null
+  const dropped = own === undefined ? [] : rangesOfDroppedEpochs(own, leaderAfter, leaderEpoch)
+  const restored = dropped.flatMap(({ epoch, from }) => (epoch === null ? [] : { epoch, startOffset: from }))
+  const takenOver = { ...reported, epochs: reported.epochs.concat(restored) }
   const losses = logsBefore.map((log) => lossOf(takenOver, log))
   if (losses.some(({ offsets }) => offsets === null)) return null
   // A disk that cannot be compared whole adds what it can: the plan's loss marks the sum as a lower bound.

@@ -255,7 +255,8 @@ function withLogs(
   const read = (evidence?.replicas ?? []).map(reportedLog).filter((log) => log !== undefined)
   const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
   const leaderLog = read.find(({ broker }) => broker === state.leader)
-  const dropped = withEpochsDroppedAtTakeover(watched, state, leaderLog)
+  const takeover = takeoverOf(watched, state)
+  const dropped = withEpochsDroppedAtTakeover(watched, takeover, leaderLog)
   const secured = dropped.concat(securedRangesOf(watched, knowledge.missingFolders))
   const hasLeaderShrunk = leaderLog !== undefined && hasShrunk(leaderLog, earlier(leaderLog.broker), secured, state)
   const logs = state.replicas.map((broker): SeenLog | undefined => {
@@ -291,7 +292,7 @@ function withLogs(
     leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = olderThan(state.leaderEpoch, held)
-  const cutBefore = ofThisIncident(watched, withCutOfTakeover(watched, state, leaderLog))
+  const cutBefore = ofThisIncident(watched, withCutOfTakeover(watched, takeover, leaderLog))
   const cut = leaderLog === undefined ? cutBefore : cutFrom(leaderLog, known, older, cutBefore)
   const isFirstWholeRead = (broker: number): boolean =>
     (state.leader === null || state.leader === broker) &&
@@ -321,16 +322,29 @@ function withLogs(
   return withDeletions(watched, after, state, read)
 }
 
+/** A new leader's log, as it was read in the outage that it ends. */
+interface Takeover {
+  readonly log: ReplicaLog
+  readonly outageEpoch: number
+  /** Whether the leader epochs prove that no other replica has led in between. */
+  readonly isFirstLeader: boolean
+}
+
+function takeoverOf({ state: outage, logs }: WatchedPartition, state: PartitionState): Takeover | null {
+  if (outage?.leader !== null) return null
+  const seen = logs.find(({ log }) => log.broker === state.leader)
+  if (seen === undefined || !isExact(seen, outage.leaderEpoch)) return null
+  return { log: seen.log, outageEpoch: outage.leaderEpoch, isFirstLeader: state.leaderEpoch === outage.leaderEpoch + 1 }
+}
+
 /** `ofDroppedEpochs`, with what the first leader after an outage has just dropped. */
 function withEpochsDroppedAtTakeover(
-  { state: outage, logs, ofDroppedEpochs = NONE }: WatchedPartition,
-  state: PartitionState,
+  { ofDroppedEpochs = NONE }: WatchedPartition,
+  takeover: Takeover | null,
   leaderLog: ReplicaLog | undefined,
 ): readonly LostRange[] {
-  if (outage?.leader !== null || leaderLog === undefined || state.leaderEpoch !== outage.leaderEpoch + 1)
-    return ofDroppedEpochs
-  const before = logs.find((seen) => seen.log.broker === leaderLog.broker && isExact(seen, outage.leaderEpoch))
-  const dropped = before === undefined ? NONE : rangesOfDroppedEpochs(before.log, leaderLog, outage.leaderEpoch)
+  if (!takeover?.isFirstLeader || leaderLog === undefined) return ofDroppedEpochs
+  const dropped = rangesOfDroppedEpochs(takeover.log, leaderLog, takeover.outageEpoch)
   return dropped.length === 0 ? ofDroppedEpochs : mergeRanges(ofDroppedEpochs.concat(dropped))
 }
 
@@ -342,18 +356,14 @@ function withEpochsDroppedAtTakeover(
  * epochs rule that out, or if it lies on the disk of a broker that has not run since.
  */
 function withCutOfTakeover(
-  { state: outage, logs, cut }: WatchedPartition,
-  state: PartitionState,
+  { logs, cut }: WatchedPartition,
+  takeover: Takeover | null,
   leaderLog: ReplicaLog | undefined,
 ): readonly LostRange[] {
-  if (outage?.leader !== null) return cut
-  const leader = logs.find(({ log }) => log.broker === state.leader)
-  if (leader === undefined || !isExact(leader, outage.leaderEpoch)) return cut
-  if (mayLeadWithOtherLog(leader.log, leaderLog, outage.leaderEpoch)) return cut
-  const isFirstLeader = state.leaderEpoch === outage.leaderEpoch + 1
+  if (takeover === null || mayLeadWithOtherLog(takeover.log, leaderLog, takeover.outageEpoch)) return cut
   const lacked = logs
-    .filter(({ source }) => isFirstLeader || source === 'disk')
-    .flatMap(({ log, salvageable }) => rangesLackedBy(leader.log, salvageable ?? log))
+    .filter(({ source }) => takeover.isFirstLeader || source === 'disk')
+    .flatMap(({ log, salvageable }) => rangesLackedBy(takeover.log, salvageable ?? log))
   return lacked.length === 0 ? cut : mergeRanges(cut.concat(lacked))
 }
 

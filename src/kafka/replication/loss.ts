@@ -137,9 +137,10 @@ export function rangesOfDroppedEpochs(
   outageEpoch: number,
 ): readonly LostRange[] {
   if (!isUnreachedEpoch(before.epochs.at(-1)?.epoch ?? 0, { leaderEpoch: outageEpoch })) return NONE
-  const isKept = (offset: number): boolean =>
-    offset < after.logEndOffset && (epochAt(after.epochs, offset) ?? Number.POSITIVE_INFINITY) <= outageEpoch
-  return rangesOf(before).filter(({ to, epoch }) => epoch !== null && epoch > outageEpoch && isKept(to))
+  const reached = before.epochs.findLast(({ epoch }) => epoch <= outageEpoch)?.epoch
+  const reported = rangesOf(after).find(({ epoch }) => epoch === reached)
+  const ahead = rangesOf(before).filter(({ epoch }) => epoch !== null && epoch > outageEpoch)
+  return reported === undefined ? NONE : within(ahead, 0, reported.to + 1)
 }
 
 /** The number of distinct (epoch, offset) in these ranges, by interval arithmetic. */

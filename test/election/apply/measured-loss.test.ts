@@ -37,10 +37,14 @@ function later(log: SimulatedLog, written: number, deleted: number): SimulatedLo
 }
 
 describe('measured loss', () => {
-  it('counts nothing of an epoch that the leader has only dropped from its history', () => {
-    const logOf = (...epochs: [number, number][]) =>
-      replicaLog(1, { logStartOffset: 0, logEndOffset: 3, epochs, highWatermark: 3 })
-    expect(measuredLoss(evidenceBefore([logOf([0, 0], [EPOCH_BEFORE + 2, 1])]), logOf([0, 0]))).toBe(0)
+  it.each([
+    ['nothing of epochs that the leader has only dropped from its history', 5, 0],
+    ['a later epoch that it has lost beside a dropped one', 3, 2],
+    ['the end of a dropped epoch that it has lost', 2, 3],
+  ])('counts %s', (_, logEndOffset, lost) => {
+    const ahead = Array.of<[number, number]>([0, 0], [EPOCH_BEFORE + 2, 1], [EPOCH_BEFORE + 3, 3])
+    const before = evidenceBefore([replicaLog(1, { logStartOffset: 0, logEndOffset: 5, epochs: ahead })])
+    expect(measuredLoss(before, replicaLog(1, { logStartOffset: 0, logEndOffset, epochs: [[0, 0]] }))).toBe(lost)
   })
 
   it('counts what the others held and the leader did not, whatever the leader wrote or deleted since', () => {
