@@ -21,6 +21,8 @@ export interface NodeSighting {
   readonly run: { readonly id: string; readonly uptimeMs: number } | null
   /** As in `SupervisedNode`. */
   readonly hang?: string
+  /** Whether its process is suspended. This is read only if the supervisor is unknown. */
+  readonly isSuspended?: boolean
   /** What the locks of its directories show. This and `logged` are read only if the node may be starting. */
   readonly process: NodeProcess | null
   readonly logged: readonly LoggedRun[]
@@ -38,18 +40,19 @@ export interface NodeSighting {
 const TICK_MS = 10
 const NOTHING_READ = { process: null, logged: [], logAgeMs: null } as const
 
-/**
- * Adds the proof of a hang. It is sought only for a broker that the cluster counts on (`isListed`) or an old process,
- * because a starting broker can open its port before it answers.
- */
+/** Adds the proof of a hang, if the node's host gives one. `isListed` says that the cluster counts on the broker. */
 export async function withHang(
   sighting: NodeSighting,
   disks: Disks,
   node: number,
   isListed: boolean,
 ): Promise<NodeSighting> {
-  const mayHang = sighting.run !== null && !sighting.isLoading && (isListed || sighting.run.uptimeMs >= LAUNCH_MS)
-  const hang = mayHang ? await hangOnHost(disks, node).catch(nullIfUnreadable) : null
+  const { run, isLoading, isSuspended } = sighting
+  if (run === null || isStartAdvancing(sighting)) return sighting
+  if (isSuspended) return { ...sighting, hang: SUSPENDED_TEXT }
+  // A starting broker can open its port before it answers, so only a listed broker or an old process is asked.
+  const shouldAnswer = !isLoading && (isListed || run.uptimeMs >= LAUNCH_MS)
+  const hang = shouldAnswer ? await hangOnHost(disks, node).catch(nullIfUnreadable) : null
   return hang === null ? sighting : { ...sighting, hang }
 }
 
@@ -63,8 +66,8 @@ export async function sightNode(disks: Disks, node: number, isServing: boolean):
   if (state === null) {
     const { run, logAgeMs, isSuspended } = await readWithoutSupervisor(disks, node)
     const isRecent = run !== null || (logAgeMs ?? LAUNCH_MS) < LAUNCH_MS
-    const sighting = { state, marks, run, ...(isRecent ? await readProgress(disks, node) : NOTHING_READ), logAgeMs }
-    return isSuspended && !isStartAdvancing(sighting) ? { ...sighting, hang: SUSPENDED_TEXT } : sighting
+    const progress = isRecent ? await readProgress(disks, node) : NOTHING_READ
+    return { state, marks, run, ...progress, logAgeMs, isSuspended }
   }
   const run = state.phase === 'running' ? { id: state.runId ?? '', uptimeMs: state.uptimeMs ?? 0 } : null
   const isRestarted = state.phase !== 'stopped' && state.restarts !== 0
@@ -116,7 +119,7 @@ async function readProgress(
 async function readWithoutSupervisor(
   disks: Disks,
   node: number,
-): Promise<Pick<NodeSighting, 'run' | 'logAgeMs'> & { readonly isSuspended: boolean }> {
+): Promise<Required<Pick<NodeSighting, 'run' | 'logAgeMs' | 'isSuspended'>>> {
   const [{ file }, { logDirs, serverLog }] = [await disks.settingsOf(node), await disks.layoutOf(node)]
   const script = `show_jvms ${pathWord(file ?? '/')}`
   const output = String((await disks.shellOf(node).run(script, { uses: 'hosts/scripts/jvm.sh' })).output)
