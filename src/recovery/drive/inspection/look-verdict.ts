@@ -7,7 +7,7 @@ import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { showsOldRecords } from '../../../incident/origin/log-origin.js'
 import { faultHidesRecords, isRemediable, type StartFault } from '../../../incident/state/start-faults.js'
 import { replicaLogOf } from '../../../kafka/cluster/replica-log.js'
-import { isNoBrokerUp, lastLeader, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { lastLeader, partitionName } from '../../../kafka/cluster/snapshot.js'
 import { whyLogDirsMayBeWrong } from './doubt-of-place.js'
 import { type DiskExamination, type DiskExaminationRequest, mayHaveRecords } from './examine.js'
 
@@ -44,8 +44,8 @@ export async function judgeDisks(
   if (doubt !== null) return { ...undecided, doubt }
   const state = diskStateOf(assessment, examined, pending)
   // A log that Kafka would not load reads as an empty one, so no log is recorded until such faults are remedied.
-  // In a blackout the dry run precedes the remedies and needs the logs, which a damaged checkpoint does not change.
-  const ofLogs = isNoBrokerUp(assessment.reading.snapshot) ? faults.filter(({ code }) => code !== 'checkpoint') : faults
+  // A damaged checkpoint changes no log, and the dry run and the order of the starts need the logs before its remedy.
+  const ofLogs = faults.filter(({ code }) => code !== 'checkpoint')
   const mayHideLogs = logDir === null && ofLogs.some((fault) => isRemediable(fault) || faultHidesRecords(fault))
   return { state, doubt, pending, areLogsUsable: state === 'intact' && !mayHideLogs }
 }
