@@ -13,7 +13,7 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import { mayLackRecords } from '../ledger/ledger.js'
 import type { Progress, TransactionFinding } from '../state/record.js'
 
-export const STATE_TOPIC = '__transaction_state'
+const STATE_TOPIC = '__transaction_state'
 /** Batches that could not be read are tried again after this time, since each attempt can fetch megabytes. ms */
 const RETRY_MS = 60_000
 

@@ -71,7 +71,7 @@ export function recordsOf(session: ClusterSession): ClusterRecords {
 }
 
 export function clusterOf(session: ClusterSession, records: ClusterRecords): Cluster {
-  return {
+  const cluster: Cluster = {
     records,
     snapshot: async (snapshotOptions) => withMixture(session, await readSnapshot(session, snapshotOptions)),
     refresh: (previous) => refreshSnapshot(session, previous),
@@ -84,7 +84,7 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
       (await readProducersInLogs(session, replicas, durationMs)).transactionalTopics,
     unloadedCoordinators: (partitions, brokers) => askCoordinators(session, partitions, brokers),
     commitOffsets: (group, offsets, timeoutMs) => commitOffsets(session, group, offsets, timeoutMs),
-    transactions: (replicas, durationMs) => readTransactions(session, replicas, durationMs),
+    transactions: (replicas, durationMs) => readTransactions(session, cluster, replicas, durationMs),
     reassignments: async (partitions) => new Set((await pendingMoves(session, partitions)).keys()),
     pendingMoves: (partitions) => pendingMoves(session, partitions),
     capabilities: () => readCapabilities(session),
@@ -111,6 +111,7 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
     writingTarget: () => writingTarget(session),
     close: () => session.close(),
   }
+  return cluster
 }
 
 async function withMixture(session: ClusterSession, snapshot: ClusterSnapshot): Promise<ClusterSnapshot> {

@@ -21,12 +21,13 @@ export interface CoordinatorReading {
 
 /** The partitions of an internal topic that one coordinator leads, and how many the topic has. */
 export interface LedPartitions {
+  readonly leader: number
   readonly indexes: readonly number[]
   readonly total: number
 }
 
 /** An unused group id or transactional id for each of these partitions. */
-export function probeIdsOf({ indexes, total }: LedPartitions): string[] {
+export function probeIdsOf({ indexes, total }: Omit<LedPartitions, 'leader'>): string[] {
   const left = new Set(indexes.filter((index) => index >= 0 && index < total))
   const probes: string[] = []
   for (let number = 0; left.size > 0; number += 1) {
@@ -88,16 +89,16 @@ export async function readCoordinators(
       [...leaders].map(async (leader) => {
         if (leader === null) return
         const link = leader === 'notOnListener' ? null : session.connections.link(leader)
-        if (link === null) return notRead('a coordinator has no address on this listener')
+        if (leader === 'notOnListener' || link === null) return notRead('a coordinator has no address on this listener')
         try {
-          if (typeof leader === 'number' && (await session.identity(leader, link)).kind === 'wrong') {
+          if ((await session.identity(leader, link)).kind === 'wrong') {
             return notRead(`broker ${leader}: another broker answers at its address`)
           }
           // Its own connection: large answers hold up nothing else.
           const own = session.connections.apart(link)
           const reading = { link: own, timeLeft, notRead: (line: string) => notRead(`broker ${leader}: ${line}`) }
           const indexes = found.partitions.flatMap((state) => (state.leader === leader ? state.partition : []))
-          await read(reading, { indexes, total: found.partitions.length }).finally(() => own.close())
+          await read(reading, { leader, indexes, total: found.partitions.length }).finally(() => own.close())
         } catch (error) {
           if (!isUnusableAnswer(error)) throw error
           notRead(`broker ${leader}: ${errorText(error)}`)

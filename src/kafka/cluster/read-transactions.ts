@@ -6,7 +6,14 @@ import { DescribeProducers } from '../protocol/rpc/describe-producers.js'
 import { DescribeTransactions } from '../protocol/rpc/describe-transactions.js'
 import { ListTransactions } from '../protocol/rpc/list-transactions.js'
 import type { CoordinatedTransaction, OpenInLog, ProducerInLog, TransactionsRead } from './consumers.js'
-import { type CoordinatorReading, isUnusableAnswer, onceLoaded, readCoordinators } from './coordinators.js'
+import { type CoordinatorLogsCluster, readLoggedTransactions } from './coordinator-logs.js'
+import {
+  type CoordinatorReading,
+  isUnusableAnswer,
+  type LedPartitions,
+  onceLoaded,
+  readCoordinators,
+} from './coordinators.js'
 import { PARTITIONS_PER_REQUEST } from './log-reading.js'
 import { offsetFromWire } from './offset.js'
 import { PartitionMap } from './partition-map.js'
@@ -14,7 +21,7 @@ import type { ClusterSession } from './session.js'
 import { byTopicPartition, groupByTopic, type TopicPartition } from './snapshot.js'
 
 /** Kafka's states of a transaction that has not ended (TransactionState, 4.4.0). */
-export const UNFINISHED_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
+const UNFINISHED_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
 const TRANSACTIONS_PER_REQUEST = 100
 /** Most transactions that one coordinator is asked to describe. */
 const MAXIMUM_TRANSACTIONS = 2_000
@@ -34,6 +41,7 @@ export interface ReplicaOfPartition extends TopicPartition {
  */
 export async function readTransactions(
   session: ClusterSession,
+  cluster: CoordinatorLogsCluster,
   replicas: readonly ReplicaOfPartition[],
   durationMs: number,
 ): Promise<TransactionsRead> {
@@ -41,15 +49,23 @@ export async function readTransactions(
   for (const replica of replicas) wanted.set(replica, true)
   const coordinated: CoordinatedTransaction[] = []
   let mayHide = false
+  const producers = readProducersInLogs(session, replicas, durationMs)
+  const unfinishedOf = async (reading: CoordinatorReading, led: LedPartitions): Promise<CoordinatedTransaction[]> => {
+    const { versions } = await reading.link.connection(reading.timeLeft())
+    // On Kafka 2.8 partitions name their open transactions, and coordinators do not. Their logs are read if one is open.
+    if (!versions.apis.has(ListTransactions.apiKey) && (await producers).open.length > 0)
+      return unfinishedInLogs(cluster, reading, led)
+    if (!(await maySeeAll(reading))) mayHide = true
+    return unfinishedAt(reading)
+  }
   const [coordinators, logs] = await Promise.all([
-    readCoordinators(session, '__transaction_state', durationMs, async (reading) => {
-      if (!(await maySeeAll(reading))) mayHide = true
-      for (const one of await unfinishedAt(reading)) {
+    readCoordinators(session, '__transaction_state', durationMs, async (reading, led) => {
+      for (const one of await unfinishedOf(reading, led)) {
         const partitions = one.partitions.filter((partition) => wanted.get(partition) === true)
         if (partitions.length > 0) coordinated.push({ ...one, partitions })
       }
     }),
-    readProducersInLogs(session, replicas, durationMs),
+    producers,
   ])
   coordinated.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
   const hidden = mayHide
@@ -57,6 +73,16 @@ export async function readTransactions(
     : []
   const notRead = [...coordinators.notRead, ...hidden, ...logs.notRead]
   return { ...coordinators, notRead, coordinated, openInLogs: logs.open, producersInLogs: logs.producers }
+}
+
+async function unfinishedInLogs(
+  cluster: CoordinatorLogsCluster,
+  { timeLeft, notRead }: CoordinatorReading,
+  led: LedPartitions,
+): Promise<CoordinatedTransaction[]> {
+  const logged = await readLoggedTransactions(cluster, led, timeLeft())
+  if (logged === null) notRead('it cannot list its transactions, and its logs of __transaction_state were not read')
+  return (logged ?? []).filter(({ state }) => UNFINISHED_STATES.includes(state))
 }
 
 /** Whether this user may describe every transactional id. @throws TransportError */

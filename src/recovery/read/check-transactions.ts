@@ -12,15 +12,14 @@ import type { IncidentEvent } from '../../incident/state/event.js'
 import type { Progress, TransactionFinding } from '../../incident/state/record.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import {
-  type ClusterSnapshot,
-  knownLeader,
-  type PartitionState,
-  type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
+  type BatchesCluster,
+  type BatchSearch,
+  fetchableLogsOf,
+  searchBatches,
+} from '../../kafka/cluster/leader-batches.js'
+import { knownLeader, type PartitionState, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { PRODUCER_RETRY_MS } from '../../salvage/produce/retries.js'
-import { transactionsByCoordinatorLogs } from './coordinator-logs.js'
-import { type BatchesCluster, type BatchSearch, fetchableLogsOf, searchBatches } from './leader-batches.js'
 
 export type TransactionsCluster = BatchesCluster &
   Pick<Cluster, 'readPartitions' | 'transactions' | 'transactionalTopics' | 'capabilities'>
@@ -43,12 +42,12 @@ export async function checkTransactions(
   const partitions = [...due, ...deletedSinceCheck(incident.progress, snapshot)]
   if (partitions.length === 0) return []
   await untilProducersHaveRetried(incident.progress, snapshot.readAt)
-  const findings = await findingsIn(cluster, snapshot, due, durationMs)
+  const findings = await findingsIn(cluster, due, durationMs)
   return [{ type: 'transactionsChecked', partitions, findings, at: snapshot.readAt }]
 }
 
 /**
- * A transaction that its coordinator has forgotten can begin to block consumers only after the last step, because brokers
+ * A transaction that its coordinator has forgotten can begin to block consumers even after the last step, because brokers
  * before Kafka 3.6 do not ask the coordinator. Example: the only broker returns with an empty disk. A second later, a
  * producer retries a record of its old transaction, and no marker ever follows.
  */
@@ -60,7 +59,6 @@ async function untilProducersHaveRetried(progress: Progress, now: Date): Promise
 
 async function findingsIn(
   cluster: TransactionsCluster,
-  snapshot: ClusterSnapshot,
   due: readonly (PartitionState & { readonly broker: number })[],
   durationMs: number,
 ): Promise<TransactionFinding[]> {
@@ -71,7 +69,7 @@ async function findingsIn(
   const topics = await cluster.transactionalTopics(due, durationMs)
   const used = due.filter(({ topic }) => topics.get(topic) === true)
   const unanswered = due.filter(({ topic }) => !topics.has(topic)).map((state) => findingOf(state, 'unread'))
-  const open = used.length === 0 ? [] : await findUnendedTransactions(cluster, snapshot, used)
+  const open = used.length === 0 ? [] : await findUnendedTransactions(cluster, used)
   const inBatches = await Promise.all(
     [...groupBy(used, ({ broker }) => broker)].map(([broker, states]) =>
       searchLeader(cluster, broker, states, durationMs),
@@ -89,16 +87,11 @@ function findingOf(
 }
 
 /** The transactions in these partitions that their coordinators do not end. Never rejects. */
-export async function findUnendedTransactions(
+export function findUnendedTransactions(
   cluster: TransactionsCluster,
-  snapshot: ClusterSnapshot,
   partitions: readonly TopicPartition[],
 ): Promise<TransactionFinding[]> {
-  const capabilities = await cluster.capabilities().catch(() => null)
-  const transactions = capabilities?.brokers.some(({ apis }) => !apis.has('ListTransactions'))
-    ? transactionsByCoordinatorLogs(cluster, snapshot)
-    : cluster.transactions
-  return unendedTransactions({ ...cluster, transactions }, partitions).then(
+  return unendedTransactions(cluster, partitions).then(
     ({ hanging, stuck }) => [
       ...hanging.map((one) => findingOf(one, one.ends === 'no' ? 'open' : 'unread', one.startOffset)),
       ...stuck.map((one) => ({ ...findingOf(one, 'stuck'), transactionalId: one.transactionalId })),

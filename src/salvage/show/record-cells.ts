@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer'
+import type { InternalRecord } from '../../kafka/records/internal-record.js'
 import { displayWidth, headWithin } from '../../lib/text/display-width.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { count, counted, recordTimeText } from '../../lib/text/wording.js'
-import type { InternalRecord } from './internal-record.js'
 import type { ShownEntry } from './shown-record.js'
 
 /** Columns that a key, a value and a header may take before they are cut. */

@@ -1,9 +1,9 @@
 import type { KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
+import { type InternalRecord, internalRecord } from '../../kafka/records/internal-record.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { recordsOf } from '../../kafka/records/read-records.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { type ControlKind, controlKind, type TransactionOutcome } from '../reading/transactions.js'
-import { type InternalRecord, internalRecord } from './internal-record.js'
 
 /** A record with what its batch says of it. */
 export interface ShownRecord extends KafkaRecord {

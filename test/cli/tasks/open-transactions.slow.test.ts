@@ -1,52 +1,66 @@
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js'
 import { PRODUCER_RETRY_MS } from '../../../src/salvage/produce/retries.js'
 import { played } from '../played.js'
 
+const ABORT = /kafka-transactions\.sh .* abort --topic output --partition 0 --start-offset 5/
 const log = (logEndOffset: number) => ({ logDir: '/data', logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
+
+/** Broker 1 is down, and alone has the offsets 10-19 of the topic that is offline. */
+function outageOf(offlineTopic: string, more: object = {}) {
+  const offline = { leader: -1, leaderEpoch: 1, elr: [1], lastKnownElr: [1], logs: { 1: log(20), 2: log(10) } }
+  const led = { assignment: [2], leader: 2, leaderEpoch: 0, isr: [2], logs: { 2: log(5) } }
+  return played({
+    clusterId: 'SIMULATED-open',
+    brokers: [1, 2].map((id) => ({ id, logDirs: ['/data'], ...(id === 1 && { state: 'down' }) })),
+    topics: ['output', '__transaction_state'].map((name) => ({
+      name,
+      config: { 'retention.ms': '-1' },
+      partitions: [{ partition: 0, assignment: [1, 2], ...(name === offlineTopic ? offline : led) }],
+    })),
+    ...more,
+  })
+}
+
+const endingAt = (endMarker: number) => [
+  {
+    transactionalId: 'streams',
+    producerId: 7,
+    state: 'CompleteCommit',
+    partitions: [{ topic: 'output', partition: 0, start: 5, endMarker }],
+  },
+]
 
 test.for([
   ['prints the abort of a transaction whose marker is truncated, also without a replay', 15, true],
   ['does not mention a transaction whose marker survives', 8, false],
 ] as const)('recover %s', async ([, endMarker, isOpen]) => {
-  const offline = { partition: 0, assignment: [1, 2], leader: -1, leaderEpoch: 1, elr: [1], lastKnownElr: [1] }
-  const led = { partition: 0, assignment: [2], leader: 2, leaderEpoch: 0, isr: [2], logs: { 2: log(5) } }
-  const night = await played({
-    clusterId: 'SIMULATED-open',
-    brokers: [1, 2].map((id) => ({ id, logDirs: ['/data'], ...(id === 1 && { state: 'down' }) })),
-    topics: [
-      { name: 'output', partitions: [{ ...offline, logs: { 1: log(20), 2: log(10) } }] },
-      { name: '__transaction_state', partitions: [led] },
-    ],
-    transactions: [
-      {
-        transactionalId: 'streams',
-        producerId: 7,
-        state: 'CompleteCommit',
-        partitions: [{ topic: 'output', partition: 0, start: 5, endMarker }],
-      },
-    ],
-  })
+  const night = await outageOf('output', { transactions: endingAt(endMarker) })
   await night.run('declare', '--broker', '1', '--disks', 'gone')
   const { exit, stdout, stderr } = await night.run('recover', '--yes', '--accept', 'betterMissing')
   expect(exit, stdout).toBe(isOpen ? 1 : 0)
-  expect(stderr).toMatch(
-    isOpen ? /kafka-transactions\.sh .* abort --topic output --partition 0 --start-offset 5/ : /^$/,
-  )
+  expect(stderr).toMatch(isOpen ? ABORT : /^$/)
   await night.simulator.apply({ deleteTopic: 'output' })
   expect((await night.run('recover', '--yes')).exit).toBe(0)
 })
 
+test('recover prints that abort also if the replay does not finish', async () => {
+  const faults = [{ broker: 2, api: 'Produce', error: ErrorCode.INVALID_RECORD }]
+  const night = await outageOf('output', { transactions: endingAt(15), faults })
+  const image = join(night.folder, 'disk')
+  await night.simulator.writeDisk(1, '/data', image)
+  await night.run('declare', '--broker', '1', '--disks', 'readable', '--log-dir', image)
+  await night.run('recover', '--yes')
+  await night.run('recover', '--step', 'copyTarget', '--skip')
+  const { exit, stdout, stderr } = await night.run('recover', '--yes', '--accept', 'betterMissing,committedLoss')
+  expect(exit).toBe(1)
+  expect(stdout + stderr).toContain('INVALID_RECORD')
+  expect(stderr).toMatch(ABORT)
+})
+
 test('producers get their time to retry before the check, if the coordinators have lost records', async () => {
-  const offline = { partition: 0, assignment: [1, 2], leader: -1, leaderEpoch: 1, elr: [1], lastKnownElr: [1] }
-  const led = { partition: 0, assignment: [2], leader: 2, leaderEpoch: 0, isr: [2], logs: { 2: log(5) } }
-  const night = await played({
-    clusterId: 'SIMULATED-late',
-    brokers: [1, 2].map((id) => ({ id, logDirs: ['/data'], ...(id === 1 && { state: 'down' }) })),
-    topics: [
-      { name: 'output', partitions: [led] },
-      { name: '__transaction_state', partitions: [{ ...offline, logs: { 1: log(20), 2: log(10) } }] },
-    ],
-  })
+  const night = await outageOf('__transaction_state')
   const lastAt = new Map<string, number>()
   night.beforeEachRequest(async (api) => void lastAt.set(api, performance.now()))
   await night.run('declare', '--broker', '1', '--disks', 'gone')

@@ -90,17 +90,14 @@ export async function performReplay(job: StepJob<'produce'>, performer: Confirme
     await rememberSalvage(folders.salvageIndex, reading.snapshot.clusterId, folder)
   const failures = report.partitions.filter(({ failure }) => failure !== null)
   const stored = finishedReplays(plan, report)
-  const { snapshot } = reading
-  const findings = await untilStopped(findUnendedTransactions(cluster, snapshot, job.step.partitions), stop).catch(
-    () => [],
-  )
+  const findings = await untilStopped(findUnendedTransactions(cluster, job.step.partitions), stop).catch(() => [])
   const hanging = findings.filter(({ offset }) => offset !== null)
   // An open transaction can block the replay, so its abort command must not wait for the check after the last step.
   const checked = {
     type: 'transactionsChecked',
     partitions: job.step.partitions,
     findings: hanging,
-    at: snapshot.readAt,
+    at: reading.snapshot.readAt,
   } as const
   const isNews = hanging.length > 0 || job.assessment.incident.progress.transactions !== undefined
   const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))

@@ -1,12 +1,11 @@
-import { logOfLeader } from '../../incident/detectors/held-logs.js'
-import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
-import type { RecordBatch } from '../../kafka/records/batch.js'
-import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
-import { batchesIn } from '../../kafka/records/read-batches.js'
+import { TransportError } from '../protocol/transport/transport-error.js'
+import type { RecordBatch } from '../records/batch.js'
+import { MalformedBatchError } from '../records/malformed-batch-error.js'
+import { batchesIn } from '../records/read-batches.js'
+import type { Cluster } from './cluster.js'
+import { readReadingDanger } from './failed-directories.js'
+import type { ReplicaLog } from './replica-log.js'
+import type { PartitionState, TopicPartition } from './snapshot.js'
 
 export type BatchesCluster = Pick<Cluster, 'readReplicaLogs' | 'directories' | 'records'>
 
@@ -26,7 +25,7 @@ export async function fetchableLogsOf(
   if ((await readReadingDanger(cluster, broker)) !== null) return states.map((state) => ({ state, log: null }))
   const ofLeader = states.map((state) => ({ ...state, replicas: [broker] }))
   const evidences = await cluster.readReplicaLogs(ofLeader, { durationMs, history: true, placements: false })
-  return evidences.map((evidence) => ({ state: evidence.state, log: logOfLeader(evidence.state, evidence) }))
+  return evidences.map(({ state, replicas: [log] }) => ({ state, log: log?.kind === 'read' ? log : null }))
 }
 
 export interface BatchSearch {

@@ -1,5 +1,3 @@
-import type { CoordinatedTransaction } from '../../kafka/cluster/consumers.js'
-
 /** What a record of an internal topic says. Schemas: Kafka's OffsetCommitKey, OffsetCommitValue, TransactionLogKey, TransactionLogValue. */
 export type InternalRecord =
   | {
@@ -104,11 +102,18 @@ function producerAndState(fields: Fields): { producerId: number; producerEpoch: 
   return { producerId, producerEpoch, state: TRANSACTION_STATES[fields.int8()] ?? null }
 }
 
+interface LoggedTransaction {
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly state: string
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
+}
+
 /**
  * The transaction in a value of `__transaction_state`, with its partitions.
  * @throws RangeError unless the value is whole and of version 0, which is the only one before Kafka 3.5
  */
-export function loggedTransaction(value: Buffer): Omit<CoordinatedTransaction, 'transactionalId'> {
+export function loggedTransaction(value: Buffer): LoggedTransaction {
   const fields = new Fields(value)
   const version = fields.int16()
   const { state, ...producer } = producerAndState(fields)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { internalRecord } from '../../../src/salvage/show/internal-record.js'
+import { internalRecord } from '../../../src/kafka/records/internal-record.js'
 
 const int16 = (value: number) => Buffer.from([value >> 8, value & 0xff])
 const int32 = (value: number) => Buffer.from([value >> 24, value >> 16, value >> 8, value].map((byte) => byte & 0xff))

@@ -1,0 +1,46 @@
+import type { RecordBatch } from '../records/batch.js'
+import { internalRecord, loggedTransaction } from '../records/internal-record.js'
+import { recordsOf } from '../records/read-records.js'
+import type { Cluster } from './cluster.js'
+import type { CoordinatedTransaction } from './consumers.js'
+import type { LedPartitions } from './coordinators.js'
+import { type BatchesCluster, fetchableLogsOf, searchBatches } from './leader-batches.js'
+
+export type CoordinatorLogsCluster = BatchesCluster & Pick<Cluster, 'readPartitions'>
+
+const TOPIC = '__transaction_state'
+
+/**
+ * The last entry of each transactional id in a coordinator's logs. Null unless they were read whole. A coordinator logs
+ * a transaction's partition before the producer may write to it, so its logs can stand in for its answer.
+ */
+export async function readLoggedTransactions(
+  cluster: CoordinatorLogsCluster,
+  { leader, indexes }: LedPartitions,
+  durationMs: number,
+): Promise<CoordinatedTransaction[] | null> {
+  const deadline = performance.now() + durationMs
+  const lastValues = new Map<string, Buffer | null>()
+  const accept = (batch: RecordBatch): void => {
+    for (const { key, value } of recordsOf(batch)) {
+      const record = internalRecord(TOPIC, key, null)
+      if (record?.kind === 'transaction') lastValues.set(record.transactionalId, value && Buffer.from(value))
+    }
+  }
+  const { found } = await cluster.readPartitions(indexes.map((partition) => ({ topic: TOPIC, partition })))
+  const led = found.filter((state) => state.leader === leader)
+  if (led.length < indexes.length) return null
+  for (const { state, log } of await fetchableLogsOf(cluster, leader, led, durationMs)) {
+    if (log === null) return null
+    const search = { from: log.logStartOffset, end: () => log.logEndOffset, accept }
+    if (!(await searchBatches(cluster, leader, state, search, deadline))) return null
+  }
+  try {
+    return [...lastValues].flatMap(([transactionalId, value]) =>
+      value === null ? [] : { transactionalId, ...loggedTransaction(value) },
+    )
+  } catch (error) {
+    if (error instanceof RangeError) return null
+    throw error
+  }
+}
