@@ -83,6 +83,15 @@ async function elect(topics: readonly string[], leader: number): Promise<void> {
   for (const topic of topics) await kafka.untilDescribed(topic, 'the leader', ([one]) => one?.leader === leader)
 }
 
+/** After an unclean stop Kafka rebuilds the files whose absence the copies by hand are to show. */
+async function stopTarget(): Promise<void> {
+  const broker = kafka.broker(TARGET)
+  await broker.stop()
+  const unclean = broker.logDirs.filter((dir) => !existsSync(join(dir, '.kafka_cleanshutdown')))
+  const warnings = (await broker.log()).match(/.*(WARN|Exception).*/g) ?? []
+  expect(unclean, warnings.slice(-5).join('\n')).toEqual([])
+}
+
 /** Has the last leader write an aborted and a committed transaction, and two plain records. */
 async function writeLast(topic: string): Promise<void> {
   const commands = ['begin', 'write a=aborted b=aborted', 'abort', 'begin', 'write c=committed', 'commit']
@@ -123,7 +132,7 @@ beforeAll(async () => {
     for (const from of [0, 5]) await kafka.produce(topic, 0, SHARED.slice(from, from + 5), { acks: -1 })
   }
   seen.set(TARGET, await logsOf(TARGET, TOPICS))
-  await kafka.broker(TARGET).stop()
+  await stopTarget()
   kafka.broker(SOURCE).freeze()
   for (const topic of TOPICS) await kafka.untilDescribed(topic, 'one in sync', ([one]) => one?.isr.length === 1)
   for (const topic of TOPICS) await kafka.produce(topic, 0, ['orphan', 'orphan', 'orphan'])
@@ -185,6 +194,8 @@ describe('before the election', () => {
       const target = folderOf(TARGET, topic)
       rmSync(target, { recursive: true })
       cpSync(folderOf(SOURCE, topic), target, { recursive: true })
+      // A killed broker's time index is padded with zeros. Kafka takes it for full, which can fail its next shutdown.
+      writeFileSync(join(target, segmentName(0).replace('.log', '.timeindex')), '')
     }
   })
 
@@ -215,7 +226,7 @@ describe('before the election', () => {
     await expect(undoCopy(kept('undo'))).rejects.toThrow(/Broker 2 is running/)
     const preview = await checkCopy(request(['whole'], kept('preview')))
     expect(preview.partitions).toMatchObject([{ refusal: null }])
-    await kafka.broker(TARGET).stop()
+    await stopTarget()
     expect(outcomes(await undoCopy(kept('undo')))).toEqual(['restored', 'restored'])
     await leaveAsKilled('killed-before', 'undo')
     await kafka.start(TARGET, FOLLOWER)
