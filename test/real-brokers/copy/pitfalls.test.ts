@@ -167,6 +167,8 @@ describe('before the election', () => {
   it('a running source is refused', async () => {
     await expect(copyLogs(request(COPIED, kept('copy')))).rejects.toThrow(/Broker 3 is running/)
     await kafka.broker(SOURCE).kill()
+    // While the source still counts as the leader, a starting follower cuts a log without epochs to its high watermark.
+    await kafka.untilFenced(SOURCE)
     const [sourceDirs, targetDirs] = [kafka.broker(SOURCE).logDirs, kafka.broker(TARGET).logDirs]
     for (const [topic, { spoil }] of Object.entries(ALL)) {
       spoil?.({ source: folderOf(SOURCE, topic), target: folderOf(TARGET, topic), sourceDirs, targetDirs })
@@ -194,8 +196,6 @@ describe('before the election', () => {
       const target = folderOf(TARGET, topic)
       rmSync(target, { recursive: true })
       cpSync(folderOf(SOURCE, topic), target, { recursive: true })
-      // A killed broker's time index is padded with zeros. Kafka takes it for full, which can fail its next shutdown.
-      writeFileSync(join(target, segmentName(0).replace('.log', '.timeindex')), '')
     }
   })
 
