@@ -74,6 +74,12 @@ export class WrittenRecords {
     return run === undefined ? null : { run, after: runs[low - 1]?.end ?? 0 }
   }
 
+  /** Whether this log's record at the offset was sent by a client, and so is not one that the scenario describes. */
+  isProduced(log: ReplicaLog, offset: number): boolean {
+    const span = epochSpans(log).find(({ start, end }) => start <= offset && offset < end)
+    return span !== undefined && this.runAt(span.epoch, offset)?.run.produced != null
+  }
+
   /** When a record was written, ms: not before those in front of it. */
   timeOf(epoch: number, offset: number): number {
     const found = this.runAt(epoch, offset)

@@ -45,8 +45,10 @@ test.for([
   expect((await night.run('recover', '--yes')).exit).toBe(0)
 })
 
-test('recover prints that abort also if the replay does not finish', async () => {
-  const faults = [{ broker: 2, api: 'Produce', error: ErrorCode.INVALID_RECORD }]
+test.for([
+  ['writes over the offset of the marker', [], 'Replayed 10 records'],
+  ['does not finish', [{ broker: 2, api: 'Produce', error: ErrorCode.INVALID_RECORD }], 'INVALID_RECORD'],
+] as const)('recover prints that abort also if the replay %s', async ([, faults, said]) => {
   const night = await outageOf('output', { transactions: endingAt(15), faults })
   const image = join(night.folder, 'disk')
   await night.simulator.writeDisk(1, '/data', image)
@@ -55,7 +57,7 @@ test('recover prints that abort also if the replay does not finish', async () =>
   await night.run('recover', '--step', 'copyTarget', '--skip')
   const { exit, stdout, stderr } = await night.run('recover', '--yes', '--accept', 'betterMissing,committedLoss')
   expect(exit).toBe(1)
-  expect(stdout + stderr).toContain('INVALID_RECORD')
+  expect(stdout + stderr).toContain(said)
   expect(stderr).toMatch(ABORT)
 })
 

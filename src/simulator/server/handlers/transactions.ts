@@ -23,10 +23,13 @@ export const describeProducers = api({
           return { partitionIndex, errorCode, activeProducers: [] }
         }
         const { logEndOffset } = local.log
+        // A replay writes over the offsets of a truncated marker, and does not bring it back.
+        const isLost = (offset: number): boolean =>
+          offset >= logEndOffset || local.partition.written.isProduced(local.log, offset)
         const activeProducers = cluster.transactions.flatMap(({ producerId, partitions }) => {
           const here = partitions.find(({ topic, partition }) => topic === name && partition === partitionIndex)
-          if (here === undefined || here.start >= logEndOffset) return []
-          const isOpen = here.endMarker === undefined || here.endMarker >= logEndOffset
+          if (here === undefined || isLost(here.start)) return []
+          const isOpen = here.endMarker === undefined || isLost(here.endMarker)
           return [
             {
               producerId: BigInt(producerId),
