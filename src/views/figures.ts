@@ -39,7 +39,8 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
   const noAmount = isUndecided ? 'not known yet' : isDoubted ? 'unknown' : null
   const nothing = `nothing${unread.brokers.length === 0 ? '' : ' in the logs that were read'}`
   const where = truncatedIn === undefined ? '' : ` in ${counted(truncatedIn, 'partition')}`
-  const share = saved === 0 ? 'none of them' : saved === truncated ? `all ${count(saved)}` : `${count(saved)} of them`
+  const none = savedLater ? 'none yet' : 'none of them'
+  const share = saved === 0 ? none : saved === truncated ? `all ${count(saved)}` : `${count(saved)} of them`
   const doubts = [
     ...(unknown.length === 0 ? [] : [partitionsText(unknown)]),
     ...(unread.mayHoldMore ? ['unread logs'] : []),

@@ -24,6 +24,7 @@ const NOUNS: Readonly<Record<string, readonly [one: string, many: string]>> = {
   stop: ['stop', 'stops'],
   restoreQuorum: ['start of a voter', 'starts of voters'],
   copy: ['copy', 'copies'],
+  produce: ['replay', 'replays'],
 }
 
 /** What is left of a phase, or else what was done in it: the title of one step, or "2 elections, 3 starts". */
@@ -31,5 +32,6 @@ export function phaseSummary({ left, done }: PhaseSteps): string {
   const steps = (left.length > 0 ? left : done).filter(({ kind }, _, all) => kind !== 'wait' || all.length === 1)
   if (steps.length < 2) return steps[0]?.title.replace(/\.$/, '') ?? (left.length > 0 ? 'waiting' : 'nothing to do')
   const kinds = groupBy(steps, ({ kind }) => NOUNS[kind])
-  return [...kinds].map(([nouns, same]) => counted(same.length, ...(nouns ?? ['other step', 'other steps']))).join(', ')
+  const unnamed = kinds.size === 1 ? 'step' : 'other step'
+  return [...kinds].map(([nouns, same]) => counted(same.length, ...(nouns ?? [unnamed, `${unnamed}s`]))).join(', ')
 }

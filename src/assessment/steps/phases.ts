@@ -43,6 +43,11 @@ export function phasesOf({ done, steps }: RecoveryAdvice): PhaseSteps[] {
 
 const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
 
+/** Whether steps may follow that the forecast cannot show: it is cut short, or a disk is still to be declared or read. */
+export function mayNeedMoreSteps({ steps, cutShort }: RecoveryAdvice): boolean {
+  return cutShort !== undefined || steps.some(({ kind }) => INQUIRIES.includes(kind))
+}
+
 /**
  * The questions, disk inspections and remedies that can be dealt with now: those before the first hold, start of a
  * voter, or step of the restore or replay phase. Later ones depend on a forecast. The question that prepares a log copy

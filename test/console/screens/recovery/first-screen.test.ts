@@ -280,6 +280,8 @@ it('calls nothing needless or hopeless beyond the end of a forecast', async () =
   const first = { ...data.steps.assessment!, steps: data.steps.assessment!.steps.slice(0, 1) }
   const textWith = (assessment: typeof first) => shown({ ...data, steps: { ...data.steps, assessment } }, 100, 30)
   expect(textWith(first)).toContain('Restore not needed')
+  const question = data.steps.assessment!.steps.filter(({ kind }) => kind === 'declare')
+  expect(textWith({ ...first, steps: question })).toContain('Replay not known yet')
   const text = textWith({ ...first, cutShort: 'quorum' })
   expect(text).toContain('Restore not known yet')
   expect(text).not.toMatch(/not needed|no step helps/)

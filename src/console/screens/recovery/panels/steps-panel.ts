@@ -1,4 +1,4 @@
-import { type PhaseSteps, phaseOf, phasesOf } from '../../../../assessment/steps/phases.js'
+import { mayNeedMoreSteps, type PhaseSteps, phaseOf, phasesOf } from '../../../../assessment/steps/phases.js'
 import type { Step } from '../../../../assessment/steps/step.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { STEP_PHASES } from '../../../../assessment/steps/traits.js'
@@ -64,7 +64,7 @@ function phaseLine(phase: PhaseSteps, cells: number, { data: { stepRun, steps },
   }
   if (state === 'done') return [span('ok', `${glyphs.ok} ${name}`), ...bar('ok'), `done: ${phaseSummary(phase)}`]
   if (state === 'none') {
-    const need = steps.assessment?.cutShort === undefined ? 'not needed' : 'not known yet'
+    const need = steps.assessment === null || mayNeedMoreSteps(steps.assessment) ? 'not known yet' : 'not needed'
     return [span('muted', `  ${name}${' '.repeat(lineWidth(bar('ok')))}${need}`)]
   }
   return [`  ${name}`, ...bar('ok'), span(steps.isCurrent ? 'plain' : 'muted', phaseSummary(phase))]
