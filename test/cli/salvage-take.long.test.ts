@@ -167,7 +167,7 @@ describe('an election with --salvage', () => {
       const ran = await recovery(...elect, ...server)
       expect(ran.exit).toBe(1)
       expect(ran.stderr).toMatch(
-        /no room: about .* are needed, and 16 MiB have to stay free .*; [\d.]+ MiB are free: free space and save the same/,
+        /no room: about .* are needed, and [\d.]+ MiB have to stay free .*; [\d.]+ MiB are free: free space and save the same/,
       )
     })
     // Not even the lock has room.

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { copyFile, lstat, readdir, rename, stat, statfs, truncate, unlink } from 'node:fs/promises'
+import { copyFile, lstat, readdir, rename, stat, truncate, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { partitionName, sameTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { lockFolder } from '../../lib/files/folder-lock.js'
@@ -15,7 +15,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import type { MissingRecords, SalvagedFile, SalvageManifest } from '../manifest.js'
 import { MANIFEST_NAME, readManifest, writeManifest } from '../manifest-file.js'
 import { cannotBegin, folderFault, SalvageFolderError } from './folder-error.js'
-import { RESERVED_BYTES } from './room.js'
+import { roomForSave } from './room.js'
 import { writeBack } from './write-back.js'
 
 /** What of this machine saving into a folder depends on. */
@@ -105,14 +105,17 @@ export class SalvageFolder {
     }
   }
 
-  /** @param needed what is still to be written, bytes @throws SalvageFolderError where there is no room for it */
-  async checkRoom(needed: number): Promise<void> {
-    const { bavail, bsize } = await statfs(this.path)
-    const free = bavail * bsize
-    if (needed + RESERVED_BYTES <= free) return
+  /**
+   * @param needed what is still to be written, bytes; 0 if that is unknown
+   * @param written what this save has written, bytes
+   * @throws SalvageFolderError where there is no room for it
+   */
+  async checkRoom(needed: number, written: number): Promise<void> {
+    const { freeBytes, usableBytes } = await roomForSave(this.path, written)
+    if (Math.max(1, needed) <= usableBytes) return
     const wanted = needed === 0 ? '' : `about ${bytesText(needed)} are needed, and `
     throw new SalvageFolderError(
-      `${this.path}: no room: ${wanted}${bytesText(RESERVED_BYTES)} have to stay free for the journal of an election; ${bytesText(free)} are free: free space and save the same plan again (it goes on where it stopped), or name another folder`,
+      `${this.path}: no room: ${wanted}${bytesText(freeBytes - usableBytes)} have to stay free for the journal and for a broker on this disk; ${bytesText(freeBytes)} are free: free space and save the same plan again (it goes on where it stopped), or name another folder`,
     )
   }
 

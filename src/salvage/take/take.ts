@@ -97,7 +97,7 @@ export class Take {
     const toSave = this.partitions.filter(({ isSaved }) => !isSaved)
     const bytes = estimatedBytes(toSave)
     this.emit({ type: 'started', partitions: toSave.length, bytes })
-    await this.folder.checkRoom(bytes ?? 0)
+    await this.folder.checkRoom(bytes ?? 0, 0)
     await this.writeManifest()
     await this.stopOtherTopics(toSave)
     const topics = [...new Set(toSave.map(({ planned }) => planned.topic))]
@@ -252,7 +252,7 @@ export class Take {
       this.nextProgress = now + PROGRESS_EVERY_MS
       this.emit({ type: 'progress', ...this.progress })
     }
-    await this.folder.checkRoom(0)
+    await this.folder.checkRoom(0, this.progress.bytes)
     if (now >= this.nextManifest) {
       this.nextManifest = Number.POSITIVE_INFINITY
       await this.writeManifest()

@@ -3,7 +3,7 @@ import type { Assessment } from '../../../assessment/assessment.js'
 import { type IncidentStores, record } from '../../../incident/incident-stores.js'
 import type { RecoveryOptions } from '../../../incident/state/record.js'
 import { errorText } from '../../../lib/text/error-text.js'
-import { freeBytesFor } from '../../../salvage/folder/room.js'
+import { roomForSave } from '../../../salvage/folder/room.js'
 import type { DryRunPreview, Operator, OptionsReply } from '../ports/operator.js'
 import { type DrivePorts, salvageFolderOf } from '../ports/performing.js'
 
@@ -43,7 +43,7 @@ export function unknownTopicText({ reading }: Assessment, topics: readonly strin
 
 async function folderProblem(folder: string): Promise<string | null> {
   if (folder.startsWith('~')) return `No shell expands the ~ of ${folder} here. Give the whole path.`
-  return freeBytesFor(resolve(folder)).then(
+  return roomForSave(resolve(folder)).then(
     () => null,
     (error: unknown) => `Records cannot be saved in ${folder} (${errorText(error)}). Give another folder.`,
   )

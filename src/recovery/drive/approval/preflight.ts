@@ -7,8 +7,8 @@ import { salvagesOf } from '../../../incident/ledger/ledger.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { bytesText } from '../../../lib/text/bytes.js'
 import { errorText } from '../../../lib/text/error-text.js'
-import { freeBytesFor, RESERVED_BYTES } from '../../../salvage/folder/room.js'
-import type { DryRunPreview, Obstacle, Preflight, SaveRoom } from '../ports/operator.js'
+import { roomForSave } from '../../../salvage/folder/room.js'
+import type { DryRunPreview, Obstacle, Preflight } from '../ports/operator.js'
 import { type DrivePorts, salvageFolderOf, type WithOptionalCluster } from '../ports/performing.js'
 import { readBrokerObstacles } from './broker-obstacles.js'
 
@@ -19,19 +19,19 @@ const PRODUCERS_TIMEOUT_MS = 2_000
 
 /** Reads what a dry run shows beside its forecast. It writes nothing. */
 export async function readPreflight(assessment: Assessment, ports: PreflightPorts): Promise<Preflight> {
-  const [room, ofBrokers, transactional, withCommits] = await Promise.all([
+  const [{ room, obstacles }, ofBrokers, transactional, withCommits] = await Promise.all([
     readSaveRoom(assessment, ports),
     readBrokerObstacles(assessment, ports.cluster),
     readTransactionalTopics(assessment, ports),
     ports.groups?.latest(assessment) ?? assessment.incident.progress,
   ])
   const isRewindPlanned = ports.groups?.plansRewind(assessment) === true
-  return { room, obstacles: [...obstaclesOfRoom(room), ...ofBrokers], transactional, withCommits, isRewindPlanned }
+  return { room, obstacles: [...obstacles, ...ofBrokers], transactional, withCommits, isRewindPlanned }
 }
 
 /** Finds the obstacles that hold up a risky step. A missing Read is not among them, since the steps themselves wait for it. */
-export async function findObstacles(assessment: Assessment, ports: PreflightPorts): Promise<Obstacle[]> {
-  return obstaclesOfRoom(await readSaveRoom(assessment, ports))
+export async function findObstacles(assessment: Assessment, ports: PreflightPorts): Promise<readonly Obstacle[]> {
+  return (await readSaveRoom(assessment, ports)).obstacles
 }
 
 /** The topics for which a dry run warns that their replay can duplicate an application's output. */
@@ -54,29 +54,29 @@ function recordsToSave({ steps }: Assessment): RecordsToSave[] {
   return steps.flatMap(({ action }) => (action.kind === 'save' && !action.isDamaged ? action.records : []))
 }
 
-async function readSaveRoom(assessment: Assessment, ports: PreflightPorts): Promise<SaveRoom | null> {
+async function readSaveRoom(
+  assessment: Assessment,
+  ports: PreflightPorts,
+): Promise<Pick<Preflight, 'room' | 'obstacles'>> {
   const records = recordsToSave(assessment)
-  if (records.length === 0) return null
+  if (records.length === 0) return { room: null, obstacles: [] }
   const { bytesByBroker, unsizedOffsets } = sizeOfSave(assessment, records)
   const bytes = Math.ceil([...bytesByBroker.values()].reduce((sum, some) => sum + some, 0))
   const folder = salvageFolderOf(assessment, ports)
-  const free = await freeBytesFor(folder).then(
-    (freeBytes) => ({ freeBytes, problem: null }),
-    (error: unknown) => ({ freeBytes: null, problem: errorText(error) }),
-  )
-  return { folder, bytes, unsizedOffsets, ...free }
-}
-
-function obstaclesOfRoom(room: SaveRoom | null): Obstacle[] {
-  if (room === null) return []
-  const { folder, bytes, freeBytes, problem } = room
-  const needed = bytes + RESERVED_BYTES
-  if (freeBytes !== null && needed <= freeBytes) return []
-  const text =
-    freeBytes === null
-      ? `Records cannot be saved in ${folder} (${problem}). Choose another folder with recover --salvage DIR.`
-      : `The saves need about ${bytesText(needed)} in ${folder}, and only ${bytesText(freeBytes)} are free. Free some space, or choose another folder with recover --salvage DIR.`
-  return [{ code: 'noRoom', text, blocks: true }]
+  const saves = { folder, bytes, unsizedOffsets }
+  const noRoom = (text: string): Obstacle[] => [{ code: 'noRoom', text, blocks: true }]
+  try {
+    const { freeBytes, usableBytes } = await roomForSave(folder)
+    const text = `The saves need about ${bytesText(bytes)} in ${folder}, and may use only ${bytesText(usableBytes)} of the ${bytesText(freeBytes)} that are free. A broker on this disk would need the rest. Free some space, or choose another folder with recover --salvage DIR.`
+    return {
+      room: { ...saves, freeBytes, problem: null },
+      obstacles: Math.max(1, bytes) <= usableBytes ? [] : noRoom(text),
+    }
+  } catch (error) {
+    const problem = errorText(error)
+    const text = `Records cannot be saved in ${folder} (${problem}). Choose another folder with recover --salvage DIR.`
+    return { room: { ...saves, freeBytes: null, problem }, obstacles: noRoom(text) }
+  }
 }
 
 /** Asks the running replicas of each partition that has saved records, or will have. */
