@@ -182,7 +182,7 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
 /** Whether the broker may lead with a log that was not read whole, and may have lost its unflushed tail. */
 function mayLeadUnread(world: World, broker: number): boolean {
   const isUnread = (replica: Replica): boolean =>
-    replica.broker === broker && (replica.log === null || replica.isPartlyChecked) && !replica.isFlushed
+    replica.broker === broker && (replica.log === null || replica.isPartlyChecked)
   return cheapestRecoveryOf(world).partitions.some(
     (partition) => partition.replicas.some(isUnread) && leadersAfter(partition, broker).includes(broker),
   )

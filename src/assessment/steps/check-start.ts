@@ -7,7 +7,6 @@ import { isReadDenied } from '../../kafka/cluster/replica-log.js'
 import {
   hasRole,
   isNoBrokerUp,
-  lastLeader,
   type PartitionState,
   partitionName,
   type TopicPartition,
@@ -226,15 +225,11 @@ export function startBlockersOf(world: World, broker: number): Blocker[] {
  * The risk that a start truncates running replicas whose logs this user may not read, and therefore cannot save.
  *
  * Example: broker 2 runs with offsets 0-19, and denies the read. Broker 1 led last, and a power loss has left it with
- * 0-14. It leads again at its start, and broker 2 truncates 15-19. A last leader that flushed its log lacks nothing.
+ * 0-14. It leads again at its start, and broker 2 truncates 15-19. A clean stop of broker 1 does not rule that
+ * out, since the power loss may have ended an earlier run.
  */
-function deniedReadRisks(
-  { reading }: World,
-  { state, replicas }: Partition,
-  { broker, leaders }: StartEffect,
-): StartRisk[] {
+function deniedReadRisks({ reading }: World, { state }: Partition, { leaders }: StartEffect): StartRisk[] {
   if (state.leader !== null || leaders.length === 0) return []
-  if (broker === lastLeader(state) && replicaOnBroker(replicas, broker)?.isFlushed === true) return []
   const denied = reading.logs.get(partitionName(state))?.replicas.filter(isReadDenied) ?? []
   return denied.map((log) => ({ code: 'silent', holder: log.broker }))
 }

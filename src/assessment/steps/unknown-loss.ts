@@ -27,10 +27,7 @@ export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: R
     replica.fate === 'unsure' ||
     (replica.broker === last && replica.mayBeAnotherLog)
   const isWhole = (replica: Replica): boolean =>
-    replica.broker === last &&
-    !replica.isSuspect &&
-    !replica.mayBeAnotherLog &&
-    (replica.log !== null || replica.isFlushed)
+    replica.broker === last && !replica.isSuspect && !replica.mayBeAnotherLog && replica.log !== null
   const isUnknown = (replica: Replica): boolean =>
     replica === leader
       ? !isWhole(replica) &&

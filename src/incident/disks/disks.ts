@@ -140,7 +140,7 @@ function disksOf(
     isAsLastRead: whole?.by === 'stop',
     // If a directory is replaced, repaired or left out, the markers that were read no longer prove a clean stop.
     stop: handled?.stop === 'clean' && !isAsStopped ? null : (handled?.stop ?? null),
-    isFlushed: isAsStopped && (handled?.isFlushed ?? handled?.stop === 'clean'),
+    isFlushed: isAsStopped && handled?.isFlushed === true,
     failedDirs: [...failed.keys()],
     mounts,
     unreadMounts: mounts.filter((path) => handled?.read.includes(path) !== true),

@@ -27,3 +27,23 @@ test('a stop is clean only if the controllers confirm the epoch of every marker'
     expect.soft(kindOfBrokerStop(cluster, inspection, isPartial).stop, name).toBe(stop)
   }
 })
+
+test('markers that a failed start can have written after a power loss vouch for nothing', async () => {
+  const { snapshot } = (await assessed({ ...USUAL, operator: { readsControllers: true } })).reading
+  const { epoch } = snapshot.controllers!.history!.brokers.get(1)!
+  const withElr = (elr: number[] | null) => ({
+    ...snapshot,
+    partitions: snapshot.partitions.map((state) => ({ ...state, elr, isr: elr?.length ? [] : [1] })),
+  })
+  const cases = [
+    ['in ZooKeeper mode', 'zookeeper', null, markerOf(-1), {}],
+    ['before Kafka 3.7', 'zookeeper', null, { '.kafka_cleanshutdown': '' }, {}],
+    ['in a cluster without ELR', 'kraft', [], markerOf(epoch), {}],
+    ['of a broker that has left the ELR', 'kraft', [2], markerOf(epoch), {}],
+    ['of a broker that is still in the ELR', 'kraft', [1], markerOf(epoch), { stop: 'clean', isFlushed: true }],
+  ] as const
+  for (const [name, line, elr, marker, facts] of cases) {
+    const { inspection } = await judged({ line, a: marker, b: marker })
+    expect.soft(kindOfBrokerStop(withElr(elr && [...elr]), inspection, false), name).toEqual(facts)
+  }
+})
