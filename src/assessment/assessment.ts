@@ -2,7 +2,7 @@ import { logOfLeader } from '../incident/detectors/held-logs.js'
 import type { Reading } from '../incident/state/reading.js'
 import type { Incident } from '../incident/state/record.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
-import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { fromControllersText, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../lib/slices.js'
 import { adviseSteps } from './steps/advise.js'
 import { possiblyEmptiedBrokers } from './steps/check-start.js'
@@ -17,6 +17,8 @@ export interface Assessment extends RecoveryAdvice {
   readonly incident: Incident
   readonly choices: OperatorChoices
   readonly verdicts: Verdicts
+  /** The operator has asked for steps of this kind by name, which overrides an earlier skip and the age of the incident. */
+  readonly request?: { readonly kind: string; readonly at: Date } | undefined
 }
 
 /**
@@ -37,6 +39,11 @@ export function* assessing(
   // A scene of their own, so that the findings of the forecast are not kept.
   const verdicts = new Verdicts(() => lazyWorldOf(reading, incident, choices), advice.steps)
   return { ...advice, reading, incident, choices, verdicts }
+}
+
+/** False: the steps come from the controllers or from the incident state, since no broker answers. */
+export function hasBroker({ reading }: Assessment): boolean {
+  return reading.isLive && fromControllersText(reading.snapshot) === null
 }
 
 /** The logs of a partition, to be ranked or planned with. Undefined: they were not read. */

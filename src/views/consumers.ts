@@ -75,7 +75,7 @@ function groupText(
 function adviceTexts(groups: readonly AffectedGroup[], isRewindPlanned: boolean): string[] {
   const skipping = groups.filter(({ skips }) => skips > 0)
   const movable = skipping.filter(({ resetTo }) => resetTo === undefined).map(({ group }) => group)
-  const move = `keep the consumers of ${groupNames(movable)} stopped until the optional last step has moved the offsets back${isRewindPlanned ? '' : ' (recover --rewind-consumers)'}`
+  const move = `keep the consumers of ${groupNames(movable)} stopped until ${isRewindPlanned ? 'the last step' : 'recover --rewind-consumers'} has moved the offsets back`
   const reset =
     "stop a share group's consumers, and run kafka-share-groups.sh --reset-offsets with the offsets that incident show lists"
   return [...(movable.length > 0 ? [move] : []), ...(movable.length < skipping.length ? [reset] : [])]
@@ -126,7 +126,7 @@ export function skippingGroupsText({ incident: { progress }, reading }: Assessme
   const names = groups.flatMap(({ group, skips }) => (skips > 0 ? group : []))
   return names.length === 0
     ? ''
-    : `${groupNames(names)} may SKIP records (see incident show; recover --rewind-consumers moves stopped groups back)`
+    : `${groupNames(names)} may SKIP records (stop the consumers, and run recover --rewind-consumers)`
 }
 
 /** Every affected group and partition. */

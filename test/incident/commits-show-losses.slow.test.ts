@@ -35,7 +35,7 @@ test.each([0, undefined])('a commit beyond the returned log is a doubt, with lea
   const status = await statusAfterStart(31, leaderEpoch)
   expect(status).toContain('t-0 may have lost its newest records')
   expect(status).toContain('Missing: 21 offsets of t-0, which a consumer group had consumed')
-  expect(status).toContain(`all is well apart from that loss${leaderEpoch === 0 ? '' : ' and those groups'}:`)
+  expect(status).toContain('all is well apart from that loss:')
 })
 
 test('a group that no one has moved shows no second loss at the next outage, and is listed once', async () => {
@@ -45,7 +45,7 @@ test('a group that no one has moved shows no second loss at the next outage, and
     await run('declare', '--broker', '3', '--disks', 'intact')
     await run('recover', '--dry-run')
     await simulator.apply({ brokerUp: 3 })
-    await run(...RECOVER)
+    await run('recover', '--step', 'rewind', '--skip')
     const { totals, outcome } = JSON.parse((await run('incident', 'show', '--json')).stdout)
     expect(outcome).toBe(isSecond ? 'recovered' : 'lost')
     expect(unwrapped((await run('status')).stdout).match(/Missing: 21 offsets/g)).toHaveLength(1)

@@ -58,14 +58,14 @@ test('groups without leader epochs are moved back once stopped, and skip nothing
   const expected = (idle: string, restarted: string): string[] =>
     TOPICS.flatMap((topic) => [`${topic} idle ${idle} 10>5`, `${topic} restarted ${restarted} 10>5`])
   expect(rows((await run('recover', '--dry-run')).dryRun.consumers)).toEqual(expected('skips', 'skips'))
-  const recovered = await run('recover', '--yes', '--accept', STEP_RISK_CODES.join())
+  const recovered = await run('recover', '--yes', '--accept', STEP_RISK_CODES.join(), '--step', 'elect')
   expect([recovered.stopped, rows(recovered.totals.consumers)]).toEqual([null, expected('skips', 'skips')])
 
   await write(10)
   const restarted = await consume('restarted', 14)
   expect(restarted.records).toBe(10)
   vi.stubEnv('KAFKA_RECOVERY_STALL_MS', '3000')
-  const refused = await run('recover', '--yes', '--rewind-consumers')
+  const refused = await run('recover', '--yes')
   expect([refused.stopped, rows(refused.totals.consumers)]).toEqual(['failed', expected('moved', 'maySkip')])
   const cluster = await connectTo(kafka)
   onTestFinished(() => cluster.close())
@@ -77,7 +77,6 @@ test('groups without leader epochs are moved back once stopped, and skip nothing
     bin('kafka-recovery'),
     'recover',
     '--yes',
-    '--rewind-consumers',
     '--json',
     '--bootstrap-server',
     server,

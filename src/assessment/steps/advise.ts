@@ -82,11 +82,10 @@ function withSupervisorRisk({ reading: { supervisorRisk } }: World, proposed: Pr
   return { ...proposed, accept: [...(proposed.accept ?? []), supervisorRisk] }
 }
 
-/** Appends a step that no rule proposes. */
-export function withLastStep<Advice extends RecoveryAdvice>(advice: Advice, proposed: ProposedStep): Advice {
-  const { done, steps } = advice
+/** Completes a step that no rule proposes. It is ready unless it has to wait for the steps `before`. */
+export function stepAfter(done: readonly StepSummary[], before: readonly Step[], proposed: ProposedStep): Step {
   const id = freeId(proposed.action, new Set(done.map((step) => step.id)))
-  return { ...advice, steps: [...steps, stepOf(proposed, id, steps.length === 0 ? 'ready' : 'blocked')] }
+  return stepOf(proposed, id, before.length === 0 ? 'ready' : 'blocked')
 }
 
 /**

@@ -97,7 +97,7 @@ export async function consoleOn(
       ...recordPortsOf(connected),
       supervision: new SupervisionReader(connected.hosts),
       service: new ServiceReader(connected.hosts),
-      groups: new GroupFollower({ rewind: 'offered', inOutage: 'background' }),
+      groups: new GroupFollower('background'),
       ...(demo === null ? {} : DEMO_PORTS),
     },
     stepTools: { ...stepToolsFor(connected, { ...folders, salvageIndex }, demo), replayRate: options.replayRate },

@@ -59,7 +59,12 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   }
   return withOperator(context, options, async (operator) => {
     const early = options.step === undefined ? await approveEarlyHolds(context, operator, options) : null
-    const own = { groups: groupFollowerOf(options, operator), hostPatienceMs: HOST_PATIENCE_MS.performed }
+    const kind = options.step?.split('.')[0] ?? (options.rewindConsumers ? 'rewind' : undefined)
+    const own = {
+      groups: new GroupFollower(options.dryRun === true ? 'awaited' : 'background'),
+      ...(kind !== undefined && { request: { kind, at: new Date() } }),
+      hostPatienceMs: HOST_PATIENCE_MS.performed,
+    }
     const use = async (session: Session, first?: SessionRead): Promise<number> => {
       try {
         return await drive(context, session, first ?? (await session.read()), operator, options)
@@ -72,18 +77,6 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
     return early === null
       ? withSession(context, options, use, undefined, own)
       : withHeldNodes(context, operator, options, early, use, own)
-  })
-}
-
-function groupFollowerOf(
-  { rewindConsumers, step, dryRun }: RecoverOptions,
-  { takesTimeToAnswer }: Operator,
-): GroupFollower {
-  const isRequested = rewindConsumers === true || step?.split('.')[0] === 'rewind'
-  const unrequested = takesTimeToAnswer ? 'offered' : 'never'
-  return new GroupFollower({
-    rewind: isRequested ? { requestedAt: new Date() } : unrequested,
-    inOutage: dryRun === true ? 'awaited' : 'background',
   })
 }
 

@@ -1,5 +1,6 @@
 import { withStartsUnderWay } from '../../assessment/starts-under-way.js'
 import { type ClusterStatus, statusOf } from '../../assessment/status.js'
+import { hasClosingWork } from '../../assessment/steps/closing-steps.js'
 import { acknowledgeWiped, record } from '../../incident/incident-stores.js'
 import { shownOutcomes } from '../../incident/outcome/outcome.js'
 import { type SeenFailure, seenFailures } from '../../incident/state/directories.js'
@@ -48,7 +49,8 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
       const healthy = current?.status?.healthy === true
       if (watching && !context.output.closed && !(options.untilHealthy === true && healthy)) return null
       if (current !== null && !hasBroker(current.reading)) return EXIT.unreachable
-      return options.exitCode === true && !healthy ? EXIT.failed : EXIT.done
+      const isWell = healthy && !hasClosingWork(current.reading.assessment)
+      return options.exitCode === true && !isWell ? EXIT.failed : EXIT.done
     })
   })
 

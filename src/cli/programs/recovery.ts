@@ -71,7 +71,10 @@ export function guideCommands(program: Command, run: Run): void {
         ),
       )
       .addOption(
-        option('--rewind-consumers', 'move stopped consumer groups back that had committed beyond a truncation'),
+        option(
+          '--rewind-consumers',
+          'move consumer groups back even if that step was skipped, or the incident is over 12 hours old',
+        ),
       )
       .addOption(option('--step <step-id>', 'do only this step, if it is ready'))
       .addOption(option('--skip', 'with --step: skip this optional step'))

@@ -1,6 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { areLeadersServing } from '../../assessment/status.js'
-import { maySkipRecords } from '../../incident/consumers/consumer-report.js'
 import type { StepAttemptResult } from '../../recovery/drive/drive-session.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
 import { offlineIn } from '../../views/recover-text.js'
@@ -21,18 +20,13 @@ interface ExitOptions {
   readonly dryRun?: boolean
   readonly yes?: boolean
   readonly step?: string
-  readonly rewindConsumers?: boolean
 }
 
 /** The exit code of `recover`. */
 export function recoverExit(run: FinishedRun, options: ExitOptions): number {
-  const { last, turn, summary } = run
-  const isDry = options.dryRun === true
   // An election that another broker has won is failed, and no longer a step.
-  const isFailedStep = options.step !== undefined && turn === 'next' && run.hasFailedStep
-  const mayStillSkip =
-    options.rewindConsumers === true && last.steps.length === 0 && !isDry && maySkipRecords(summary.totals.consumers)
-  return isFailedStep || failsForOutcome(run, options) || mayStillSkip ? EXIT.failed : exitOfLastReading(run, options)
+  const isFailedStep = options.step !== undefined && run.turn === 'next' && run.hasFailedStep
+  return isFailedStep || failsForOutcome(run, options) ? EXIT.failed : exitOfLastReading(run, options)
 }
 
 function exitOfLastReading({ last, turn, hasBroker }: FinishedRun, options: ExitOptions): number {

@@ -1,7 +1,7 @@
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
-import { withLastStep } from '../../assessment/steps/advise.js'
 import { NO_CHOICES } from '../../assessment/steps/choices.js'
+import { withClosingSteps } from '../../assessment/steps/closing-steps.js'
 import type { Incident, Progress } from '../../incident/state/record.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
 import type { Broker } from '../../kafka/cluster/snapshot.js'
@@ -48,12 +48,10 @@ export function hasBroker({ connected, assessment }: SessionRead): boolean {
   return connected !== null && fromControllersText(assessment.reading.snapshot) === null
 }
 
-/** Assesses a reading again for a changed incident state. The rewind comes from the groups, and so stays as it was read. */
+/** Assesses a reading again for a changed incident state. */
 export function withIncident(read: SessionRead, incident: Incident): SessionRead {
-  const { reading, choices, steps } = read.assessment
-  const assessment = runAtOnce(assessing(reading, incident, choices))
-  const rewind = steps.find(({ kind }) => kind === 'rewind')
-  return { ...read, assessment: rewind === undefined ? assessment : withLastStep(assessment, rewind) }
+  const { reading, choices, request } = read.assessment
+  return { ...read, assessment: withClosingSteps({ ...runAtOnce(assessing(reading, incident, choices)), request }) }
 }
 
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */

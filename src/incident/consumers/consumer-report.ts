@@ -120,7 +120,8 @@ export function consumersField(consumers: ConsumerReport): { readonly consumers?
   return groups.length + lostCommits.length + notRead.length === 0 ? {} : { consumers }
 }
 
-/** Whether a group is known to be at risk of skipping records, or could not be read. */
-export function maySkipRecords(report: ConsumerReport | undefined): boolean {
-  return report !== undefined && (report.notRead.length > 0 || report.groups.some(({ skips }) => skips > 0))
+/** Whether a group is known to be at risk of skipping records, or the last reading of the groups has missed some. */
+export function maySkipRecords({ groupsNotRead = [] }: Progress, report: ConsumerReport | undefined): boolean {
+  if (report === undefined) return false
+  return (report.notRead.length > 0 && groupsNotRead.length > 0) || report.groups.some(({ skips }) => skips > 0)
 }

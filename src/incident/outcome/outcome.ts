@@ -1,3 +1,4 @@
+import { maySkipRecords } from '../consumers/consumer-report.js'
 import type { Reading } from '../state/reading.js'
 import type { Incident, Progress } from '../state/record.js'
 import { replaysOwedBy } from './earlier-incidents.js'
@@ -42,6 +43,8 @@ export interface Outcome {
   /** Null: steps are left, so the result is only that so far. */
   readonly finishedAt: Date | null
   readonly totals: IncidentTotals
+  /** Whether clients are still affected by something that a closing step, or their owner, has to put right. */
+  readonly needsAction: boolean
   /** Whether `recover` fails for it. A loss that cannot be repaired fails one run, and what can be repaired every run. */
   readonly failsRecover: boolean
 }
@@ -53,6 +56,7 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
   const isOverwritten = partitions.some((one) => one.overwritten || (one.maybeOverwritten && isRecent(progress, now)))
   const transactions = new Set(totals.transactions?.map(({ kind }) => kind))
   const isBlocked = transactions.has('open') || transactions.has('stuck')
+  const needsAction = isRecent(progress, now) && (isBlocked || maySkipRecords(progress, totals.consumers))
   const applies: readonly (readonly [OutcomeKind, boolean])[] = [
     ['failed', hasLoss || isOverwritten],
     ['blocked', isBlocked],
@@ -68,8 +72,8 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
     kind: applies.find(([, isTrue]) => isTrue)?.[0] ?? 'recovered',
     finishedAt: progress.finishedAt,
     totals,
-    failsRecover:
-      isOverwritten || (isBlocked && isRecent(progress, now)) || (hasLoss && progress.hasUnreportedLoss === true),
+    needsAction,
+    failsRecover: isOverwritten || needsAction || (hasLoss && progress.hasUnreportedLoss === true),
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Repair } from '../../assessment/repair/repair.js'
+import { isClosingStep } from '../../assessment/steps/closing-steps.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
@@ -136,7 +137,7 @@ export class Driver<R extends AssessedCluster> {
     }
     if (precedesDryRun(assessment) || step.kind === 'wait' || this.#run.awaited.has(step))
       return this.#attempt(step, assessed)
-    if (step.kind === 'rewind') return this.#attempt(step, assessed)
+    if (isClosingStep(step)) return this.#attempt(step, assessed)
     const ports = this.#run.stepPortsAt(assessed)
     const beyond = await this.#run.approval.exceededBy(step, assessment, ports)
     if (this.#run.approval.isGiven && beyond === null) return this.#attempt(step, assessed)

@@ -1,5 +1,5 @@
-import type { Assessment } from '../../assessment/assessment.js'
-import { allowsRewind, type RewindChoice, withRewindStep } from '../../assessment/consumers/rewind.js'
+import { type Assessment, hasBroker } from '../../assessment/assessment.js'
+import { isOffered } from '../../assessment/steps/closing-steps.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { observeGroups, partitionsToFollow } from '../../incident/consumers/observe-groups.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
@@ -8,7 +8,7 @@ import type { GroupsReading } from '../../incident/state/group-events.js'
 import type { Progress } from '../../incident/state/record.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { fromControllersText, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { type GroupsCluster, readGroups } from './read-groups.js'
 
@@ -19,11 +19,8 @@ const DRY_RUN_WAIT_MS = 500
 /** The kinds of step that bring no leader. */
 const CLOSING_STEPS: readonly Step['kind'][] = ['produce', 'restoreUnclean']
 
-interface FollowOptions {
-  readonly rewind: RewindChoice
-  /** How groups are read while partitions wait for a leader. A short command would end before a background reading. */
-  readonly inOutage: 'never' | 'background' | 'awaited'
-}
+/** How groups are read while partitions wait for a leader. A short command would end before a background reading. */
+type InOutage = 'never' | 'background' | 'awaited'
 
 /**
  * Keeps the consumer groups in the incident state up to date. While a step can still bring a leader, no assessment
@@ -34,14 +31,14 @@ export class GroupFollower {
   #arrived: GroupsReading[] = []
   #last: { readonly leaders: string; readonly atMs: number } | null = null
 
-  constructor(private readonly options: FollowOptions = { rewind: 'never', inOutage: 'never' }) {}
+  constructor(private readonly inOutage: InOutage = 'never') {}
 
-  /** Returns the assessment with what is known of the groups, and with the step that moves them back. Never rejects. */
+  /** Returns the assessment with what is known of the groups. Never rejects. */
   async follow(cluster: GroupsCluster, stores: IncidentStores, assessment: Assessment): Promise<Assessment> {
-    const { rewind, inOutage } = this.options
+    const { inOutage } = this
     const { snapshot } = assessment.reading
     const { progress } = assessment.incident
-    if (!hasBroker(assessment) || (typeof rewind === 'string' && !isRecent(progress, snapshot.readAt)))
+    if (!hasBroker(assessment) || (assessment.request?.kind !== 'rewind' && !isRecent(progress, snapshot.readAt)))
       return assessment
     const wanted = partitionsToFollow(progress).flatMap((watched) => findPartition(snapshot.partitions, watched) ?? [])
     const isAwaited = inOutage === 'awaited' || !isPressing(assessment)
@@ -50,12 +47,12 @@ export class GroupFollower {
     const readings = [...this.#arrived.splice(0), ...(fresh === null ? [] : [fresh[0]])]
     if (wanted.length === 0) return assessment
     if (!isAwaited && inOutage === 'background') this.#begin(cluster, wanted, assessment)
-    if (readings.length === 0) return withRewindStep(assessment, rewind)
+    if (readings.length === 0) return assessment
     const events = readings.map((reading) => ({ type: 'groupsRead', reading, at: snapshot.readAt }) as const)
     // A state that cannot be stored has an alarm of its own, and no move is sent without its journal entry.
     await record(stores, snapshot.clusterId, ...events).catch(() => {})
     const incident = { ...assessment.incident, progress: readings.reduce(observeGroups, progress) }
-    return withRewindStep({ ...assessment, incident }, rewind)
+    return { ...assessment, incident }
   }
 
   /** The incident's progress with the newest commits, for a dry run. Groups that are not read by then are unknown. */
@@ -70,7 +67,7 @@ export class GroupFollower {
   }
 
   plansRewind(assessment: Assessment): boolean {
-    return allowsRewind(assessment, this.options.rewind)
+    return isOffered(assessment, 'rewind')
   }
 
   #begin(cluster: GroupsCluster, wanted: readonly PartitionState[], { reading }: Assessment): void {
@@ -84,10 +81,6 @@ export class GroupFollower {
       this.#underWay = null
     })
   }
-}
-
-function hasBroker({ reading }: Assessment): boolean {
-  return reading.isLive && fromControllersText(reading.snapshot) === null
 }
 
 /** Whether a wait for the coordinators would hold up a leader or an urgent step. */

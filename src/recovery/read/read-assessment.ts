@@ -2,6 +2,7 @@ import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
 import { electionsBy } from '../../assessment/plan/election-method.js'
 import { areChoicesFromEarlierIncident, NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
+import { withClosingSteps } from '../../assessment/steps/closing-steps.js'
 import { withInspectableBrokers } from '../../assessment/steps/inspect-rules.js'
 import { nodesToHoldOrRunAsController } from '../../assessment/steps/safeguards.js'
 import type { Hosts } from '../../hosts/hosts.js'
@@ -81,8 +82,9 @@ export interface RecordPorts extends IncidentStores {
   readonly choices?: (clusterId: string) => Promise<OperatorChoices>
   /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
   readonly canInspect?: (broker: Broker) => boolean
-  /** Absent: groups are read only once no leader is awaited, and no step moves them. */
+  /** Absent: groups are read only once no leader is awaited. */
   readonly groups?: GroupFollower
+  readonly request?: Assessment['request']
   /** Absent: no host is reached. */
   readonly hosts?: Hosts
   /** Adds `foundHosts` to a reading, and remembers the addresses in it. */
@@ -190,9 +192,10 @@ export async function readAssessment(
     stored.trouble,
     (advice) => withService(cluster, ports, advice),
   )
-  const advised = await withCheckedReplicas(cluster, ports, await withStopCosts(cluster, assessed), options.durationMs)
+  const requested = { ...(await withStopCosts(cluster, assessed)), request: ports.request }
+  const advised = await withCheckedReplicas(cluster, ports, requested, options.durationMs)
   const { groups = new GroupFollower() } = ports
-  const assessment = options.skipsGroups ? advised : await groups.follow(cluster, ports, advised)
+  const assessment = withClosingSteps(options.skipsGroups ? advised : await groups.follow(cluster, ports, advised))
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
 }

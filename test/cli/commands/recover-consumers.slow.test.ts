@@ -68,55 +68,61 @@ async function offsetsOf(night: Played) {
   return Object.fromEntries(offsets.map((one) => [one.group, one.offset]))
 }
 
-test('groups beyond a truncation are named, and a script moves them only on request', async () => {
-  const night = await outage([group('plain', 180), group('java', 150, 0), group('level', 100), group('behind', 40)])
-  const named = { plain: 'skips', java: 'goesBack' }
-  expect(outcomes((await documentOf(night, 'recover', '--dry-run')).dryRun.consumers)).toEqual(named)
-  const { exit, totals } = await documentOf(night, ...YES)
-  expect([exit, outcomes(totals.consumers)]).toEqual([0, named])
-  expect(unwrapped((await night.run('incident', 'show')).stdout)).toContain(
-    'plain will SKIP up to 80 records of orders-0',
-  )
-  expect((await night.run('status')).stdout).toContain('group plain may SKIP')
-  expect(JSON.stringify((await documentOf(night, 'status')).steps)).not.toContain('rewind')
-  await expect(night.run(...REWIND, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
-  expect((await night.run('recover', '--rewind-consumers')).exit).toBe(4)
-  await night.run('recover', '--step', 'rewind', '--skip')
-  expect(night.writes).not.toContain('OffsetCommit')
+/** Elects broker 2, and leaves the groups where they are. */
+const elect = (night: Played) => night.run(...YES, '--step', 'elect')
 
+test('stopped groups beyond a truncation are moved back by default, after their offsets are stored', async () => {
+  const night = await outage([group('plain', 180), group('java', 150, 0), group('level', 100), group('behind', 40)])
+  const { dryRun } = await documentOf(night, 'recover', '--dry-run')
+  expect(outcomes(dryRun.consumers)).toEqual({ plain: 'skips', java: 'goesBack' })
+  expect(unwrapped((await night.run('recover', '--dry-run', '--all')).stdout)).toMatch(
+    /^(?!.*will SKIP).*plain is moved back in a last step/s,
+  )
   const journalled: string[] = []
   night.beforeEachRequest(async (api) => {
     if (api === 'OffsetCommit')
       journalled.push(JSON.stringify(await localStores().progress.load('SIMULATED-consumers')))
   })
-  const moved = await documentOf(night, ...REWIND)
+  const moved = await documentOf(night, ...YES)
   expect([moved.exit, outcomes(moved.totals.consumers)]).toEqual([0, { plain: 'moved', java: 'moved' }])
   expect(journalled[1]).toMatch(/"movedFrom":{"group":"plain","offset":180/)
   expect(await offsetsOf(night)).toEqual({ plain: 100, java: 100, level: 100, behind: 40 })
-  expect((await documentOf(night, ...REWIND)).performed).toEqual([])
+  expect((await documentOf(night, ...YES)).performed).toEqual([])
 })
 
-test('a dry run says that a group will skip records only if the run does not move it back', async () => {
+test('a move that is refused, not confirmed or skipped fails the run, and can be done later', async () => {
   const night = await outage([group('plain', 180)])
-  const dryRun = async (...flags: string[]) =>
-    unwrapped((await night.run('recover', '--dry-run', '--all', ...flags)).stdout)
-  expect(await dryRun()).toContain('plain will SKIP')
-  expect(await dryRun('--rewind-consumers')).toMatch(/^(?!.*will SKIP).*plain is moved back in a last step/s)
+  await elect(night)
+  expect((await documentOf(night, 'status')).steps.at(-1)).toMatchObject({ id: 'rewind', state: 'ready' })
+  await expect(night.run(...YES, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
+  expect((await night.run('recover')).exit).toBe(4)
+  await night.run('recover', '--step', 'rewind', '--skip')
+  const { exit, stdout } = await night.run(...YES)
+  expect(exit).toBe(1)
+  expect(unwrapped(stdout)).toMatch(/plain will SKIP up to 80 records of orders-0.*recover --rewind-consumers/)
+  expect(night.writes).not.toContain('OffsetCommit')
+  expect((await night.run(...REWIND)).exit).toBe(0)
+})
+
+test('a running group that checks leader epochs needs no move', async () => {
+  const night = await outage([{ ...group('java', 150, 0), active: true }])
+  expect((await night.run(...YES)).exit).toBe(0)
+  expect(night.writes).not.toContain('OffsetCommit')
 })
 
 test('a group with members is not moved, and the others are', async () => {
   const night = await outage([{ ...group('busy', 180), active: true }, group('idle', 180)])
   vi.stubEnv('KAFKA_RECOVERY_STALL_MS', '1000')
-  const { exit, stdout } = await night.run(...YES, '--rewind-consumers')
+  const { exit, stdout } = await night.run(...YES)
   expect(exit).toBe(1)
-  expect(unwrapped(stdout)).toMatch(/Stop the consumers of group busy first.*--rewind-consumers/)
+  expect(unwrapped(stdout)).toMatch(/Stop the consumers of group busy first.*recover --yes/)
   expect(night.writes.filter((api) => api === 'OffsetCommit')).toHaveLength(1)
   expect(await offsetsOf(night)).toEqual({ busy: 180, idle: 100 })
 })
 
 test.each([2, 3])('a group that someone resets before reading %i is not moved forwards', async (reading) => {
   const night = await outage([group('plain', 180)])
-  await night.run(...YES)
+  await elect(night)
   const client = await clientOf(night)
   let readings = 0
   night.beforeEachRequest(async (api) => {
@@ -127,12 +133,11 @@ test.each([2, 3])('a group that someone resets before reading %i is not moved fo
   expect(await offsetsOf(night)).toEqual({ plain: 20 })
 })
 
-test('a group that may not be read is unknown, and fails only a run that was to move it', async () => {
+test('a group that may not be read is unknown, and fails the run', async () => {
   const night = await outage([{ ...group('secret', 180), refused: true }])
   const { exit, stdout } = await night.run(...YES)
-  expect(exit).toBe(0)
+  expect(exit).toBe(1)
   expect(unwrapped(stdout)).toMatch(/unknown: .*group secret: needs Describe on the group/)
-  expect((await night.run(...REWIND)).exit).toBe(1)
 })
 
 test('groups are read when their coordinator returns, and its own truncation is stated', async () => {
@@ -140,7 +145,7 @@ test('groups are read when their coordinator returns, and its own truncation is 
   const { dryRun } = await documentOf(night, 'recover', '--dry-run')
   expect(dryRun.consumers).toMatchObject({ groups: [], notRead: [expect.stringContaining('has no leader')] })
   expect((await documentOf(night, ...YES)).totals.consumers).toMatchObject({
-    groups: [{ group: 'plain', committed: 180, truncatedTo: 100, skips: 80 }],
+    groups: [{ group: 'plain', committed: 180, truncatedTo: 100, outcome: 'moved' }],
     lostCommits: [{ partition: 0, groups: ['plain'] }],
     notRead: [],
   })
@@ -156,7 +161,7 @@ test('an election does not wait for a coordinator', async () => {
     if (api === 'ElectLeaders') release()
     if (api === 'ListGroups') await elected
   })
-  expect(outcomes((await documentOf(night, ...YES)).totals.consumers)).toEqual({ plain: 'skips' })
+  expect(outcomes((await documentOf(night, ...YES)).totals.consumers)).toEqual({ plain: 'moved' })
 }, 9_000)
 
 test('a coordinator is asked for its groups only once it has loaded them', async () => {
@@ -168,14 +173,14 @@ test('a coordinator is asked for its groups only once it has loaded them', async
 
 test('a refused move names the missing permission', async () => {
   const night = await outage([group('plain', 180)], undefined, { faults: [{ api: 'OffsetCommit', error: 30 }] })
-  const { exit, performed, totals } = await documentOf(night, ...YES, '--rewind-consumers')
+  const { exit, performed, totals } = await documentOf(night, ...YES)
   expect([exit, outcomes(totals.consumers)]).toEqual([1, { plain: 'skips' }])
   expect(performed.at(-1).notes.join()).toContain('Read on the group')
 })
 
 test('a request moves a consumer group days later, and only names a share group', async () => {
   const night = await outage([group('plain', 180), { ...group('jobs', 180), type: 'share' }])
-  await night.run(...YES)
+  await elect(night)
   const finishedAt = new Date(Date.now() - 72 * 3_600_000)
   await localStores().progress.update('SIMULATED-consumers', (progress) => ({ ...progress, finishedAt }))
   const { consumers } = (await documentOf(night, ...REWIND)).totals
@@ -185,7 +190,8 @@ test('a request moves a consumer group days later, and only names a share group'
 
 test('status does not call all well while a group will skip records', async () => {
   const night = await outage([group('plain', 180)])
-  await night.run(...YES)
+  await elect(night)
+  await night.run('recover', '--step', 'rewind', '--skip')
   const disk = join(night.folder, 'disk')
   await night.simulator.writeDisk(1, '/data/a', disk)
   await night.run('declare', '--broker', '1', '--disks', 'readable', '--log-dir', disk)
@@ -194,4 +200,7 @@ test('status does not call all well while a group will skip records', async () =
   await night.run('declare', '--broker', '1', '--disks', 'intact')
   await night.run(...YES)
   expect((await night.run('status')).stdout).toContain('all is well apart from those groups')
+  expect((await night.run('status', '--exit-code')).exit).toBe(1)
+  await night.run(...REWIND)
+  expect((await night.run('status', '--exit-code')).exit).toBe(0)
 })

@@ -1,5 +1,6 @@
 import { Approval, isRisky } from '../../../assessment/approval.js'
 import type { Assessment } from '../../../assessment/assessment.js'
+import { isClosingStep } from '../../../assessment/steps/closing-steps.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { untilStopped } from '../../../lib/deadline.js'
@@ -69,8 +70,8 @@ export class AutoApproval {
 
   /** Whether the approved dry run showed this step, and exactly its host command or its changes of files. */
   covers({ forecast, command, replay, remedy }: StepPreview): boolean {
-    // The offsets belong to applications, and their move is optional, so it is always confirmed by itself.
-    if (forecast.step.kind === 'rewind') return false
+    // No dry run can forecast what a closing step changes, so each is confirmed by itself.
+    if (isClosingStep(forecast.step)) return false
     const approval = this.#approval
     if (approval === null || approval.exceededBy(forecast) !== null) return false
     const shownRemedy = this.#remedies.get(forecast.step.id)

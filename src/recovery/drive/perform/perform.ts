@@ -1,4 +1,5 @@
 import type { Assessment } from '../../../assessment/assessment.js'
+import { isClosingStep } from '../../../assessment/steps/closing-steps.js'
 import { offsetRangesToSave } from '../../../assessment/steps/save-rules.js'
 import { isPartOfLogCopy, type Step } from '../../../assessment/steps/step.js'
 import { STEP_TRAITS } from '../../../assessment/steps/traits.js'
@@ -80,14 +81,14 @@ export function canSkipStep({ isOptional, kind }: Step): boolean {
 }
 
 /** One sentence that warns of the consequence of skipping this step. Null if there is none to warn of. */
-export function skipWarningText({ kind, action }: Step): string | null {
+export function skipWarningText({ id, kind, action }: Step): string | null {
   if (isPartOfLogCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
   if (action.kind === 'fix' && action.faults.some(canDestroyRecords))
     return 'Unless they are saved, the start can then destroy these records for good.'
   if (action.kind === 'stop' && action.cause === 'unflushed')
     return 'If both brokers were killed, the next start can then truncate acknowledged records unsaved.'
   if (kind === 'remedy' || kind === 'fix') return 'The broker may then exit, or start without some of its logs.'
-  if (kind === 'rewind') return 'These groups can then skip records. recover --rewind-consumers still moves them later.'
+  if (isClosingStep({ kind })) return `recover fails while this step is needed. recover --step ${id} does it later.`
   if (kind === 'save') return 'Skipping gives these records up: a later step may truncate them unsaved.'
   return kind === 'produce' ? 'Consumers miss these records until they are replayed.' : null
 }

@@ -1,5 +1,6 @@
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { areLeadersServing } from '../../../../assessment/status.js'
+import { hasClosingWork } from '../../../../assessment/steps/closing-steps.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { worstOutageText } from '../../../../assessment/steps/stop-outage.js'
 import { type FailureKind, isFailure, type OutcomeKind, shownOutcomes } from '../../../../incident/outcome/outcome.js'
@@ -149,7 +150,12 @@ function turnOf(data: ConsoleData): Span[] {
     const kind = endedAs(data)
     return kind === null
       ? []
-      : [isFailure(kind) || !areLeadersServing(assessment.reading) ? TURNS.failed : TURNS.finished, ' ']
+      : [
+          isFailure(kind) || hasClosingWork(assessment) || !areLeadersServing(assessment.reading)
+            ? TURNS.failed
+            : TURNS.finished,
+          ' ',
+        ]
   }
   if (stepRun?.state === 'failed') return [TURNS.failed, ' ']
   return [next !== undefined && endsByItself(next) ? TURNS.cluster : TURNS.you, ' ']
@@ -177,7 +183,11 @@ function endingOf(data: ConsoleData, isOnline: boolean): Omit<Explained, 'texts'
   if (!isOnline) return { heading: 'No step can help', tone: 'warning' }
   const kind = endedAs(data)
   if (kind === null) return { heading: 'Nothing to recover', tone: 'ok' }
-  return isFailure(kind) ? { heading: FAILURES[kind], tone: 'offline' } : { heading: 'Recovered', tone: 'ok' }
+  if (isFailure(kind)) return { heading: FAILURES[kind], tone: 'offline' }
+  const { assessment } = data.steps
+  return assessment !== null && hasClosingWork(assessment)
+    ? { heading: 'Online, but work is left', tone: 'offline' }
+    : { heading: 'Recovered', tone: 'ok' }
 }
 
 function underWay({ title, step, text, lines }: StepRun, data: ConsoleData): Explained {
