@@ -1,3 +1,6 @@
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { pipeline } from 'node:stream'
 import { afterAll, onTestFinished, test, vi } from 'vitest'
 import { findDeployment } from '../../src/hosts/supervisors/docker/deployment.js'
 import { projectOf, serviceOf } from './deployments/compose.js'
@@ -12,6 +15,15 @@ test('an only broker without a published port is recovered from a crash loop by 
   onTestFinished(() => void vi.unstubAllEnvs())
   await project.create()
   const { tunnel, containers } = await findDeployment('shop', {}, async () => null)
-  const entrance = await tunnel!({ host: containers[0]!, port: 19092 })!
-  await expectOnlyBrokerRecovered(project, 'unpublished', entrance.port)
+  const route = tunnel!({ host: containers[0]!, port: 19092 })!
+  // The test's own clients need a port.
+  const server = createServer((client) =>
+    route.connect(AbortSignal.timeout(60_000)).then(
+      (broker) => pipeline(client, broker, client, () => {}),
+      () => client.destroy(),
+    ),
+  ).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  await expectOnlyBrokerRecovered(project, 'unpublished', (server.address() as AddressInfo).port)
 })

@@ -65,7 +65,7 @@ export function withConnection(command: Command): Command {
     .addOption(
       option(
         '--kubernetes <namespace[/name]>',
-        'find the brokers with kubectl, forward their ports, and read, stop and start their pods',
+        'find the brokers with kubectl, connect to them, and read, stop and start their pods',
       ).conflicts(['systemd', 'docker']),
     )
     .addOption(option('--kube-context <context>', 'use this context of kubectl (default: the current one)'))

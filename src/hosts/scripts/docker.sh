@@ -21,20 +21,6 @@ show_container_logs() {
   if twin_log=$(docker logs --tail 5000 "$twin" 2>&1); then printf '%s\n' "$twin_log"; fi
 }
 
-# Connects its input and output to a port, until either side closes. It runs in a node's container. Kafka's own start
-# scripts need bash, and an image without it is usually made of BusyBox.
-relay_to_port() {
-  local host="$1" port="$2"
-  command -v bash >/dev/null || exec nc "$host" "$port"
-  # shellcheck disable=SC2016 # The inner shell expands the arguments.
-  exec bash -c 'exec 3<>"/dev/tcp/$1/$2" || exit
-    cat <&0 >&3 &
-    cat <&3 &
-    wait -n
-    kill $(jobs -p)
-    wait' bash "$host" "$port"
-}
-
 # Waits for receive_settings, and then becomes Kafka. It is the first process of a twin.
 run_twin() {
   # shellcheck disable=SC2034 # The variables are one line, which spells a newline as "$nl".

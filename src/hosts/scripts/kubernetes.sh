@@ -1,14 +1,6 @@
 # shellcheck shell=dash
 # Runs as "sh -c" for supervisors/kubernetes/. Its arguments are one of these functions, and that function's arguments.
 
-# Becomes a command that is stopped when the input ends, as it does when the program is killed. It runs on the
-# operator's machine, as the leader of a process group.
-run_until_input_ends() {
-  exec 3<&0
-  { read -r _ <&3; kill -TERM "-$$"; } >/dev/null 2>&1 &
-  exec "$@" </dev/null 3<&-
-}
-
 # Prints the ends of a container's previous and present logs. Between two starts, both are the same log. The arguments
 # are the command "kubectl logs", and it runs on the operator's machine.
 show_pod_logs() {

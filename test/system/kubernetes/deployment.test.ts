@@ -108,7 +108,7 @@ it('says why the only pod is down, although nothing can be read', async () => {
   expect((await recovery('status', '--kubernetes', namespace.name)).stderr).toContain('It ran out of memory')
 })
 
-it.each(['pods', 'pods/portforward'])('check names each missing permission, also without %s', async (missing) => {
+it.each(['pods', 'pods/exec'])('check names each missing permission, also without %s', async (missing) => {
   const namespace = await testNamespace()
   await namespace.create(...apache(namespace.name, { set: { replicas: 1 } }))
   await logIn(
@@ -119,7 +119,7 @@ it.each(['pods', 'pods/portforward'])('check names each missing permission, also
   expect(exit).not.toBe(0)
   expect(stderr).toMatch(new RegExp(`(list|create) ${missing}[,"]`))
   expect(stderr).toContain('list events')
-  expect(stderr).not.toContain('pods/exec')
+  expect(stderr).not.toContain('pods/log')
 })
 
 it('refuses wrong options in one line', async () => {

@@ -18,9 +18,9 @@ import type { Container } from './container.js'
 import { brokersOf, publishes } from './endpoints.js'
 import { missingVolumeOf } from './node.js'
 import { logCommandOf, OWN_LABEL, removeLeftovers } from './own-containers.js'
-import { tunnelThroughEngine } from './relays.js'
 import { supervisedState } from './state.js'
 import { dockerSupervisor } from './supervisor.js'
+import { tunnelThroughEngine } from './tunnel.js'
 
 const OPTION = '--docker '
 

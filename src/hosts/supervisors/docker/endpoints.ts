@@ -43,7 +43,7 @@ function publishedBroker(
       }
 }
 
-/** The address that relays.ts leads to. */
+/** The address that tunnel.ts leads to. */
 function relayedBroker({ id, container, values }: DockerNode, protocol: string): FoundBroker {
   const offers = brokerListenersIn(values).map((offer) => ({ ...offer, protocol: protocolOf(offer.listener, values) }))
   const fitting = offers.find((offer) => offer.protocol === protocol)

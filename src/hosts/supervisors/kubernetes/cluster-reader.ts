@@ -1,6 +1,6 @@
 import { batched } from '../../../lib/batched.js'
 import { HostError, nullIfUnreadable } from '../../files.js'
-import { Forwards } from './forwards.js'
+import { Relays } from '../relays.js'
 import type { Scope } from './kubectl.js'
 import { membersNamed } from './members.js'
 import { type ObjectEvent, readEvents, readObjects } from './namespace.js'
@@ -13,7 +13,7 @@ const RECENT_MS = 2_000
 
 /** Follows the nodes of one cluster from pod to pod. */
 export class ClusterReader {
-  readonly forwards: Forwards
+  readonly relays = new Relays()
   /** Those of the last reading. They only explain a state, so they are empty if they cannot be read. */
   events: readonly ObjectEvent[] = []
   readonly #nodes: Map<number, KubernetesNode>
@@ -27,7 +27,6 @@ export class ClusterReader {
     private readonly settings: PodSettingsReader,
   ) {
     this.#nodes = new Map(nodes.map((node) => [node.id, node]))
-    this.forwards = new Forwards(scope)
   }
 
   get ids(): number[] {
@@ -74,9 +73,9 @@ export class ClusterReader {
         ? (renamed ?? { ...known, pod: null, owner: null, objects })
         : nodes.find(({ name }) => name === known.name)
       if (node?.id !== id) continue
-      // A forward to a pod that was replaced would only notice that at its next connection.
+      // A spare relay to a pod that was replaced would only notice that at its next connection.
       if (known.pod !== null && node.pod?.metadata.uid !== known.pod.metadata.uid && !containerStatusOf(node)?.ready)
-        this.forwards.stop(known.name)
+        this.relays.stop(known.name)
       now.set(id, node)
       this.#nodes.set(id, node)
     }

@@ -83,9 +83,7 @@ async function deploymentIn(
     unnamed: unnamed.map((pod) => unnamedNodeOf(scope, pod, settings)),
     warnings: nodes.flatMap((node) => noClaimText(node) ?? []),
     network: `${context ?? ''}/${namespace}`,
-    ...routesTo([...nodes, ...unnamed], scope, (pod, port) =>
-      cluster.forwards.to((pod.id === undefined ? pod : cluster.last(pod.id)).name, port),
-    ),
+    ...routesTo([...nodes, ...unnamed], scope, cluster.relays, (id) => cluster.last(id)),
     supervisor: kubernetesSupervisor(cluster, given, strimziRiskOf([...nodes, ...unnamed])),
     checkPermissions: () => checkPermissions(scope, isStrimzi),
   }

@@ -1,5 +1,7 @@
 import { HostError } from '../../files.js'
 import { scriptSource } from '../../script-source.js'
+import type { Argv } from '../../supervisor.js'
+import { kubectlArgv, type Scope } from './kubectl.js'
 import type { Member } from './node.js'
 import type { ContainerStatus, Pod } from './objects.js'
 import { containerStatusOf, lastTerminationOf } from './state.js'
@@ -107,6 +109,11 @@ export function shellContainerOf(member: Member): string | undefined {
     ({ state }) => state?.running,
   )
   return (running.find(({ purpose }) => purpose !== 'helper') ?? running[0])?.name
+}
+
+/** The prefix that runs a command, with its input, in a running container of the pod. */
+export function execIn(scope: Scope, member: Member): Argv {
+  return kubectlArgv(scope, 'exec', '-i', member.name, '-c', shellContainerOf(member) ?? member.container.name, '--')
 }
 
 /** The last controller or loader of the present hold, whether or not it still runs. */

@@ -30,12 +30,11 @@ export const PERMISSIONS: readonly Permission[] = [
   { resource: 'configmaps', verbs: ['get'], purpose: 'to read the settings', access: 'read' },
   { resource: 'events', verbs: ['list'], purpose: 'to see failed probes and mounts', access: 'read' },
   { resource: 'pods/log', verbs: ['get'], purpose: 'to see why a start failed', access: 'read' },
-  { resource: 'pods/portforward', verbs: ['create'], purpose: 'to connect to Kafka', access: 'read' },
   {
     resource: 'pods/exec',
     verbs: ['get', 'create'],
     verbOfHold: 'create',
-    purpose: 'to read the disks',
+    purpose: 'to connect to Kafka and read the disks',
     access: 'read',
   },
   { resource: 'pods', verbs: ['patch'], purpose: 'to hold and start a node', access: 'write' },

@@ -13,23 +13,29 @@ import {
   parseListener,
   protocolOf,
 } from '../../listeners.js'
+import type { Relays } from '../relays.js'
 import { chartLoginText } from './chart-login.js'
-import { isHeld } from './held-pod.js'
-import { KubectlError, type Scope } from './kubectl.js'
-import { type Described, dnsNameOf, type KubernetesNode } from './node.js'
+import { execIn, isHeld } from './held-pod.js'
+import { failureOf, type Scope } from './kubectl.js'
+import { type Described, dnsNameOf, type KubernetesNode, type Member } from './node.js'
 import { isKnown } from './variables.js'
+
+/** An admission policy forbids the command, or the image has no shell. Neither has a code. */
+const REFUSED_EXEC = /denied the request|executable file.* not found/
 
 /** A pod's address and its login do not depend on its node id, so both are tested before a hold shows that id. */
 type RoutedPod = Described & Partial<Pick<KubernetesNode, 'id'>>
 
 /**
- * Reaches the nodes through forwarded ports. A node keeps its address inside Kubernetes, and only the socket goes to
- * loopback. So certificates and Kerberos principals are checked against that name, and no local port is ever stored.
+ * Reaches the nodes through relays in their pods. A node keeps its address inside Kubernetes, so certificates and Kerberos
+ * principals are checked against that name.
+ * @param latest the node as it was last read, since its pod and its running container can change
  */
 export function routesTo(
   nodes: readonly RoutedPod[],
   scope: Scope,
-  forward: (node: RoutedPod, port: number) => Promise<BrokerAddress>,
+  relays: Relays,
+  latest: (id: number) => Member,
 ): Routes {
   const { namespace } = scope
   const brokers = nodes.filter(({ values }) => hasBrokerRole(values))
@@ -40,11 +46,22 @@ export function routesTo(
     tunnel(address) {
       const node = nodes.find((one) => isOwnName(one, namespace, address.host))
       if (node === undefined) return null
-      return forward(node, address.port).catch((error: unknown) => {
-        if (!(error instanceof KubectlError)) throw error
-        // A refusal by Kubernetes must not pass for a broker that is down.
-        const failure = ['Forbidden', 'Unauthorized'].includes(error.reason ?? '') ? 'authentication' : 'connection'
-        throw new TunnelError(failure, `${endpointText(address)}: ${error.message}`, false)
+      const member = node.id === undefined ? node : latest(node.id)
+      return relays.to({
+        name: member.name,
+        exec: execIn(scope, member),
+        inside: { host: 'localhost', port: address.port },
+        failureOf(output, lacksTools) {
+          const { message, reason } = failureOf('exec', output)
+          // A refusal by Kubernetes must not pass for a broker that is down.
+          const isRefused =
+            lacksTools || ['Forbidden', 'Unauthorized'].includes(reason ?? '') || REFUSED_EXEC.test(output)
+          return new TunnelError(
+            isRefused ? 'authentication' : 'connection',
+            `${endpointText(address)}: ${message}`,
+            false,
+          )
+        },
       })
     },
   }
@@ -66,7 +83,7 @@ function routeOf(node: RoutedPod, namespace: string, { port }: Listener, announc
   return { endpoint, isAdvertised: isOwn && announced?.port === port }
 }
 
-/** A forwarded connection arrives at the pod's loopback address. */
+/** A relay connects to the pod's loopback address. */
 function isForwardable(listener: Listener): boolean {
   return listener.port > 0 && isLoopback(boundHostOf(listener) ?? 'localhost')
 }

@@ -9,7 +9,15 @@ import { filledSettings } from '../../prefix.js'
 import type { Argv, NodeAddress, Supervisor } from '../../supervisor.js'
 import { planChange } from './changes.js'
 import type { ClusterReader } from './cluster-reader.js'
-import { isHeld, isHoldInEffect, lastOwnRunOf, liveContainersOf, shellContainerOf, undoneError } from './held-pod.js'
+import {
+  execIn,
+  isHeld,
+  isHoldInEffect,
+  lastOwnRunOf,
+  liveContainersOf,
+  shellContainerOf,
+  undoneError,
+} from './held-pod.js'
 import { withOwnChanges } from './held-state.js'
 import { ANSWER_MS, kubectlArgv, type Scope } from './kubectl.js'
 import type { KubernetesNode, Member } from './node.js'
@@ -31,12 +39,11 @@ export function kubernetesSupervisor(
     const own = filledSettings({ hostPrefix: [], ...given }, address)
     if (given.hostPrefix !== undefined && !has(address.broker)) return own
     const node = cluster.last(address.broker)
-    const { name, container } = node
     return {
       ...(own.serverLog === undefined && { serverLogCommand: logCommandOf(scope, node) }),
       ...own,
       ...(given.hostPrefix === undefined && {
-        hostPrefix: kubectlArgv(scope, 'exec', '-i', name, '-c', shellContainerOf(node) ?? container.name, '--'),
+        hostPrefix: execIn(scope, node),
       }),
     }
   }
@@ -90,7 +97,7 @@ export function kubernetesSupervisor(
       const node = await cluster.readAgain(broker)
       if (!isHoldInEffect(node) || liveContainersOf(node, ['loader']).length > 0) throw undoneError(node)
     },
-    close: () => cluster.forwards.stop(),
+    close: () => cluster.relays.stop(),
   }
 }
 

@@ -1,4 +1,4 @@
-import { DeadlineError, untilStopped, withDeadline } from '../../../lib/deadline.js'
+import { DeadlineError, withDeadline } from '../../../lib/deadline.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { ApiVersions } from '../rpc/api-versions.js'
 import { MalformedMessageError } from '../schema/bytes.js'
@@ -82,8 +82,8 @@ export class BrokerConnection {
         timeoutMs,
         () => `${where} did not complete ${step} within ${Math.ceil(timeoutMs)} ms`,
         async () => {
-          const entrance = settings.tunnel?.(address)
-          if (entrance) connection.entrance = await untilStopped(entrance, connection.ended)
+          const route = settings.tunnel?.(address)
+          if (route) connection.tunnelled = await route.connect(connection.ended)
           await connection.connect()
           broker.#hasAnswered = settings.tls !== null
           broker.#versions = await askVersions((version, body) =>

@@ -1,4 +1,4 @@
-import { connect as connectTcp, isIP } from 'node:net'
+import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { type ConnectionOptions, checkServerIdentity, connect as connectTls } from 'node:tls'
 import KafkaJsConnection from 'kafkajs/src/network/connection.js'
 import { ageFromNow } from '../../../lib/clock.js'
@@ -30,8 +30,8 @@ const SILENT_LOGGER = {
 export class GuardedConnection extends KafkaJsConnection {
   readonly #frames = new FrameSplitter()
   #login: { readonly at: unknown; readonly ageMs: () => number } | null = null
-  /** Where the socket goes, if a tunnel leads to the broker. */
-  entrance: BrokerAddress | null = null
+  /** The open socket, if a tunnel leads to the broker. */
+  tunnelled: Socket | null = null
   bytesReceived = 0
   closedReason: Error | null = null
   readonly #end = new AbortController()
@@ -96,11 +96,13 @@ export function guardedConnection(
     sasl: settings.sasl === null ? null : kafkaJsLogin(settings.sasl, address.certificateName ?? address.host),
     logger: SILENT_LOGGER,
     socketFactory: ({ onConnect }) => {
-      const { host, port } = connection.entrance ?? address
+      const { host, port } = address
+      const plain = connection.tunnelled ?? undefined
       const socket =
         settings.tls === null
-          ? connectTcp({ host, port, noDelay: true }, onConnect)
-          : connectTls({ ...expectedName(address), ...settings.tls, host, port }, onConnect)
+          ? (plain ?? connectTcp({ host, port, noDelay: true }, onConnect))
+          : connectTls({ ...expectedName(address), ...settings.tls, host, port, socket: plain }, onConnect)
+      if (socket === plain) queueMicrotask(onConnect)
       socket.setNoDelay(true)
       // Before kafkajs hears of it: it keeps the code to itself, and that shows what was wrong with a certificate.
       socket.once('error', (error) => connection.abort(error))

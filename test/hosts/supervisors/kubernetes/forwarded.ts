@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 
-/** Makes `kubectl port-forward` report these local ports or errors, by pod. Returns a function that lists its calls. */
+/** Makes the relays of `kubectl exec` lead to these local ports or errors, by pod. Returns a function that lists its calls. */
 export function forwarded(answers: Record<string, number | string>): () => { pid: number; line: string }[] {
   const folder = mkdtempSync(join(tmpdir(), 'forwards-'))
   for (const [name, answer] of Object.entries({ calls: '', ...answers })) writeFileSync(join(folder, name), `${answer}`)

@@ -5,9 +5,8 @@ import { pipeline } from 'node:stream'
 import { createServer } from 'node:tls'
 import { execa } from 'execa'
 import { expect, it, onTestFinished } from 'vitest'
-import { Forwards } from '../../../../src/hosts/supervisors/kubernetes/forwards.js'
 import { routesTo } from '../../../../src/hosts/supervisors/kubernetes/routes.js'
-import { scriptCall } from '../../../../src/hosts/supervisors/kubernetes/script.js'
+import { Relays } from '../../../../src/hosts/supervisors/relays.js'
 import { connectCluster } from '../../../../src/kafka/cluster/connect.js'
 import { sessionOptions } from '../../../../src/kafka/cluster/session-options.js'
 import { resolveConnection } from '../../../../src/kafka/config/resolve-connection.js'
@@ -20,24 +19,15 @@ import { forwarded } from './forwarded.js'
 const { path } = ownFolder()
 const simulate = simulators()
 const HOST = podHost('shop', 'kafka', 'kafka-0')
-const PATIENCE = { timeout: 20_000 }
 
 async function settingsFor(settings: Record<string, string> = {}, login = '') {
-  const forwards = new Forwards({ context: 'prod', namespace: 'shop' })
-  onTestFinished(() => forwards.stop())
+  const relays = new Relays()
+  onTestFinished(() => relays.stop())
   const node = { ...described(apache('shop', { settings }))[0]!, id: 0 }
-  const routes = routesTo([node], { context: 'prod', namespace: 'shop' }, (_, port) => forwards.to(node.name, port))
+  const routes = routesTo([node], { context: 'prod', namespace: 'shop' }, relays, () => node)
   writeFileSync(path('login'), login)
   return (await resolveConnection({ ...routes, commandConfigFile: path('login'), brokerEndpoints: [], readOnly: true }))
     .settings
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    return !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ')
-  } catch {
-    return false
-  }
 }
 
 it.each([
@@ -63,12 +53,14 @@ it.each([
 })
 
 it.each([
-  ['unable to forward port because pod is not running. Current status=Pending', true],
+  ['unable to upgrade connection: container not found ("kafka")', true],
+  ['admission webhook "no-exec" denied the request', false],
+  ['OCI runtime exec failed: exec: "sh": executable file not found in $PATH', false],
   ['error upgrading connection: pods "kafka-0" is forbidden: User "a" cannot create resource', false],
 ])('after "%s", the broker counts as down: %s', async (message, isDown) => {
   forwarded({ 'kafka-0': `error: ${message}` })
   await expect(connectCluster(sessionOptions(await settingsFor()))).rejects.toMatchObject({
-    attempts: [{ isDown, reason: `${HOST}:9092: kubectl port-forward failed: ${message}` }],
+    attempts: [{ isDown, reason: `${HOST}:9092: kubectl exec failed: ${message}` }],
   })
 })
 
@@ -85,7 +77,7 @@ it.each([
   const container = { env, volumeMounts: [{ name: 'sasl', mountPath: '/secrets' }] }
   const pod = { volumes: [{ name: 'sasl', projected: { sources: [{ secret: { name: 'users' } }] } }] }
   const node = { ...described(apache('shop', { settings, container, pod }))[0]!, id: 0 }
-  const routes = routesTo([node], { context: 'prod', namespace: 'shop' }, () => Promise.reject(new Error('unused')))
+  const routes = routesTo([node], { context: 'prod', namespace: 'shop' }, new Relays(), () => node)
   const options = { ...routes, brokerEndpoints: [], readOnly: true }
   const [, command = ''] =
     /of user1 is in Secret users.*file: (.*)/.exec(await resolveConnection(options).then(String, String)) ?? []
@@ -114,23 +106,8 @@ it('asks only controllers that need no login, and forwards to no namesake in ano
   expect((await settingsFor({ 'listener.security.protocol.map': 'CONTROLLER:SSL' })).controllers).toBeUndefined()
 })
 
-it('shares one forward on loopback, and renews it once it has exited', async () => {
+it("runs the relay in Kafka's container, in the context that was found", async () => {
   const calls = forwarded({ 'kafka-0': 1 })
-  const { tunnel } = await settingsFor()
-  const open = () => tunnel!({ host: HOST, port: 9092 })!.then(() => calls().map(({ line }) => line))
-  await open()
-  expect(await open()).toEqual(['--context prod -n shop port-forward --address 127.0.0.1 pod/kafka-0 :9092'])
-  process.kill(calls()[0]!.pid)
-  await expect.poll(open, PATIENCE).toHaveLength(2)
-})
-
-it('stops a forward when the program is killed', async () => {
-  const calls = forwarded({ 'kafka-0': 1 })
-  const [, ...args] = scriptCall('run_until_input_ends', 'kubectl', 'port-forward', 'pod/kafka-0')
-  const program = execa('node', ['-e', `child_process.spawn('sh', ${JSON.stringify(args)}, { detached: true })`], {
-    reject: false,
-  })
-  await expect.poll(() => calls().map(({ pid }) => isAlive(pid)), PATIENCE).toEqual([true])
-  program.kill('SIGKILL')
-  await expect.poll(() => isAlive(calls()[0]!.pid), PATIENCE).toBe(false)
+  await (await settingsFor()).tunnel!({ host: HOST, port: 9092 })!.prepare()
+  expect(calls().map(({ line }) => line)).toEqual(['--context prod -n shop exec -i kafka-0 -c kafka'])
 })
