@@ -12,6 +12,7 @@ import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
 import { clusterFileName, readIfThere, replaceFile } from '../lib/files/cluster-file.js'
 import { makeFolder } from '../lib/files/make-folder.js'
 import { InputFileError } from '../lib/input-file-error.js'
+import { isoTime } from '../lib/iso-time.js'
 import { firstIssue } from '../lib/schema-issue.js'
 import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import { errorText } from '../lib/text/error-text.js'
@@ -81,7 +82,7 @@ const place = { topic: z.string(), partition: z.int().min(0).max(2_147_483_647) 
 const contents = z.object({
   draftVersion: z.literal(1),
   clusterId: z.string().min(1),
-  savedAt: z.iso.datetime(),
+  savedAt: isoTime,
   takenOut: z.array(z.object(place)),
   accepted: z.array(z.object({ ...place, codes: z.array(z.enum(ACCEPTABLE_CODES)).min(1) })),
   plan: z.unknown(),

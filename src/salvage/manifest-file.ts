@@ -6,6 +6,7 @@ import { partitionName } from '../kafka/cluster/snapshot.js'
 import { isTopicName } from '../kafka/cluster/topic-name.js'
 import { replaceFile } from '../lib/files/cluster-file.js'
 import { readRegularFile } from '../lib/files/input-file.js'
+import { isoTime } from '../lib/iso-time.js'
 import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import type { SalvagedFile, SalvageManifest } from './manifest.js'
 
@@ -48,7 +49,7 @@ const manifest = z.strictObject({
   format: z.literal(1, 'is another format: use the version of this program that took the salvage'),
   clusterId: z.string().min(1),
   planId: z.string().nullable(),
-  takenAt: z.iso.datetime(),
+  takenAt: isoTime,
   version: z.string(),
   files: z.array(file),
   missing: z.array(z.strictObject({ ...replica, reason: z.string() })),

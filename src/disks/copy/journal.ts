@@ -5,6 +5,7 @@ import { byTopicPartition, partitionName, type TopicPartition } from '../../kafk
 import { isTopicName } from '../../kafka/cluster/topic-name.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { isoTime } from '../../lib/iso-time.js'
 import { readJournal, writeJournal } from '../sealed-file.js'
 
 export const HEADER_NAME = 'copy.json'
@@ -25,7 +26,7 @@ const header = z.strictObject({
     .string()
     .regex(/^[0-9a-f]+$/, 'is not in hexadecimal digits')
     .optional(),
-  startedAt: z.iso.datetime(),
+  startedAt: isoTime,
   source: brokerDirs,
   target: brokerDirs,
 })
@@ -62,7 +63,7 @@ const entry = z.strictObject({
   keptIn: path.optional(),
   /** While `copying` or `undoing`, either log may be in place. */
   state: z.enum(['copying', 'copied', 'undoing', 'undone']),
-  changedAt: z.iso.datetime(),
+  changedAt: isoTime,
   /** Whether `dir` had its clean-shutdown marker before the copy. */
   wasCleanShutdown: z.boolean(),
   displaced: log,

@@ -14,6 +14,7 @@ import { markTotalLoss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
 import { sharedText } from '../../kafka/replication/shared-parts.js'
+import { isoTime } from '../../lib/iso-time.js'
 import { firstIssue } from '../../lib/schema-issue.js'
 import { brokerLists } from '../../lib/shared-lists.js'
 import { type JsonDocument, pathText } from '../../lib/strict-json.js'
@@ -30,7 +31,6 @@ const epoch = z.int().min(0).max(2_147_483_647)
 const brokers = z.array(id).transform((ids) => brokerLists.of(ids))
 const text = z.string().transform(sharedText)
 const verdict = z.enum(['ready', 'waiting', 'undecided', 'held']).exactOptional()
-const when = z.iso.datetime()
 
 const logFields = z.object({
   logStartOffset: offset.nullable(),
@@ -98,7 +98,7 @@ const evidence = z.object({
     .exactOptional(),
   seemsUnwritten: z.literal(true).exactOptional(),
   standing: z.object({ emptied: brokers, leastHarmful: brokers }).exactOptional(),
-  readAt: when,
+  readAt: isoTime,
 })
 
 const lost = z.object({
@@ -159,7 +159,7 @@ const skipped = z.object({
 const plan = z.object({
   planId: z.string().min(1),
   clusterId: z.string().min(1),
-  createdAt: when,
+  createdAt: isoTime,
   method: z.enum(['designated', 'reorder']),
   strategy: z.enum(['rank', 'longest-log']),
   placement: z

@@ -3,6 +3,7 @@ import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { isoTime } from '../../lib/iso-time.js'
 import { firstIssue } from '../../lib/schema-issue.js'
 import { isJsonObject, type JsonDocument, pathText, readStrictJson } from '../../lib/strict-json.js'
 import type { LeaderLog, RecoveryReport } from '../apply/outcome.js'
@@ -88,7 +89,7 @@ export const reportFromJson = z.object({
       z.object({
         phase: z.enum(['read logs', 'journal', 're-order', 'elect', 'verify', 'restore']),
         batch: whole,
-        at: z.iso.datetime().transform((at) => new Date(at)),
+        at: isoTime.transform((at) => new Date(at)),
       }),
     )
     .exactOptional(),

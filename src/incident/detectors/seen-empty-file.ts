@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { nodeClusterStore, type StoredFormat, storedAt } from '../../lib/files/node-cluster-store.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { isoTime } from '../../lib/iso-time.js'
 import { readStrictJson } from '../../lib/strict-json.js'
 import { DECLARATION_LIFECYCLE, type Declaration, DISK_STATES } from './declarations.js'
 import type { RememberedFacts } from './remembered.js'
@@ -9,7 +10,7 @@ import { hasNothingToRemember, NOTHING_REMEMBERED, type RememberedFactsStore } f
 /** Files of the first releases have no format number and count as format 1. */
 const SEEN_EMPTY_FORMAT = 1
 
-const date = z.iso.datetime().transform((at) => new Date(at))
+const date = isoTime.transform((at) => new Date(at))
 const unsure = z.literal(true).exactOptional()
 const held = z.array(z.object({ broker: z.number(), logEndOffset: z.number() })).default([])
 const seen = {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { isoTime } from '../../lib/iso-time.js'
 import { isJsonObject, readStrictJson } from '../../lib/strict-json.js'
 
 const KIND = 'kafka-recovery incident'
@@ -10,7 +11,7 @@ const part = z.record(z.string(), z.unknown())
 /** The parts are the stored files as they are. Each has its own format number and its own reader. */
 const contents = z.object({
   clusterId: z.string(),
-  exportedAt: z.iso.datetime(),
+  exportedAt: isoTime,
   by: z.object({ user: z.string().nullable(), host: z.string(), version: z.string() }),
   seenEmpty: part,
   placements: part,

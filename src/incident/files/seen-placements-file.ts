@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { ClusterStore } from '../../lib/files/cluster-store.js'
 import { nodeClusterStore, type Stored, type StoredFormat } from '../../lib/files/node-cluster-store.js'
+import { isoTime } from '../../lib/iso-time.js'
 import { runAtOnce, runInSlices, sharedSlices } from '../../lib/slices.js'
 import { NOTHING_SEEN, type SeenCluster, type SeenDirectory, type SeenReplica } from '../state/seen-placements.js'
 
@@ -17,7 +18,7 @@ const replicas = z.array(
     partitions: z.array(z.tuple([z.int().min(0), number, number])),
   }),
 )
-const at = z.iso.datetime()
+const at = isoTime
 const contents = z.object({
   placementsVersion: z.literal(PLACEMENTS_FORMAT),
   clusterId: z.string(),

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { clusterFileName, readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
+import { isoTime } from '../../lib/iso-time.js'
 
 /** A profile's command that was run for a repair. */
 export interface RunRecord {
@@ -35,7 +36,7 @@ const line = z.object({
   broker: z.int(),
   path: z.string(),
   step: z.string(),
-  startedAt: z.iso.datetime(),
+  startedAt: isoTime,
   durationMs: z.number().min(0).nullable(),
   end,
   argv: z.array(z.string()),

@@ -14,6 +14,7 @@ import { makeFolder } from '../../lib/files/make-folder.js'
 import { writeNewFile } from '../../lib/files/new-file.js'
 import { packageVersion } from '../../lib/files/package-version.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { isoTime } from '../../lib/iso-time.js'
 import { firstIssue } from '../../lib/schema-issue.js'
 import { pathText } from '../../lib/strict-json.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -85,7 +86,7 @@ const run = reportFromJson.extend({
   // The first release wrote neither `requests` nor `stands`; `restore` does not find the orders that it left.
   requests: reportFromJson.shape.requests.nullable().default(null),
   ordersLeft: z.array(reportFromJson.shape.ordersLeft.element.extend({ stands: z.boolean().default(false) })),
-  endedAt: z.iso.datetime(),
+  endedAt: isoTime,
   by: z.object({ user: z.string().nullable(), host: z.string(), version: z.string() }).nullable().default(null),
   clusterName: z.string().nullable().default(null),
   salvage: salvageFromJson.nullable().default(null),

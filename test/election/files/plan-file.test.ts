@@ -162,6 +162,15 @@ describe('a plan file', () => {
     )
   })
 
+  test('whose times have a zone offset names the same moments', async () => {
+    const inZone = (utc: string) => new Date(Date.parse(utc) + 7_200_000).toISOString().replace('Z', '+02:00')
+    for (const written of fc.sample(plan, { numRuns: 10, seed: 7 })) {
+      const rewritten = planFileText(written).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, inZone)
+      expect(rewritten).toContain('+02:00')
+      expect(await parseElectFile(Buffer.from(rewritten), 'plan.json')).toEqual({ kind: 'plan', plan: written })
+    }
+  })
+
   test('that is long enough for the compiled schemas is read back too, and its faults are named', async () => {
     const many = <Entry extends { topic: string; partition: number }>(entry: fc.Arbitrary<Entry>, seed: number) =>
       fc.sample(entry, { numRuns: 250, seed }).sort(byTopicPartition)
