@@ -43,7 +43,7 @@ export function asControllerOnly(text: string, { values }: NodeSettings, metadat
   const lines = text.split(/(?<=\n|\r(?!\n))/)
   for (let isLeft = true; isLeft; ) {
     // The parser lists only the last entry of a repeated key, so this repeats until none is left.
-    const { entries } = readJavaProperties(Buffer.from(lines.join('')), 'server.properties')
+    const { entries } = readJavaProperties(lines.join(''), 'server.properties')
     const found = ROLE_KEYS.flatMap((key) => entries.get(key) ?? [])
     for (const { line, lastLine } of found) {
       for (let at = line - 1; at < Math.min(lastLine, lines.length); at += 1) lines[at] = `${ROLES_MARK}${lines[at]}`

@@ -221,7 +221,7 @@ export async function configIn(files: Files, file: string): Promise<Pick<NodeSet
 
 /** The settings in the text of a properties file. @param file names it in messages */
 export function valuesIn(text: string, file: string): NodeSettings['values'] {
-  return new Map([...readJavaProperties(Buffer.from(text), file).entries].map(([key, { value }]) => [key, value]))
+  return new Map([...readJavaProperties(text, file).entries].map(([key, { value }]) => [key, value]))
 }
 
 /** The entries of a list of listeners that are the controller's, or those that are not. */

@@ -10,7 +10,7 @@ import { withOwnRoles } from '../../src/hosts/layout.js'
 import { readJavaProperties } from '../../src/kafka/config/java-properties.js'
 
 const valuesOf = (text: string) =>
-  new Map([...readJavaProperties(Buffer.from(text), 'test').entries].map(([key, { value }]) => [key, value]))
+  new Map([...readJavaProperties(text, 'test').entries].map(([key, { value }]) => [key, value]))
 
 const OWN = [
   'process.roles=broker,controller',

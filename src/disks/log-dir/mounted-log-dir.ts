@@ -261,9 +261,9 @@ async function readCheckpoints(
 /** Reads a properties file with Java's escapes, as in `cluster.id=abc\=\=`. The map is empty if the file is damaged. */
 async function propertiesIn(files: Files, path: string): Promise<ReadonlyMap<string, string>> {
   const read = await readEnd(files, path).catch((error: unknown) => Promise.reject(unreadable(path, errorCode(error))))
-  const bytes = Buffer.from(String(read ?? ''))
+  const text = read?.toString('latin1') ?? ''
   try {
-    const entries = [...readJavaProperties(bytes, path).entries].map(([key, { value }]) => [key, value.trim()] as const)
+    const entries = [...readJavaProperties(text, path).entries].map(([key, { value }]) => [key, value.trim()] as const)
     return new Map(entries.filter(([, value]) => value.length > 0 && value.length <= MAX_ID_LENGTH))
   } catch {
     return new Map()

@@ -191,7 +191,8 @@ function fromFile(locate: (path: string) => string): Lookup {
   return (path, key, warn) => {
     if (path === '') throw new ProviderFailure('the placeholder has to name a file and a key (provider:FILE:KEY)')
     const located = locate(path)
-    const content = readJavaProperties(readBytes(located, path), path, 'UTF-8')
+    // Unlike a command config, Kafka reads this file as UTF-8 (measured on 4.4.0).
+    const content = readJavaProperties(readBytes(located, path).toString('utf8'), path)
     for (const warning of content.warnings) warn(warning)
     const value = content.entries.get(key)?.value
     if (value === undefined) throw new ProviderFailure(`${printable(path)} has no key ${printable(key)}`)

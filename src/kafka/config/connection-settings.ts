@@ -82,7 +82,8 @@ export async function readCommandConfig(
   } catch (error) {
     throw new ConfigError(`${printable(file)} ${fileFailure(error)} (${option})`)
   }
-  const whole = readJavaProperties(bytes, file)
+  // Kafka's tools read the file as ISO-8859-1, so a password means the same to both.
+  const whole = readJavaProperties(bytes.toString('latin1'), file)
   const content = serversGiven ? without(whole, SERVER_LISTS) : whole
   const resolved = resolvePlaceholders(content, file, environment)
   const properties = new ClientProperties(file, resolved)
@@ -140,7 +141,7 @@ function checkKnown(properties: ClientProperties): string[] {
     if (config === null) {
       const foreign = librdkafkaName(key)
       if (foreign !== null) noteForeignName(properties, key, foreign)
-      else if (/^(?:ssl|sasl|security)\./.test(key)) {
+      else if (/^\W*(?:ssl|sasl|security)\./.test(key)) {
         properties.warn(key, 'is not a setting of Kafka clients (4.4); they ignore it, and so does this program')
       } else ignored.push(printable(key))
       continue

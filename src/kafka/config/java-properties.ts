@@ -19,28 +19,19 @@ export interface JavaProperties {
 }
 
 /**
- * Reads a .properties file as java.util.Properties does (measured against Java 17, see test/kafka/config/fixtures). Two things
- * are not Java's: a UTF-8 byte order mark is taken away (Java would make it part of the first key), and the file is UTF-8
- * (Kafka's tools read command configs as ISO-8859-1, so a raw non-ASCII character gets a warning).
+ * Reads the text of a .properties file as java.util.Properties does (measured against Java 17, see test/kafka/config/fixtures).
  *
  * Written here because `properties-file` 5.0.7 differs from Java where a line holds nothing but a backslash (Java then
  * starts again: a comment after it is a comment), and because its error on a malformed \u escape quotes the value.
  *
  * @param file name for messages
- * @param readByKafkaAs how Kafka itself reads this kind of file: command configs as ISO-8859-1, the files of a
- *   FileConfigProvider as UTF-8 (measured on 4.4.0); where that differs from here there is a warning
- * @throws ConfigError if the bytes are not UTF-8, or a \u escape is malformed; never quotes a value
+ * @throws ConfigError if a \u escape is malformed; never quotes a value
  */
-export function readJavaProperties(
-  bytes: Uint8Array,
-  file: string,
-  readByKafkaAs: 'ISO-8859-1' | 'UTF-8' = 'ISO-8859-1',
-): JavaProperties {
+export function readJavaProperties(content: string, file: string): JavaProperties {
   const name = printable(file)
   const entries = new Map<string, PropertyEntry>()
   const warnings: string[] = []
   const problems: string[] = []
-  const content = decodeUtf8(bytes, file)
   for (const { text, line, lastLine } of logicalLines(content, name, warnings)) {
     const { rawKey, rawValue } = splitAtSeparator(text)
     const key = unescaped(rawKey)
@@ -58,13 +49,6 @@ export function readJavaProperties(
     entries.set(key, { key, value, line, lastLine })
   }
   if (problems.length > 0) throw new ConfigError(problems)
-  const firstNonAscii = readByKafkaAs === 'UTF-8' ? -1 : content.search(/^[^#!\n\r]*[\u0080-\uffff]/m)
-  if (firstNonAscii !== -1) {
-    const line = content.slice(0, firstNonAscii).split(/\r\n|\r|\n/).length
-    warnings.push(
-      `${name}:${line}: characters beyond ASCII are read as UTF-8 here, but as ISO-8859-1 by Kafka's own tools: \\uXXXX means the same to both`,
-    )
-  }
   return { entries, warnings }
 }
 
@@ -75,21 +59,6 @@ export function javaTrim(value: string): string {
   while (start < end && value.charCodeAt(start) <= 0x20) start++
   while (end > start && value.charCodeAt(end - 1) <= 0x20) end--
   return value.slice(start, end)
-}
-
-function decodeUtf8(bytes: Uint8Array, file: string): string {
-  const utf16 = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff)
-  // Without a mark UTF-16 text is full of zero bytes, which no properties file has a use for.
-  if (utf16 || bytes.subarray(0, 1024).includes(0)) {
-    throw new ConfigError(`${printable(file)}: not UTF-8 (it looks like UTF-16): save the file as UTF-8`)
-  }
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    throw new ConfigError(
-      `${printable(file)}: not UTF-8: save the file as UTF-8, or write characters beyond ASCII as \\uXXXX`,
-    )
-  }
 }
 
 interface LogicalLine {

@@ -12,11 +12,10 @@ const DIRECTORY = ['config.providers=dir', `config.providers.dir.class=${PACKAGE
 const ENV = ['config.providers=env', `config.providers.env.class=${PACKAGE}.EnvVarConfigProvider`]
 
 function resolved(lines: readonly string[], workingDirectory = '/', env: Record<string, string> = {}) {
-  const { entries, problems, warnings } = resolvePlaceholders(
-    readJavaProperties(Buffer.from(lines.join('\n')), 'f'),
-    'f',
-    { env, workingDirectory },
-  )
+  const { entries, problems, warnings } = resolvePlaceholders(readJavaProperties(lines.join('\n'), 'f'), 'f', {
+    env,
+    workingDirectory,
+  })
   return { value: entries.get('client.id')?.value, problems, warnings }
 }
 

@@ -14,7 +14,7 @@ const measured = JSON.parse(
   readFileSync(new URL('./fixtures/java-properties-17.json', import.meta.url), 'utf8'),
 ) as Measured[]
 
-const read = (text: string) => readJavaProperties(Buffer.from(text), 'client.properties')
+const read = (text: string) => readJavaProperties(text, 'client.properties')
 const values = (text: string) => Object.fromEntries([...read(text).entries].map(([key, { value }]) => [key, value]))
 
 describe('properties files', () => {
@@ -56,21 +56,6 @@ describe('properties files', () => {
   test('warn of a backslash that blanks keep from continuing its line, and not of an escaped one', () => {
     expect(read('a=1\nb=2\\ \n').warnings).toEqual([expect.stringMatching(/^client\.properties:2: the backslash /)])
     expect(read('b=2\\\\ \n# c\\ \n').warnings).toEqual([])
-  })
-
-  test('warn of raw characters that Kafka itself reads as ISO-8859-1', () => {
-    expect(read('# café\na=1\nb=café\n').warnings).toEqual([
-      expect.stringMatching(/^client\.properties:3: .*ISO-8859-1/),
-    ])
-    expect(readJavaProperties(Buffer.from('b=café'), 'f', 'UTF-8').warnings).toEqual([])
-  })
-
-  test.each([
-    ['UTF-16 with a mark', Buffer.from('\ufeffa=b', 'utf16le')],
-    ['UTF-16 without one', Buffer.from('a=b', 'utf16le')],
-    ['ISO-8859-1', Buffer.from('a=caf\u00e9', 'latin1')],
-  ])('that are %s: not UTF-8', (_name, bytes) => {
-    expect(() => readJavaProperties(bytes, 'f')).toThrow(/^f: not UTF-8/)
   })
 
   test('with a malformed escape: the line is named, the value is not', () => {

@@ -45,9 +45,15 @@ const OUTCOMES: Record<string, () => Promise<void>> = {
     ])
   },
   bom: async () => {
-    const { settings, ignored } = await connect('bom')
-    expect(settings).toMatchObject({ clientId: 'x', security: { protocol: 'PLAINTEXT' } })
-    expect(ignored).toEqual([])
+    // Java makes the mark a part of the first key.
+    const { settings, warnings } = await connect('bom')
+    expect(settings.clientId).toBe('x')
+    expect(warnings).toEqual([expect.stringMatching(/:1: ï»¿security\.protocol: is not a setting of Kafka clients/)])
+  },
+  latin1: async () => {
+    const connection = await connect('latin1')
+    expect(login(connection)).toEqual({ mechanism: 'PLAIN', username: 'ops', password: 's3crét' })
+    expect(connection.warnings.join()).not.toContain('latin1.properties:')
   },
   'space-separated-and-empty': async () => {
     // These two certificates are not real.
@@ -82,9 +88,6 @@ const OUTCOMES: Record<string, () => Promise<void>> = {
   secret: async () => {
     // No client config, but read as one it says nothing.
     expect((await connect('secret')).ignored).toEqual(['password'])
-  },
-  utf16: async () => {
-    expect(await problemsOf(connect('utf16'))).toEqual([expect.stringMatching(/utf16\.properties: not UTF-8/)])
   },
   'unquoted-at-in-jaas': async () => {
     const [problem, ...others] = await problemsOf(connect('unquoted-at-in-jaas'))

@@ -188,7 +188,7 @@ const FILES: readonly {
     good: Buffer.from(
       'security.protocol=SASL_SSL\nsasl.jaas.config=a.b.PlainLoginModule required username="u" \\\n  password="p\\u0041";\n',
     ),
-    read: (bytes) => readJavaProperties(bytes, 'client.properties'),
+    read: (bytes) => readJavaProperties(bytes.toString('latin1'), 'client.properties'),
     refusals: [ConfigError],
   },
   {
