@@ -1,17 +1,18 @@
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import type { BrokerState, ClusterSnapshot, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { isUnanswered } from './emptied-or-unwritten.js'
 
 /** Fewer empty logs than this are no sign of a lost disk: their topics may never have been written to. */
 const MIN_EMPTY_LOGS = 5
 
 interface LogsOfBroker {
   readonly empty: TopicPartition[]
-  records: boolean
+  mayHaveRecords: boolean
 }
 
 /**
  * Finds the running brokers that seem to have started without their data, most often because a volume is not mounted.
- * Every log that was read on such a broker is empty, and at least five of them belong to offline partitions that have
+ * Such a broker has reported all its logs as empty, and at least five of them belong to offline partitions that have
  * had a leader change (a leader epoch above 0). A broker in the ISR of an online partition may have records there, so
  * it is left out.
  * @param partitions all partitions of the cluster
@@ -24,16 +25,17 @@ export function brokersWithOnlyEmptyLogs(
   const logs = new Map<number, LogsOfBroker>()
   for (const { state, replicas } of offline) {
     for (const log of replicas) {
-      if (log.kind !== 'read' || brokers.get(log.broker) !== 'up') continue
-      const read = logs.get(log.broker) ?? { empty: [], records: false }
+      if (brokers.get(log.broker) !== 'up') continue
+      const read = logs.get(log.broker) ?? { empty: [], mayHaveRecords: false }
       logs.set(log.broker, read)
-      if (log.logEndOffset > 0) read.records = true
+      if (log.kind !== 'read') read.mayHaveRecords ||= isUnanswered(log)
+      else if (log.logEndOffset > 0) read.mayHaveRecords = true
       else if (state.leaderEpoch > 0) read.empty.push({ topic: state.topic, partition: state.partition })
     }
   }
   return new Map(
     [...logs]
-      .filter(([, { empty, records }]) => !records && empty.length >= MIN_EMPTY_LOGS)
+      .filter(([, { empty, mayHaveRecords }]) => !mayHaveRecords && empty.length >= MIN_EMPTY_LOGS)
       .filter(([broker]) => !partitions.some(({ leader, isr }) => leader !== null && isr.includes(broker)))
       .sort(([a], [b]) => a - b)
       .map(([broker, { empty }]) => [broker, empty]),

@@ -1,3 +1,4 @@
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { byTopicPartition, type ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
@@ -9,9 +10,13 @@ import { isInSyncForOtherPartition } from './led-to-read.js'
 import { type BrokerSeenEmpty, isSurelyEmptied, seenEmptyLogLookup } from './seen-empty.js'
 
 /**
- * Selects the elections that are predicted as harmful but may be harmless: the start of a missing broker would elect an
- * empty log, but the partition may never have had a record. An election that needs no start (`wokenBy` is empty) is
- * never selected. Its winner must have lost its disk, or Kafka would have elected that broker as soon as it was up.
+ * Selects the elections that are predicted as harmful but may be harmless: an empty log would be elected, but the
+ * partition may never have had a record.
+ *
+ * A winner that needs no start (`wokenBy` is empty) has most probably lost its disk, or Kafka would have elected it as
+ * soon as it was up. That does not follow if its other elections are outstanding too, with logs that have old records
+ * or were not read. Example: broker 2 has just registered, and the metadata does not yet show it as the leader of the
+ * unwritten idle-0 and of orders-0. It answers NOT_LEADER_OR_FOLLOWER for orders-0.
  */
 export function electionsOfMaybeUnwrittenLogs(
   elections: readonly PredictedElection[],
@@ -19,21 +24,27 @@ export function electionsOfMaybeUnwrittenLogs(
   snapshot: Pick<ClusterSnapshot, 'partitions' | 'internalTopics'>,
   seen: readonly BrokerSeenEmpty[],
 ): PredictedElection[] {
-  const empty = elections.filter(
-    ({ harmful, unwritten, wokenBy }) => harmful && unwritten !== null && wokenBy.length > 0,
-  )
+  const empty = elections.filter(({ harmful, unwritten }) => harmful && unwritten !== null)
   if (empty.length === 0) return []
   const brokers = new Set(empty.flatMap(({ unwritten }) => unwritten?.broker ?? []))
   const records = [...brokers]
     .filter((broker) => isInSyncForOtherPartition(broker, snapshot, new Map()))
     .map((broker) => ({ broker, logDir: null }))
   const looksEmptied = buildEmptiedLogPredicate(records, offline, seen, looksLikeNewCluster(snapshot, offline))
+  const winners = new PartitionMap<number>()
+  for (const election of elections)
+    if (election.wokenBy.length === 0 && election.effect.kind === 'leads') winners.set(election, election.effect.broker)
+  const logsOfWinners = offline.map((evidence) => ({
+    ...evidence,
+    replicas: evidence.replicas.filter(({ broker }) => broker === winners.get(evidence.state)),
+  }))
+  const looksPassedOver = buildEmptiedLogPredicate([], logsOfWinners, seen, false)
   const logSeen = seenEmptyLogLookup(seen)
   return empty.filter(
-    (election) =>
-      election.unwritten !== null &&
-      !isSurelyEmptied(logSeen(election.unwritten.broker, election)) &&
-      !looksEmptied(election.unwritten, true),
+    ({ unwritten, wokenBy, ...partition }) =>
+      unwritten !== null &&
+      !isSurelyEmptied(logSeen(unwritten.broker, partition)) &&
+      !(wokenBy.length === 0 ? looksPassedOver : looksEmptied)(unwritten, true),
   )
 }
 

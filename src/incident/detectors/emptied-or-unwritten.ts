@@ -1,4 +1,4 @@
-import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { isAway, type PartitionEvidence, type ReplicaLog, type ReplicaRead } from '../../kafka/cluster/replica-log.js'
 import { hasRecordsBeforeEpoch } from './held-logs.js'
 import { type BrokerSeenEmpty, isSurelyEmptied } from './seen-empty.js'
 
@@ -22,7 +22,8 @@ export type EmptiedLogPredicate = (log: ReplicaLog, isInOutage: boolean) => bool
  * So the log counts as emptied only with evidence that its disk has changed:
  * - Another log in its directory was certainly emptied (`seen`).
  * - There is an outage, and the disk holds no record although the cluster is not new (`nothingWritten`). Kafka elects
- *   an emptied log only after all in-sync replicas have failed, so a blank disk alone is no evidence.
+ *   an emptied log only after all in-sync replicas have failed, so a blank disk alone is no evidence. Nor is a disk
+ *   known to be blank while its broker has failed to report one of its logs.
  *
  * Example: broker 1 leads orders-0 with an empty log, and /d1 holds no other records. If brokers 2 and 3 are down, the
  * test returns true. If only broker 3 is down, as in every rolling restart, it returns false, unless another partition
@@ -45,9 +46,9 @@ export function buildEmptiedLogPredicate(
   for (const { state, replicas } of offline) {
     isAnyOffline = true
     for (const log of replicas) {
-      if (log.kind !== 'read' || !hasRecordsBeforeEpoch(state.leaderEpoch, log)) continue
+      if (!(log.kind === 'read' ? hasRecordsBeforeEpoch(state.leaderEpoch, log) : isUnanswered(log))) continue
       brokers.add(log.broker)
-      directories.add(`${log.broker} ${log.logDir}`)
+      directories.add(`${log.broker} ${log.kind === 'read' ? log.logDir : null}`)
     }
   }
   return ({ broker, logDir }, isInOutage) => {
@@ -57,4 +58,9 @@ export function buildEmptiedLogPredicate(
     if (logDir === null) return !brokers.has(broker)
     return !directories.has(`${broker} ${logDir}`) && !directories.has(`${broker} null`)
   }
+}
+
+/** Whether a broker that should serve this log has not reported it. Any of its directories may then have records. */
+export function isUnanswered(replica: ReplicaRead): boolean {
+  return replica.kind === 'notRead' && !isAway(replica.cause)
 }

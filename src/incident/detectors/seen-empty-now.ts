@@ -326,10 +326,8 @@ function sightings(
     for (const partition of partitions) {
       const evidence = evidenceOf(partition)
       const log = logReadFromBroker(broker, evidence)
-      // If the broker does not lead yet, only an empty log is remembered. An unread log counts as empty unless the
-      // alarm is `shorterLogMayLead`.
-      const isEmpty = log === null ? code !== 'shorterLogMayLead' : isEmptyLog(log)
-      if (code !== 'emptyLogLeads' && !isEmpty) continue
+      // If the broker does not lead yet, only a log that it has reported as empty is remembered.
+      if (code !== 'emptyLogLeads' && (log === null || !isEmptyLog(log))) continue
       add(sightingOf(broker, partition, log, evidence))
       if (code === 'emptyLogLeads') for (const one of followersOf(broker, partition, evidence)) add(one)
     }
