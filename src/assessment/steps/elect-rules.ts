@@ -208,7 +208,7 @@ function whyStillOffline(world: World, partition: Partition): string {
   if (!isAnyLeft) return 'no broker will return, so start a new one, with a new id and empty disks'
   if (
     isAbandoned(world, partition) &&
-    movesOf(world, [partition.state]).length === 0 &&
+    movesOffGoneBrokers(world, [partition.state]).length === 0 &&
     world.reading.snapshot.strayLogs
   )
     return `every running broker has a stray log of ${partitionName(partition.state)}, so stop one, move that folder out of its log directory, and start it again`
@@ -221,7 +221,7 @@ export function recreateLostPartitionsEmpty(world: World): ProposedStep | null {
   const states = partitionsByRisk(world)
     .offline.filter((partition) => isAbandoned(world, partition) && partition.choice?.kind !== 'takenOut')
     .map(({ state }) => state)
-  const moves = movesOf(world, states)
+  const moves = movesOffGoneBrokers(world, states)
   if (moves.length === 0) return null
   return {
     action: { kind: 'recreate', moves, strays: strayLogsLeftOut(world.reading, moves) },
@@ -244,7 +244,7 @@ export function reassignReplicasOfGoneBrokers(world: World): ProposedStep | null
     // because an earlier step of the forecast has recreated it.
     return staying < needed && (state.leader !== null || staying > 0)
   }
-  const moves = movesOf(world, snapshot.partitions.filter(isStuck))
+  const moves = movesOffGoneBrokers(world, snapshot.partitions.filter(isStuck))
   if (moves.length === 0) return null
   const isFewer = moves.some((move) => move.to.length < (moveTargets.get(partitionName(move)) ?? move.from).length)
   return { action: { kind: 'reassign', moves }, partitions: moves, accept: isFewer ? ['fewerReplicas'] : [] }
@@ -259,7 +259,7 @@ function returns({ hosts }: World, broker: number): boolean {
  * Picks the new replicas. It prefers a rack that the partition does not use yet, then the broker with the fewest
  * replicas. It never picks a broker that has loaded a stray log of the partition, which Kafka would truncate or serve.
  */
-function movesOf(world: World, states: readonly PartitionState[]): AssignmentChange[] {
+export function movesOffGoneBrokers(world: World, states: readonly PartitionState[]): AssignmentChange[] {
   if (states.length === 0) return []
   const { snapshot, moveTargets } = world.reading
   const racks = new Map(snapshot.brokers.map(({ id, rack }) => [id, rack]))
