@@ -56,7 +56,6 @@ export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
           ...servedAgainFacts(totals),
           ...leftOutFacts(totals),
           ...shownByCommitsFacts(totals),
-          ...(doubts.length > 0 ? acknowledgedFacts(totals) : []),
           ...doubts,
         ]
   const lost = totalLossLine(totals.lostEntirely)
@@ -110,7 +109,6 @@ export function costFacts(totals: IncidentTotals): Fact[] {
     ...leftOutFacts(totals),
     ...shownByCommitsFacts(totals),
     ...agreementFacts(totals),
-    ...acknowledgedFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...unknownFacts([...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)], totals),
     ...unseenDeletionFacts(totals),
@@ -162,14 +160,6 @@ function unknownBranchFacts({ ofUnknownBranch }: IncidentTotals): Fact[] {
       `${offsetsText(sum('offsets'))} of ${someNames(ofUnknownBranch)} lay below the new leader's log start. They had been deleted, unless an earlier unclean election had passed their replica over. ${saved}`,
     ],
   ]
-}
-
-function acknowledgedFacts({ acknowledged }: IncidentTotals): Fact[] {
-  if (acknowledged === undefined) return []
-  const { keptIn, recovered } = acknowledged
-  const others = keptIn.length < recovered ? '; for the others, the lack of a proof is itself no sign of a loss' : ''
-  const where = `${someNames(keptIn)} (${count(keptIn.length)} of ${counted(recovered, 'partition')} that had been offline${others})`
-  return [['Proven', `no acknowledged record (acks=all) was lost in ${where}`]]
 }
 
 /** The fact with the sum of these offsets and their partitions before its text. Empty if there are none. */

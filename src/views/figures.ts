@@ -1,6 +1,6 @@
 import { partitionsText } from '../assessment/steps/words.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
+import { brokerList, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
 import type { Fact } from './document.js'
 
 /** What a recovery costs in records, as a forecast or as a result. The numbers count offsets. */
@@ -24,6 +24,8 @@ export interface RecordFigures {
   readonly isUndecided: boolean
   /** Set for a summary while steps are left, which may still need a save. */
   readonly isOpen?: boolean
+  /** Set for a summary. See `IncidentSummary.knownSince`. */
+  readonly knownSince?: Date
   /** What is saved although nothing is truncated, such as "only as a precaution". */
   readonly otherSaves?: string
 }
@@ -53,6 +55,8 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
   ].filter(Boolean)
   const noLoss =
     truncated === 0 ? (noAmount ?? nothing) : saved < truncated && !savedLater ? `${nothing} so far` : nothing
+  const since =
+    isDoubted || figures.knownSince === undefined ? '' : ` since ${utcText(figures.knownSince)}; unknown before that`
   const noNeed = isDoubted || isOpen ? 'nothing' : 'not needed'
   const noSave = isUndecided ? 'not known yet' : (figures.otherSaves ?? noNeed)
   const logs = unread.partitions === 0 ? 'logs' : counted(unread.partitions, 'partition')
@@ -68,7 +72,7 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
     saved: ['Saved', truncated === 0 ? noSave : `${share}${savedLater ? `; ${savedLater}` : ''}`],
     lost: [
       'Lost',
-      losses.join('; ') || noLoss,
+      `${losses.join('; ') || noLoss}${since}`,
       lostEntirely.length + lost > 0
         ? 'danger'
         : noAmount !== null && (isDoubted || truncated === 0)

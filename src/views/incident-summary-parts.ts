@@ -21,7 +21,7 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
 }
 
 /** The figures with which a summary begins. They are those of the dry run, as they have come true. */
-function figuresOf({ totals, cameOnline, stillOffline, finishedAt, folders }: IncidentSummary): Fact[] {
+function figuresOf({ totals, cameOnline, stillOffline, finishedAt, knownSince, folders }: IncidentSummary): Fact[] {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
   const unknown = uncertainOf(totals)
   const ascending = (brokers: readonly number[]): number[] => [...new Set(brokers)].sort((a, b) => a - b)
@@ -48,6 +48,7 @@ function figuresOf({ totals, cameOnline, stillOffline, finishedAt, folders }: In
         lostOn,
         isUndecided: false,
         isOpen: finishedAt === null,
+        ...(knownSince !== null && { knownSince }),
         ...(folders.length > 0 && { otherSaves: 'only as a precaution' }),
       }),
     ),

@@ -27,6 +27,12 @@ export interface TimelineRow {
 export interface IncidentSummary extends Outcome {
   /** Null: no incident is recorded. */
   readonly startedAt: Date | null
+  /**
+   * The time from which the figures hold. No reading vouches for the time before it: a power loss can take the newest
+   * acknowledged records from every replica without a trace, and a later clean stop does not rule that out.
+   * Null: no incident is recorded.
+   */
+  readonly knownSince: Date | null
   /** The number of partitions that were seen offline: those that have a leader again, and those that had none at the last reading. */
   readonly cameOnline: number
   readonly stillOffline: number
@@ -63,11 +69,13 @@ export function incidentSummaryOf(
       .map(({ at, text }): TimelineRow => ({ at, source: 'repair', text, result: null, report: null })),
   ]
   const offline = new Set(whole.partitions.filter(({ state }) => state?.leader === null).map(partitionName))
+  const startedAt = progress.id === null ? null : new Date(progress.id)
   return {
     cameOnline: (whole.ledAgain ?? []).flatMap(({ partitions }) => partitions).filter((name) => !offline.has(name))
       .length,
     stillOffline: offline.size,
-    startedAt: progress.id === null ? null : new Date(progress.id),
+    startedAt,
+    knownSince: startedAt,
     ...outcomeOf(whole, totalsOf(whole, missingFolders), now),
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
     earlier: earlierOutcomesOf(progress, missingFolders, now),

@@ -49,7 +49,9 @@ test.each([
 
 test('truncated records without any epoch are saved, and count in the summary', async () => {
   const said = await recovered({ logEndOffset: 10, epochs: [[0, 0]] }, { logEndOffset: 15, epochs: [] })
-  expect(said).toContain('5 offsets in 1 partition Saved all 5 Lost nothing Not read nothing Replayed: 5 records')
+  expect(said).toMatch(
+    /5 offsets in 1 partition Saved all 5 Lost nothing since .* Not read nothing Replayed: 5 records/,
+  )
 })
 
 describe('beside a broker that is declared emptied', () => {

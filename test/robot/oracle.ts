@@ -237,8 +237,6 @@ export class Oracle {
       ]),
     )
     for (const [record, { kind, rule, brokers, operator }] of this.#lost) {
-      if (this.world.committed.has(record) && account.proven.names.includes(partitionOf(record)))
-        addTo(found, 'summary: a false proof', record)
       if (rule === 'forbidden') continue
       const left = covered.get(partitionOf(record)) ?? 0
       const isTail = this.#oldTails.has(record) || !this.world.committed.has(record)

@@ -1,6 +1,7 @@
 import { marked } from 'marked'
 import { expect, test } from 'vitest'
 import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/state/record.js'
+import { utcText } from '../../src/lib/text/wording.js'
 import type { KeptReport } from '../../src/recovery/history/list-runs.js'
 import { type IncidentSummary, incidentSummaryOf } from '../../src/views/incident-summary.js'
 import { closingSummary, summaryDocument } from '../../src/views/incident-summary-parts.js'
@@ -47,7 +48,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
   expect(summaryLines(incidentSummaryOf(OPEN, new Set())).slice(2)).toEqual([
     'Truncated      nothing',
     'Saved          nothing',
-    'Lost           nothing',
+    `Lost           nothing since ${utcText(BEGAN)}; unknown before that`,
     'Not read       nothing',
     'Replayed: 0 records.',
   ])

@@ -42,6 +42,8 @@ export interface PrintedSummary {
     readonly entirely: number
     readonly unknown: number
     readonly isDoubted: boolean
+    /** The time from which the figure holds, in ms since 1970. Null: it names none. */
+    readonly since: number | null
   }
   /** The brokers of the figure "Not read". */
   readonly notRead: readonly number[]
@@ -69,7 +71,7 @@ export interface PrintedSummary {
   /** The brokers whose logs were not compared with the leaders. */
   readonly notCompared: readonly number[]
   readonly mayDiffer: Named
-  /** The partitions that are said to have lost no acknowledged record. */
+  /** The partitions that are said to have lost no acknowledged record. Only earlier releases say that. */
   readonly proven: Named
   /** The partitions in which a replay has, or may have, replaced newer values. */
   readonly overwritten: Named
@@ -84,6 +86,7 @@ const BROKERS = String.raw`brokers? (?<brokers>\d+(?:(?:,| and) \d+)*)`
 const OFFSETS_OF = `(?<offsets>${NUMBER}) (?:saved )?offsets? of ${NAMES}`
 const INTERNAL = `(?<internal>${NUMBER}) offsets? of internal topics(?:, so consumers may read records again)?`
 const MAY_HAVE_LOST = `may have lost (?:its|their) newest records: (?:(?:the logs? on )?${BROKERS} [a-z, ]+|no reading saw (?:an unclean election|unclean elections, the last) at .*? UTC)`
+const SINCE = String.raw` since (?<since>[\d-]+ [\d:]+) UTC; unknown before that`
 const TOTAL_LOSS = String.raw`${NAMES} \((?:no replica has any records left|began again at offset 0)(?:; the data of ${BROKERS} is lost)?(?:; only ${NUMBER} (?:offset is|offsets are) saved)?\)`
 
 /** The forms of the text behind each label, with the name under which a match is kept. */
@@ -98,7 +101,8 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['saved', `not needed|nothing|only as a precaution|none of them|all (?<all>${NUMBER})|(?<some>${NUMBER}) of them`],
   ],
   Lost: [
-    ['lost', 'nothing(?<doubt> in the logs that were read)?(?: so far)?'],
+    ['lost', `nothing(?<doubt> in the logs that were read)?(?: so far)?(?:${SINCE})?`],
+    ['lost', `(?<offsets>${NUMBER}) offsets?${SINCE}`],
     [
       'lost',
       `(?=.)(?:ALL (?:unsaved )?records of ${NAMES}(?:; |$))?(?:(?:at least )?(?<offsets>${NUMBER}) offsets?(?:; |$))?(?:unknown in (?:(?<many>${NUMBER}) partitions|(?<few>${NAME}(?: and ${NAME})?)))?`,
@@ -201,6 +205,7 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
       entirely: named('lost').count,
       unknown: lost.few?.split(' and ').length ?? numberOf(lost.many),
       isDoubted: (lost.doubt ?? lost.names ?? lost.few ?? lost.many) !== undefined,
+      since: lost.since === undefined ? null : Date.parse(`${lost.since}Z`),
     },
     notRead: idsIn(only('notRead').lists ?? ''),
     truncated: numberOf(truncated.offsets),

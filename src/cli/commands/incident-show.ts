@@ -36,12 +36,13 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
 
 function summaryToJson(
   clusterId: string,
-  { startedAt, finishedAt, kind, earlier, timeline, totals, folders }: IncidentSummary,
+  { startedAt, knownSince, finishedAt, kind, earlier, timeline, totals, folders }: IncidentSummary,
 ): object {
   const { partitions, ...sums } = totals
   return {
     clusterId,
     startedAt: startedAt?.toISOString() ?? null,
+    knownSince: knownSince?.toISOString() ?? null,
     finishedAt: finishedAt?.toISOString() ?? null,
     outcome: kind,
     totals: sums,

@@ -12,7 +12,6 @@ import {
   savedRangesOf,
 } from '../ledger/ledger.js'
 import { type RecordSafety, safetyOf } from '../ledger/record-safety.js'
-import { type AcknowledgedRecords, acknowledgedRecordsOf } from '../losses/acknowledged.js'
 import { isLostEntirely } from '../losses/total-losses.js'
 import { offsetsShownOnlyByCommits } from '../losses/unknown-losses.js'
 import { nodeRecordOf, nodesWith } from '../state/node-records.js'
@@ -84,8 +83,6 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
   readonly unreadBrokers: readonly number[]
   /** The brokers that have stayed down, and whose unread disks would settle a doubt. Lost disks come last. Absent: steps are left. */
   readonly disksToRead?: readonly number[]
-  /** Absent: steps are left, or no partition is proven to have kept all records that were acknowledged with acks=all. */
-  readonly acknowledged?: AcknowledgedRecords
   /** Offsets below a new leader's log start that it may never have had, and how many of them are saved. Absent: none. */
   readonly ofUnknownBranch?: readonly (TopicPartition & {
     readonly offsets: number
@@ -137,8 +134,6 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
   const { partitions: watched } = progress
   const unreadBrokers = nodesWith(progress, 'isUnread')
   const costly = watched.filter((entry) => isInTotals(entry, missingFolders))
-  const acknowledged =
-    progress.finishedAt === null ? undefined : acknowledgedRecordsOf(progress, costly, missingFolders)
   const partitions = costly.map((entry) => partitionTotalsOf(entry, missingFolders))
   const ofUnknownBranch = watched.flatMap((entry) => {
     const { topic, partition } = entry
@@ -172,7 +167,6 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     ...replicaFindingsOf(progress),
     ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),
     ...(progress.finishedAt !== null && { disksToRead }),
-    ...(acknowledged && { acknowledged }),
   }
 }
 

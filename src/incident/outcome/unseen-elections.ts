@@ -57,8 +57,7 @@ export function withUnseenElections(progress: Progress, snapshot: ClusterSnapsho
   return {
     ...progress,
     electionsJudgedUntil: new Date(elections.reduce((latest, { at }) => Math.max(latest, at.getTime()), 0)),
-    // Such an election may have truncated acknowledged records, so it ends the proof that all of those were read.
-    partitions: changed(progress, unseen, ({ wasAcknowledgedRead: _, ...entry }, { state, leader, at }) => ({
+    partitions: changed(progress, unseen, (entry, { state, leader, at }) => ({
       ...entry,
       state: entry.state ?? state,
       unknownLosses: lossListOf([

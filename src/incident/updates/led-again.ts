@@ -16,18 +16,10 @@ export function withLedAgain(progress: Progress, partitions: readonly LedAgain[]
   const earlier = (progress.ledAgain ?? [])
     .map((entry) => ({ ...entry, partitions: entry.partitions.filter((name) => !isLedNow.has(name)) }))
     .filter((entry) => entry.partitions.length > 0)
-  const unproven = new Set(progress.ledAgain?.flatMap((entry) => (entry.wasAcknowledgedRead ? [] : entry.partitions)))
-  const byProof = groupBy(
-    partitions,
-    ({ watched }) => watched.wasAcknowledgedRead === true && !unproven.has(partitionName(watched)),
-  )
-  const now = [...byProof].flatMap(([wasAcknowledgedRead, proven]) =>
-    [...groupBy(proven, ({ unwitnessedOn }) => unwitnessedOn)].map(([unwitnessedOn, some]) => ({
-      at: snapshot.readAt,
-      partitions: some.map(({ watched }) => partitionName(watched)),
-      ...(wasAcknowledgedRead && { wasAcknowledgedRead }),
-      ...(unwitnessedOn !== undefined && { unwitnessedOn }),
-    })),
-  )
+  const now = [...groupBy(partitions, ({ unwitnessedOn }) => unwitnessedOn)].map(([unwitnessedOn, some]) => ({
+    at: snapshot.readAt,
+    partitions: some.map(({ watched }) => partitionName(watched)),
+    ...(unwitnessedOn !== undefined && { unwitnessedOn }),
+  }))
   return { ...progress, ledAgain: [...earlier, ...now] }
 }

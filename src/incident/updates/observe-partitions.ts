@@ -22,7 +22,6 @@ import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from '.
 import { withDeletions } from '../ledger/deletions.js'
 import { ofThisIncident, securedRangesOf } from '../ledger/ledger.js'
 import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy } from '../ledger/log-ranges.js'
-import { withAcknowledgedProof } from '../losses/acknowledged.js'
 import { brokersWithHarmlessTears } from '../losses/torn-logs.js'
 import { totalLossOf, unseenWipe } from '../losses/total-losses.js'
 import { leaderShortenedByCommits, passedOver } from '../losses/unknown-losses.js'
@@ -96,12 +95,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const truncated = withTruncations(kept, withLosses, state, evidence, elections)
     const byCommits = leaderShortenedByCommits(kept, truncated)
     for (const broker of byCommits) shortened.add(broker)
-    const after = withAcknowledgedProof(
-      kept,
-      withUnknownLossOn(truncated, byCommits, 'maybeShortened'),
-      state,
-      knowledge,
-    )
+    const after = withUnknownLossOn(truncated, byCommits, 'maybeShortened')
     if (kept.state?.leader === null && state.leader !== null) {
       ledAgain.push({ watched: after, unwitnessedOn: unwitnessedBrokerOf(kept, after) })
       const leader = leaderThatLostItsTail(kept, after)
@@ -196,7 +190,6 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameLists(before.deleted ?? NONE, after.deleted ?? NONE, isSameRange) &&
     isDeepStrictEqual(before.servedAgain, after.servedAgain) &&
     before.mayDiffer === after.mayDiffer &&
-    before.wasAcknowledgedRead === after.wasAcknowledgedRead &&
     before.isUnwritten === after.isUnwritten &&
     before.commits === after.commits &&
     sameLists(before.truncations ?? NONE, after.truncations ?? NONE, Object.is) &&

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { acknowledgedRecordsOf } from '../../../src/incident/losses/acknowledged.js'
 import { totalsOf } from '../../../src/incident/outcome/totals.js'
 import { withUnseenElections } from '../../../src/incident/outcome/unseen-elections.js'
 import { NO_PROGRESS, type Progress } from '../../../src/incident/state/record.js'
@@ -12,7 +11,7 @@ const ORDERS = { topic: 'orders', topicId: 'id', partition: 0, replicas: [1, 2] 
 const PROGRESS: Progress = {
   ...NO_PROGRESS,
   id: at(0).toISOString(),
-  ledAgain: [{ at: at(100), partitions: ['orders-0'], wasAcknowledgedRead: true }],
+  ledAgain: [{ at: at(100), partitions: ['orders-0'] }],
 }
 
 test.each([
@@ -25,6 +24,5 @@ test.each([
   const snapshot = { readAt: at(600), partitions: [ORDERS], uncleanElections } as unknown as ClusterSnapshot
   const after = withUnseenElections(PROGRESS, snapshot)
   expect(totalsOf(after, new Set()).unknown).toBe(Number(isUnseen))
-  expect(acknowledgedRecordsOf(after, after.partitions, new Set()) === undefined).toBe(isUnseen)
   expect(withUnseenElections(after, snapshot)).toBe(after)
 })
