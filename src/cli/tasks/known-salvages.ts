@@ -1,4 +1,4 @@
-import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
+import { defaultSalvageFolders, inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { salvageFoldersOf } from '../../recovery/history/list-runs.js'
 import type { KnownSalvages } from '../../salvage/produce/history-folders.js'
@@ -9,7 +9,8 @@ import type { Output } from '../process/output.js'
 export async function knownSalvages(clusterId: string): Promise<KnownSalvages> {
   const { folders, journals } = await rememberedSalvages(inStateFolder('salvage-index'), clusterId)
   const ofElections = await salvageFoldersOf(stateFolders().reports, clusterId)
-  return { folders: [...folders, ...ofElections, ...(await pathsIn(inStateFolder('salvages')))], journals }
+  const byDefault = await Promise.all(defaultSalvageFolders().map(pathsIn))
+  return { folders: [...folders, ...ofElections, ...byDefault.flat()], journals }
 }
 
 /** Lets later runs of `salvage produce` find this folder. A failure is only a warning. */

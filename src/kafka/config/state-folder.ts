@@ -14,6 +14,8 @@ export const FILE_MODE = 0o600
 export interface StateFolders {
   readonly journal: string
   readonly reports: string
+  /** Where records are saved by default. */
+  readonly salvages: string
   /** Holds the file of saved clusters. */
   readonly profiles: string
 }
@@ -30,24 +32,49 @@ export function stateFolders(env: Readonly<Record<string, string | undefined>> =
   if (home !== undefined && home !== '') {
     if (!isAbsolute(home)) throw new ConfigError(`KAFKA_RECOVERY_HOME: ${printable(home)}: has to be an absolute path`)
     const root = resolve(home)
-    return { journal: join(root, 'journal'), reports: join(root, 'reports'), profiles: root }
+    return {
+      journal: join(root, 'journal'),
+      reports: join(root, 'reports'),
+      salvages: join(root, 'salvages'),
+      profiles: root,
+    }
   }
-  const { state, config } = systemFolders(env)
-  return { journal: join(state, 'journal'), reports: join(state, 'reports'), profiles: config }
+  const { state, data = state, config } = systemFolders(env)
+  return {
+    journal: join(state, 'journal'),
+    reports: join(state, 'reports'),
+    salvages: join(data, 'salvages'),
+    profiles: config,
+  }
 }
 
 /** The path of an entry in the state folder, beside the journals and reports. @throws ConfigError as stateFolders */
 export function inStateFolder(
   name: 'drafts' | 'errors' | 'names.json' | 'salvage-index' | 'salvages' | 'seen',
 ): string {
-  return join(dirname(stateFolders().journal), name)
+  const { journal, salvages } = stateFolders()
+  return name === 'salvages' ? salvages : join(dirname(journal), name)
+}
+
+/** The folders below which this user's default saves lie. There are two where the state is still in macOS's Logs. */
+export function defaultSalvageFolders(): string[] {
+  const { journal, salvages } = stateFolders()
+  return [...new Set([salvages, join(dirname(journal), 'salvages')])]
 }
 
 /** Where programs keep such things on this system: the XDG folders, or their like. */
-function systemFolders(env: Readonly<Record<string, string | undefined>>): { state: string; config: string } {
+function systemFolders(env: Readonly<Record<string, string | undefined>>): {
+  state: string
+  data?: string
+  config: string
+} {
   if (process.platform === 'darwin') {
     const library = join(knownHome(), 'Library')
-    return { state: join(library, 'Logs', NAME), config: join(library, 'Preferences', NAME) }
+    const [data, logs] = [join(library, 'Application Support', NAME), join(library, 'Logs', NAME)]
+    // Cleaning tools empty Logs, and saved records may be the only copy. Earlier releases kept everything there. Their
+    // state stays in use, since it holds the safety facts and absolute paths, but new saves go beside the other data.
+    const isInLogs = existsSync(logs) && !existsSync(join(data, 'seen'))
+    return { state: isInLogs ? logs : data, data, config: join(library, 'Preferences', NAME) }
   }
   const from = (variable: string, ...below: readonly string[]) => {
     const folder = env[variable] ?? ''
