@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import type { ClusterStore } from '../lib/files/cluster-store.js'
+import { StateFolderError } from '../lib/files/folder-fault.js'
 import { errorText } from '../lib/text/error-text.js'
 import {
   hasNothingToRemember,
@@ -144,7 +145,8 @@ function unreadable(error: unknown): string {
 }
 
 export function notKept(error: unknown): string {
-  return `The incident state cannot be kept: ${errorText(error)}. Once a broker is stopped, nothing else shows that its disks were emptied. Write down the alarms, and fix that or set KAFKA_RECOVERY_HOME to another folder. Start no broker before that.`
+  const problem = error instanceof StateFolderError ? error.problem : errorText(error)
+  return `The incident state cannot be kept: ${problem}. Once a broker is stopped, nothing else shows that its disks were emptied. Write down the alarms, and fix that or set KAFKA_RECOVERY_HOME to another folder. Start no broker before that.`
 }
 
 /** Ends the alarm about wiped partitions. Rejects with one line if that cannot be stored. @returns those partitions */

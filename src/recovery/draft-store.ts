@@ -10,6 +10,7 @@ import { planToJson } from '../election/files/plan-json.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
 import { clusterFileName, readIfThere, replaceFile } from '../lib/files/cluster-file.js'
+import { writingState } from '../lib/files/folder-fault.js'
 import { makeFolder } from '../lib/files/make-folder.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import { isoTime } from '../lib/iso-time.js'
@@ -40,8 +41,10 @@ export function nodeDraftStorage(folder: string): DraftStorage {
         await rm(path, { force: true })
         return
       }
-      makeFolder(folder)
-      await replaceFile(path, draftFileText(draft, now))
+      await writingState(folder, async () => {
+        makeFolder(folder)
+        await replaceFile(path, draftFileText(draft, now))
+      })
     },
   }
 }

@@ -70,7 +70,7 @@ const HOMES: readonly [string, () => Promise<string | null>][] = [
   ['a full disk', fullDisk],
 ]
 
-describe.each(HOMES)('KAFKA_RECOVERY_HOME is %s', (_, make) => {
+describe.each(HOMES)('KAFKA_RECOVERY_HOME is %s', (what, make) => {
   test('nothing is sent that writes, and one line says why; reading goes on', async ({ skip }) => {
     const home = await make()
     if (home === null) return skip('nothing can be mounted here')
@@ -95,6 +95,11 @@ describe.each(HOMES)('KAFKA_RECOVERY_HOME is %s', (_, make) => {
       expect(refusal[0]).toMatch(/nothing was sent.*KAFKA_RECOVERY_HOME/)
     }
     expect(requests.filter((api) => WRITES.includes(api))).toEqual([])
+
+    const declared = await run(home, 'kafka-recovery', 'declare', '--broker', '3', '--disks', 'gone', ...server)
+    expect(declared.exit).not.toBe(0)
+    expect(declared.lines.at(-1)).toContain(home)
+    if (/written|full disk/.test(what)) expect(declared.lines.at(-1)).toContain('KAFKA_RECOVERY_HOME')
 
     const added = await run(home, 'kafka-recovery', 'profiles', 'add', 'night', ...server)
     expect(added).toMatchObject({ exit: 2, stdout: '' })

@@ -4,6 +4,7 @@ import { isJsonObject } from '../strict-json.js'
 import { errorText } from '../text/error-text.js'
 import { clusterFileName, readIfThere, replaceFile } from './cluster-file.js'
 import type { ClusterStore } from './cluster-store.js'
+import { writingState } from './folder-fault.js'
 import { lockFileBriefly } from './folder-lock.js'
 import { makeFolder } from './make-folder.js'
 import { systemProcesses } from './process-table.js'
@@ -66,16 +67,18 @@ export function nodeClusterStore<T>(folder: string, format: StoredFormat<T>): Cl
     const before = await load(clusterId)
     const proposed = change(before)
     if (proposed === before) return before
-    makeFolder(folder)
-    const release = await lockFileBriefly(folder, fileName(format, clusterId), systemProcesses)
-    try {
-      const kept = await load(clusterId)
-      const next = kept === before ? proposed : change(kept)
-      if (next !== kept) await write(clusterId, kept, next)
-      return next
-    } finally {
-      await release()
-    }
+    return writingState(folder, async () => {
+      makeFolder(folder)
+      const release = await lockFileBriefly(folder, fileName(format, clusterId), systemProcesses)
+      try {
+        const kept = await load(clusterId)
+        const next = kept === before ? proposed : change(kept)
+        if (next !== kept) await write(clusterId, kept, next)
+        return next
+      } finally {
+        await release()
+      }
+    })
   }
 
   return { load, update }

@@ -9,6 +9,7 @@ import { planInReport, reportFromJson } from '../../election/files/report-file.j
 import { reportToJson } from '../../election/files/report-json.js'
 import { digestOf, type IncidentExport } from '../../incident/files/export-file.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { writingState } from '../../lib/files/folder-fault.js'
 import { readRegularFile } from '../../lib/files/input-file.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { writeNewFile } from '../../lib/files/new-file.js'
@@ -154,7 +155,7 @@ export async function importReport(
   const names = [...(/^report-[\w-]{1,100}\.json$/.test(name) ? [name] : []), `imported-${digest.slice(0, 16)}.json`]
   for (const path of names.map((candidate) => join(folder, candidate))) {
     if (!existsSync(path)) {
-      makeFolder(folder)
+      await writingState(folder, async () => makeFolder(folder))
       await writeNewFile(path, `${JSON.stringify(contents)}\n`)
       return { path, isNew: true }
     }

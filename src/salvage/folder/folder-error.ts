@@ -1,3 +1,4 @@
+import { folderFault } from '../../lib/files/folder-fault.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 
 /** The folder of a salvage could not be written to. What is in it stays, and the next run goes on there. */
@@ -7,29 +8,7 @@ export class SalvageFolderError extends Error {
   isSavedPartKept = false
 }
 
-/** Why the system does not write, and what helps. */
-export interface FolderFault {
-  readonly isFull: boolean
-  readonly cause: string
-  readonly remedy: string
-}
-
-/** Null: the error is not the system's. */
-export function folderFault(error: unknown): FolderFault | null {
-  if (!(error instanceof Error && 'code' in error && 'syscall' in error)) return null
-  switch (error.code) {
-    case 'ENOSPC':
-    case 'EDQUOT':
-      return { isFull: true, cause: 'the disk is full', remedy: 'free space' }
-    case 'EACCES':
-    case 'EPERM':
-      return { isFull: false, cause: 'this user may not write to it', remedy: 'allow that' }
-    case 'EROFS':
-      return { isFull: false, cause: 'its disk is mounted read-only', remedy: 'mount it for writing' }
-    default:
-      return { isFull: false, cause: `cannot be used (${String(error.code)})`, remedy: 'fix that' }
-  }
-}
+export { folderFault }
 
 /**
  * For a run that cannot begin. One line: the folder, the cause, what to do. Other errors than the system's stay as they are.

@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs'
 import { copyFile, lstat, readdir, rename, stat, truncate, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { partitionName, sameTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { folderFault } from '../../lib/files/folder-fault.js'
 import { lockFolder } from '../../lib/files/folder-lock.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { packageVersion } from '../../lib/files/package-version.js'
@@ -14,7 +15,7 @@ import { bytesText } from '../../lib/text/bytes.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { MissingRecords, SalvagedFile, SalvageManifest } from '../manifest.js'
 import { MANIFEST_NAME, readManifest, writeManifest } from '../manifest-file.js'
-import { cannotBegin, folderFault, SalvageFolderError } from './folder-error.js'
+import { cannotBegin, SalvageFolderError } from './folder-error.js'
 import { roomForSave } from './room.js'
 import { writeBack } from './write-back.js'
 
@@ -55,8 +56,8 @@ export class SalvageFolder {
     try {
       makeFolder(path)
     } catch (error) {
-      if (folderFault(error)?.isFull === true) throw cannotBegin(path, error, NOTHING_SAVED)
-      throw new InputFileError(`${path}: no folder can be made here (${errorText(error)})`)
+      if (folderFault(error)?.isKnown === true) throw cannotBegin(path, error, NOTHING_SAVED)
+      throw new InputFileError(`${path}: no folder can be made here (${errorText(error)}): name another folder`)
     }
     // What is there is looked at before anything is written to it.
     const before = await earlierTake(path, purpose)

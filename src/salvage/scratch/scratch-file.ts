@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto'
 import { closeSync, openSync, readSync, unlinkSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { folderFault } from '../../lib/files/folder-fault.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { folderFault } from '../folder/folder-error.js'
 
 /** The temporary file cannot be written. The message says what to change. */
 export class ScratchError extends Error {

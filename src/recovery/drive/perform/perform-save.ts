@@ -16,7 +16,6 @@ import { distinctOffsets } from '../../../kafka/replication/loss.js'
 import { offsetsIn } from '../../../kafka/replication/ranges.js'
 import { unlessStopped } from '../../../lib/deadline.js'
 import { freeName } from '../../../lib/files/free-name.js'
-import { makeFolder } from '../../../lib/files/make-folder.js'
 import type { SalvageEvent } from '../../../salvage/events.js'
 import {
   type DiskReadOptions,
@@ -69,7 +68,6 @@ export async function performSave(
       return records === undefined ? [] : [{ ...partition, loss: lossOfWanted(records) }]
     })
     const parent = salvageFolderOf(job.assessment, performer)
-    makeFolder(parent)
     folder ??= timestampedFolderPath(parent, 'salvage', clock.now())
     const plan = { clusterId, planId: action.disk === null ? randomUUID() : null, partitions }
     const ports = { clock, processes: journals.processes }
