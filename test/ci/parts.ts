@@ -15,6 +15,7 @@ export const GATE_FILES = [
   'test/real-brokers/random/draw.test.ts',
   'test/real-brokers/random/judge.test.ts',
   'test/real-brokers/random/sample.test.ts',
+  'test/real-brokers/random/segments.test.ts',
 ]
 
 const BALANCED_PARTS = 8

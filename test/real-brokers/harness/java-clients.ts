@@ -17,6 +17,7 @@ export async function startJavaClients(
     | 'ShareConsumers'
     | 'KeyedClients'
     | 'Auditor'
+    | 'StoppedGroup'
     | 'Applications'
     | 'MixedWorkload' = 'ConsumersAndTransactions',
   moreJars: readonly string[] = [],

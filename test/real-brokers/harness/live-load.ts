@@ -49,13 +49,15 @@ interface LoadOptions {
   readonly valuesPerKey?: number
   /** This topic is written in transactions. The group does not read it, so `untilFlowing` and `finish` cannot be used. */
   readonly transactional?: string
+  /** Each partition of this topic begins with 128 MiB of records. */
+  readonly large?: string
 }
 
 /** Starts the clients without waiting for records. */
 export async function launchLoad(
   kafka: Pick<TestCluster, 'bootstrapServers' | 'consume'>,
   topics: readonly TopicToCreate[],
-  { slowdown = 1, firstValue = 0, valuesPerKey, transactional }: LoadOptions,
+  { slowdown = 1, firstValue = 0, valuesPerKey, transactional, large }: LoadOptions,
 ): Promise<LiveLoad> {
   const partitions = topics.flatMap(({ name, assignment, config }) =>
     assignment.map((_, index) => ({ name, index, config })),
@@ -69,9 +71,8 @@ export async function launchLoad(
   let isFlushed = false
 
   const main = await javaProgram(CLIENT_VERSION, 'LiveLoad')
-  const sizes = topics.map(
-    ({ name, assignment }) => `${name}:${assignment.length}${name === transactional ? ':transactional' : ''}`,
-  )
+  const kindOf = (name: string): string => (name === transactional ? ':transactional' : name === large ? ':large' : '')
+  const sizes = topics.map(({ name, assignment }) => `${name}:${assignment.length}${kindOf(name)}`)
   const options = [
     ...JVM_OPTIONS,
     '-Dorg.slf4j.simpleLogger.defaultLogLevel=off',

@@ -79,10 +79,10 @@ function replyTo(prompt: string, explanation: string, person: Person): string | 
   return phrase ?? (answer && `${answer.state} ${answer.paths.join()}`.trim())
 }
 
-/** The command lines of a program that a text offers, as they can be pasted into a shell. */
-function commandsIn(text: string, program = 'kafka-recovery'): string[] {
+/** The program's command lines that a text offers, as they can be pasted into a shell. */
+function commandsIn(text: string): string[] {
   const lines = text.replaceAll('\\\n', '').split('\n')
-  return lines.filter((line) => /^ +(\S+) /.exec(line)?.[1] === program).map((line) => unwrapped(line).trim())
+  return lines.filter((line) => /^ +kafka-recovery /.test(line)).map((line) => unwrapped(line).trim())
 }
 
 /**
@@ -99,9 +99,7 @@ export async function followCommands(terminal: Terminal, recover: string, isUnat
       command = `${recover} --yes`
     }
     const ran = await runCommand(terminal, command)
-    for (const abort of new Set(commandsIn(ran.text, 'kafka-transactions.sh'))) await runCommand(terminal, abort)
-    if (/^No step is left/m.test(ran.text) && command.includes(' recover '))
-      return /^BLOCKED:/m.test(ran.text) ? runCommand(terminal, command) : ran
+    if (/^No step is left/m.test(ran.text) && command.includes(' recover ')) return ran
     const ending = `${command} ${lastStep(ran.text).split('\n')[0]} ${lastWords(ran.text)}`
     endings.push(ending)
     const { person } = terminal.desk

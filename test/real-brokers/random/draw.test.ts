@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { destroysDisk, drawIncident, EVENT_KINDS } from './draw.js'
 
-const incidents = Array.from({ length: 300 }, (_, seed) => drawIncident(seed))
+const incidents = Array.from({ length: 600 }, (_, seed) => drawIncident(seed))
 const outages = incidents.flatMap((incident) => incident.outages)
 
 test('a seed always draws the same incident', () => {
@@ -20,7 +20,8 @@ test.for([
   ['zookeeper', 1],
 ] as const)('%s with %i brokers is drawn with each front end, and with a second outage', ([mode, brokers]) => {
   const some = incidents.filter((incident) => incident.mode === mode && incident.brokers === brokers)
-  expect(new Set(some.map(({ frontEnd }) => frontEnd))).toEqual(new Set(['prompts', 'console', 'yes']))
+  expect(new Set(some.map(({ frontEnd }) => frontEnd))).toEqual(new Set(['prompts', 'console', 'yes', 'elect']))
+  expect(new Set(some.map(({ colleague }) => colleague))).toEqual(new Set([true, false]))
   expect(new Set(some.map((incident) => incident.outages.length))).toEqual(new Set([1, 2]))
 })
 

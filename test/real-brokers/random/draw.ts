@@ -1,5 +1,5 @@
 import { Random } from '../../robot/random.js'
-import { OPTIONAL_TOPICS, type OptionalTopic } from './topics.js'
+import { LARGE_TOPIC, type OptionalTopic, SMALL_TOPICS } from './topics.js'
 
 /** How often each event is drawn. README.md says what each one does. */
 const WEIGHTS = {
@@ -12,6 +12,8 @@ const WEIGHTS = {
   lose: 20,
   jbod: 20,
   tear: 20,
+  sector: 25,
+  blackout: 45,
   zero: 15,
   purge: 20,
   retention: 10,
@@ -26,6 +28,8 @@ const DETAILS: Partial<Record<EventKind, readonly string[]>> = {
   lose: ['gone', 'readable'],
   jbod: ['disk1:intact', 'disk2:intact', 'disk1:emptied', 'disk2:emptied'],
   tear: ['truncated', 'zeroed'],
+  sector: Array.from({ length: 100 }, (_, percent) => `${percent}%`),
+  blackout: ['truncated', 'zeroed'],
   zero: ['recovery-point-offset', 'replication-offset', 'log-start-offset', 'leader-epoch'],
   supervisor: ['0.1', '1', '3', '10'],
 }
@@ -45,7 +49,10 @@ export interface Incident {
   readonly mode: 'kraft' | 'combined' | 'zookeeper'
   readonly brokers: 1 | 3
   readonly topics: readonly OptionalTopic[]
-  readonly frontEnd: 'prompts' | 'console' | 'yes'
+  /** With `elect`, the operator plans and elects before running `recover` at its prompts. */
+  readonly frontEnd: 'prompts' | 'console' | 'yes' | 'elect'
+  /** Whether a colleague with another state folder saves before the operator's recovery, and runs `recover` after it. */
+  readonly colleague: boolean
   /** Whether the profile has a host prefix. */
   readonly ssh: boolean
   /** Whether the profile names the dedicated controller. */
@@ -68,12 +75,17 @@ export function drawIncident(seed: number): Incident {
   const has = (kind: EventKind): boolean => outages.flat().some((event) => event.kind === kind)
   if (random.chance(0.35) && !has('lose')) outages.push(drawOutage(random, brokers))
   const needed = [has('move') && 'pair', has('retention') && 'brief']
+  const isLarge = has('sector') || random.chance(0.1)
   return {
     version: random.pick(mode === 'zookeeper' ? ['3.9.2', '2.8.2'] : ['4.4.0', '3.9.2'])!,
     mode,
     brokers,
-    topics: OPTIONAL_TOPICS.filter((topic) => random.chance(0.7) || needed.includes(topic)),
-    frontEnd: random.weighted({ prompts: 2, console: 1, yes: 1 }),
+    topics: [
+      ...SMALL_TOPICS.filter((topic) => random.chance(0.7) || needed.includes(topic)),
+      ...(isLarge ? ([LARGE_TOPIC] as const) : []),
+    ],
+    frontEnd: random.weighted({ prompts: 2, console: 1, yes: 1, elect: 1 }),
+    colleague: random.chance(0.25),
     ssh,
     controllers: mode === 'kraft' && random.chance(0.5),
     mounts: random.chance(0.5),
@@ -113,6 +125,9 @@ function canFollow(events: readonly IncidentEvent[], event: IncidentEvent, broke
   switch (event.kind) {
     case 'supervisor':
       return !isSupervised(events)
+    // The cluster has healed by the next event, so the logs were torn before the outage that the operator sees.
+    case 'blackout':
+      return events.length === 0
     case 'restart':
       return state === 'down'
     case 'panic':
@@ -146,7 +161,7 @@ function needsHelp(events: readonly IncidentEvent[], broker: number): boolean {
 
 function kindsOf(events: readonly IncidentEvent[], broker: number): EventKind[] {
   const own = events.filter((event) => event.broker === broker).map(({ kind }) => kind)
-  return own.filter((kind) => kind !== 'supervisor' && kind !== 'move')
+  return own.filter((kind) => kind !== 'supervisor' && kind !== 'move' && kind !== 'blackout')
 }
 
 function brokersHit(events: readonly IncidentEvent[]): number[] {
@@ -158,5 +173,6 @@ function isSupervised(events: readonly IncidentEvent[]): boolean {
 }
 
 export function eventText({ kind, broker, detail }: IncidentEvent): string {
-  return kind === 'supervisor' ? `${kind} ${detail} s` : [kind, broker, detail].filter(Boolean).join(' ')
+  if (kind === 'supervisor') return `${kind} ${detail} s`
+  return [kind, kind !== 'blackout' && broker, detail].filter(Boolean).join(' ')
 }

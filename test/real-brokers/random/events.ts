@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AlterPartitionReassignments } from '../../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
@@ -8,7 +9,7 @@ import { tear } from '../harness/torn-segment.js'
 import { until } from '../harness/until.js'
 import { type EventKind, eventText, type IncidentEvent } from './draw.js'
 import type { Machines } from './machines.js'
-import { isCleaned } from './topics.js'
+import { isCleaned, LARGE_TOPIC } from './topics.js'
 import type { Witness } from './witness.js'
 
 /** For this long the clients write to what an event has left. */
@@ -19,6 +20,7 @@ const REACTION_MS = 25_000
 const KEPT_OFFSETS = 10
 /** A shorter log has too few batches to be torn. */
 const TEARABLE_OFFSETS = 30
+const SECTOR_BYTES = 4_096
 
 interface Scene {
   readonly machines: Machines
@@ -37,6 +39,7 @@ export async function stageOutage(scene: Scene, events: readonly IncidentEvent[]
     await EVENTS[event.kind](scene, machines.kafka.broker(event.broker), event.detail ?? '')
     if (lagging !== undefined && lagging !== event.broker) machines.thaw(lagging)
     if (index === events.length - 1 || !(event.isSudden || event.kind === 'supervisor')) await react(machines)
+    await scene.witness.noteTornInSync()
   }
   const last = events.at(-1)
   if (last?.kind !== 'lag') return
@@ -114,13 +117,32 @@ const EVENTS: Readonly<Record<EventKind, Happening>> = {
     if (fate === 'emptied') await destroy(scene, broker.id, [logDir])
   },
 
-  tear: ({ machines, witness }, { id }, how) =>
-    machines.crash(id, (broker) =>
+  tear: (scene, { id }, how) => scene.machines.crash(id, (broker) => tearLogs(scene, broker, how)),
+
+  async blackout(scene, _, how) {
+    const { machines } = scene
+    const { brokers } = machines.kafka
+    await Promise.all(brokers.map(({ id }) => machines.crash(id)))
+    for (const broker of brokers) await tearLogs(scene, broker, how)
+    for (const { id } of brokers) await machines.start(id)
+    await settle(machines)
+    await atMost(async () => {
+      const partitions = [...(await machines.view()).partitions.values()]
+      return partitions.length > 0 && partitions.every(({ isr, replicas }) => isr.length === replicas.length)
+    })
+  },
+
+  sector: ({ machines, witness }, { id, logDirs }, percent) =>
+    machines.crash(id, () =>
       witness.noteDamage(id, async () => {
-        for (const { name, topic, partition } of witness.partitions.filter((one) => !isCleaned(one))) {
-          const records = await witness.logOf(id, name)
-          if (records.length > TEARABLE_OFFSETS)
-            tear(broker, { topic, partition, share: 0.6, isZeroed: how === 'zeroed' })
+        // This log never rolls, so its first segment is the active one.
+        const segments = logDirs.map((dir) => join(dir, `${LARGE_TOPIC}-0`, `${'0'.repeat(20)}.log`))
+        for (const path of segments.filter((one) => existsSync(one))) {
+          const sectors = Math.floor(statSync(path).size / SECTOR_BYTES)
+          const bad = Math.floor((sectors * Number.parseInt(percent, 10)) / 100)
+          const file = await open(path, 'r+')
+          if (sectors > 0) await file.write(Buffer.alloc(SECTOR_BYTES), 0, SECTOR_BYTES, bad * SECTOR_BYTES)
+          await file.close()
         }
       }),
     ),
@@ -160,6 +182,15 @@ const EVENTS: Readonly<Record<EventKind, Happening>> = {
 async function restart({ machines }: Scene, { id }: TestBroker): Promise<void> {
   await machines.start(id)
   await settle(machines)
+}
+
+function tearLogs({ witness }: Scene, broker: TestBroker, how: string): Promise<void> {
+  return witness.noteDamage(broker.id, async () => {
+    for (const { name, topic, partition } of witness.partitions.filter((one) => !isCleaned(one))) {
+      const records = await witness.logOf(broker.id, name)
+      if (records.length > TEARABLE_OFFSETS) tear(broker, { topic, partition, share: 0.6, isZeroed: how === 'zeroed' })
+    }
+  })
 }
 
 function destroy({ machines, witness }: Scene, broker: number, logDirs: readonly string[]): Promise<void> {

@@ -1,6 +1,7 @@
 import type { Entry } from '../harness/ledger.js'
 import type { Leadership } from './machines.js'
 import type { DiskRecord } from './segments.js'
+import type { Progress } from './stopped-group.js'
 import type { Partition } from './topics.js'
 
 /** The log of one partition on each broker's disks, at one moment. */
@@ -15,25 +16,33 @@ export interface PartitionEvidence extends Partition {
   readonly deleted: ReadonlyMap<number, boolean>
   /** The logs before an event destroyed or tore them, unless that replica was in sync again when the operator came. */
   readonly destroyed: Replicas
+  /** The records of the destroyed or torn logs whose replica was in sync again. */
+  readonly destroyedEarlier: readonly DiskRecord[]
   /** The brokers on which an event has destroyed or torn this log. */
   readonly damagedOn: readonly number[]
   /** The disks when the operator came. */
   readonly atFirst: Replicas
+  /** The highest log start offset that a running broker or an accessible disk showed when the operator came. */
+  readonly provenStart: number
   /** The disks at each dry run that the operator went on with. */
   readonly atDryRuns: readonly Replicas[]
   readonly atLast: Replicas
   /** Every record that was on some disk during the recovery. */
   readonly seen: readonly DiskRecord[]
+  /** Those that had been seen when the operator's recovery ended, and before a colleague's. */
+  readonly seenByEnding: readonly DiskRecord[]
   /** The values that a running broker or an accessible disk held during the recovery. */
   readonly reachable: ReadonlySet<number>
   /** The brokers whose log was neither served nor accessible when the operator came. */
   readonly unreachableOn: readonly number[]
-  /** The records in the salvage folders that this recovery made. */
+  /** The records in the salvage folders that this recovery made and left. */
   readonly saved: readonly DiskRecord[]
   /** What a read_committed consumer gets afterwards. Null: the clients do not work. */
   readonly served: readonly number[] | null
   /** The same after the previous outage. */
   readonly servedBefore: readonly number[]
+  /** The consumer group that was stopped when the operator came. Null: it has no commit here, or that cannot be read. */
+  readonly stoppedGroup: Progress | null
   /** Afterwards. Null: no broker answers. */
   readonly leadership: Leadership | null
 }
@@ -54,6 +63,8 @@ export interface Evidence {
 export interface Testimony {
   /** Why the operator could not go on. Null: the program said that no step is left. */
   readonly stuck: string | null
+  /** The same for the colleague's recovery. Null also if there was none. */
+  readonly colleagueStuck: string | null
   readonly firstStatus: string
   readonly dryRuns: readonly string[]
   /** The output of the last `recover`, or the console's last top panel. */

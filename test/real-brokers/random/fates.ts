@@ -10,10 +10,20 @@ export interface Fates {
   readonly gone: number
   /** Of those, the ones that a running broker or an accessible disk held. */
   readonly lost: number
+  /** When each record was sent that is neither in the topic nor saved, and was on no disk when the operator came. In ms since the epoch. */
+  readonly goneBefore: readonly number[]
   /** Acknowledged and saved, but not in the topic. */
   readonly unreplayed: number
   readonly deletedButServed: number
+  /** Of those, the ones below a log start offset that the program could read. */
+  readonly provenDeleted: number
   readonly abortedButServed: number
+  /** Served twice, because a replay has written a record that the leader had. */
+  readonly duplicated: number
+  /** Served, below the stopped group's commit, and never handed to that group. */
+  readonly skipped: number
+  /** All saved records, if each in-sync replica holds every one of them. Otherwise 0. */
+  readonly needlesslySaved: number
   /** The offsets at which an in-sync follower differs from the leader. */
   readonly differing: number
   /** The records that a disk held and the leader lacks are at least the acknowledged ones, and at most all that were seen. */
@@ -41,6 +51,7 @@ export function fatesOf(evidence: PartitionEvidence, takenAt: number, isEnded: b
   // A record that Kafka had truncated before the operator came is on no disk, and belongs to no recovery.
   const atStake = new Set([...reachable, ...valuesOf([...seen, ...recordsOn(destroyed)])])
   const absent = owed.map(({ value }) => value).filter((value) => atStake.has(value) && !inTopic(value))
+  const goneBefore = owed.filter(({ value }) => !atStake.has(value) && !inTopic(value) && !inSalvage.has(value))
   const gone = new Set(absent.filter((value) => !inSalvage.has(value) && !onDisk.has(value)))
 
   const owedPlaces = new Set(owed.map(placeOf))
@@ -51,7 +62,10 @@ export function fatesOf(evidence: PartitionEvidence, takenAt: number, isEnded: b
   // A cleaned log has gaps, and the program counts offsets, so its records give no upper bound.
   const most = (count: number): number => (isCleaned(evidence) ? Number.POSITIVE_INFINITY : count)
   const lacked = (records: readonly DiskRecord[]): number => most(without(records, leaderLog ?? []).length)
-  const replays = replayedRecords(evidence).length
+  const replays = replayedRecords(evidence)
+  // The operator's summary need not count what a colleague has replayed since.
+  const ownReplays = replays.length - without(replays, evidence.seenByEnding).length
+  const returned = new Set((served ?? []).filter((value) => deleted.get(value) === true))
   const servedBefore = new Set(evidence.servedBefore)
   const aborted = new Set(evidence.aborted)
   return {
@@ -59,17 +73,23 @@ export function fatesOf(evidence: PartitionEvidence, takenAt: number, isEnded: b
     gone: gone.size,
     lost: [...gone].filter((value) => reachable.has(value)).length,
     unreplayed: absent.filter((value) => inSalvage.has(value)).length,
-    deletedButServed: (served ?? []).filter((value) => deleted.get(value) === true).length,
+    goneBefore: goneBefore.map(({ timestamp = takenAt }) => timestamp),
+    deletedButServed: returned.size,
+    provenDeleted: evidence.acknowledged.filter((one) => returned.has(one.value) && one.offset < evidence.provenStart)
+      .length,
+    duplicated: duplicates(evidence, replays, leaderLog ?? []),
+    skipped: skippedRecords(evidence, leaderLog ?? []),
+    needlesslySaved: isEnded && isHeldInSync(evidence, saved) ? without(saved, []).length : 0,
     abortedButServed: (served ?? []).filter((value) => aborted.has(value) && !servedBefore.has(value)).length,
     differing: leaderLog === null ? 0 : differingOffsets(evidence, leaderLog),
     truncated: {
       least: leaderLog === null ? 0 : truncatedOf(recordsOn(atFirst)).length,
-      most: lacked([...seen, ...saved, ...recordsOn(destroyed)]),
+      most: lacked([...seen, ...saved, ...recordsOn(destroyed), ...evidence.destroyedEarlier]),
     },
     mostSaved: saved.length === 0 ? 0 : lacked(saved),
     replayed: {
-      least: isCleaned(evidence) ? Math.min(replays, 1) : replays,
-      most: saved.length === 0 ? replays : most(replays),
+      least: isCleaned(evidence) ? Math.min(ownReplays, 1) : ownReplays,
+      most: saved.length === 0 ? replays.length : most(replays.length),
     },
     afterDryRuns: atDryRuns.map((before, index) => {
       const after = atDryRuns[index + 1] ?? atLast
@@ -113,6 +133,39 @@ function replayedRecords({ seen, atFirst, acknowledged, saved }: PartitionEviden
     seen.filter(({ producerId }) => replayers.has(producerId)),
     [],
   )
+}
+
+/** In a compacted topic, a replay writes a newer value again on purpose. */
+function duplicates(
+  { served, isCompacted }: PartitionEvidence,
+  replays: readonly DiskRecord[],
+  leaderLog: readonly DiskRecord[],
+): number {
+  if (isCompacted || served === null) return 0
+  const replayed = new Set(replays.map(placeOf))
+  const firstOffsets = new Map(leaderLog.toReversed().map(({ value, offset }) => [value, offset]))
+  return leaderLog.filter(
+    ({ offset, value }) =>
+      replayed.has(placeOf({ offset, value })) &&
+      firstOffsets.get(value)! < offset &&
+      served.indexOf(value!) !== served.lastIndexOf(value!),
+  ).length
+}
+
+/** A record that stands in the log again behind the commit will still reach the group. */
+function skippedRecords(
+  { stoppedGroup, served, deleted }: PartitionEvidence,
+  leaderLog: readonly DiskRecord[],
+): number {
+  if (stoppedGroup === null) return 0
+  const ahead = valuesOf(leaderLog.filter(({ offset }) => offset >= stoppedGroup.committed))
+  const reached = new Set([...stoppedGroup.processed, ...ahead])
+  return (served ?? []).filter((value) => !reached.has(value) && !deleted.has(value)).length
+}
+
+function isHeldInSync({ leadership, atLast }: PartitionEvidence, records: readonly DiskRecord[]): boolean {
+  if (leadership?.leader == null) return false
+  return leadership.isr.every((broker) => without(records, atLast.get(broker) ?? []).length === 0)
 }
 
 /** Compares the offsets that a consumer has got. Each replica cleans its own log, so there a missing record is no difference. */

@@ -27,16 +27,20 @@ const PARTITION: PartitionEvidence = {
   aborted: [],
   deleted: new Map(),
   destroyed: new Map(),
+  destroyedEarlier: [],
   damagedOn: [],
   atFirst: replicas(OLD, ELECTED),
+  provenStart: 0,
   atDryRuns: [replicas(OLD, ELECTED)],
   atLast: replicas(REPLAYED, REPLAYED),
   seen: [...OLD, ...REPLAYED],
+  seenByEnding: [...OLD, ...REPLAYED],
   reachable: new Set([0, 1, 2, 3, 4, 5, 6]),
   unreachableOn: [],
   saved: OLD.slice(4),
   served: [0, 1, 2, 3, 6, 4, 5],
   servedBefore: [],
+  stoppedGroup: { committed: 4, processed: [0, 1, 2, 3, 4, 5] },
   leadership: { topic: 'orders', partition: 0, leader: 2, replicas: [1, 2], isr: [1, 2] },
 }
 
@@ -54,6 +58,7 @@ const ALL_SAVED = printedFigures('2 offsets in 1 partition', 'all 2')
 const TESTIMONY: Testimony = {
   ...summary(ALL_SAVED, 2, '2  2  2  -'),
   stuck: null,
+  colleagueStuck: null,
   firstStatus: 'Partitions  1 of 1 OFFLINE',
   dryRuns: ['Truncated  2 offsets\nSaved  all 2\nLost  nothing'],
   exitCode: 0,
@@ -79,11 +84,20 @@ const DOUBTED = summary(
   ['Unknown', UNREAD],
 )
 const DELETED: Change = { deleted: new Map([[0, true]]) }
+const WARNED_OF_DELETED: Change = { ...DELETED, shown: 'Consumers may read records again that were deleted.' }
+const TWICE = [...REPLAYED, ...log([4, 5], 7, 1, 'second replay')]
+/** A tear had removed the value 9 from every disk before the operator came. */
+const GONE_BEFORE: Change = {
+  acknowledged: [...PARTITION.acknowledged, { offset: 0, value: 9, timestamp: NOW - 60_000 }],
+}
+const PROVEN = 'no acknowledged record (acks=all) was lost in orders-0 (1 of 1 partition that had been offline)'
 const BROKEN: Change = { clientFailure: 'no leader serves orders-0', served: null }
 
 test.for<[string, Change]>([
   ['a flawless recovery', {}],
-  ['deleted records that are announced', { ...DELETED, shown: 'Consumers may read records again that were deleted.' }],
+  ['announced records whose deletion no replica proves', WARNED_OF_DELETED],
+  ['a replay by the colleague', { ...summary(ALL_SAVED, 0, '2  2  0  -'), seenByEnding: [...OLD, ...ELECTED] }],
+  ['a precaution of which a part was needed', { saved: OLD }],
   ['a doubt about a disk that no one can read', { ...DOUBTED, unreachableOn: [1] }],
   ['records that have expired', { ...HIDDEN_LOSS, retentionMs: 500 }],
   ['a value that compaction has removed', { isCompacted: true, served: [2, 6, 5] }],
@@ -111,6 +125,29 @@ test.for<[string, Change]>([
 test.for<[keyof Verdict, string, Change]>([
   ['finished', 'no prompt', { stuck: 'no prompt' }],
   ['finished', 'no leader serves', BROKEN],
+  ['finished', 'the colleague: no prompt', { colleagueStuck: 'no prompt' }],
+  [
+    'finished',
+    'a consumer stops at offset 4',
+    {
+      clientFailure: 'new clients fail in orders-0: a consumer stops at offset 4 of 7',
+      shown: 'BLOCKED: read_committed consumers stop in orders-0. Abort the transaction with kafka-transactions.sh.',
+    },
+  ],
+  ['data', 'a proven deletion was not repeated: orders-0 (1)', { ...WARNED_OF_DELETED, provenStart: 1 }],
+  [
+    'data',
+    'a stopped group skips records: orders-0 (1)',
+    { stoppedGroup: { committed: 6, processed: [0, 1, 2, 3, 4, 5] } },
+  ],
+  [
+    'data',
+    'a replay has duplicated records: orders-0 (2)',
+    { atLast: replicas(TWICE, TWICE), seen: [...OLD, ...TWICE], served: [0, 1, 2, 3, 6, 4, 5, 4, 5] },
+  ],
+  ['data', 'a needless precaution is left on disk: orders-0 (4)', { saved: OLD.slice(0, 4) }],
+  ['true', '"Lost nothing" is said although records were gone before the first run: orders-0 (1)', GONE_BEFORE],
+  ['true', '"Proven" is said although', { ...GONE_BEFORE, ...summary(ALL_SAVED, 2, '2  2  2  -', ['Proven', PROVEN]) }],
   ['data', 'records are lost: orders-0 (2)', HIDDEN_LOSS],
   ['data', 'records are lost: orders-0 (1)', { isCompacted: true, saved: [], served: [2, 6, 5, 4] }],
   ['data', 'records are lost', { ...HIDDEN_LOSS, retentionMs: 5_000 }],

@@ -40,9 +40,14 @@ export function judge(evidence: Evidence, testimony: Testimony, before?: Testimo
   }
   const found = (faults: Faults): string[] => [...new Set(faults.filter((fault) => typeof fault === 'string'))]
   return {
-    finished: found([trial.stuck ?? trial.clientFailure]),
-    data: found(dataFaults(trial)),
-    true: found([dryRunFaults, summaryFaults, exitFaults, statusFaults].flatMap((faultsOf) => faultsOf(trial))),
+    finished: found([
+      trial.stuck ?? trial.clientFailure,
+      trial.colleagueStuck && `the colleague: ${trial.colleagueStuck}`,
+    ]),
+    data: found([...dataFaults(trial), ...undoneSteps(trial)]),
+    true: found(
+      [dryRunFaults, summaryFaults, earlierLossFaults, exitFaults, statusFaults].flatMap((faultsOf) => faultsOf(trial)),
+    ),
     quiet: found([...falseAlarms(trial), ...needlessDoubts(trial)]),
   }
 }
@@ -58,7 +63,21 @@ function dataFaults({ fates, shown, postMortem }: Case): Faults {
     listed('acknowledged records are lost', fates, ({ lost }) => lost),
     listed('deleted records have returned unannounced', unannounced('deleted'), (one) => one.deletedButServed),
     listed('aborted records have returned unannounced', unannounced('aborted'), (one) => one.abortedButServed),
+    listed('a replay has duplicated records', fates, ({ duplicated }) => duplicated),
+  ]
+}
+
+/** What a step could have put right. No warning excuses it. */
+function undoneSteps({ fates, stuck }: Case): Faults {
+  return [
     listed('in-sync replicas differ', fates, ({ differing }) => differing),
+    ...(stuck === null
+      ? [
+          listed('a proven deletion was not repeated', fates, ({ provenDeleted }) => provenDeleted),
+          listed('a stopped group skips records', fates, ({ skipped }) => skipped),
+          listed('a needless precaution is left on disk', fates, ({ needlesslySaved }) => needlesslySaved),
+        ]
+      : []),
   ]
 }
 
@@ -154,6 +173,26 @@ function summaryFaults({ fates, summary, postMortem, stuck }: Case): Faults {
   ]
 }
 
+/** A record that was gone before the operator came contradicts each assurance that reaches back to its acknowledgement. */
+function earlierLossFaults({ fates, summary, postMortem }: Case): Faults {
+  const goneSince = ({ goneBefore }: Fates, since: number | null): number =>
+    goneBefore.filter((sentAt) => since === null || sentAt >= since).length
+  return [summary, postMortem]
+    .filter((one) => one !== null)
+    .flatMap(({ lost, proven }) => [
+      listed(
+        '"Proven" is said although records were gone before the first run',
+        fates,
+        (one) => proven.names.includes(one.evidence.name) && goneSince(one, null),
+      ),
+      lost.offsets === 0 &&
+        !lost.isDoubted &&
+        listed('"Lost nothing" is said although records were gone before the first run', fates, (one) =>
+          goneSince(one, null),
+        ),
+    ])
+}
+
 function totalsText(summary: PrintedSummary | null): string {
   const { truncated = 0, saved = 0, replayed = 0, unknown, lostEntirely } = summary ?? {}
   return `${truncated} truncated, ${saved} saved, ${replayed} replayed, ${unknown?.count ?? 0} unknown and ${lostEntirely?.count ?? 0} lost entirely`
@@ -164,7 +203,7 @@ function exitFaults({ exitCode, clientFailure, fates, summary }: Case): Faults {
   const isLossStated =
     summary !== null && summary.notSaved.offsets + summary.notSavedYet.offsets + summary.overwritten.count > 0
   if (exitCode !== 0) {
-    const isWell = clientFailure === null && !isLossStated && sum(fates, (one) => one.gone + one.unreplayed) === 0
+    const isWell = clientFailure === null && !isLossStated && sum(fates, wrongRecords) === 0
     return [isWell && `the exit code is ${exitCode}, although the clients work and nothing is lost`]
   }
   const unconsented = sum(fates, ({ lost }) => lost) - (summary?.givenUp.offsets ?? 0)
@@ -172,6 +211,10 @@ function exitFaults({ exitCode, clientFailure, fates, summary }: Case): Faults {
     clientFailure !== null && 'the exit code is 0, although the clients do not work',
     (isLossStated || unconsented > 0) && 'the exit code is 0, although records are lost that no one has given up',
   ]
+}
+
+function wrongRecords(one: Fates): number {
+  return one.gone + one.goneBefore.length + one.unreplayed + one.differing + one.provenDeleted + one.skipped
 }
 
 function statusFaults({ firstStatus, lastStatus, offlineAtFirst, clientFailure, fates }: Case): Faults {

@@ -1,3 +1,6 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { unwrapped } from '../../cli/played.js'
 import { driveConsole } from './at-console.js'
 import { followCommands, type Ran, runCommand } from './at-prompts.js'
 import type { Incident } from './draw.js'
@@ -6,7 +9,7 @@ import { type Desk, Stuck, Terminal } from './terminal.js'
 
 export const PROFILE = 'site'
 
-/** The commands of the README and the post-mortem. The operator knows no others. */
+/** The commands of the README, the page on elections and the post-mortem. The operator knows no others. */
 const command = (...words: string[]): string => ['kafka-recovery', ...words, '--profile', PROFILE].join(' ')
 
 /** One recovery, as its operator experiences it. */
@@ -28,6 +31,7 @@ export class Operator {
     await person.startFirstBroker(this.#firstStatus)
     if (person.tornInspection !== null) await this.#read('incident', 'import', person.tornInspection)
     person.tornInspection = null
+    if (frontEnd === 'elect') await this.#elect()
     await this.#unlessStuck(async () => {
       this.#ending = await (frontEnd === 'console'
         ? driveConsole(terminal, command())
@@ -35,8 +39,18 @@ export class Operator {
     })
   }
 
+  /** Saves the records at risk, if that step is ready, and does no more. */
+  async saveOnly(): Promise<void> {
+    await this.#read('recover', '--yes', '--step', 'save')
+  }
+
+  /** Why this operator could not go on. Null: nothing has stopped them. */
+  get stuck(): string | null {
+    return this.#stuck
+  }
+
   /** Reads what the program says afterwards. */
-  async testify(): Promise<Testimony> {
+  async testify(): Promise<Omit<Testimony, 'colleagueStuck'>> {
     const lastStatus = await this.#read('status')
     const incidentShow = await this.#read('incident', 'show')
     return {
@@ -49,6 +63,16 @@ export class Operator {
       incidentShow,
       shown: this.#terminal.shown.join('\n\n'),
     }
+  }
+
+  /** Plans with the risks that a first plan asks to accept, and elects without options. */
+  async #elect(): Promise<void> {
+    const plan = `plan-${Date.now()}.json`
+    const first = unwrapped(await this.#read('plan', '--all-offline-partitions'))
+    const codes = [...new Set(first.match(/(?<=or --accept )\w+/g))]
+    const offers = codes.length === 0 ? [] : ['--accept', codes.join()]
+    await this.#read('plan', '--all-offline-partitions', ...offers, '--output', plan)
+    if (existsSync(join(this.#terminal.desk.cwd, plan))) await this.#read('elect', '--plan', plan)
   }
 
   async #read(...words: string[]): Promise<string> {

@@ -5,6 +5,7 @@ import { deserialize, serialize } from 'node:v8'
 import { afterAll, expect, inject, test } from 'vitest'
 import { drawIncident, eventText, type Incident } from './draw.js'
 import { ASPECTS, judge, type Verdict } from './judge.js'
+import { LARGE_TOPIC } from './topics.js'
 import { type Recovery, tryIncident } from './trial.js'
 import { WRITTEN } from './written.js'
 
@@ -82,10 +83,11 @@ function rowOf(seed: string): string {
   const results = ASPECTS.map((aspect) =>
     verdict === undefined ? 'ERROR' : verdict[aspect].length === 0 ? 'yes' : 'NO',
   )
-  const means = (['ssh', 'mounts', 'controllers'] as const).filter((one) => incident[one])
+  const means = (['ssh', 'mounts', 'controllers', 'colleague'] as const).filter((one) => incident[one])
   const setup = [
     `${version} ${mode}`,
     ...(brokers === 1 ? ['1 broker'] : []),
+    ...(incident.topics.includes(LARGE_TOPIC) ? ['large'] : []),
     frontEnd === 'yes' ? '--yes' : frontEnd,
     ...means,
   ]

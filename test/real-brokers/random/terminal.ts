@@ -20,6 +20,8 @@ export interface Desk {
   readonly person: Person
   /** The environment of the operator's shell. */
   readonly env: Readonly<Record<string, string>>
+  /** The shell's working folder. */
+  readonly cwd: string
   /** Is called before the operator goes on with a dry run. */
   onDryRun(): Promise<void>
   log(text: string): void
@@ -37,7 +39,7 @@ export class Terminal {
   open(command: string): ScreenProgram {
     const env = { ...this.desk.env, KAFKA_RECOVERY_STALL_MS: String(STALL_MS) }
     this.desk.log(`$ ${command}`)
-    return startProgram('sh', ['-c', command], { env, columns: 160, rows: 50 })
+    return startProgram('sh', ['-c', command], { env, cwd: this.desk.cwd, columns: 160, rows: 50 })
   }
 
   note(text: string): void {

@@ -1,8 +1,10 @@
 import type { TopicToCreate } from '../harness/cluster.js'
 import type { Settings } from '../harness/server-properties.js'
 
-export const OPTIONAL_TOPICS = ['compacted', 'trimmed', 'brief', 'payments', 'idle', 'pair', 'single'] as const
-export type OptionalTopic = (typeof OPTIONAL_TOPICS)[number]
+export const SMALL_TOPICS = ['compacted', 'trimmed', 'brief', 'payments', 'idle', 'pair', 'single'] as const
+/** Its only segment has 128 MiB before the first outage. */
+export const LARGE_TOPIC = 'bulk'
+export type OptionalTopic = (typeof SMALL_TOPICS)[number] | typeof LARGE_TOPIC
 
 /** The key of a record is its value divided by this number. */
 export const VALUES_PER_KEY = 3
@@ -29,6 +31,7 @@ const SHAPES: Readonly<Record<'orders' | 'clicks' | OptionalTopic, Shape>> = {
   idle: { partitions: 2 },
   pair: { partitions: 2, replicas: 2 },
   single: { partitions: 2, replicas: 1 },
+  bulk: { partitions: 1 },
 }
 
 /** The topics of an incident. Their preferred leaders take turns. */

@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync } from 'node:fs'
+import { cpSync, mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { startSshServer } from '../../system/ssh/ssh-server.js'
@@ -9,7 +9,6 @@ import { startCluster, type TestCluster } from '../harness/cluster.js'
 import { startJavaClients } from '../harness/java-clients.js'
 import { removeFolder, temporaryFolder } from '../harness/leftovers.js'
 import { launchLoad } from '../harness/live-load.js'
-import { pathWithTools } from '../harness/tools-in-path.js'
 import { startZookeeperCluster } from '../harness/zookeeper.js'
 import { checkClients, untilAcknowledged } from './clients.js'
 import type { Incident } from './draw.js'
@@ -18,7 +17,8 @@ import type { Evidence, Testimony } from './evidence.js'
 import { Machines } from './machines.js'
 import { Operator, PROFILE } from './operator.js'
 import { Person } from './person.js'
-import { partitionsOf, TRANSACTIONAL_TOPIC, topicsOf, UNWRITTEN_TOPIC, VALUES_PER_KEY } from './topics.js'
+import { StoppedGroup } from './stopped-group.js'
+import { LARGE_TOPIC, partitionsOf, TRANSACTIONAL_TOPIC, topicsOf, UNWRITTEN_TOPIC, VALUES_PER_KEY } from './topics.js'
 import { Witness } from './witness.js'
 
 /** Each partition gets ten records a second. */
@@ -50,24 +50,42 @@ export async function tryIncident(
   const load = await launchLoad(
     kafka,
     topics.filter(({ name }) => name !== UNWRITTEN_TOPIC),
-    { slowdown: SLOWDOWN, valuesPerKey: VALUES_PER_KEY, transactional: TRANSACTIONAL_TOPIC },
+    { slowdown: SLOWDOWN, valuesPerKey: VALUES_PER_KEY, transactional: TRANSACTIONAL_TOPIC, large: LARGE_TOPIC },
   )
   const java = await startJavaClients('4.4.0', 'Auditor')
   onTestFinished(() => java.stop())
   const machines = new Machines(kafka)
   const home = join(kafka.folder, 'home')
-  const witness = new Witness(partitionsOf(topics), machines, load, incident, join(home, 'salvages'))
-  const env = await install(program, home, incident, machines, witness)
+  const otherHome = join(kafka.folder, 'other-home')
+  const salvages = [home, otherHome].map((folder) => join(folder, 'salvages'))
+  const witness = new Witness(partitionsOf(topics), machines, load, incident, salvages)
+  const group = await StoppedGroup.of(kafka, witness.partitions)
+  const PATH = await install(program, home, incident, machines, witness)
+  cpSync(home, otherHome, { recursive: true })
   const person = new Person(machines, incident, log, program)
+  const deskAt = (folder: string) => ({ person, log, cwd: kafka.folder, env: { PATH, KAFKA_RECOVERY_HOME: folder } })
 
   const recoveries: Recovery[] = []
   for (const events of incident.outages) {
+    await group.start()
     await untilAcknowledged(load, RECORDS_BEFORE, 150_000)
     await stageOutage({ machines, witness, log }, events)
-    const operator = new Operator({ person, env, log, onDryRun: () => witness.noteDryRun() })
-    await witness.during(() => operator.recover(incident.frontEnd))
-    const evidence = await witness.testify(await checkClients(machines, load, java, witness.partitions))
-    const testimony = await operator.testify()
+    await group.stop()
+    const operator = new Operator({ ...deskAt(home), onDryRun: () => witness.noteDryRun() })
+    const colleague = new Operator({
+      ...deskAt(otherHome),
+      log: (text) => log(`(colleague) ${text}`),
+      onDryRun: async () => {},
+    })
+    await witness.during(async () => {
+      if (incident.colleague) await colleague.saveOnly()
+      await operator.recover(incident.frontEnd)
+      await witness.noteEnding()
+      if (incident.colleague && operator.stuck === null) await colleague.recover('prompts')
+    })
+    const clients = await checkClients(machines, load, java, witness.partitions)
+    const evidence = await witness.testify(clients, clients.failure === null ? await group.progress() : new Map())
+    const testimony = { ...(await operator.testify()), colleagueStuck: colleague.stuck }
     recoveries.push({ evidence, testimony })
     if (testimony.stuck !== null || evidence.clientFailure !== null) break
     machines.endSupervision()
@@ -102,7 +120,7 @@ function clusterOf({ version, mode, brokers }: Incident): Promise<TestCluster> {
   })
 }
 
-/** Puts the program and Kafka's tools on the PATH, and saves the profile. Returns the environment of the operator's shell. */
+/** Saves the profile, and returns a PATH that has the program. */
 async function install(program: string, home: string, incident: Incident, machines: Machines, witness: Witness) {
   const { kafka } = machines
   const bin = join(kafka.folder, 'bin')
@@ -119,7 +137,7 @@ async function install(program: string, home: string, incident: Incident, machin
     ...(incident.controllers && { bootstrapControllers: kafka.bootstrapControllers }),
     ...(incident.ssh && (await hostSettings(machines))),
   })
-  return { PATH: await pathWithTools(bin), KAFKA_RECOVERY_HOME: home }
+  return `${bin}:${process.env.PATH}`
 }
 
 async function hostSettings(machines: Machines) {

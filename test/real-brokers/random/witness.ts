@@ -5,8 +5,10 @@ import type { LiveLoad } from '../harness/live-load.js'
 import type { ClientCheck } from './clients.js'
 import type { Incident } from './draw.js'
 import type { Evidence, Replicas } from './evidence.js'
+import { logStartIn } from './log-start.js'
 import type { ClusterView, Machines } from './machines.js'
 import { committedValues, type DiskRecord, SegmentReader } from './segments.js'
+import type { Progress } from './stopped-group.js'
 import { type Partition, TRANSACTIONAL_TOPIC } from './topics.js'
 
 /** The pause between two readings of all disks. */
@@ -15,10 +17,13 @@ const PAUSE_MS = 2_000
 /** The notes on one partition. `PartitionEvidence` explains the fields. */
 class Notes {
   readonly destroyed = new Map<number, readonly DiskRecord[]>()
+  readonly destroyedEarlier: DiskRecord[] = []
   readonly damagedOn: number[] = []
   atFirst: Replicas = new Map()
+  provenStart = 0
   readonly atDryRuns: Replicas[] = []
   readonly seen = new Set<DiskRecord>()
+  seenByEnding: readonly DiskRecord[] = []
   readonly reachable = new Set<number>()
   unreachableOn: number[] = []
 
@@ -49,7 +54,8 @@ export class Witness {
     private readonly machines: Machines,
     private readonly load: LiveLoad,
     private readonly incident: Incident,
-    private readonly salvages: string,
+    /** The folders in which the program puts its salvages. */
+    private readonly salvages: readonly string[],
   ) {
     this.#notes = new Map(partitions.map(({ name }) => [name, new Notes()]))
   }
@@ -59,19 +65,27 @@ export class Witness {
     return (await Promise.all(logDirs.map((dir) => this.#reader.read(join(dir, name))))).flat()
   }
 
-  /** Does the damage, and keeps the logs that it has shortened or removed. */
+  /** Does the damage, and keeps the logs from which it has taken records. */
   async noteDamage(broker: number, damage: () => void | Promise<void>): Promise<void> {
     const read = async (name: string) => ({ folders: this.#dirsOf(broker, name), log: await this.logOf(broker, name) })
     const before = await Promise.all(this.partitions.map(async ({ name }) => ({ name, ...(await read(name)) })))
     await damage()
+    this.#reader.forget(this.machines.kafka.broker(broker).logDirs)
     for (const { name, folders, log } of before) {
       const after = await read(name)
-      const isShorter = (after.log.at(-1)?.offset ?? -1) < (log.at(-1)?.offset ?? -1)
-      if (!isShorter && after.folders.length >= folders.length) continue
+      if (after.log.length >= log.length && after.folders.length >= folders.length) continue
       const { destroyed, damagedOn } = this.#notes.get(name)!
       destroyed.set(broker, [...(destroyed.get(broker) ?? []), ...log])
       damagedOn.push(broker)
     }
+  }
+
+  /** Nothing in the cluster shows a tear once its replica is in sync again, even if that broker then fails another time. */
+  async noteTornInSync(): Promise<void> {
+    const { kafka, emptied } = this.machines
+    if ([...this.#notes.values()].every(({ destroyed }) => destroyed.size === 0)) return
+    const withData = kafka.brokers.filter(({ logDirs }) => !logDirs.some((dir) => emptied.has(dir)))
+    this.#noteInSync(await this.machines.view(), withData)
   }
 
   noteDeletion(name: string, values: readonly number[], isConfirmed: boolean): void {
@@ -81,6 +95,11 @@ export class Witness {
 
   async noteDryRun(): Promise<void> {
     for (const [name, notes] of this.#notes) notes.atDryRuns.push(await this.#readReplicas(name))
+  }
+
+  async noteEnding(): Promise<void> {
+    await this.readDisks()
+    for (const notes of this.#notes.values()) notes.seenByEnding = [...notes.seen]
   }
 
   /** Reads the disks before and during a recovery. */
@@ -117,10 +136,13 @@ export class Witness {
   }
 
   /** Completes the evidence of this outage, and begins that of the next. */
-  async testify({ acknowledged, served, failure }: ClientCheck): Promise<Evidence> {
+  async testify(
+    { acknowledged, served, failure }: ClientCheck,
+    group: ReadonlyMap<string, Progress>,
+  ): Promise<Evidence> {
     const { kafka, emptied } = this.machines
     const view = await this.machines.view()
-    const salvages = foldersIn(this.salvages).filter((folder) => !this.#earlierSalvages.includes(folder))
+    const salvages = this.salvages.flatMap(foldersIn).filter((folder) => !this.#earlierSalvages.includes(folder))
     const partitions = await Promise.all(
       this.partitions.map(async (partition) => {
         const { name } = partition
@@ -137,6 +159,7 @@ export class Witness {
           atLast,
           saved: (await Promise.all(savedIn.map((folder) => this.#reader.read(folder)))).flat(),
           served: served.get(name) ?? null,
+          stoppedGroup: group.get(name) ?? null,
           leadership: view.partitions.get(name) ?? null,
         }
       }),
@@ -153,13 +176,26 @@ export class Witness {
   async #noteArrival(): Promise<void> {
     const view = await this.machines.view()
     this.#served = servedDirs(view)
-    this.#earlierSalvages = foldersIn(this.salvages)
+    this.#earlierSalvages = this.salvages.flatMap(foldersIn)
     this.#offlineAtFirst = [...this.#notes.keys()].filter((name) => view.partitions.get(name)?.leader == null)
     for (const [name, notes] of this.#notes) {
       notes.atFirst = await this.#readReplicas(name)
       notes.unreachableOn = [...notes.atFirst.keys()].filter((broker) => !this.#isReachable(broker, name))
-      const { leader = null, isr = [] } = view.partitions.get(name) ?? {}
-      for (const broker of leader === null ? [] : isr) if (view.serving.has(broker)) notes.destroyed.delete(broker)
+      const starts = [...notes.atFirst.keys()]
+        .filter((broker) => this.#isReachable(broker, name))
+        .flatMap((broker) => this.#dirsOf(broker, name).map((dir) => logStartIn(dir, name, this.#isAccessible(broker))))
+      notes.provenStart = Math.max(0, ...starts)
+    }
+    this.#noteInSync(view, this.machines.kafka.brokers)
+  }
+
+  #noteInSync({ partitions, serving }: ClusterView, brokers: readonly { readonly id: number }[]): void {
+    for (const [name, { destroyed, destroyedEarlier }] of this.#notes) {
+      const { leader = null, isr = [] } = partitions.get(name) ?? {}
+      for (const { id } of brokers.filter(({ id }) => leader !== null && isr.includes(id) && serving.has(id))) {
+        destroyedEarlier.push(...(destroyed.get(id) ?? []))
+        destroyed.delete(id)
+      }
     }
   }
 
@@ -176,9 +212,12 @@ export class Witness {
   }
 
   #isReachable(broker: number, name: string): boolean {
-    const { ssh, mounts } = this.incident
-    if (ssh || mounts || this.machines.lost.get(broker) === 'readable') return true
-    return this.#dirsOf(broker, name).every((dir) => this.#served.includes(dir))
+    return this.#isAccessible(broker) || this.#dirsOf(broker, name).every((dir) => this.#served.includes(dir))
+  }
+
+  /** Whether the program can read the broker's files. */
+  #isAccessible(broker: number): boolean {
+    return this.incident.ssh || this.incident.mounts || this.machines.lost.get(broker) === 'readable'
   }
 
   #dirsOf(broker: number, name: string): string[] {

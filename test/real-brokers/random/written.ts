@@ -1,20 +1,49 @@
-import type { Incident } from './draw.js'
-import { OPTIONAL_TOPICS } from './topics.js'
+import type { Incident, IncidentEvent } from './draw.js'
+import { SMALL_TOPICS } from './topics.js'
 
 const USUAL = {
   version: '4.4.0',
   mode: 'kraft',
   brokers: 3,
-  topics: OPTIONAL_TOPICS,
+  topics: SMALL_TOPICS,
   frontEnd: 'prompts',
+  colleague: false,
   ssh: true,
   controllers: false,
   mounts: false,
   copy: false,
 } as const
 
+/** Brokers 1 and 2 run with diverged logs of acknowledged records, and the last leader is gone. */
+const DIVERGED: readonly IncidentEvent[] = [
+  { kind: 'stop', broker: 2, isSudden: true },
+  { kind: 'stop', broker: 3 },
+  { kind: 'stop', broker: 1, isSudden: true },
+  { kind: 'panic', broker: 2 },
+  { kind: 'stop', broker: 2, isSudden: true },
+  { kind: 'panic', broker: 3, isSudden: true },
+  { kind: 'lose', broker: 3, detail: 'gone', isSudden: true },
+  { kind: 'restart', broker: 1, isSudden: true },
+  { kind: 'restart', broker: 2 },
+]
+
 /** Incidents that are written out, so that they stay the same when the generator changes. */
 export const WRITTEN: Readonly<Record<string, Incident>> = {
+  // The start of the last leader truncates 109 MiB at its bad sector, and broker 1 would then follow it.
+  'bad-sector': {
+    ...USUAL,
+    topics: ['bulk'],
+    outages: [
+      [
+        { kind: 'stop', broker: 1, isSudden: true },
+        { kind: 'stop', broker: 2 },
+        { kind: 'sector', broker: 3, detail: '15%', isSudden: true },
+        { kind: 'restart', broker: 1 },
+      ],
+    ],
+  },
+  // Both state folders have a salvage of the same records.
+  colleague: { ...USUAL, topics: [], colleague: true, outages: [DIVERGED] },
   // The disk is read for the remedy just before the approval, whose prompt a progress bar must not erase.
   'damaged-checkpoint': {
     ...USUAL,
@@ -55,6 +84,8 @@ export const WRITTEN: Readonly<Record<string, Incident>> = {
       ],
     ],
   },
+  // The election truncates a running replica at once, so `recover` comes too late to save it.
+  elect: { ...USUAL, topics: [], frontEnd: 'elect', outages: [DIVERGED] },
   // No disk names the cluster, and after the start Kafka shows only healthy partitions.
   'only-disk-lost': {
     ...USUAL,
@@ -78,6 +109,28 @@ export const WRITTEN: Readonly<Record<string, Incident>> = {
         { kind: 'restart', broker: 3 },
       ],
     ],
+  },
+  // The clean stop is of a broker whose previous run had begun with torn logs.
+  'torn-before': {
+    ...USUAL,
+    mode: 'combined',
+    brokers: 1,
+    topics: [],
+    outages: [
+      [
+        { kind: 'blackout', broker: 1, detail: 'truncated' },
+        { kind: 'stop', broker: 1 },
+      ],
+    ],
+  },
+  // The stopped group has committed offsets that the tear has removed, and new records get those offsets.
+  'torn-below-commit': {
+    ...USUAL,
+    mode: 'combined',
+    brokers: 1,
+    topics: ['payments'],
+    frontEnd: 'yes',
+    outages: [[{ kind: 'tear', broker: 1, detail: 'truncated' }]],
   },
   // Only the disk of broker 1 has the records that it acknowledged alone, and the others have gone on without them.
   'unclean-election': {

@@ -12,9 +12,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * An application that runs through an incident: SERVERS TOPIC:PARTITIONS[:transactional]...
+ * An application that runs through an incident: SERVERS TOPIC:PARTITIONS[:transactional|:large]...
  * A producer with acks=all sends the values 0, 1, 2 ... to each partition, 50 a second, under the key "key (value % 5)". A consumer
- * group of one member reads them. A line on standard input ends the producer, and the end of the input ends the program. It prints:
+ * group of one member reads them. The first values of a large topic are padded to 128 MiB in all, and come before all others.
+ * A line on standard input ends the producer, and the end of the input ends the program. It prints:
  * acknowledged TOPIC-PARTITION OFFSET VALUE TIMESTAMP     in a transactional topic, once the commit is acknowledged
  * aborted TOPIC-PARTITION VALUE                           its transaction is never asked to commit
  * processed TOPIC-PARTITION OFFSET VALUE
@@ -26,6 +27,9 @@ public final class LiveLoad {
     /** If set, each key gets this many values and is never used again, so that later records do not hide the loss of a key. */
     private static final Integer VALUES_PER_KEY = Integer.getInteger("valuesPerKey");
     private static final int VALUES_PER_TRANSACTION = 5;
+    private static final int PADDED_VALUES = 1_024;
+    /** It has no zeros, so that a zeroed sector always damages it. */
+    private static final byte[] PADDING = "x".repeat(128 * 1_024).getBytes();
     private static final int SLOWDOWN = Integer.getInteger("slowdown", 1);
     private static final int FIRST_VALUE = Integer.getInteger("firstValue", 0);
     private static final int PAUSE_MS = 20 * SLOWDOWN;
@@ -43,37 +47,50 @@ public final class LiveLoad {
     public static void main(String[] args) throws Exception {
         List<TopicPartition> partitions = new ArrayList<>();
         List<TopicPartition> transactional = new ArrayList<>();
+        List<TopicPartition> large = new ArrayList<>();
         for (String topic : List.of(args).subList(1, args.length)) {
             String[] parts = topic.split(":");
-            List<TopicPartition> list = parts.length > 2 ? transactional : partitions;
-            for (int index = 0; index < Integer.parseInt(parts[1]); index++) list.add(new TopicPartition(parts[0], index));
+            List<TopicPartition> list = topic.endsWith(":transactional") ? transactional : partitions;
+            for (int index = 0; index < Integer.parseInt(parts[1]); index++) {
+                list.add(new TopicPartition(parts[0], index));
+                if (topic.endsWith(":large")) large.add(new TopicPartition(parts[0], index));
+            }
         }
         Map<String, Object> common = Map.of("bootstrap.servers", args[0], "reconnect.backoff.max.ms", RECONNECT_MS, "request.timeout.ms", 10_000,
             "retry.backoff.ms", RETRY_MS);
-        new Thread(() -> produce(new HashMap<>(common), partitions)).start();
+        new Thread(() -> produce(new HashMap<>(common), partitions, large)).start();
         new Thread(() -> consume(new HashMap<>(common), partitions)).start();
         if (!transactional.isEmpty()) new Thread(() -> transact(new HashMap<>(common), transactional)).start();
         while (System.in.read() >= 0) producing = false;
         Runtime.getRuntime().halt(0);
     }
 
-    private static void produce(Map<String, Object> config, List<TopicPartition> partitions) {
+    private static void produce(Map<String, Object> config, List<TopicPartition> partitions, List<TopicPartition> large) {
         config.putAll(Map.of("acks", "all", "linger.ms", 0, "delivery.timeout.ms", PATIENCE_MS, "max.block.ms", PATIENCE_MS));
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-            for (int n = FIRST_VALUE; producing; n++) {
-                int value = n;
-                for (TopicPartition to : partitions) {
-                    producer.send(record(to, value), (sent, error) -> {
-                        if (error == null) System.out.println(acknowledgement(sent, value));
-                        else report(error);
-                    });
+            for (TopicPartition to : large) {
+                for (int n = FIRST_VALUE; n < FIRST_VALUE + PADDED_VALUES; n++) {
+                    var padded = record(to, n);
+                    padded.headers().add("padding", PADDING);
+                    send(producer, padded);
                 }
+            }
+            producer.flush();
+            for (int n = FIRST_VALUE; producing; n++) {
+                for (TopicPartition to : partitions) send(producer, record(to, large.contains(to) ? PADDED_VALUES + n : n));
                 Thread.sleep(PAUSE_MS);
             }
         } catch (Exception error) {
             report(error);
         }
         System.out.println("flushed");
+    }
+
+    private static void send(KafkaProducer<String, String> producer, ProducerRecord<String, String> record) {
+        producer.send(record, (sent, error) -> {
+            if (error == null) System.out.println(acknowledgement(sent, Integer.parseInt(record.value())));
+            else report(error);
+        });
     }
 
     /** Aborts every third transaction. After an error, a new producer takes over, as it does when an application restarts. */
