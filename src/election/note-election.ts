@@ -75,7 +75,7 @@ export function electedOf(
  * Those that only a start of their broker can cut. One that is up and did not answer in time follows the new leader at once; should it go down before, the
  * others that are remembered say so.
  */
-export function awayAmong(disks: readonly UnreadDisk[], partitions: readonly PlannedPartition[]): UnreadDisk[] {
+function awayAmong(disks: readonly UnreadDisk[], partitions: readonly PlannedPartition[]): UnreadDisk[] {
   const evidences = new Map(partitions.map(({ evidence }) => [partitionName(evidence.state), evidence]))
   return withoutUnreadLogsWhere(disks, (broker, one) => {
     const evidence = evidences.get(partitionName(one))

@@ -1,5 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { readFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import { reasonWithNextStep } from '../../src/assessment/plan/plan.js'
 import { statusToJson } from '../../src/cli/json/status-json.js'
@@ -38,9 +37,9 @@ test('no command advises the start of a broker that was seen empty, until that i
     { broker: 2, order: 1 },
     { broker: 1, order: 2 },
   ])
-  const [plan, runbook] = [folder.path('plan.json'), folder.path('runbook')]
+  const plan = folder.path('plan.json')
   for (const args of [
-    ['plan', '--all-offline-partitions', '--all', '--output', plan, '--output-runbook', runbook],
+    ['plan', '--all-offline-partitions', '--all', '--output', plan],
     ['elect', '--plan', plan, '--dry-run'],
   ]) {
     const { stdout, stderr } = await run(...args)
@@ -52,10 +51,7 @@ test('no command advises the start of a broker that was seen empty, until that i
   expect(path).toMatch(/Elect broker 4 for ledger-0\..*Start broker 6[. ]/s)
   const { skipped } = documentOf(await run('plan', 'clickstream-5', '--json'))
   expect(skipped).toMatchObject([{ reason: expect.stringMatching(/: follow the steps of kafka-recovery status$/) }])
-  const files = (await readdir(runbook, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile())
-  for (const file of [plan, ...files.map(({ parentPath, name }) => join(parentPath, name))]) {
-    expect(advisedStarts(await readFile(file, 'utf8')), file).not.toContain(6)
-  }
+  expect(advisedStarts(await readFile(plan, 'utf8'))).not.toContain(6)
   for (const path of ['/data/a', '/data/b']) {
     for (const method of ['keep', 'replace']) {
       const { stdout } = await run('repair', '--broker', '6', '--log-dir', path, '--method', method)

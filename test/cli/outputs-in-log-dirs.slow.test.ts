@@ -38,7 +38,6 @@ const REFUSAL = /logs(\/\S+)?: is inside the Kafka log directory \S+logs \(/
 const PLAN = 'recovery plan --all-offline-partitions --accept betterMissing SERVER'
 const READING_BROKERS = [
   `${PLAN} --output logs/out`,
-  `${PLAN} --output-runbook logs/out`,
   'recovery capture logs/out SERVER',
   'unclean --all-offline-partitions --manual-recovery-output-file logs/out SERVER',
 ]

@@ -73,18 +73,6 @@ test.each([
   expect(requests.includes('ElectLeaders')).toBe(exit === 0)
 })
 
-test.each([
-  ['<(echo client.id=a)', /\/dev\/fd\/\d+/],
-  ['- <<< client.id=a', /\/dev\/stdin/],
-])('a runbook warns about --command-config %s', async (config, path) => {
-  const name = `runbook-${config.length}`
-  const { stderr } = await shell(
-    `k plan audit-0 ${ACCEPT_LOSS.join(' ')} --output-runbook ${name} --command-config ${config}`,
-  )
-  expect(stderr).toMatch(new RegExp(`the runbook names ${path.source}, which exists only while this command runs`))
-  expect(readFileSync(folder.path(`${name}/runbook.sh`), 'utf8')).toMatch(path)
-})
-
 test('status and an election that saves records run in 8 GiB of address space', async () => {
   const { exit, stdout, stderr } = await shell(`ulimit -v 8388608; k status && ${ELECT} --yes --salvage saved`)
   expect(exit, stderr).toBe(0)

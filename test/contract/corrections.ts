@@ -26,6 +26,26 @@ export const CORRECTIONS: readonly Correction[] = [
   },
 ]
 
+/** A released option that is gone, because users gain by that. The changelog gives the upgrade step of each. */
+interface Removal {
+  readonly command: string
+  readonly option: string
+  readonly reason: string
+}
+
+export const REMOVALS: readonly Removal[] = [
+  {
+    command: 'kafka-recovery plan',
+    option: '--output-runbook',
+    reason: 'Its script elected without a save or a journal.',
+  },
+]
+
+/** `words` begin with the option, as in `--output-runbook DIR`. */
+export function isRemoved(command: string, words: string): boolean {
+  return REMOVALS.some((removal) => removal.command === command && removal.option === words.split(' ')[0])
+}
+
 /**
  * The two releases disagree here, and the later one holds: `elect --yes` of 22750e41 gave up committed records and
  * better replicas without an acknowledgement.

@@ -7,7 +7,7 @@ import { nodeDraftStorage } from '../../src/recovery/draft-store.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process.js'
 import { type Ran, runMain } from '../cli/run-main.js'
-import { CORRECTIONS, withAcknowledgements } from './corrections.js'
+import { CORRECTIONS, isRemoved, REMOVALS, withAcknowledgements } from './corrections.js'
 import { type Files, readFiles, writeFiles, writeTimes } from './files.js'
 import { FAILED_START_SECONDS } from './host-stories.js'
 import { contentsOf, readerOf } from './readers.js'
@@ -64,7 +64,8 @@ describe.each(RELEASES)('release %s', (release) => {
       const command = current.findLast((candidate) => `${line} `.startsWith(`${fullName(candidate)} `))!
       // The program itself takes any word, to suggest a command.
       if (line.includes(' ')) expect(command.parent, line).not.toBeNull()
-      for (const words of ['', ...accepts]) {
+      const isKept = (words: string) => !isRemoved(fullName(command), words)
+      for (const words of ['', ...accepts.filter(isKept)]) {
         // The line already has a value for each required option.
         const given = `${line.replace(new RegExp(` ${words.split(' ')[0]} \\S+`), '')} ${words}`
         await expect(parseOnly(wordsOf(given)), given).resolves.toBeDefined()
@@ -72,7 +73,9 @@ describe.each(RELEASES)('release %s', (release) => {
       const now = Object.fromEntries(command.options.map(({ long, defaultValue }) => [long, defaultValue]))
       // The released time limit gave up on brokers that were still loading. It now counts only time without progress.
       const stall = '--time-limit-ms' in now && { '--time-limit-ms': configuredStallMs() }
-      expect({ ...now, ...stall }, line).toMatchObject(defaults)
+      expect({ ...now, ...stall }, line).toMatchObject(
+        Object.fromEntries(Object.entries(defaults).filter(([flag]) => isKept(flag))),
+      )
     }
   })
 
@@ -170,6 +173,13 @@ test('the files of release 78c58f5d that are opened whole have each of its new f
     /produced\.jsonl .*"followed".*"kept":\[\{.*"settled":\[\{/s,
   ]
   expect(formats.filter((format) => !opened.some((file) => format.test(file)))).toEqual([])
+})
+
+test.each(REMOVALS)('$command $option is listed as removed, and is gone', ({ command, option }) => {
+  const found = Object.values(PROGRAMS)
+    .flatMap(commandsOf)
+    .find((candidate) => fullName(candidate) === command)!
+  expect(found.options.map(({ long }) => long)).not.toContain(option)
 })
 
 test('additions keep the contract; a removed key, another type or a renamed code breaks it', () => {

@@ -1,5 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { writeFile } from 'node:fs/promises'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import { LATEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
@@ -13,7 +12,6 @@ import { reachEmptiedLeader } from './harness/emptied-leader.js'
 import type { DivergedPartition } from './harness/partition-writer.js'
 import { listOffset } from './harness/raw-reads.js'
 import { reusedCluster } from './harness/reused-cluster.js'
-import { runWithTools } from './harness/tools-in-path.js'
 
 // The main job, end to end, by the real executables on real brokers.
 
@@ -66,14 +64,6 @@ async function expectSameDiagnosisOfCopy(): Promise<void> {
 
 describe('three different logs', () => {
   const topics = ['lags', 'lags-too']
-  const byTools = {
-    name: 'by-tools',
-    assignment: [
-      [3, 1, 2],
-      [1, 3, 2],
-      [2, 3, 1],
-    ],
-  }
   const assignments = [
     [
       [1, 2, 3],
@@ -84,34 +74,10 @@ describe('three different logs', () => {
   let partitions: DivergedPartition[]
 
   beforeAll(async () => {
-    const all = await leaveTwoBehind(kafka, [
-      ...topics.map((name, i) => ({ name, assignment: assignments[i] ?? [] })),
-      byTools,
-    ])
-    partitions = all.filter(({ topic }) => topic !== byTools.name)
-  })
-
-  it("a runbook elects the planned leaders with Kafka's own tools, and restores the assignments", async () => {
-    const names = byTools.assignment.map((_, partition) => `by-tools-${partition}`)
-    const runbook = folder.path('runbook')
-    const accept = ['--accept', 'betterMissing,committedLoss']
-    const planned = await recovery('plan', ...names, ...accept, '--output-runbook', runbook, '--json', ...server())
-    expect(planned.exit, planned.stderr).toBe(0)
-    const leaders = documentOf(planned).partitions.map((one: { designatedLeader: number }) => one.designatedLeader)
-    expect(leaders).toEqual([2, 2, 2])
-    const expected = byTools.assignment.map((replicas) => [replicas, 2])
-
-    const tools = folder.path('tools')
-    await mkdir(tools)
-    const ran = await runWithTools(tools, join(runbook, 'runbook.sh'))
-    expect(ran.exit, ran.said).toBe(0)
-    const elected = await kafka.describe(byTools.name)
-    expect(elected.map(({ replicas, leader }) => [replicas, leader])).toEqual(expected)
-
-    const again = await runWithTools(tools, join(runbook, 'runbook.sh'))
-    expect(again.exit, again.said).toBe(0)
-    expect(again.said?.match(/nothing to do/g)).toHaveLength(3)
-    expect(await kafka.describe(byTools.name)).toEqual(elected)
+    partitions = await leaveTwoBehind(
+      kafka,
+      topics.map((name, i) => ({ name, assignment: assignments[i] ?? [] })),
+    )
   })
 
   it('a captured copy in the simulator gets the same diagnosis and plan', expectSameDiagnosisOfCopy)

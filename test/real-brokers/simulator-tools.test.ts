@@ -1,15 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
-import { runbookFiles } from '../../src/election/runbook/runbook.js'
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
-import { connectTo } from '../cli/harness.js'
-import { planRecovery } from '../read-status.js'
 import { log, scenarioOf, start } from '../simulator/client.js'
 import { kafkaJars } from './harness/jars.js'
-import { runWithTools } from './harness/tools-in-path.js'
 
 // Kafka's own tools, of 4.4.0, take the simulator for a cluster.
 
@@ -115,41 +111,6 @@ test('kafka-reassign-partitions re-orders, moves and verifies', async () => {
   const verified = await tool(running, command, '--reassignment-json-file', file, '--verify')
   expect(verified).toContain('Reassignment of partition orders-0 is completed.')
   expect(verified).toContain('Reassignment of partition orders-1 is completed.')
-})
-
-test('a runbook stops before it changes anything where a broker came back after the plan', async () => {
-  const running = await start(cluster)
-  await running.apply({ brokerDown: 3 })
-  const folder = mkdtempSync(join(tmpdir(), 'simulator-tools-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const session = await connectTo([running])
-  const planned = await planRecovery(
-    session,
-    { kind: 'allOffline' },
-    {
-      durationMs: 5_000,
-      strategy: 'rank',
-      method: 'auto',
-      accepted: new Set(),
-    },
-  )
-  const connection = { servers: running.bootstrapServers, commandConfig: null }
-  const files = runbookFiles(planned.plan, {
-    connection,
-    brokers: planned.snapshot.brokers,
-    seenEmpty: [],
-    recovery: { program: ['kafka-recovery'], connection: [] },
-  })
-  for (const [name, text] of files) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true })
-    writeFileSync(join(folder, name), text)
-  }
-  await running.apply({ brokerUp: 3 })
-  const before = running.inspect().partition('orders', 0)
-  const ran = await runWithTools(folder, join(folder, 'runbook.sh'))
-  expect(ran.exit).toBe(1)
-  expect(ran.said).toContain('STOPPED: brokers 1 2 3 are up, the plan was made with 1 2: make a new runbook')
-  expect(running.inspect().partition('orders', 0)).toEqual(before)
 })
 
 test('kafka-console-producer writes, and kafka-console-consumer reads it behind the records that were there', async () => {

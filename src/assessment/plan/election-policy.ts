@@ -10,7 +10,6 @@ import {
   type PlannedPartition,
   type SkippedPartition,
 } from './plan.js'
-import { plannedDuringMove } from './warnings.js'
 
 /**
  * What electing a plan wants before anything is sent. One policy for the console and the command line: each shows it in its own way, and neither adds to
@@ -195,18 +194,6 @@ export function withoutUnfinishedSaves(plan: Plan, unfinished: ReadonlySet<strin
       ...plan.skipped,
       ...withheld.map((planned) => withhold(planned, code, acknowledgementReason(code, planned), next)),
     ],
-  }
-}
-
-/** A runbook does not know the target of a pending reassignment, and its reordering would replace that. */
-export function withoutPendingMoves(plan: Plan): Plan {
-  const reason = 'a reassignment of it is in progress'
-  const next = 'use kafka-recovery elect, which keeps its target'
-  const withheld = plan.partitions.filter(plannedDuringMove)
-  return {
-    ...plan,
-    partitions: plan.partitions.filter((planned) => !plannedDuringMove(planned)),
-    skipped: [...plan.skipped, ...withheld.map((planned) => withhold(planned, 'reassigning', reason, next))],
   }
 }
 

@@ -17,7 +17,6 @@ import { termsOf } from '../tasks/confirm-election.js'
 import { withCluster } from '../tasks/connected.js'
 import { consumersOf, exitOfPlanned, notePlacement, placementGiven, planFor, requestsFor } from '../tasks/plan.js'
 import { afterPlan } from '../tasks/plan-commands.js'
-import { writeRunbook } from '../tasks/runbook.js'
 import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
 import { noteDanger } from '../tasks/steps-around.js'
 
@@ -30,7 +29,6 @@ export interface PlanOptions
     ConsumersOption,
     PlacementOptions {
   readonly output?: string
-  readonly outputRunbook?: string
 }
 
 export const plan: CommandHandler<PlanOptions> = async (context, options, args) => {
@@ -41,7 +39,6 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
   const asJson = output.json || isPiped
   const file = isPiped ? null : (options.output ?? null)
   if (file !== null) await checkNewFile(file)
-  if (options.outputRunbook !== undefined) await checkNewFile(options.outputRunbook)
   return withCluster(context, options, async (connected) => {
     const selection = await selectionIn(context, connected, given)
     const planned = await planFor(context, connected, selection, options, { placement })
@@ -56,9 +53,6 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
     if (file !== null) {
       await writeNewFile(file, planFilePieces(plan))
       output.note(`written: ${file}`)
-    }
-    if (options.outputRunbook !== undefined) {
-      await writeRunbook(context, connected, planned, terms, options, options.outputRunbook)
     }
     noteReported(output, leftOf(plan).map(skipRemark), all, !asJson)
     if (asJson) for (const line of termsText(terms)) output.note(line)

@@ -151,7 +151,7 @@ export function fullName(command: Command): string {
   return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`
 }
 
-const WRITING_OPTIONS = ['output', 'outputRunbook', 'salvage', 'manualRecoveryOutputFile', 'requestLog']
+const WRITING_OPTIONS = ['output', 'salvage', 'manualRecoveryOutputFile', 'requestLog']
 const WRITING_COMMANDS = ['kafka-recovery capture', 'kafka-recovery incident export']
 
 /**

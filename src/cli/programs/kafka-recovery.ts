@@ -97,9 +97,6 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .description('choose the best leaders, and show what electing them would truncate; writes nothing to the cluster')
       .addOption(option('--output <file>', 'write the plan to this new file (for elect --plan); "-" is stdout'))
       .addOption(consumersOption())
-      .addOption(
-        option('--output-runbook <dir>', "write the plan to this new folder as commands for Kafka's own tools"),
-      )
       .addArgument(partitions()),
     async () => (await import('../commands/plan.js')).plan,
   )

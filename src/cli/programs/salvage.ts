@@ -19,9 +19,7 @@ export function salvageCommands(group: Command, run: Run): void {
           'save all records of this log directory of a stopped broker; with --report, save only those that the elected leaders lack; repeatable, or a comma list',
         ).argParser(repeatable),
       )
-      .addOption(
-        option('--report <file>', 'with --log-dir: the report of the election, or the plan.json of its runbook'),
-      )
+      .addOption(option('--report <file>', 'with --log-dir: the report of the election'))
       .addOption(
         option(
           '--topic <topic>',

@@ -56,13 +56,6 @@ test.each(NAMES)('every command gives the first step of status: %s', async (name
   expect(elected.stdout.replace(/\s+/g, ' ')).toContain(next ? `DO NOW ${next.title}` : 'No recovery step is left.')
 })
 
-test('a runbook begins with the danger and the first step', async () => {
-  const { run } = await started('night-shift', 'runbook')
-  await run('plan', '--all-offline-partitions', '--output-runbook', own.path('runbook'), ...ACCEPT_ALL)
-  const text = await readFile(own.path('runbook/runbook.sh'), 'utf8')
-  expect(text).toMatch(/^DANGER: Broker 6 has an emptied log.*\nThe first recovery step .*: Stop broker 6\.$/m)
-})
-
 describe('a salvage outside the steps', () => {
   async function diverged(id: string) {
     const text = await readFile(new URL('../../cases/scenarios/longer-log-older-epoch.json', import.meta.url), 'utf8')
