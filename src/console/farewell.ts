@@ -105,5 +105,5 @@ function planLines(data: ConsoleData, now: Date): FarewellLine[] {
     return [`${counts}; changed since it was saved in ${path}: that is lost when this console closes`]
   const line = `${counts}; file ${path}`
   // The cluster of a demo has ended.
-  return place.filesKept ? [line, 'Apply it with:', { command: electWords(data, path, partitions) }] : [line]
+  return place.filesKept ? [line, 'Apply it with:', { command: electWords(data, path) }] : [line]
 }

@@ -2,6 +2,7 @@ import { withoutUnfinishedSaves } from '../assessment/plan/election-policy.js'
 import type { Plan } from '../assessment/plan/plan.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import type { TakeReport } from './events.js'
+import { cutsRecords } from './take/expected-salvage.js'
 
 /**
  * The plan after its salvage was taken. A partition that lacks damaged records, or those of a failing broker that the
@@ -9,12 +10,23 @@ import type { TakeReport } from './events.js'
  */
 export function withSalvage(plan: Plan, { partitions, unsaved, failingBrokers }: TakeReport): Plan {
   const incomplete = new Map(partitions.map((one) => [partitionName(one), one.incomplete]))
-  const warned = plan.partitions.map((planned) => {
+  const unfinished = unsaved.filter(({ broker, unread }) => unread.length > 0 && !failingBrokers.includes(broker))
+  return withoutUnfinishedSaves(withWarnings(plan, incomplete), new Set(unfinished.map(partitionName)))
+}
+
+/** The plan after the salvage of `wanted` has failed as a whole. Those of them that truncate records are left out. */
+export function withFailedSalvage(plan: Plan, wanted: Plan['partitions'], reason: string): Plan {
+  const unsaved = wanted.filter((planned) => cutsRecords([planned])).map(partitionName)
+  return withoutUnfinishedSaves(withWarnings(plan, new Map(unsaved.map((name) => [name, reason]))), new Set(unsaved))
+}
+
+/** `incomplete`: by partition name, why records of it are not saved. */
+function withWarnings(plan: Plan, incomplete: ReadonlyMap<string, string | null>): Plan {
+  const partitions = plan.partitions.map((planned) => {
     const text = incomplete.get(partitionName(planned)) ?? null
     return text === null
       ? planned
       : { ...planned, warnings: [...planned.warnings, { code: 'salvageIncomplete' as const, text }] }
   })
-  const unfinished = unsaved.filter(({ broker, unread }) => unread.length > 0 && !failingBrokers.includes(broker))
-  return withoutUnfinishedSaves({ ...plan, partitions: warned }, new Set(unfinished.map(partitionName)))
+  return { ...plan, partitions }
 }

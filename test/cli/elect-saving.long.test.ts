@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { parseReportFile } from '../../src/election/files/report-file.js'
@@ -23,11 +23,11 @@ async function night(name: string) {
 }
 
 describe('an election that cuts records', () => {
-  test('the next command after plan and after a dry run saves them first, with the options that were given', async () => {
+  test('the next command after plan and after a dry run has the options that were given', async () => {
     const { server, file, planned } = await night('next')
     const words = nextCommand(planned)
-    expect(words.slice(0, 4)).toEqual(['elect', '--plan', file, '--salvage'])
-    expect(existsSync(words[4] ?? '')).toBe(false)
+    expect(words.slice(0, 3)).toEqual(['elect', '--plan', file])
+    expect(words).not.toContain('--no-salvage')
 
     const saved = folder.path('e9')
     const given = ['--salvage', saved, '--max-bytes-per-second', '0', '--time-limit-ms', '60000']
@@ -40,24 +40,19 @@ describe('an election that cuts records', () => {
     expect(ran.stderr).toContain(`The records are saved in ${saved}`)
   })
 
-  test('the command for a file of designated leaders saves first, too', async () => {
+  test('the next command after a dry run keeps --no-salvage', async () => {
+    const { server, file } = await night('unsaved')
+    const dryRun = await recovery('elect', '--plan', file, '--dry-run', '--no-salvage', ...ACCEPT_LOSS, ...server)
+    expect(nextCommand(dryRun)).toContain('--no-salvage')
+  })
+
+  test('a file of designated leaders comes with the command that elects it', async () => {
     const { server } = await simulated(loadNamedScenario('save-first'))
     const file = folder.path('manual.json')
     const manual = ['--all-offline-partitions', '--manual-recovery-output-file', file, '--json', ...ACCEPT_LOSS]
     const ran = await unclean(...manual, ...server)
-    expect(ran.stderr).toContain(`elect --plan ${file} --salvage saved`)
-    expect(documentOf(ran).outcome[0].error).toContain(`elect --plan ${file} --salvage DIR`)
-  })
-
-  test('without --salvage both programs say that nothing is saved first, and what would save it', async () => {
-    const notSaved = 'NOT saved  601 offsets on broker 1: --salvage DIR saves them'
-    const { server, file } = await night('unsaved')
-    const unconfirmed = await recovery('elect', '--plan', file, ...server)
-    expect(unconfirmed.exit).toBe(4)
-    expect((await recovery('elect', '--plan', file, '--yes', ...ACCEPT_LOSS, ...server)).stderr).toContain(notSaved)
-    const second = await night('tool')
-    const ran = await unclean('--all-offline-partitions', '--automated-recovery', ...ACCEPT_LOSS, ...second.server)
-    expect(ran.stderr).toContain(notSaved)
+    expect(ran.stderr).toContain(`elect --plan ${file} --accept`)
+    expect(documentOf(ran).outcome[0].error).toContain(`elect --plan ${file}`)
   })
 })
 

@@ -16,7 +16,7 @@ describe('kafka-unclean-recovery', () => {
     const ran = await unclean(ALL, '--automated-recovery', '--show-replica-info', ...server)
     expect(ran.exit).toBe(0)
     expect(ran.stdout).toContain('SIMULATED')
-    expect(ran.stderr).toContain('To save them before electing, add --salvage DIR.')
+    expect(ran.stdout).toMatch(/salvage produce \S+\/salvages\/\S+ /)
     // Broker 3 was not read: neither loss may look complete.
     expect(ran.stdout).toMatch(/orders-0 +elected +2 +80 \+ \? +80 \+ \?/)
     expect(simulator.inspect().partition('orders', 0)).toMatchObject({ leader: 2, replicas: [3, 1, 2] })

@@ -162,7 +162,7 @@ describe('elect on a terminal', () => {
     const file = folder.path('question.json')
     await recovery('plan', '--all-offline-partitions', '--output', file, ...server)
     const { lines, exit } = await onTerminal(
-      ['elect', '--plan', file, ...ACCEPT_LOSS, ...server],
+      ['elect', '--plan', file, '--no-salvage', ...ACCEPT_LOSS, ...server],
       answering({ ' risks: ': 'elect 1150 partitions\r' }),
     )
     expect(exit).toBe(1)
@@ -174,7 +174,9 @@ describe('elect on a terminal', () => {
     expect(above).toMatch(/Elect 1,150 partitions on SIMULATED-rack/)
     expect(above).toMatch(/Truncates at least [\d,]+ offsets in .* committed/)
     expect(above).toContain('The recovery steps would not elect these now.')
-    expect(above).toMatch(/NOT saved .* offsets on .*: --salvage DIR saves them.* ! This truncates committed records/)
+    expect(above).toMatch(
+      /NOT saved .* offsets on .*: leave out --no-salvage to save them.* ! This truncates committed records/,
+    )
     // Groups where a script gets each by name, and the sum last.
     expect(lines.join('\n')).not.toMatch(/^audit-\d+: skipped/m)
     expect(lines.join('\n')).toMatch(/\n1,150 elected, 50 skipped in .* s\nDO NOW /)

@@ -185,7 +185,7 @@ export function admittedPlan(plan: Plan, { refused, wanted }: ElectionTerms, isA
 export function withoutUnfinishedSaves(plan: Plan, unfinished: ReadonlySet<string>): Plan {
   const code = 'salvageIncomplete'
   const next =
-    'these records are not known to be damaged: run it again to save them, or elect without saving to give them up'
+    'these records are not known to be damaged: run it again to save them, or elect without saving (--no-salvage) to give them up'
   const withheld = plan.partitions.filter((planned) => unfinished.has(partitionName(planned)))
   return {
     ...plan,

@@ -79,7 +79,7 @@ export const elect: CommandHandler<ElectOptions> = async (context, options) => {
           )
     const rest =
       isUnfinished && path !== undefined
-        ? { why: 'continue with what was not attempted', words: electWords(path, planned.plan.partitions, options) }
+        ? { why: 'continue with what was not attempted', words: electWords(path, options) }
         : null
     await printStepAfterElection(context, connected, planned.assessment, rest)
     return exit
@@ -98,6 +98,7 @@ function refuseMeaningless(options: ElectOptions): void {
     ...(waitForBetter === undefined ? [] : ['--wait-for-better']),
     ...(consumers === true ? ['--consumers'] : []),
     ...(salvage === undefined ? [] : ['--salvage']),
+    ...(options.noSalvage === true ? ['--no-salvage'] : []),
     ...(readFailingBroker.length === 0 ? [] : ['--read-failing-broker']),
     ...(options.maxBytesPerSecond === DEFAULT_MAX_BYTES_PER_SECOND ? [] : ['--max-bytes-per-second']),
     ...(timeLimitMs === undefined ? [] : ['--time-limit-ms']),

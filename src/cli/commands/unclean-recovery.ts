@@ -7,7 +7,6 @@ import { reportOf } from '../../election/apply/report.js'
 import { designatedLeadersText, planToJson } from '../../election/files/plan-json.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
-import { cutsRecords } from '../../salvage/take/expected-salvage.js'
 import { beforeElectionLines, closingLines } from '../../views/advice-text.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -104,11 +103,6 @@ async function finish(
   }
   const replicas = show ? { replicas: replicasToJson(comparedIn(plan, snapshot)) } : {}
 
-  if (options.automatedRecovery === true && options.salvage === undefined && cutsRecords(plan.partitions)) {
-    output.note(
-      'warning: this election truncates records without saving them. To save them before electing, add --salvage DIR.',
-    )
-  }
   if (options.dryRun === true) {
     const requests = await interruption.whileReading(requestsFor(connected, plan))
     noteReported(output, left, texts.all, !output.json)
@@ -162,7 +156,7 @@ async function writeManualFile(
   }
   await writeNewFile(file, designatedLeadersText(plan))
   output.note(`written: ${file}; Kafka's released kafka-leader-election ignores designatedLeader, so elect with:`)
-  const words = electWords(file, plan.partitions, options)
+  const words = electWords(file, options)
   for (const line of formatCommand(connection, words, output.stderrColumns)) output.note(line)
 }
 
@@ -171,7 +165,7 @@ function withoutElection(plan: Plan, file: string | undefined): RecoveryReport {
   const why =
     file === undefined
       ? { code: 'shown', text: 'only shown: neither manual nor automated recovery was asked for' }
-      : { code: 'manual', text: `manual recovery: elect with kafka-recovery elect --plan ${file} --salvage DIR` }
+      : { code: 'manual', text: `manual recovery: elect with kafka-recovery elect --plan ${file}` }
   const outcomes = [
     ...plan.partitions.map((planned) => outcomeNotAttempted(planned, why)),
     ...plan.skipped.map((skipped) => outcomeOfSkipped(skipped)),

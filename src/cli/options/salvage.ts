@@ -9,9 +9,11 @@ export interface SalvageOptions {
   readonly readFailingBroker?: readonly number[]
 }
 
-/** Of what elects: a folder makes it take a salvage first. */
+/** The options of each command that elects. It saves the records that it truncates first, unless `noSalvage` is set. */
 export interface SalvageBeforeOption extends SalvageOptions {
+  /** Absent: a folder of the plan's own, where `recover` saves. */
   readonly salvage?: string
+  readonly noSalvage?: boolean
 }
 
 const ID = integer(0, 2_147_483_647)
@@ -55,12 +57,16 @@ export function withSalvageLimits(command: Command): Command {
 }
 
 export function withSalvageBefore(command: Command): Command {
+  const folder = option(
+    '--salvage <dir>',
+    'save the records that the election truncates in this new folder (default: where recover saves them)',
+    // Absolute, since the report names it, and is read from other folders.
+    (dir) => resolve(dir),
+  )
+  const optOut = option('--no-salvage', 'elect without saving; the truncated records are lost for good')
+  // As Commander's negation of --salvage, it would silently overrule a folder that was given before it.
+  optOut.negate = false
   return withSalvageLimits(
-    command.addOption(
-      // Absolute, since the report names it, and is read from other folders.
-      option('--salvage <dir>', 'before electing, save the records that will be truncated in this new folder', (dir) =>
-        resolve(dir),
-      ),
-    ),
+    command.addOption(folder).addOption(optOut.conflicts(['salvage', 'maxBytesPerSecond', 'readFailingBroker'])),
   )
 }

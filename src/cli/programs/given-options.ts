@@ -89,27 +89,18 @@ const SALVAGE_LIMITS: readonly string[] = ['--max-bytes-per-second', '--read-fai
 const ELECTION_LIMITS: readonly string[] = ['--recovery-election-attempts', '--time-limit-ms']
 const SCREEN: readonly string[] = ['--refresh-ms', '--ascii']
 
-/** `--rehearse` refuses these limits, and a dry run passes them on to the command that it suggests. */
-const WITHOUT_SALVAGE: Mode = {
-  name: 'without --salvage',
-  applies: ({ salvage, rehearse, dryRun }) => !salvage && !rehearse && !dryRun,
-  ignores: SALVAGE_LIMITS,
-}
-
 const WITH_JSON: Mode = { name: 'with --json', applies: ({ json }) => json === true, ignores: ['--markdown'] }
 
 /** By command. The first mode that ignores an option gives the reason. */
 const MODES: Readonly<Record<string, readonly Mode[]>> = {
   'kafka-recovery plan': [{ name: 'on a plan, only on elect', applies: () => true, ignores: ELECTION_LIMITS }],
-  'kafka-recovery elect': [WITHOUT_SALVAGE],
   'kafka-recovery repair': [
     { name: 'without --run', applies: ({ run }) => !run, ignores: ['--dry-run', '--yes', '--time-limit-ms'] },
     {
       name: 'without --run elect',
       applies: ({ run }) => run !== 'elect',
-      ignores: ['--accept', '--salvage', ...SALVAGE_LIMITS],
+      ignores: ['--accept', '--salvage', '--no-salvage', ...SALVAGE_LIMITS],
     },
-    WITHOUT_SALVAGE,
   ],
   'kafka-recovery salvage take': [
     { name: 'with --log-dir', applies: ({ logDir }) => logDir !== undefined, ignores: SALVAGE_LIMITS },
@@ -126,9 +117,8 @@ const MODES: Readonly<Record<string, readonly Mode[]>> = {
     {
       name: 'without --automated-recovery',
       applies: ({ automatedRecovery }) => !automatedRecovery,
-      ignores: ['--salvage', ...SALVAGE_LIMITS, ...ELECTION_LIMITS],
+      ignores: ['--salvage', '--no-salvage', ...SALVAGE_LIMITS, ...ELECTION_LIMITS],
     },
-    WITHOUT_SALVAGE,
   ],
 }
 

@@ -17,7 +17,7 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'undo-remedy': ['saved/remedy-20260314T031200Z --profile prod'],
   replicas: ['orders-0 --records 5 --profile prod'],
   plan: ['--all-offline-partitions --output plan.json --profile prod'],
-  elect: ['--plan plan.json --salvage saved --profile prod', '--leader orders-0=2 --dry-run --profile prod'],
+  elect: ['--plan plan.json --profile prod', '--leader orders-0=2 --dry-run --profile prod'],
   salvage: ['show saved'],
   'salvage take': ['--plan plan.json --output saved --profile prod', '--log-dir /mnt/old-disk --output found'],
   'salvage show': ['saved --topic orders --limit 20'],
@@ -46,7 +46,7 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   completion: ['bash'],
   'kafka-unclean-recovery': [
     '--topic orders --show-replica-info --profile prod',
-    `--all-offline-partitions --automated-recovery \\\n    --salvage saved ${SERVER}`,
+    `--all-offline-partitions --automated-recovery \\\n    ${SERVER}`,
   ],
 }
 

@@ -9,8 +9,8 @@ import { handledBy } from './action.js'
 import { withHelp } from './help.js'
 
 const SAVING_HELP = `
---automated-recovery asks nothing and needs no --accept. The records that it
-truncates are lost, unless you add --salvage DIR to save them first.`
+--automated-recovery asks nothing and needs no --accept. It first saves the
+records that it truncates, and does not elect a partition whose save fails.`
 
 /** The tool that KIP-1275 describes, flag for flag, with what is beyond the KIP from options/recovery.ts. */
 export const kafkaUncleanRecovery: BuildProgram = (context, finish) =>

@@ -93,7 +93,7 @@ function usageMessage({ code, message: text }: CommanderError, program: Command)
     .replace(/\s*\n\s*/g, ' ')
     .trim()
   if (code === 'commander.excessArguments' && command.name() === 'elect' && word?.endsWith('.json') === false) {
-    return `too many arguments for 'elect'. To elect the best replica, run "plan ${word} --output plan.json" and then "elect --plan plan.json --salvage saved". To name the leader yourself, use --leader TOPIC-PARTITION=BROKER`
+    return `too many arguments for 'elect'. To elect the best replica, run "plan ${word} --output plan.json" and then "elect --plan plan.json". To name the leader yourself, use --leader TOPIC-PARTITION=BROKER`
   }
   if (/excessArguments|missingArgument|missingMandatory/.test(code)) {
     return `${message.replace(/\.$/, '')}. For example: ${examplesOf(command)[0]}`

@@ -142,7 +142,7 @@ async function savingOf(
   return {
     expected: expectedSalvage(partitions, dangers),
     folder: saving?.folder ?? null,
-    howToSave: '--salvage DIR saves them',
+    howToSave: 'leave out --no-salvage to save them',
     howToRead: (brokers) => `you add ${readAnywayWords(brokers).join(' ')}`,
   }
 }

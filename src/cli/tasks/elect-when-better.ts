@@ -25,7 +25,7 @@ import { CliError, EXIT, InterruptedError } from '../process/exit.js'
 import { noteReported } from '../process/notes.js'
 import type { Connected } from './connected.js'
 import { drivePortsOf, saveWithProgress } from './driving.js'
-import { beforeElection, type ElectionOptions, refuseElection } from './elect.js'
+import { beforeElection, type ElectionOptions, refuseElection, savingFor } from './elect.js'
 import { noteSalvage } from './known-salvages.js'
 import { planningOptions } from './plan.js'
 import { recordPortsOf } from './session.js'
@@ -57,7 +57,7 @@ export async function electWhenBetter<Given extends ElectionOptions>(
   if (options.yes !== true) refuseWithoutTerminal(context)
 
   const until = performance.now() + waitMs
-  const saved = await saveBeforeWait(context, connected, first.plan, begun.held, options)
+  const saved = await saveBeforeWait(context, connected, first, begun.held, options)
   try {
     return await electInTurn(context, connected, first, options, { ...begun, until, saved }, electOnce)
   } finally {
@@ -73,28 +73,23 @@ export async function electWhenBetter<Given extends ElectionOptions>(
 
 /**
  * Saves what the awaited brokers may cut when they return: Kafka then elects by itself, and nothing can be saved any more.
- * @returns null: nothing is at risk, or --salvage was not given
+ * @returns null: nothing is at risk, or the operator has opted out of saving
  */
 async function saveBeforeWait(
   context: CommandContext,
   connected: Connected,
-  { clusterId, planId, skipped }: Plan,
+  planned: Planned,
   held: readonly HeldPartition[],
   options: ElectionOptions,
 ): Promise<SalvageReport | null> {
   const { output } = context
+  const { clusterId, planId, skipped } = planned.plan
   const partitions = cutByReturn(held, skipped)
-  if (partitions.length === 0) return null
-  if (options.salvage === undefined) {
-    const offsets = offsetsText(partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0))
-    output.note(
-      `warning: a returning broker may truncate up to ${offsets} of ${namesText(partitions, false, 3)}. They are NOT saved: --salvage DIR saves them.`,
-    )
-    return null
-  }
+  const saving = savingFor(planned, options)
+  if (partitions.length === 0 || saving === null) return null
   const toSave = { clusterId, planId, partitions }
   const report = await beforeElection(
-    saveWithProgress(context, drivePortsOf(connected, options), toSave, options.salvage, options),
+    saveWithProgress(context, drivePortsOf(connected, options), toSave, saving.folder, options),
   )
   await noteSalvage(output, clusterId, report.folder)
   const { records } = salvageTotals(report)
@@ -124,7 +119,7 @@ async function electInTurn<Given extends ElectionOptions>(
   let elections = 0
   let exit: number = EXIT.done
   // The folder of the wait belongs to the first plan, whose elections read nothing twice there.
-  const savingFor = ({ planId }: Plan): Given => {
+  const optionsFor = ({ planId }: Plan): Given => {
     if (wait.saved === null) return savingApart(options, elections)
     return planId === first.plan.planId ? options : savingApart(options, Math.max(2, elections))
   }
@@ -132,7 +127,7 @@ async function electInTurn<Given extends ElectionOptions>(
     const { partitions, skipped } = planned.plan
     if (partitions.length + skipped.length === 0) return
     elections += 1
-    exit = Math.max(exit, await electOnce(planned, savingFor(planned.plan)))
+    exit = Math.max(exit, await electOnce(planned, optionsFor(planned.plan)))
   }
   await elect({ ...first, plan: wait.now })
   // By rank: what was chosen by hand was chosen without the replica that may return.
@@ -191,7 +186,7 @@ function freeFolder(salvage: string, election: number): string {
   return existsSync(folder) ? freeFolder(salvage, election + 1) : folder
 }
 
-/** Each election saves into a folder of its own. */
+/** Each election saves into a folder of its own. Without --salvage, each plan has one already. */
 function savingApart<Given extends ElectionOptions>(options: Given, election: number): Given {
   const { salvage } = options
   return salvage === undefined || election === 1 ? options : { ...options, salvage: freeFolder(salvage, election) }

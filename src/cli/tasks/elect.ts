@@ -5,7 +5,9 @@ import { exitCodeOf } from '../../election/apply/report.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { assertElectionAllowed, type ElectionJob, runElection } from '../../recovery/drive/perform/election.js'
+import { salvageFolderOf } from '../../recovery/drive/ports/performing.js'
 import { type ConsumersRead, impactAfterElection } from '../../recovery/read/read-consumer-impact.js'
+import { planFolderPath } from '../../salvage/folder/plan-folder.js'
 import { salvageToJson } from '../../salvage/report.js'
 import { documentText } from '../../views/render.js'
 import { failuresOf, reportView } from '../../views/report.js'
@@ -18,7 +20,7 @@ import { CliError, InterruptedError } from '../process/exit.js'
 import { noteFailures } from '../process/notes.js'
 import { electionDialog } from './confirm-election.js'
 import type { Connected } from './connected.js'
-import { drivePortsOf } from './driving.js'
+import { drivePortsOf, ownFolders } from './driving.js'
 import { type OperatorOptions, withOperator } from './operator.js'
 import { assessmentFor } from './session.js'
 
@@ -45,6 +47,20 @@ export function refuseElection(
   return assertElectionAllowed(connected, { ...planned, method })
 }
 
+/**
+ * Where the records that a plan truncates are saved. Null: the operator has opted out. The default folder depends only
+ * on the plan, so that a second run of a plan file continues an interrupted save.
+ */
+export function savingFor(
+  { plan, assessment }: Pick<Planned, 'plan' | 'assessment'>,
+  { salvage, noSalvage, readFailingBroker: readAnyway }: SalvageBeforeOption,
+): ElectionJob['saving'] {
+  if (noSalvage === true) return null
+  if (salvage !== undefined) return { folder: salvage, isNamed: true, readAnyway }
+  const parent = salvageFolderOf(assessment, { folders: ownFolders() })
+  return { folder: planFolderPath(parent, plan.planId, plan.createdAt), readAnyway }
+}
+
 /** Elects a plan as the options say, and prints the result: failures on stderr, the report on stdout. */
 export async function electPlan(
   context: CommandContext,
@@ -54,12 +70,12 @@ export async function electPlan(
   { opening = [], closing = [], beside = {}, consumers, ...given }: ElectionExtras,
 ): Promise<{ readonly exit: number; readonly report: RecoveryReport }> {
   const { output } = context
-  const { salvage: folder, recoveryDurationMs, all = false } = options
+  const { recoveryDurationMs, all = false } = options
   const election: ElectionJob = {
     ...planned,
     ...given,
     method: options.electionMethod,
-    saving: folder === undefined ? null : { folder, readAnyway: options.readFailingBroker },
+    saving: savingFor(planned, options),
     attempts: options.recoveryElectionAttempts,
     recoveryDurationMs,
     timeLimitMs: options.timeLimitMs,
@@ -79,7 +95,9 @@ export async function electPlan(
   if (saved !== null && 'path' in saved) output.note(`report: ${saved.path}`)
   for (const problem of problems) output.note(`warning: ${problem}`)
   const impact = consumers && (await impactAfterElection(connected.cluster, consumers, plan.partitions, report))
+  const whereSaved = salvage ? savedBefore(salvage, connected.connection) : []
   if (output.json) {
+    for (const line of documentText(whereSaved, { width: output.stderrColumns, all })) output.note(line)
     output.document({
       ...reportToJson(report),
       ...beside,
@@ -92,7 +110,7 @@ export async function electPlan(
     output.text([
       ...documentText(view, { width: output.columns, all }),
       ...(impact ? impactLines(impact, all, connected.tools) : []),
-      ...documentText(salvage ? savedBefore(salvage, connected.connection) : [], { width: output.columns, all }),
+      ...documentText(whereSaved, { width: output.columns, all }),
       ...closing,
     ])
   }

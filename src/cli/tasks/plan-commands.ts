@@ -1,10 +1,9 @@
 import { NO_PLACEMENT } from '../../assessment/plan/equal-logs.js'
-import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
+import type { Plan } from '../../assessment/plan/plan.js'
 import type { RecoveryAdvice, Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { freeName } from '../../lib/files/free-name.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
-import { savingWords } from '../../salvage/take/saving-words.js'
 import type { NextStep } from '../../views/command-line.js'
 import { readAnywayWords } from '../../views/taken-text.js'
 import { RECOVERY_DEFAULTS, type RecoveryOptions, type SelectionOptions } from '../options/recovery.js'
@@ -19,7 +18,7 @@ function newPlanFile(): string {
   return freeName('plan', '.json')
 }
 
-/** Whether the steps elect some of this plan, and none has to come before that. `elect --salvage` saves by itself. */
+/** Whether the steps elect some of this plan, and none has to come before that. `elect` saves by itself. */
 function isDue({ partitions }: Plan, { steps }: Steps): boolean {
   const planned = new Set(partitions.map(partitionName))
   const decides = ({ action, isOptional, isUrgent, partitions: named }: Step): boolean => {
@@ -39,7 +38,7 @@ export function afterPlan(
   options: RecoveryOptions,
 ): NextStep[] {
   if (!isDue(plan, advice)) return []
-  if (file !== null) return [electing(file, plan, options)]
+  if (file !== null) return [electing(file, options)]
   const { allOfflinePartitions, pathToJsonFile, topic = [], partition } = selection.options
   const chosen = [
     ...selection.names,
@@ -64,28 +63,36 @@ export function afterDryRun(
   outdated: boolean,
   options: ElectingOptions,
 ): NextStep[] {
-  if (!outdated) return file !== null && isDue(plan, advice) ? [electing(file, plan, options)] : []
+  if (!outdated) return file !== null && isDue(plan, advice) ? [electing(file, options)] : []
   if (advice.steps.some(({ isUrgent }) => isUrgent)) return []
   const asBefore = [...placementWords(plan), ...planningWords({ ...options, strategy: plan.strategy })]
   const words = ['plan', '--all-offline-partitions', '--output', newPlanFile(), ...asBefore]
   return [{ why: 'the cluster has changed since, so elect needs a new plan', words }]
 }
 
-function electing(file: string, { partitions }: Plan, options: ElectingOptions): NextStep {
-  return { why: 'or elect this plan (it asks first)', words: electWords(file, partitions, options) }
+function electing(file: string, options: ElectingOptions): NextStep {
+  return { why: 'or elect this plan (it asks first)', words: electWords(file, options) }
 }
 
 /** What was given to a command that planned, or elected. */
 type ElectingOptions = RecoveryOptions & Partial<SalvageBeforeOption>
 
-/** How this file's leaders are elected: with the options that were given, and what these partitions lose is saved first. */
-export function electWords(file: string, partitions: readonly PlannedPartition[], options: ElectingOptions): string[] {
-  const { recoveryElectionAttempts, timeLimitMs, salvage, maxBytesPerSecond, readFailingBroker = [] } = options
+/** The command that elects this file's leaders, with the options that were given. */
+export function electWords(file: string, options: ElectingOptions): string[] {
+  const {
+    recoveryElectionAttempts,
+    timeLimitMs,
+    salvage,
+    noSalvage,
+    maxBytesPerSecond,
+    readFailingBroker = [],
+  } = options
   return [
     'elect',
     '--plan',
     file,
-    ...savingWords(partitions, salvage),
+    ...(salvage === undefined ? [] : ['--salvage', salvage]),
+    ...(noSalvage === true ? ['--no-salvage'] : []),
     ...(maxBytesPerSecond === undefined || maxBytesPerSecond === DEFAULT_MAX_BYTES_PER_SECOND
       ? []
       : ['--max-bytes-per-second', String(maxBytesPerSecond)]),

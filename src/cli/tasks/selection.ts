@@ -3,7 +3,6 @@ import { parsePartitionFile } from '../../election/files/partition-file.js'
 import { parsePartitionList } from '../../election/files/partition-list.js'
 import { isPartition, type PartitionName } from '../../election/files/partition-names.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import { freeName } from '../../lib/files/free-name.js'
 import { readInputFile } from '../../lib/files/input-file.js'
 import { inputName, STANDARD_STREAM } from '../../lib/standard-input.js'
 import { counted } from '../../lib/text/wording.js'
@@ -65,7 +64,7 @@ async function namedInFile(
   noteExtraFields(context, file, extraFields)
   if (partitions.some(({ designatedLeader }) => designatedLeader !== null)) {
     output.note(`warning: ${file}: designatedLeader is ignored here, leaders are chosen by rank; to elect these:`)
-    const words = ['elect', '--plan', path, '--salvage', freeName('saved')]
+    const words = ['elect', '--plan', path]
     for (const line of formatCommand(options, words, output.stderrColumns)) output.note(line)
   }
   return partitions

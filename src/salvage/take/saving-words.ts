@@ -1,8 +1,7 @@
 import { offsetsOnlyOnDisks, onlyOnDisks } from '../../assessment/plan/loss-summary.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
-import { freeName } from '../../lib/files/free-name.js'
 import { brokerList, capitalized, offsetsText } from '../../lib/text/wording.js'
-import { cutsRecords, type ExpectedSalvage } from './expected-salvage.js'
+import type { ExpectedSalvage } from './expected-salvage.js'
 
 /** What an operator reads before an election about the records that it cuts: the same in the console and on the command line. */
 
@@ -41,10 +40,4 @@ export function onlyOnDisksText(brokers: readonly number[]): string {
   const ids = [...new Set(brokers)].sort((a, b) => a - b)
   const disks = ids.length === 1 ? 'disk' : 'disks'
   return `only on the ${disks} of ${brokerList(ids)}, and NOT saved here. Keep the ${disks}, and follow the recovery steps.`
-}
-
-/** The option that makes `elect` save first what these lose; none where nothing is cut. `given`: the folder that was named already. */
-export function savingWords(partitions: readonly PlannedPartition[], given?: string): string[] {
-  if (given !== undefined) return ['--salvage', given]
-  return cutsRecords(partitions) ? ['--salvage', freeName('saved')] : []
 }

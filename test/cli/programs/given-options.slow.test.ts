@@ -78,7 +78,6 @@ test('--way and --method are one option', async () => {
 
 test.each([
   ['kafka-recovery plan', 'kafka-recovery elect', '--time-limit-ms 5'],
-  ['kafka-recovery elect', 'kafka-recovery elect --salvage s', '--read-failing-broker 1'],
   ['kafka-recovery repair --broker 1', 'kafka-recovery repair --broker 1 --run stop', '--dry-run'],
   ['kafka-recovery repair --broker 1 --run start', 'kafka-recovery repair --broker 1 --run elect', '--salvage s'],
   [

@@ -92,8 +92,10 @@ describe('elect --wait-for-better --salvage', () => {
     expect(ran.stderr).toContain(`salvage produce ${ran.folder} --bootstrap-server`)
   })
 
-  test('warns before a wait without it', async () => {
+  test('saves before a wait without it, too', async () => {
     const ran = await waiting(night(diverged(0, log(120, [2, 80]))), 'SIGTERM', '--wait-for-better', '10m')
-    expect(ran.beforeWait).toContain('may truncate up to 50 offsets of orders-0. They are NOT saved: --salvage DIR')
+    expect(ran.beforeWait).toContain(
+      `Saved 50 records that a returning broker may truncate in ${own.path('home/salvages')}`,
+    )
   })
 })

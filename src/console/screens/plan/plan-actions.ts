@@ -12,8 +12,8 @@ import type { ActionContext } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import { copySequence } from '../../engine/terminal/sequences.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { isAsInFile, planToElect } from '../../model/opened-plan.js'
-import type { SavingState } from '../../model/saving-state.js'
+import { isAsInFile } from '../../model/opened-plan.js'
+import { type SavingState, salvageParentOf } from '../../model/saving-state.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { Rows } from '../../state/rows.js'
 import { showConsumers } from './consumers-screen.js'
@@ -267,7 +267,7 @@ function copyCommand({ control, data }: Context): void {
     control.notice(`The plan ${why}: x exports it`, 'warning')
     return
   }
-  const line = commandText(electWords(data, plan.file.path, planToElect(plan.now).partitions))
+  const line = commandText(electWords(data, plan.file.path))
   control.send(copySequence(line))
   control.notice(`Copied: ${line}`, 'ok')
 }
@@ -283,7 +283,7 @@ async function chooseFolder(
 ): Promise<void> {
   const { control, data } = context
   const label = 'Folder for saved records (each run makes a subfolder):'
-  const given = named ?? (await control.ask({ label, initial: data.saving.folder ?? salvagesFolder }))
+  const given = named ?? (await control.ask({ label, initial: salvageParentOf(data, salvagesFolder) }))
   if (given === null || given.trim() === '') return
   const folder = absolutePath(given)
   // What was saved elsewhere stays there: a new folder begins with nothing.

@@ -16,6 +16,7 @@ import { documentScreen, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { evidenceTime, type OpenedPlan, type PlanNow, planToElect } from '../../model/opened-plan.js'
+import { salvageParentOf } from '../../model/saving-state.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { PLAN_SCREEN } from './draft/open-plan.js'
 import { PLANNED_SCREEN, planActions } from './plan-actions.js'
@@ -57,7 +58,7 @@ export function planScreens(services: ConsoleServices): Screen<ConsoleData>[] {
         const failed = watched.snapshot?.logDirs?.flatMap(({ state, broker, path }) =>
           state === 'online' ? [] : broker + path,
         )
-        const folder = saving.first ? (saving.folder ?? services.salvagesFolder) : null
+        const folder = saving.first ? salvageParentOf(data, services.salvagesFolder) : null
         const [saved] = savings([now, folder, failed?.join()], () => [savingIn(data, planToElect(now), folder)])
         return summary([saved, steps.assessment], () => summaryOf(data, plan, now, saved))
       },

@@ -28,13 +28,16 @@ import { record } from '../../../incident/incident-stores.js'
 import type { Capabilities } from '../../../kafka/cluster/cluster.js'
 import { hasLeader } from '../../../kafka/cluster/partition-map.js'
 import type { ClusterSnapshot } from '../../../kafka/cluster/snapshot.js'
+import { InputFileError } from '../../../lib/input-file-error.js'
 import { RefusedError } from '../../../lib/refused.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { counted } from '../../../lib/text/wording.js'
 import type { SalvageReport, TakeReport } from '../../../salvage/events.js'
+import { SalvageFolderError } from '../../../salvage/folder/folder-error.js'
+import { cutsRecords } from '../../../salvage/take/expected-salvage.js'
 import type { ClusterToSave, PlanToSave } from '../../../salvage/take/take.js'
 import { takeSalvage } from '../../../salvage/take/take-salvage.js'
-import { withSalvage } from '../../../salvage/with-salvage.js'
+import { withFailedSalvage, withSalvage } from '../../../salvage/with-salvage.js'
 import { keepRun, type SavedReport } from '../../history/kept-run.js'
 import { recordElectionFacts } from '../../history/reported-elections.js'
 import { type Operator, untilStopped } from '../ports/operator.js'
@@ -64,6 +67,14 @@ export interface ElectionSalvageOptions {
   readonly timeLimitMs?: number | undefined
 }
 
+interface ElectionSaving extends Omit<ElectionSalvageOptions, 'timeLimitMs'> {
+  /**
+   * The operator has named this very folder. It is then made even if nothing is truncated, since a script may replay it
+   * next. If it cannot hold a salvage, the command is wrong, and nothing is elected.
+   */
+  readonly isNamed?: true
+}
+
 /** The dependencies for saving records. `cluster` may also be a mounted disk that is read like a cluster. */
 export interface SavePorts extends Omit<DrivePorts, 'cluster' | 'folders' | 'clusterName' | 'readOnly'> {
   readonly cluster: ClusterToSave
@@ -73,8 +84,8 @@ export interface ElectionJob extends ElectionPreconditions {
   readonly context: ApplyOptions['context']
   /** The risks of the plan that must be acknowledged, and which of them the operator has already accepted. */
   readonly terms: ElectionTerms & { readonly isAccepted: IsAccepted }
-  /** Where to save the records that the election truncates. Null if nothing is saved first. */
-  readonly saving: Omit<ElectionSalvageOptions, 'timeLimitMs'> | null
+  /** Where to save the records that the election truncates. Null: earlier steps have saved them, or the operator has opted out. */
+  readonly saving: ElectionSaving | null
   /** What earlier steps have saved, for the report. */
   readonly savedEarlier?: SalvageReport | null
   readonly attempts?: number
@@ -136,18 +147,39 @@ export async function runElection(
   let salvage = election.savedEarlier ?? null
   // A partition that got a leader meanwhile is not saved: it will not be elected, and its replicas already follow that leader.
   const partitions = plan.partitions.filter((planned) => !hasLeader(planned, snapshot))
-  if (saving !== null && partitions.length > 0) {
-    const taken = await saveRecordsToBeTruncated(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
-    operator.stop.throwIfAborted()
-    salvage = taken
-    plan = withSalvage(plan, taken)
-    plan = await decideAboutUnsaved(plan, terms.isAccepted, operator)
+  if (saving !== null && partitions.length > 0 && (saving.isNamed === true || cutsRecords(partitions))) {
+    const began = ports.clock.monotonicMs()
+    ;({ plan, salvage } = await saveFirst(ports, election, { ...saving, plan, partitions }, operator))
     ;({ capabilities } = await recheck(ports, { ...election, plan }, operator, 'while the salvage was taken'))
-    timeLimitMs &&= Math.max(1, timeLimitMs - salvage.durationMs)
+    timeLimitMs &&= Math.max(1, timeLimitMs - Math.round(ports.clock.monotonicMs() - began))
   }
   await election.beforeWrite?.()
   const elected = await apply(ports, { ...election, plan, capabilities, timeLimitMs }, salvage, operator)
   return election.isOwnStep === true ? recordAsStep(ports, elected) : elected
+}
+
+/**
+ * Saves what the election truncates of `partitions`, and returns the plan without those whose save has failed. If the
+ * folder itself fails, for example on a full disk, only the partitions that truncate nothing remain.
+ */
+async function saveFirst(
+  ports: DrivePorts,
+  { terms, timeLimitMs }: ElectionJob,
+  { plan, partitions, isNamed, ...saving }: ElectionSaving & Pick<Plan, 'partitions'> & { readonly plan: Plan },
+  operator: ElectionOperator,
+): Promise<Pick<CompletedElection, 'plan' | 'salvage'>> {
+  const taken = await saveRecordsToBeTruncated(
+    ports,
+    { ...plan, partitions },
+    { ...saving, timeLimitMs },
+    operator,
+  ).catch((error: unknown) => {
+    if (error instanceof SalvageFolderError || (error instanceof InputFileError && isNamed !== true)) return error
+    throw error
+  })
+  operator.stop.throwIfAborted()
+  if (taken instanceof Error) return { plan: withFailedSalvage(plan, partitions, errorText(taken)), salvage: null }
+  return { plan: await decideAboutUnsaved(withSalvage(plan, taken), terms.isAccepted, operator), salvage: taken }
 }
 
 /** Adds a hand-planned election to the finished steps. It never rejects, because the election has already happened. */

@@ -38,7 +38,10 @@ export interface DrivePorts extends IncidentStores {
 }
 
 /** The folder below which this incident's records are saved: the one that the operator chose, or else the default. */
-export function salvageFolderOf({ incident }: Assessment, { folders }: Pick<DrivePorts, 'folders'>): string {
+export function salvageFolderOf(
+  { incident }: Assessment,
+  { folders }: { readonly folders: Pick<DrivePorts['folders'], 'salvages'> },
+): string {
   return incident.progress.options?.salvageFolder ?? folders.salvages
 }
 

@@ -1,10 +1,9 @@
 import { join, resolve } from 'node:path'
-import type { Plan, PlannedPartition } from '../../../../assessment/plan/plan.js'
+import type { Plan } from '../../../../assessment/plan/plan.js'
 import { planFileText } from '../../../../election/files/plan-json.js'
 import { homeFolder } from '../../../../lib/files/home-folder.js'
 import { checkNewFile, writeNewFile } from '../../../../lib/files/new-file.js'
 import { errorText } from '../../../../lib/text/error-text.js'
-import { savingWords } from '../../../../salvage/take/saving-words.js'
 import type { ConsoleControl } from '../../../app/screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { leadersIn, planToElect } from '../../../model/opened-plan.js'
@@ -55,11 +54,10 @@ export function absolutePath(path: string): string {
   return resolve(home === null ? trimmed : join(home, trimmed.slice(2)))
 }
 
-/** The words of the command that applies a plan file on this cluster, as it can be typed here. It saves first what these lose, unless that is switched off. */
+/** The words of the command that applies a plan file on this cluster, as it can be typed here. */
 export function electWords(
   { place: { program, connectionOptions }, saving }: Pick<ConsoleData, 'place' | 'saving'>,
   path: string,
-  partitions: readonly PlannedPartition[],
 ): readonly string[] {
-  return [...program, 'elect', '--plan', path, ...(saving.first ? savingWords(partitions) : []), ...connectionOptions]
+  return [...program, 'elect', '--plan', path, ...(saving.first ? [] : ['--no-salvage']), ...connectionOptions]
 }

@@ -115,7 +115,7 @@ export function electionOnScreen(
     unfinished,
     whileDown: scope.whileDown,
     terms: termsIn(steps.assessment, opened, plan),
-    saving: isSaved ? { folder: salvageFolderFor(saving, plan, services.salvagesFolder, new Date()) } : null,
+    saving: isSaved ? { folder: salvageFolderFor(control.data, plan, services.salvagesFolder, new Date()) } : null,
     recoveryDurationMs: services.recoveryDurationMs,
     read: () => services.live.assessNow(),
     isOwnStep: true,
@@ -173,7 +173,10 @@ export async function applyPlan(control: Control, services: ConsoleServices): Pr
       const text = sentText(elected)
       const finished = { ...elected, by: runByThisUser(), clusterName: control.data.place.name }
       control.update((data) => ({ ...data, finished, sent: [...data.sent, { at: elected.endedAt, text }] }))
-      const isWhole = elected.report.outcome.every((outcome) => isDone(outcome) || outcome.result === 'skipped')
+      // What the plan left out was seen before. A partition whose save has failed is news.
+      const isWhole = elected.report.outcome.every(
+        (outcome) => isDone(outcome) || (outcome.result === 'skipped' && outcome.code !== 'salvageIncomplete'),
+      )
       return { isDone: isWhole, text, notes: problems }
     } catch (error) {
       if (control.data.run === null) return error instanceof DeclinedError ? null : Promise.reject(error)
@@ -214,7 +217,7 @@ export async function saveOnly(control: Control, services: ConsoleServices): Pro
   const plan = now == null ? null : planToElect(now)
   if (plan === null || !cutsRecords(plan.partitions))
     return control.notice('This plan truncates nothing that can be saved.', 'muted')
-  const folder = salvageFolderFor(control.data.saving, plan, services.salvagesFolder, new Date())
+  const folder = salvageFolderFor(control.data, plan, services.salvagesFolder, new Date())
   const body = sentences([
     `This plan would truncate ${cutText(expectedSalvage(plan.partitions))}. The records are saved to ${folder}, and nothing is elected.`,
     'Brokers read the records from their disks. A broker with a failed log directory is not asked.',

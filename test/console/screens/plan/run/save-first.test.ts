@@ -1,5 +1,4 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { planToElect } from '../../../../../src/console/model/opened-plan.js'
 import { SAVE_FIRST, type SavingState, salvageFolderFor } from '../../../../../src/console/model/saving-state.js'
 import { electWords } from '../../../../../src/console/screens/plan/draft/export-plan.js'
 import { planOperator } from '../../../../../src/console/screens/plan/run/apply-plan.js'
@@ -147,11 +146,11 @@ describe('a run that saves first', () => {
     const { cluster, run, path, control, plan } = started({ answers: [null, null, null] })
     cluster.failedDirectories.add(0)
     await expect(run()).rejects.toThrow('the salvage of 1 partition is incomplete')
-    const { saving } = control.data as { saving: SavingState }
-    expect(salvageFolderFor(saving, plan, '/own', new Date(0))).toBe(path)
+    const facts = { saving: (control.data as { saving: SavingState }).saving, steps: { assessment: null } }
+    expect(salvageFolderFor(facts, plan, '/own', new Date(0))).toBe(path)
     // With fewer partitions its manifest would lose some of what it holds.
     const less = { ...plan, partitions: plan.partitions.slice(1) }
-    expect(salvageFolderFor(saving, less, '/own', new Date(0))).toBe('/own/19700101T000000-plan-1')
+    expect(salvageFolderFor(facts, less, '/own', new Date(0))).toBe('/own/19700101T000000-plan-1')
   })
 
   it('elects nothing where it was stopped, or where an election is refused by then', async () => {
@@ -214,13 +213,10 @@ describe('a plan in the console', () => {
 
   it('hands over a command that saves first, too, unless S has switched it off', async () => {
     const console = await cutting()
-    const words = () => {
-      const { now } = console.data.plan!
-      return electWords(console.data, 'a.json', planToElect(now!).partitions).join(' ')
-    }
-    expect(words()).toContain('elect --plan a.json --salvage saved')
+    const words = () => electWords(console.data, 'a.json')
+    expect(words()).not.toContain('--no-salvage')
     await console.press('S')
-    expect(words()).not.toContain('--salvage')
+    expect(words()).toContain('--no-salvage')
   })
 
   it('has no salvage where nothing is cut', async () => {
