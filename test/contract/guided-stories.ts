@@ -22,9 +22,9 @@ export const GUIDED_SCENARIOS: Readonly<Record<string, object>> = { deadLeader }
 const RISKS = 'committedLoss,betterMissing,contested,stopForCopy'
 export const RECOVER = run(`recover --yes --accept ${RISKS} --salvage $WORK/saved --time-limit-ms 20000`)
 /** It stops where someone has to answer or to work on a host. */
-const UNTIL_NEEDED: Run = { ...RECOVER, exit: 1 }
-const EMPTIED = run('declare --broker 3 --disks emptied')
-const BACK_EMPTY: ClusterEvent[] = [{ replaceLogDir: { broker: 3, path: '/d' } }, { brokerUp: 3 }]
+export const UNTIL_NEEDED: Run = { ...RECOVER, exit: 1 }
+export const EMPTIED = run('declare --broker 3 --disks emptied')
+export const BACK_EMPTY: ClusterEvent[] = [{ replaceLogDir: { broker: 3, path: '/d' } }, { brokerUp: 3 }]
 const SUMS = ['totals.cut', 'totals.saved', 'totals.produced']
 const ACCOUNT = local('incident show', ...SUMS)
 export const STORED_ACCOUNT = local('incident show', 'startedAt', 'finishedAt', 'timeline', 'folders', ...SUMS)

@@ -1,4 +1,4 @@
-import type { Files } from './files.js'
+import type { Files, Times } from './files.js'
 import { RECOVER, SAME_INCIDENT, START_1, STORED_ACCOUNT } from './guided-stories.js'
 import type { ClusterEvent } from './recording.js'
 import { HOST_SETTINGS } from './stage.js'
@@ -46,7 +46,13 @@ const FAILED_START = [
   "org.apache.kafka.common.KafkaException: Found directory $WORK/disks/3/lost+found, 'lost+found' is not in the form of topic-partition",
 ]
 
-export const FAILED_START_SECONDS = Date.parse('2026-01-01T03:00:01Z') / 1_000
+const FAILED_START_SECONDS = Date.parse('2026-01-01T03:00:01Z') / 1_000
+
+/** The program takes a server log's age from its file, and waits after a recent failure. So each gets its entries' time. */
+export function timesOfServerLogs(files: object): Times {
+  const logs = Object.keys(files).filter((path) => path.endsWith('/server.log'))
+  return Object.fromEntries(logs.map((path) => [path, FAILED_START_SECONDS]))
+}
 
 const INTACT = { scenario: 'stoppedLeader', inputs: hostFiles(3), disks: [3] }
 const DAMAGED = {

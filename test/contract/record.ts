@@ -6,14 +6,15 @@ import { expect, onTestFinished, test } from 'vitest'
 import { fullName } from '../../src/cli/programs/given-options.js'
 import { commandsOf, requiredWords } from '../cli/in-process.js'
 import { writeConsoleFiles } from './console-files.js'
-import { readFiles, readTimes, writeFiles } from './files.js'
+import { readFiles, readTimes, writeFiles, writeTimes } from './files.js'
 import { GUIDED_SCENARIOS, GUIDED_STORIES } from './guided-stories.js'
-import { HOST_SCENARIOS, HOST_STORIES } from './host-stories.js'
+import { HOST_SCENARIOS, HOST_STORIES, timesOfServerLogs } from './host-stories.js'
 import { packIncident } from './packed-incident.js'
 import type { Call, ClusterEvent, RecordedCommand, RecordedStory, Recording } from './recording.js'
 import { moduleLoader } from './release-modules.js'
 import { shapeOf, valueAt, withoutAdvice } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
+import { STORED_SCENARIOS, STORED_STORIES } from './stored-stories.js'
 import { OWN_SCENARIOS, type Run, STORIES, type Story } from './stories.js'
 import { type Write, watchWrites } from './writes.js'
 
@@ -37,7 +38,12 @@ const { STEP_CODES = [], STEP_RISK_CODES = STEP_CODES } = await load(
 const commands = [kafkaRecovery, kafkaUncleanRecovery]
   .flatMap(commandsOf)
   .filter((command) => command.commands.length === 0 || command.options.length > 0)
-const scenarios: Record<string, object> = { ...OWN_SCENARIOS, ...GUIDED_SCENARIOS, ...HOST_SCENARIOS }
+const scenarios: Record<string, object> = {
+  ...OWN_SCENARIOS,
+  ...GUIDED_SCENARIOS,
+  ...HOST_SCENARIOS,
+  ...STORED_SCENARIOS,
+}
 for (const { name } of listNamedScenarios()) scenarios[name] = loadNamedScenario(name)
 
 const SAMPLES: Readonly<Record<string, readonly string[]>> = {
@@ -142,6 +148,7 @@ async function recordStory({
     if (contents === null) rmSync(join(stage.work, path))
     else writeFiles(stage.work, { [path]: contents }, stage.fill)
   }
+  writeTimes(stage.work, timesOfServerLogs(inputs))
   const stopWatching = watchWrites(stage.simulator, (write) => history.push(write))
   for (const step of before) {
     if ('line' in step) {
@@ -193,7 +200,9 @@ function jsonLines(value: unknown, depth: number): string {
   return `${flat.at(0)}\n${members.join(',\n')}\n${flat.at(-1)}`
 }
 
-const offered = [...STORIES, ...GUIDED_STORIES, ...HOST_STORIES].filter(({ before = [] }) => before.every(isOffered))
+const offered = [...STORIES, ...GUIDED_STORIES, ...HOST_STORIES, ...STORED_STORIES].filter(({ before = [] }) =>
+  before.every(isOffered),
+)
 const stories: RecordedStory[] = []
 
 test.each(offered)('records $name', async (story) => {

@@ -9,14 +9,14 @@ import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process
 import { type Ran, runMain } from '../cli/run-main.js'
 import { CORRECTIONS, isRemoved, REMOVALS, withAcknowledgements } from './corrections.js'
 import { type Files, readFiles, writeFiles, writeTimes } from './files.js'
-import { FAILED_START_SECONDS } from './host-stories.js'
+import { timesOfServerLogs } from './host-stories.js'
 import { contentsOf, readerOf } from './readers.js'
 import type { RecordedStory, Recording } from './recording.js'
 import { missingFrom, shapeOf, valueAt, withoutAdvice } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
 import { replayWrite } from './writes.js'
 
-const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a', '456514c2', '457d897e', '78c58f5d']
+const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a', '456514c2', '457d897e', '78c58f5d', '784faa60']
 const FOLDER = new URL('releases/', import.meta.url)
 
 /** `simulate` needs a process to send a signal to; everything else is quicker in this one. */
@@ -51,9 +51,7 @@ describe.each(RELEASES)('release %s', (release) => {
     if (hasIncident({ files })) continueFromLastTime(files)
     const stage = await setStage(scenarios[scenario]!, env)
     writeFiles(stage.work, files, stage.fill)
-    // The program takes a server log's age from its file, and the recorded entries are of this time.
-    const serverLogs = Object.keys(files).filter((path) => path.endsWith('/server.log'))
-    writeTimes(stage.work, { ...Object.fromEntries(serverLogs.map((path) => [path, FAILED_START_SECONDS])), ...times })
+    writeTimes(stage.work, { ...timesOfServerLogs(files), ...times })
     for (const past of history) await ('frame' in past ? replayWrite(stage.simulator, past) : stage.apply(past))
     return stage
   }
@@ -162,10 +160,21 @@ describe.each(RELEASES)('release %s', (release) => {
   })
 })
 
-test('the files of release 78c58f5d that are opened whole have each of its new formats', () => {
-  const opened = recordingOf('78c58f5d')
+/** The path and text of each file that the test of a release opens whole. */
+const openedOf = (release: string): string[] =>
+  recordingOf(release)
     .stories.filter(hasIncident)
     .flatMap(({ files }) => Object.entries(files).flatMap(([path, text]) => (readerOf(path) ? `${path} ${text}` : [])))
+
+test('the files of release 784faa60 that are opened whole have its further keys', () => {
+  const opened = openedOf('784faa60')
+  const ofIncidents = ['earlier', 'isOfEarlierIncident', 'recordsElections', 'electionsJudgedUntil', 'transactions']
+  const ofLogs = ['unknownLosses', 'shownByCommits', 'deleted', 'servedAgain', 'leftOut', 'check', 'isRefilled']
+  expect([...ofIncidents, ...ofLogs].filter((key) => !opened.some((file) => file.includes(`"${key}":`)))).toEqual([])
+})
+
+test('the files of release 78c58f5d that are opened whole have each of its new formats', () => {
+  const opened = openedOf('78c58f5d')
   const formats = [
     /remedy\.json .*"format": 3/s,
     /incident-\S+ \{"format":2.*\n"\w/,

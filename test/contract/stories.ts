@@ -51,7 +51,7 @@ export const log = (logEndOffset: number, ...later: number[][]) => ({
 export const offline = { assignment: [3, 1, 2], leader: -1, leaderEpoch: 3, isr: [], elr: [3], lastKnownElr: [3] }
 
 /** Broker 2 is the best of t-0, and electing it cuts 12 records of broker 1: several batches, when produced again. */
-const diverged = {
+export const diverged = {
   clusterId: 'SIMULATED-diverged',
   brokers: [1, 2, 3].map((id) => ({ id, state: id === 3 ? 'down' : 'up', logDirs: ['/d'] })),
   topics: [
