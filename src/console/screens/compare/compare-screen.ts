@@ -72,7 +72,8 @@ export function compareScreen(services: ConsoleServices, below: RowsBelow): Scre
     },
     {
       id: 'choose',
-      keys: ['c', 'enter'],
+      // Enter opens this screen, so a second Enter must not store a choice.
+      keys: ['c'],
       label: 'choose this replica as the designated leader, by hand',
       changes: true,
       hint: 'choose',

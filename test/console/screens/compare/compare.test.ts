@@ -119,6 +119,15 @@ it('a leader chosen by hand is marked on the screen and by replicas', async () =
   await console.close()
 })
 
+it('Enter opens a partition, and no further Enter stores a leader', async () => {
+  const console = new NightConsole(new WatchedNight({ 1: 'up', 2: 'up' }).add('a', 0, { 1: 100, 2: 80 }))
+  await console.read()
+  for (const key of '\r\rj\r') await console.press(key)
+  expect(console.view.view.params.partition).toBe('a-0')
+  expect(console.data.draft?.entries.size).toBe(0)
+  await console.close()
+})
+
 it('marks where a third log diverges, and states an exact loss once', async () => {
   const text = flat(compare(await dataOf(loadNamedScenario('save-first')), 'orders-1', undefined, 100, 30))
   expect(text).toMatch(/2 \(best\) (▇+)▄+▒ 4,700 .* 1 \1x+ 4,301 .*the logs diverge at 4,000/)
