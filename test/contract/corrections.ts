@@ -24,6 +24,11 @@ export const CORRECTIONS: readonly Correction[] = [
     matches:
       /^456514c2: (an inspection|host options in a profile): \S+ inspect --log-dir \S*disks\/3 .*\.served:boolean$/,
   },
+  {
+    reason:
+      'A clean stop does not prove that no acknowledged record was lost in an earlier run, so that claim is gone.',
+    matches: /^784faa60: .*: \$\.totals\.acknowledged[.:]/,
+  },
 ]
 
 /** A released option that is gone, because users gain by that. The changelog gives the upgrade step of each. */
