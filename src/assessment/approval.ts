@@ -37,6 +37,10 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
       return [`${broker}`]
     case 'restoreQuorum':
       return [`${broker}`, ...(action.start?.stops ?? []).map((id) => `stop ${id}`)]
+    case 'repeatDeletion':
+      return action.deletions.map((one) => `${partitionName(one)} ${one.offset}`)
+    case 'abortTransactions':
+      return action.transactions.map((one) => `${partitionName(one)} ${one.offset}`)
     case 'disableUnclean':
       return [...action.topics]
     case 'save':

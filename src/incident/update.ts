@@ -17,6 +17,7 @@ import {
 import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './disks/copies.js'
 import { withHostRead } from './disks/host-reads.js'
 import { withoutRefutedLosses } from './disks/stray-logs.js'
+import { withLeaderStart } from './ledger/deletions.js'
 import { withReplay } from './ledger/replays.js'
 import { advisedNodes } from './nodes/observe-nodes.js'
 import { withEarlierLossesSaved } from './outcome/earlier-incidents.js'
@@ -141,7 +142,7 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       })
     case 'deletedAgain':
       return withProgress({
-        partitions: changed(progress, event.partitions, ({ servedAgain: _, ...watched }) => watched),
+        partitions: changed(progress, event.partitions, (watched, { offset }) => withLeaderStart(watched, offset)),
       })
     case 'transactionsChecked':
       return { remembered, progress: withTransactionFindings(progress, event.partitions, event.findings, event.at) }

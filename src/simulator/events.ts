@@ -2,7 +2,7 @@ import type { Controller } from './controller/controller.js'
 import type { SimulatedBroker } from './model/broker.js'
 import { quorumLeader, type SimulatedCluster } from './model/cluster.js'
 import { contentsOf, SimulatedPartition, type SimulatedTopic } from './model/partition.js'
-import { afterStop, emptyLog, withAppended, withRecordsDeleted } from './model/replica-log.js'
+import { afterStop, emptyLog, withAppended } from './model/replica-log.js'
 import type { ScenarioEvent } from './scenario/scenario-schema.js'
 
 /** A broker that finds no quorum exits after this (initial.broker.registration.timeout.ms). */
@@ -363,14 +363,7 @@ export class Events {
 
   #deleteRecords(topic: string, index: number, offset: number): void {
     const partition = this.#cluster.partition(topic, index)
-    const { leader, isr } = partition?.registration.current ?? { leader: -1, isr: [] }
-    if (partition === null || !this.#cluster.isReplicaServing(partition, leader)) return
-    const highWatermark = partition.log(leader)?.highWatermark ?? 0
-    for (const id of isr) {
-      const log = partition.log(id)
-      if (log === null) continue
-      partition.setLog(id, withRecordsDeleted(log, Math.min(offset, highWatermark), this.#cluster.clock.now()))
-    }
+    if (partition !== null) this.#controller.replication.deleteRecords(partition, offset)
   }
 
   #endLogs(broker: SimulatedBroker, killed: boolean): void {

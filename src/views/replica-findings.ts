@@ -12,6 +12,9 @@ function listed<Entry>(entries: readonly Entry[], textOf: (entry: Entry) => stri
   return `${entries.slice(0, LISTED).map(textOf).join(', ')}${more}`
 }
 
+const UNSHOWN_DELETION =
+  'No step deletes records unless a replica shows that the deletion covered them. If you had deleted those, do that again with kafka-delete-records.sh, but keep the new records above an offset that is named here. Retention repeats its own deletions'
+
 export function servedAgainFacts({ servedAgain }: ReplicaFindings): Fact[] {
   if (servedAgain === undefined) return []
   const where = listed(
@@ -20,7 +23,14 @@ export function servedAgainFacts({ servedAgain }: ReplicaFindings): Fact[] {
   )
   // Kafka writes the epoch history in the background, so one request can leave its trace in only some of its partitions.
   const topics = listed([...groupByTopic(servedAgain).keys()], String)
-  const text = `consumers can read records again that seem to have been deleted, in ${where}. Other partitions, of ${topics} or any other topic, may serve deleted records again too, because a kill can leave no trace of a deletion. If you had deleted them, do that again with kafka-delete-records.sh, but keep the new records above an offset that is named here. Retention repeats its own deletions`
+  const isUnshown = servedAgain.some(({ end, likelyEnd }) => end === null || end !== likelyEnd)
+  const advice = [
+    ...(servedAgain.some(({ likelyEnd }) => likelyEnd !== undefined)
+      ? ['To delete them, run recover --step repeatDeletion']
+      : []),
+    ...(isUnshown ? [UNSHOWN_DELETION] : []),
+  ]
+  const text = `consumers can read records again that seem to have been deleted, in ${where}. Other partitions, of ${topics} or any other topic, may serve deleted records again too, because a kill can leave no trace of a deletion. ${advice.join('. ')}`
   return [['Deleted', text, 'warning']]
 }
 
@@ -54,7 +64,7 @@ export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[]
     if (kind === 'open')
       return [
         'BLOCKED',
-        `read_committed consumers stop in ${where}, where a transaction has lost its end marker. Before its producer goes on, run the abort command that recover prints, and then recover again`,
+        `read_committed consumers stop in ${where}, where a transaction has lost its end marker. Before its producer goes on, run recover --step abortTransactions`,
         'danger',
       ]
     if (kind === 'stuck')
@@ -68,6 +78,12 @@ export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[]
         'Transactions',
         `aborted records may be visible, or committed ones hidden, in ${where}. A transaction has lost its end marker there, and shares the outcome of its producer's next one. Check those records in the application`,
         'warning',
+      ]
+    if (kind === 'maybeMerged')
+      return [
+        'Transactions',
+        `a transaction spans the outage in ${where}. Its producer uses the old transaction protocol, so the log does not show whether an end marker is lost there. If one is, aborted records may be visible, or committed ones hidden. Check those records in the application`,
+        'unknown',
       ]
     const next =
       kind === 'unsupported'

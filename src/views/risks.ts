@@ -55,6 +55,14 @@ export const RISKS: Readonly<Record<StepRiskCode, { readonly word: string; reado
     word: 'stale',
     text: 'Most voters have lost their metadata log, so the best one may lack the last changes. Brokers set aside or delete the logs of topics that it lacks.',
   },
+  unprovenDeletion: {
+    word: 'delete',
+    text: 'Lost log files look the same as this deletion. Skip the step unless these records were meant to be deleted.',
+  },
+  mayHaveCommitted: {
+    word: 'abort',
+    text: 'A transaction may have been committed. The abort hides its records from read_committed consumers for good.',
+  },
   deletedRecords: { word: 'deleted', text: 'Consumers may read records again that were deleted on purpose.' },
 }
 

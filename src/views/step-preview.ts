@@ -93,6 +93,10 @@ function changeTexts({ action }: Step, assessment: Assessment): (string | null)[
       return nodeAdvice(action, reading)
     case 'copy':
       return [`This step replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`]
+    case 'repeatDeletion':
+      return ['The records are not saved first, and no one can undo this. Newer records stay.']
+    case 'abortTransactions':
+      return ['The records stay in the log, where consumers with read_uncommitted can read them.']
     case 'rewind':
       return rewindTexts(action.moves)
     case 'fix':
@@ -148,6 +152,19 @@ function changeTable({ action, partitions }: Step): Document {
       return table(COPY_COLUMNS, action.logs)
     case 'disableUnclean':
       return table([{ title: 'TOPIC', cut: 'middle', cell: String }], action.topics)
+    case 'repeatDeletion':
+      return table(
+        [
+          PARTITION,
+          { title: 'OFFSETS TO DELETE', cell: ({ from, offset }) => `${count(from)} to ${count(offset - 1)}` },
+        ],
+        action.deletions,
+      )
+    case 'abortTransactions':
+      return table(
+        [PARTITION, { title: 'FIRST OFFSET', align: 'right', cell: ({ offset }) => count(offset) }],
+        action.transactions,
+      )
     case 'rewind':
       return rewindTable(action.moves)
     case 'restoreUnclean':

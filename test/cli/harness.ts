@@ -135,12 +135,14 @@ export const ACCEPT_ALL = ['--accept', 'contested,unread,betterMissing,internalT
 /** Names of requests that change a cluster. */
 export const WRITES = [
   'AlterPartitionReassignments',
+  'DeleteRecords',
   'ElectLeaders',
   'CreateTopics',
   'IncrementalAlterConfigs',
   'InitProducerId',
   'OffsetCommit',
   'Produce',
+  'WriteTxnMarkers',
 ]
 
 /** The report file that an election names on stderr; empty: it names none. */

@@ -1,16 +1,14 @@
-import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { startCluster } from './harness/cluster.js'
 import { startJavaClients } from './harness/java-clients.js'
-import { pathWithTools } from './harness/tools-in-path.js'
 import { startZookeeperCluster } from './harness/zookeeper.js'
 
 // A coordinator of Kafka 4.4.0 takes a partition without a leader for deleted, and never sends it the end marker.
 
 ownFolder()
 
-test('transactions that were aborted while their partitions were offline are named', async () => {
+test('transactions that were aborted while their partitions were offline are named, and ended', async () => {
   const kafka = await startCluster({
     version: '4.4.0',
     brokers: 2,
@@ -47,9 +45,10 @@ test('transactions that were aborted while their partitions were offline are nam
     { topic: 'hanging', kind: 'open', offset: 0 },
     { topic: 'merged', kind: 'merged', offset: 0 },
   ])
-  const [abort] = /kafka-transactions\.sh .*/.exec(ran.stderr)!
-  await execa('sh', ['-c', abort], { env: { PATH: await pathWithTools(kafka.folder) } })
-  expect((await recovery('recover', '--yes', ...server)).exit).toBe(0)
+  expect(await recovery('recover', '--yes', '--accept', 'mayHaveCommitted', ...server)).toMatchObject({ exit: 0 })
+  await hanging.ask('next hanging')
+  await hanging.ask('commit')
+  expect(await firstRead('hanging')).toBe('2')
   const { incidents } = documentOf(await recovery('status', '--json', ...server))
   expect(incidents).toMatchObject([{ outcome: 'servesAborted' }])
 })
@@ -78,8 +77,6 @@ test('on Kafka 2.8, a transaction that its coordinator has lost is told from one
   expect(ran.exit).toBe(1)
   const findings = async () => documentOf(await recovery('incident', 'show', '--json', ...server)).totals.transactions
   expect(await findings()).toEqual([{ topic: 'forgotten', partition: 0, kind: 'open', offset: 0 }])
-  const [abort] = /kafka-transactions\.sh .*/.exec(ran.stderr)!
-  await execa('sh', ['-c', abort], { env: { PATH: await pathWithTools(kafka.folder) } })
-  expect((await recovery('recover', '--yes', ...server)).exit).toBe(0)
+  expect(await recovery('recover', '--yes', '--accept', 'mayHaveCommitted', ...server)).toMatchObject({ exit: 0 })
   expect(await findings()).toBeUndefined()
 })

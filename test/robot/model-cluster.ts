@@ -185,6 +185,12 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
       elections.commit()
       return answers
     },
+    async deleteRecords(_, offsets) {
+      await askAnyBroker()
+      for (const one of offsets) controller.replication.deleteRecords(find(one), one.offset)
+      return offsets.map((one) => answerOf(one, { code: 0, message: null }))
+    },
+    abortTransaction: unused,
     refuseMixedClusters: async () => {},
     close: async () => {},
     refresh: unused,

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../kafka/cluster/cluster.js'
-import type { ProducerInLog, TransactionsRead } from '../../kafka/cluster/consumers.js'
+import type { OpenInLog, ProducerInLog, TransactionsRead } from '../../kafka/cluster/consumers.js'
 import { knownLeader, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { markerFor, type TransactionImpact, transactionImpact } from './impact.js'
@@ -16,7 +16,7 @@ type TransactionsCluster = Pick<Cluster, 'readPartitions' | 'transactions'>
 
 export interface UnendedTransactions {
   /** Those in the leaders' logs that no coordinator is known to end, because an election has truncated their end. */
-  readonly hanging: readonly TransactionImpact[]
+  readonly hanging: readonly (TransactionImpact & OpenInLog)[]
   /** Those that cannot end, because a leader rejects their marker. No producer can use their transactional ids again. */
   readonly stuck: readonly (ProducerInLog & { readonly transactionalId: string })[]
 }
@@ -42,7 +42,11 @@ export async function unendedTransactions(
 function unendedIn(read: TransactionsRead): UnendedTransactions {
   const logs = groupBy(read.producersInLogs, ({ producerId }) => producerId)
   return {
-    hanging: transactionImpact(read).filter(({ ends }) => ends !== 'yes'),
+    hanging: read.openInLogs.flatMap((open) =>
+      transactionImpact({ ...read, openInLogs: [open] }).flatMap((impact) =>
+        impact.ends === 'yes' ? [] : { ...open, ...impact },
+      ),
+    ),
     stuck: read.coordinated.flatMap((transaction) => {
       const rejecting = logs.get(transaction.producerId)?.find((inLog) => markerFor(inLog, transaction) === 'rejected')
       return rejecting === undefined ? [] : { ...rejecting, transactionalId: transaction.transactionalId }

@@ -1,4 +1,3 @@
-import type { TransactionFinding } from '../../incident/state/record.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { connectingWords, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
 import { groupBy } from '../../lib/groups.js'
@@ -136,19 +135,6 @@ function transactionLines(
 function abortCommand({ topic, partition }: TopicPartition, startOffset: number, tools: ToolConnection): string {
   const abort = ['abort', '--topic', topic, '--partition', String(partition), '--start-offset', String(startOffset)]
   return commandText(['kafka-transactions.sh', ...connectingWords(tools), ...abort])
-}
-
-/** The commands that abort the transactions which block consumers after an incident; at most 20 unless `all`. */
-export function abortLines(findings: readonly TransactionFinding[], all: boolean, tools: ToolConnection): string[] {
-  const commands = findings.flatMap((one) =>
-    one.kind === 'open' && one.offset !== null ? [[`    ${abortCommand(one, one.offset, tools)}`]] : [],
-  )
-  if (commands.length === 0) return []
-  return [
-    'warning: read_committed consumers stop at an open transaction until it is aborted:',
-    ...limited(commands, all, 'transaction'),
-    ABORT,
-  ]
 }
 
 /** Each entry has its lines. */

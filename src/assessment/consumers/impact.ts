@@ -148,7 +148,7 @@ function shareGroupsCommand(group: string, action: readonly string[], tools: Too
 }
 
 /** A transaction that is open in the designated leader's log. Until it ends, consumers with isolation.level=read_committed stop at its first record. */
-export interface TransactionImpact extends Omit<OpenInLog, 'producerEpoch'> {
+export interface TransactionImpact extends Omit<OpenInLog, 'producerEpoch' | 'coordinatorEpoch'> {
   /** What its coordinator has of it; null: none reports it. */
   readonly coordinated: Pick<CoordinatedTransaction, 'transactionalId' | 'state'> | null
   /**
@@ -167,7 +167,7 @@ export function transactionImpact({
 }: Pick<TransactionsRead, 'openInLogs' | 'coordinated' | 'offline' | 'partitions' | 'notRead'>): TransactionImpact[] {
   const allRead = partitions !== null && offline.length === 0 && notRead.length === 0
   return openInLogs.map((inLog) => {
-    const { producerEpoch: _, ...open } = inLog
+    const { producerEpoch: _, coordinatorEpoch: __, ...open } = inLog
     const found = coordinated.find((transaction) => markerFor(inLog, transaction) === 'accepted')
     if (found === undefined) return { ...open, coordinated: null, ends: allRead ? 'no' : 'unknown' }
     return { ...open, coordinated: { transactionalId: found.transactionalId, state: found.state }, ends: 'yes' }

@@ -3,6 +3,7 @@ import { shownOutcomes } from '../../incident/outcome/outcome.js'
 import { type Assessment, hasBroker } from '../assessment.js'
 import { moveGroupsBack } from '../consumers/rewind.js'
 import { stepAfter } from './advise.js'
+import { abortHangingTransactions, repeatDeletions } from './closing-rules.js'
 import type { ProposedStep, Step } from './step.js'
 import { STEP_TRAITS } from './traits.js'
 
@@ -28,12 +29,24 @@ export function isOffered({ incident: { progress }, reading, request }: Assessme
   )
 }
 
-/** Adds the closing steps to those of the rules. */
+type ClosingRule = (assessment: Assessment) => ProposedStep | null
+
+/** A replay must not keep deleted records visible for longer, and an open transaction can block it. */
+const BEFORE_REPLAY: readonly ClosingRule[] = [repeatDeletions, abortHangingTransactions]
+const LAST: readonly ClosingRule[] = [moveGroupsBack]
+
+/** Adds the closing steps to those of the rules. None of them waits for another one. */
 export function withClosingSteps(assessment: Assessment): Assessment {
+  if (!hasBroker(assessment)) return assessment
   const { steps, done } = assessment
-  const due = [moveGroupsBack(assessment)].filter(
-    (step): step is ProposedStep => step !== null && isOffered(assessment, step.action.kind),
-  )
-  if (due.length === 0 || !hasBroker(assessment)) return assessment
-  return { ...assessment, steps: [...steps, ...due.map((step) => stepAfter(done, steps, step))] }
+  const stepsOf = (rules: readonly ClosingRule[], before: readonly Step[]): Step[] =>
+    rules
+      .flatMap((rule) => rule(assessment) ?? [])
+      .filter(({ action }) => isOffered(assessment, action.kind))
+      .map((proposed) => stepAfter(done, before, proposed))
+  const replay = steps.findIndex(({ kind }) => kind === 'produce')
+  const before = steps.slice(0, replay < 0 ? undefined : replay)
+  const [early, last] = [stepsOf(BEFORE_REPLAY, before), stepsOf(LAST, steps)]
+  if (early.length + last.length === 0) return assessment
+  return { ...assessment, steps: [...before, ...early, ...steps.slice(before.length), ...last] }
 }

@@ -130,6 +130,8 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'moveLeader':
     case 'cancelMoves':
     case 'wait':
+    case 'repeatDeletion':
+    case 'abortTransactions':
     case 'rewind':
     case 'produce':
       return settled()

@@ -5,6 +5,7 @@ import type { PartitionRanges } from '../../incident/state/event.js'
 import type { GroupMove } from '../../incident/state/group-events.js'
 import type { Progress, StepSummary } from '../../incident/state/record.js'
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/state/start-faults.js'
+import type { PartitionOffset } from '../../kafka/cluster/consumers.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -30,6 +31,8 @@ export const STEP_RISK_CODES = [
   'staleMetadata',
   'untestedStrimzi',
   'killHung',
+  'unprovenDeletion',
+  'mayHaveCommitted',
 ] as const
 export type StepRiskCode = (typeof STEP_RISK_CODES)[number]
 
@@ -274,6 +277,14 @@ export type Action =
     }
   | ({ readonly kind: 'returnLogs' } & Omit<StrayHolder, 'partitions'>)
   | { readonly kind: 'rewind'; readonly moves: readonly GroupMove[] }
+  /** Each leader's log start goes from `from` to `offset`. */
+  | {
+      readonly kind: 'repeatDeletion'
+      readonly deletions: readonly (PartitionOffset & { readonly from: number })[]
+      readonly isProven: boolean
+    }
+  /** Each transaction is named by its first offset. */
+  | { readonly kind: 'abortTransactions'; readonly transactions: readonly PartitionOffset[] }
   | { readonly kind: 'recreate'; readonly moves: readonly AssignmentChange[]; readonly strays: StrayLogsLeftOut }
   | { readonly kind: 'reassign' | 'cancelMoves'; readonly moves: readonly AssignmentChange[] }
   /** The first replica of each new assignment becomes the leader. */

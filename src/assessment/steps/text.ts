@@ -124,6 +124,19 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
       }
     case 'wait':
       return waitWords(action, names)
+    case 'repeatDeletion':
+      return {
+        title: `Delete the deleted records of ${names} again.`,
+        reason: action.isProven
+          ? 'Another replica had deleted these very records, and the leader still serves them.'
+          : 'The leader serves records that seem to have been deleted just before the outage.',
+      }
+    case 'abortTransactions':
+      return {
+        title: `Abort ${counted(action.transactions.length, 'transaction')} in ${names}.`,
+        reason:
+          'Its end marker is lost, and no coordinator will send another. Consumers with read_committed stop there.',
+      }
     case 'rewind':
       return {
         title: `Move ${counted(new Set(action.moves.map(({ from }) => from.group)).size, 'consumer group')} back in ${names}.`,

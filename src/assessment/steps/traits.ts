@@ -47,6 +47,8 @@ export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
   chooseLeader: { phase: 'restore', needs: 'operator', writes: false, isRisky: false, isOptional: true },
   wait: { phase: 'restore', needs: 'operator', writes: false, isRisky: false, isOptional: true },
   restoreUnclean: { phase: 'restore', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
+  repeatDeletion: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
+  abortTransactions: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
   rewind: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
   produce: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
 }

@@ -1,4 +1,3 @@
-import { abortLines } from '../../assessment/consumers/impact-lines.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
 import type { IncidentTotals } from '../../incident/outcome/totals.js'
@@ -110,16 +109,13 @@ async function drive(
   }
   const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
   operator.progress({ type: 'ended' })
-  const { assessment, connected } = ended.lastAssessed
+  const { assessment } = ended.lastAssessed
   const [step] = assessment.steps
   const { clusterId } = assessment.reading.snapshot
   const summary = await readSummary(output, clusterId, assessment.incident.progress)
   const closing =
     step === undefined ? endLines(assessment, summary, width) : closingLines(context, ended, step, options)
   if (closing.length > 0) say(output, '', ...closing)
-  const { transactions = [] } = summary.totals
-  for (const line of connected === null ? [] : abortLines(transactions, options.all === true, connected.tools))
-    output.note(line)
   if (output.json)
     output.document({ ...recoverToJson(driver, ended, summary.totals), ...(path && { dryRun: pathToJson(path) }) })
   const run = {

@@ -150,7 +150,15 @@ const watched = z.object({
   deleted: ranges.exactOptional(),
   ofUnknownBranch: ranges.exactOptional(),
   ofDroppedEpochs: ranges.exactOptional(),
-  servedAgain: z.object({ from: z.int(), end: z.int().nullable() }).exactOptional(),
+  servedAgain: z
+    .object({
+      from: z.int(),
+      end: z.int().nullable(),
+      provenEnd: z.int().exactOptional(),
+      likelyEnd: z.int().exactOptional(),
+    })
+    .exactOptional(),
+  deletionEvidence: z.object({ proven: ranges, likely: ranges }).exactOptional(),
   produced: ranges,
   leftOut: z.object({ deleted: ranges, expired: ranges }).exactOptional(),
   producedRecords: z.int().min(0),
@@ -270,7 +278,7 @@ const progressFields = {
       findings: z.array(
         z.object({
           ...topicPartition,
-          kind: z.enum(['open', 'stuck', 'merged', 'ending', 'unread', 'unsupported']),
+          kind: z.enum(['open', 'stuck', 'merged', 'maybeMerged', 'ending', 'unread', 'unsupported']),
           transactionalId: z.string().exactOptional(),
           offset: z.int().nullable(),
         }),

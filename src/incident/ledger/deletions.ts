@@ -1,13 +1,20 @@
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type ReplicaLog, showsDeletion } from '../../kafka/cluster/replica-log.js'
-import { lastLeader, type PartitionState, sameTopic } from '../../kafka/cluster/snapshot.js'
+import { INTERNAL_TOPICS, lastLeader, type PartitionState, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { hasLeadershipStayedInIsr } from '../detectors/led-to-read.js'
 import type { Reading } from '../state/reading.js'
-import { type Incident, logsSeenIn, type Progress, type ServedAgain, type WatchedPartition } from '../state/record.js'
-import { rangesLackedBy, rangesOfUnknownBranch } from './log-ranges.js'
+import {
+  type DeletionEvidence,
+  type Incident,
+  logsSeenIn,
+  type Progress,
+  type ServedAgain,
+  type WatchedPartition,
+} from '../state/record.js'
+import { olderThan, rangesLackedBy, rangesOfUnknownBranch } from './log-ranges.js'
 
 /**
  * Notes the offsets that one replica has deleted while another log still holds them, and those that the leader serves.
@@ -29,18 +36,19 @@ export function withDeletions(
   const seen = logsSeenIn(before)
   if (known.length === 0 && after.servedAgain === undefined && !seen.concat(read).some(showsDeletion)) return after
   const logs = read.concat(seen.filter(({ broker }) => !read.some((log) => log.broker === broker)))
-  const found = witnessesAmong(before, seen, after.cut, state, read).flatMap((witness) =>
-    deletionsShownBy(witness, logs, state),
-  )
-  const deleted = mergeRanges(found.concat(known))
+  const witnesses = witnessesAmong(before, seen, after.cut, state, read)
+  const deleted = mergeRanges(witnesses.flatMap((witness) => deletionsShownBy(witness, logs, state)).concat(known))
+  const reported = before.logs.flatMap(({ log, source }) => (source === 'broker' ? log : [])).concat(read)
+  const deletionEvidence = evidenceWith(after, witnesses, logs, reported)
   const leader = read.find(({ broker }) => broker === state.leader)
-  const servedAgain = leader === undefined ? after.servedAgain : servedAgainBy(leader, deleted)
+  const servedAgain = leader === undefined ? after.servedAgain : servedAgainBy(leader, deleted, deletionEvidence)
   const ofUnknownBranch = mergeRanges(leftBehindAtTakeover(before, state, leader).concat(after.ofUnknownBranch ?? NONE))
   const { servedAgain: _, ...rest } = after
   return {
     ...rest,
     ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),
     ...(deleted.length > 0 && { deleted }),
+    ...(deletionEvidence && { deletionEvidence }),
     ...(servedAgain && { servedAgain }),
   }
 }
@@ -52,7 +60,36 @@ export function withDeletionsOnDisk(
   state: PartitionState,
 ): WatchedPartition {
   const found = deletionsShownBy(log, logsSeenIn(watched), state)
-  return found.length === 0 ? watched : { ...watched, deleted: mergeRanges(found.concat(watched.deleted ?? NONE)) }
+  if (found.length === 0) return watched
+  const deletionEvidence = evidenceWith(watched, [log], logsSeenIn(watched), NONE)
+  const deleted = mergeRanges(found.concat(watched.deleted ?? NONE))
+  return { ...watched, deleted, ...(deletionEvidence && { deletionEvidence }) }
+}
+
+/**
+ * Adds the offsets of `logs` that a witness has both held and deleted. `reported` are the logs that came from brokers.
+ *
+ * Only an epoch that both logs have shows that. Example: the witness starts at offset 155 with epoch 3. A log with
+ * epoch 3 from offset 31 is of its branch. One with only epoch 0 up to 41 may have records that the witness never had,
+ * and that no one has deleted.
+ */
+function evidenceWith(
+  { topic, deletionEvidence: known }: WatchedPartition,
+  witnesses: readonly ReplicaLog[],
+  logs: readonly ReplicaLog[],
+  reported: readonly ReplicaLog[],
+): DeletionEvidence | undefined {
+  if (INTERNAL_TOPICS.has(topic)) return undefined
+  const [proven, likely] = [[...(known?.proven ?? NONE)], [...(known?.likely ?? NONE)]]
+  for (const witness of witnesses) {
+    for (const log of logs) {
+      const shared = log.epochs.findLast(({ epoch }) => witness.epochs.some((own) => own.epoch === epoch))
+      const ranges = shared === undefined ? NONE : olderThan(shared.epoch + 1, rangesDeletedBy(witness, log))
+      likely.push(...ranges)
+      if (reported.includes(witness)) proven.push(...within(ranges, 0, witness.logStartOffset))
+    }
+  }
+  return likely.length === 0 ? undefined : { proven: mergeRanges(proven), likely: mergeRanges(likely) }
 }
 
 function deletionsShownBy(
@@ -134,15 +171,31 @@ export function wouldServeDeleted(watched: WatchedPartition | undefined, log: Re
   return servedAgainBy(log, watched?.deleted ?? NONE) !== undefined
 }
 
-function servedAgainBy(leader: ReplicaLog, deleted: readonly LostRange[]): ServedAgain | undefined {
-  const [served, from] = [commonRanges(deleted, rangesOf(leader)), leader.logStartOffset]
-  if (served.length > 0) return { from, end: Math.max(...served.map(({ to }) => to + 1)) }
-  return leader.historyStart === null ? { from, end: null } : undefined
+function servedAgainBy(
+  leader: ReplicaLog,
+  deleted: readonly LostRange[],
+  evidence?: DeletionEvidence,
+): ServedAgain | undefined {
+  const [end, from] = [endOfServed(leader, deleted), leader.logStartOffset]
+  if (end === null) return leader.historyStart === null ? { from, end } : undefined
+  const [provenEnd, likelyEnd] = [endOfServed(leader, evidence?.proven), endOfServed(leader, evidence?.likely)]
+  return { from, end, ...(provenEnd !== null && { provenEnd }), ...(likelyEnd !== null && { likelyEnd }) }
 }
 
-/** Whether a leader with this log start no longer serves the deleted records. */
-export function isDeletedAgain({ from, end }: ServedAgain, logStartOffset: number): boolean {
-  return end === null ? logStartOffset > from : logStartOffset >= end
+/** The offset after the last of these records that the leader has. All of its records below that are of their branch. */
+export function endOfServed(leader: ReplicaLog, ranges: readonly LostRange[] = NONE): number | null {
+  const served = commonRanges(ranges, rangesOf(leader))
+  return served.length === 0 ? null : Math.max(...served.map(({ to }) => to + 1))
+}
+
+/** The partition once its leader's log starts at `start`. */
+export function withLeaderStart(watched: WatchedPartition, start: number): WatchedPartition {
+  const { servedAgain, ...rest } = watched
+  if (servedAgain === undefined || start <= servedAgain.from) return watched
+  const { end, provenEnd = 0, likelyEnd = 0 } = servedAgain
+  if (end === null || start >= end) return rest
+  const left = { from: start, end, ...(provenEnd > start && { provenEnd }), ...(likelyEnd > start && { likelyEnd }) }
+  return { ...rest, servedAgain: left }
 }
 
 /** The deleted offsets of a partition, as this incident and the earlier ones know them. */

@@ -81,6 +81,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     ...(damaged && { damaged }),
     ...(watched.ofDroppedEpochs && { ofDroppedEpochs: watched.ofDroppedEpochs }),
     ...(watched.deleted && { deleted: watched.deleted }),
+    ...(watched.deletionEvidence && { deletionEvidence: watched.deletionEvidence }),
     ...openFindingsOf(watched),
     ...(truncations.length > 0 && { truncations }),
     ...(isUnwritten && { isUnwritten }),

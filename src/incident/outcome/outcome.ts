@@ -56,7 +56,9 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
   const isOverwritten = partitions.some((one) => one.overwritten || (one.maybeOverwritten && isRecent(progress, now)))
   const transactions = new Set(totals.transactions?.map(({ kind }) => kind))
   const isBlocked = transactions.has('open') || transactions.has('stuck')
-  const needsAction = isRecent(progress, now) && (isBlocked || maySkipRecords(progress, totals.consumers))
+  const servesDeleted = totals.servedAgain?.some(({ provenEnd }) => provenEnd !== undefined) === true
+  const needsAction =
+    isRecent(progress, now) && (isBlocked || servesDeleted || maySkipRecords(progress, totals.consumers))
   const applies: readonly (readonly [OutcomeKind, boolean])[] = [
     ['failed', hasLoss || isOverwritten],
     ['blocked', isBlocked],
@@ -64,7 +66,7 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
     ['differs', totals.differing !== undefined],
     ['unknown', totals.unknown > 0 || totals.mayDiffer !== undefined || transactions.has('unread')],
     ['replayOwed', partitions.some(({ unreplayed }) => unreplayed !== undefined)],
-    ['servesAborted', transactions.has('merged')],
+    ['servesAborted', transactions.has('merged') || transactions.has('maybeMerged')],
     ['servesDeleted', totals.servedAgain !== undefined],
     ['leftOut', totals.ofUnknownBranch !== undefined || partitions.some(({ deleted, expired }) => deleted ?? expired)],
   ]

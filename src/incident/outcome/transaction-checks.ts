@@ -29,7 +29,7 @@ export function partitionsToCheckForMarkers(
   if (finishedAt === null || findPartition(partitions, { topic: STATE_TOPIC, partition: 0 }) === undefined) return []
   const isFirst = transactions === undefined || transactions.checkedAt < finishedAt
   const truncated = isFirst ? progress.partitions.filter(mayLackRecords) : []
-  const pending = transactions?.findings.filter(({ kind }) => kind !== 'merged' && kind !== 'unsupported') ?? []
+  const pending = transactions?.findings.filter((one) => !isFinal(one) && one.kind !== 'unsupported') ?? []
   const isDue =
     isFirst ||
     pending.some(({ kind }) => kind !== 'unread') ||
@@ -51,12 +51,15 @@ export function mayCoordinatorsLackRecords({ partitions }: Progress): boolean {
 /** The partitions with a finding whose topic has been deleted. */
 export function deletedSinceCheck({ transactions }: Progress, snapshot: ClusterSnapshot): TopicPartition[] {
   if (transactions === undefined || mayHideTopics(snapshot)) return []
-  return transactions.findings.filter(
-    (one) => one.kind !== 'merged' && findPartition(snapshot.partitions, one) === undefined,
-  )
+  return transactions.findings.filter((one) => !isFinal(one) && findPartition(snapshot.partitions, one) === undefined)
 }
 
-/** The record after a check of these partitions. A merged transaction stays listed, because nothing repairs it. */
+/** A transaction that has run into the next one, or may have, stays listed, because nothing repairs it. */
+function isFinal({ kind }: TransactionFinding): boolean {
+  return kind === 'merged' || kind === 'maybeMerged'
+}
+
+/** The record after a check of these partitions. */
 export function withTransactionFindings(
   progress: Progress,
   checked: readonly TopicPartition[],
@@ -64,9 +67,7 @@ export function withTransactionFindings(
   at: Date,
 ): Progress {
   const names = new Set(checked.map(partitionName))
-  const kept = (progress.transactions?.findings ?? []).filter(
-    (one) => one.kind === 'merged' || !names.has(partitionName(one)),
-  )
+  const kept = (progress.transactions?.findings ?? []).filter((one) => isFinal(one) || !names.has(partitionName(one)))
   return { ...progress, transactions: { checkedAt: at, findings: distinctFindings([...kept, ...found]) } }
 }
 
@@ -100,11 +101,16 @@ export function outageOffsetsOf({ epochs, logEndOffset }: ReplicaLog, leaderEpoc
  * can remove it, and a coordinator of Kafka 4.4.0 never sends it to a partition without a leader. Example: producer 7
  * writes offset 10 in its epoch 0, and aborts during the outage. It then writes offset 11 in epoch 1, and commits. The
  * log has one transaction from 10 on, so consumers get the aborted record.
+ *
+ * Before Kafka 4.0, and with older clients, a producer keeps its epoch from one transaction to the next, and its markers
+ * have that epoch too. Records on both sides of an outage then look the same with and without a lost marker.
  */
 export class MarkerSearch {
   /** The first offset that was read of each transaction that has run into the next one. */
   readonly merged: number[] = []
-  readonly #open = new Map<bigint, { readonly epoch: number; readonly offset: number }>()
+  /** The same for those of the old protocol that have records on both sides of the outage. */
+  readonly maybeMerged: number[] = []
+  readonly #open = new Map<bigint, { readonly epoch: number; readonly offset: number; goesOn?: boolean }>()
 
   constructor(readonly outageOffset: number) {}
 
@@ -122,8 +128,12 @@ export class MarkerSearch {
   }: Pick<RecordBatch, 'producer' | 'isTransactional' | 'isControl' | 'baseOffset' | 'records'>): void {
     if (producer === null || !isTransactional) return
     const open = this.#open.get(producer.id)
-    if (!isControl && open?.epoch === producer.epoch) return
+    if (!isControl && open?.epoch === producer.epoch) {
+      open.goesOn ||= baseOffset >= this.outageOffset
+      return
+    }
     this.#open.delete(producer.id)
+    if (open?.goesOn && open.epoch === producer.epoch) this.maybeMerged.push(open.offset)
     if (isControl) return
     if (open !== undefined) this.merged.push(open.offset)
     // The cleaner can keep a batch without its records, and remove its marker.

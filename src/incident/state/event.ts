@@ -161,8 +161,8 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly type: 'replicasCompared'
       readonly partitions: readonly (TopicPartition & { readonly check: ReplicaCheck })[]
     }
-  /** The leaders of these partitions no longer serve their deleted records. */
-  | { readonly type: 'deletedAgain'; readonly partitions: readonly TopicPartition[] }
+  /** The leaders of these partitions serve no record below these offsets any more. */
+  | { readonly type: 'deletedAgain'; readonly partitions: readonly (TopicPartition & { readonly offset: number })[] }
   | {
       readonly type: 'transactionsChecked'
       readonly partitions: readonly TopicPartition[]

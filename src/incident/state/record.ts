@@ -253,6 +253,17 @@ export interface ServedAgain {
   readonly from: number
   /** Exclusive. Null: unknown. */
   readonly end: number | null
+  /** The ends, exclusive, of the leader's records that are in each part of `DeletionEvidence`. Absent: it has none. */
+  readonly provenEnd?: number
+  readonly likelyEnd?: number
+}
+
+/** Of the offsets that seem deleted, those that are known to be of the deleting replica's branch. */
+export interface DeletionEvidence {
+  /** A running broker has reported a log start above them. */
+  readonly proven: readonly LostRange[]
+  /** Also those for which only a disk or a shortened epoch history speaks. Lost files look the same. */
+  readonly likely: readonly LostRange[]
 }
 
 /** What the batches of a partition's replicas have shown after a recovery. See replica-checks.ts. */
@@ -278,11 +289,12 @@ export interface TransactionFinding extends TopicPartition {
    * - open: no coordinator will end it, so it blocks read_committed consumers.
    * - stuck: the leader rejects its coordinator's marker, so its transactional id is blocked.
    * - merged: it has become a part of its producer's next transaction.
+   * - maybeMerged: its records continue after the outage, and the old transaction protocol does not show whether it had ended.
    * - ending: it is still open, and its coordinator may end it. That is normal, and is only checked again.
    * - unread: the partition could not be checked.
    * - unsupported: a broker is older than Kafka 2.8, and cannot be asked.
    */
-  readonly kind: 'open' | 'stuck' | 'merged' | 'ending' | 'unread' | 'unsupported'
+  readonly kind: 'open' | 'stuck' | 'merged' | 'maybeMerged' | 'ending' | 'unread' | 'unsupported'
   /** Present if the transaction is stuck. */
   readonly transactionalId?: string
   /** Its first offset that was read. Null: unknown. */
@@ -329,6 +341,8 @@ export interface WatchedPartition extends TopicPartition {
   readonly writtenOff?: readonly LostRange[]
   /** Offsets that one replica had deleted while another log still held them. See deletions.ts. Absent: none. */
   readonly deleted?: readonly LostRange[]
+  /** Absent: none of `deleted` is known to be of the branch that the deletion covered. */
+  readonly deletionEvidence?: DeletionEvidence
   /** Offsets that the leader has either deleted or never had (`rangesOfUnknownBranch`). Absent: none. */
   readonly ofUnknownBranch?: readonly LostRange[]
   /** Offsets with the epochs of their batches, which the leader has dropped. `held` has them as the leader reports them. */

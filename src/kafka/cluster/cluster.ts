@@ -1,5 +1,5 @@
 import type { BrokerConfigRead, LogDirsRead, Permissions, RefreshedSnapshot, ReplicaLogInfoState } from './answers.js'
-import type { GroupOffsetsRead, PartitionOffset, TransactionsRead } from './consumers.js'
+import type { GroupOffsetsRead, OpenInLog, PartitionOffset, TransactionsRead } from './consumers.js'
 import type { PartitionMap } from './partition-map.js'
 import type { ClusterRecords } from './records.js'
 import type { LogStart, PartitionEvidence } from './replica-log.js'
@@ -43,6 +43,10 @@ export interface Cluster {
   ): Promise<{ readonly unloaded: readonly UnloadedPartition[]; readonly notChecked: readonly string[] }>
   /** OffsetCommit for a group without members. @throws RequestFailedError */
   commitOffsets(group: string, offsets: readonly PartitionOffset[], timeoutMs: number): Promise<PartitionAnswer[]>
+  /** DeleteRecords below each offset, for partitions that this broker leads. @throws RequestFailedError */
+  deleteRecords(leader: number, offsets: readonly PartitionOffset[], timeoutMs: number): Promise<PartitionAnswer[]>
+  /** WriteTxnMarkers with an ABORT marker, for a transaction that is open in a leader's log. @throws RequestFailedError */
+  abortTransaction(open: OpenInLog, timeoutMs: number): Promise<PartitionAnswer[]>
   /** Whether these replicas know a transactional producer, by topic. A topic is absent if none of its replicas has answered. */
   transactionalTopics(
     replicas: readonly (TopicPartition & { readonly broker: number })[],

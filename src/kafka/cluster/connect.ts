@@ -23,6 +23,7 @@ import { refreshSnapshot } from './refresh-snapshot.js'
 import { ClusterSession, type SessionOptions } from './session.js'
 import type { ClusterSnapshot } from './snapshot.js'
 import { cancelMoves, elect, pendingMoves, reorder, writingTarget } from './write.js'
+import { abortTransaction, deleteRecords } from './write-to-leader.js'
 
 /** Which cluster a connection found when it was opened. */
 export interface FoundCluster {
@@ -84,6 +85,8 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
       (await readProducersInLogs(session, replicas, durationMs)).transactionalTopics,
     unloadedCoordinators: (partitions, brokers) => askCoordinators(session, partitions, brokers),
     commitOffsets: (group, offsets, timeoutMs) => commitOffsets(session, group, offsets, timeoutMs),
+    deleteRecords: (leader, offsets, timeoutMs) => deleteRecords(session, leader, offsets, timeoutMs),
+    abortTransaction: (open, timeoutMs) => abortTransaction(session, open, timeoutMs),
     transactions: (replicas, durationMs) => readTransactions(session, cluster, replicas, durationMs),
     reassignments: async (partitions) => new Set((await pendingMoves(session, partitions)).keys()),
     pendingMoves: (partitions) => pendingMoves(session, partitions),

@@ -80,6 +80,8 @@ export interface ProducerInLog extends TopicPartition {
 export interface OpenInLog extends ProducerInLog {
   /** Offset of its first record. */
   readonly startOffset: number
+  /** Of the producer's last marker in this log, which rejects a marker with a lower one. Absent: it is 0, or there is no marker. */
+  readonly coordinatorEpoch?: number
 }
 
 export interface TransactionsRead extends CoordinatorsRead {

@@ -195,7 +195,12 @@ export async function readProducersInLogs(
                   producerEpoch,
                 }
                 producers.push(producer)
-                if (start >= 0n) open.push({ ...producer, startOffset: offsetFromWire(start) })
+                if (start >= 0n)
+                  open.push({
+                    ...producer,
+                    startOffset: offsetFromWire(start),
+                    ...(coordinatorEpoch > 0 && { coordinatorEpoch }),
+                  })
               }
             }
           }

@@ -1,7 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
-import { isDeletedAgain } from '../../incident/ledger/deletions.js'
 import { isRecent } from '../../incident/outcome/lifecycle.js'
 import {
   logsToCompare,
@@ -52,9 +51,9 @@ async function findRepeatedDeletions(
     serving.flatMap((watched) => findPartition(snapshot.partitions, watched) ?? []),
     durationMs,
   )
-  const partitions = serving.filter((watched) => {
-    const start = starts.get(watched)
-    return start !== undefined && watched.servedAgain !== undefined && isDeletedAgain(watched.servedAgain, start.offset)
+  const partitions = serving.flatMap(({ topic, partition, servedAgain }) => {
+    const offset = starts.get({ topic, partition })?.offset ?? 0
+    return offset > (servedAgain?.from ?? 0) ? { topic, partition, offset } : []
   })
   return partitions.length === 0 ? [] : [{ type: 'deletedAgain', partitions, at: snapshot.readAt }]
 }

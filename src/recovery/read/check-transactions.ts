@@ -122,6 +122,7 @@ async function searchLeader(
       }
       const isRead = await searchBatches(cluster, broker, state, search, deadline)
       findings.push(...markers.merged.map((offset) => findingOf(state, 'merged', offset)))
+      findings.push(...markers.maybeMerged.map((offset) => findingOf(state, 'maybeMerged', offset)))
       if (!isRead || markers.isAnyOpen) findings.push(findingOf(state, isRead ? 'ending' : 'unread'))
     }
   }

@@ -1,7 +1,7 @@
 import type { SimulatedCluster } from '../model/cluster.js'
 import type { SimulatedPartition } from '../model/partition.js'
 import { hasLeader, type Registration } from '../model/registration.js'
-import { withLeaderEpoch } from '../model/replica-log.js'
+import { withLeaderEpoch, withRecordsDeleted } from '../model/replica-log.js'
 import { advancedHighWatermark, copyFromLeader, cutToLeader } from './follow.js'
 
 /** How often followers move on while they catch up at a rate, ms. */
@@ -55,6 +55,17 @@ export class Replication {
     if (now.leaderEpoch !== before.leaderEpoch)
       partition.setLog(now.leader, withLeaderEpoch(leaderLog, now.leaderEpoch))
     this.catchUp(partition)
+  }
+
+  /** DeleteRecords reaches the replicas that are in sync, and ends at the high watermark. */
+  deleteRecords(partition: SimulatedPartition, offset: number): void {
+    const { leader, isr } = partition.registration.current
+    if (!this.#cluster.isReplicaServing(partition, leader)) return
+    const end = Math.min(offset, partition.log(leader)?.highWatermark ?? 0)
+    for (const id of isr) {
+      const log = partition.log(id)
+      if (log !== null) partition.setLog(id, withRecordsDeleted(log, end, this.#cluster.clock.now()))
+    }
   }
 
   /** Followers that are alive cut their logs, and catch up: at once, or in steps. */

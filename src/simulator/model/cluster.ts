@@ -44,7 +44,7 @@ export class SimulatedCluster {
   readonly brokers: ReadonlyMap<number, SimulatedBroker>
   /** By id. */
   readonly groups: Map<string, SimulatedGroup>
-  readonly transactions: readonly SimulatedTransaction[]
+  transactions: readonly SimulatedTransaction[]
   readonly topics = new Map<string, SimulatedTopic>()
   /** Dynamic settings of brokers, by broker id; '' holds those of all brokers. */
   readonly brokerConfigs = new Map<string, Map<string, string>>()

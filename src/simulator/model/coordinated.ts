@@ -20,6 +20,10 @@ export interface SimulatedTransaction {
   readonly transactionalId: string
   readonly producerId: number
   readonly state: string
-  /** Offsets of the first record, and of the marker that ends it. */
-  readonly partitions: readonly (Place & { readonly start: number; readonly endMarker?: number | undefined })[]
+  /** Offsets of the first record, and of the marker that ends it. `isAborted`: an administrator has ended it. */
+  readonly partitions: readonly (Place & {
+    readonly start: number
+    readonly endMarker?: number | undefined
+    readonly isAborted?: true
+  })[]
 }

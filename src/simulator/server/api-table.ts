@@ -4,6 +4,7 @@ import { type AdvertisedVersion, apiVersions, describeCluster, describeQuorum } 
 import { describeConfigs, incrementalAlterConfigs } from './handlers/configs.js'
 import { listGroups, offsetCommit, offsetFetch } from './handlers/consumer-groups.js'
 import { alterConfigsIfActive, describeControllers, describeOwnQuorum } from './handlers/controller.js'
+import { deleteRecords } from './handlers/delete-records.js'
 import { fetch } from './handlers/fetch.js'
 import { listOffsets } from './handlers/list-offsets.js'
 import { describeLogDirs } from './handlers/log-dirs.js'
@@ -13,7 +14,7 @@ import { initProducerId, produce } from './handlers/produce.js'
 import { getReplicaLogInfo } from './handlers/replica-log-info.js'
 import { describeShareGroupOffsets } from './handlers/share-groups.js'
 import { describeTopicPartitions } from './handlers/topic-partitions.js'
-import { describeProducers, describeTransactions, listTransactions } from './handlers/transactions.js'
+import { describeProducers, describeTransactions, listTransactions, writeTxnMarkers } from './handlers/transactions.js'
 import { alterPartitionReassignments, electLeaders, listPartitionReassignments } from './handlers/writes.js'
 
 const FIRST_KIP_1275_VERSION = 3
@@ -59,6 +60,8 @@ const SHARED: readonly Api[] = [
   describeProducers,
   listTransactions,
   describeTransactions,
+  deleteRecords,
+  writeTxnMarkers,
 ]
 
 /** What a personality's brokers serve and advertise. */

@@ -4,7 +4,7 @@ import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js'
 import { PRODUCER_RETRY_MS } from '../../../src/salvage/produce/retries.js'
 import { played } from '../played.js'
 
-const ABORT = /kafka-transactions\.sh .* abort --topic output --partition 0 --start-offset 5/
+const ABORT = ['recover', '--yes', '--accept', 'mayHaveCommitted']
 const log = (logEndOffset: number) => ({ logDir: '/data', logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
 
 /** Broker 1 is down, and alone has the offsets 10-19 of the topic that is offline. */
@@ -33,14 +33,15 @@ const endingAt = (endMarker: number) => [
 ]
 
 test.for([
-  ['prints the abort of a transaction whose marker is truncated, also without a replay', 15, true],
+  ['asks to abort a transaction whose marker is truncated, also without a replay', 15, true],
   ['does not mention a transaction whose marker survives', 8, false],
 ] as const)('recover %s', async ([, endMarker, isOpen]) => {
   const night = await outageOf('output', { transactions: endingAt(endMarker) })
   await night.run('declare', '--broker', '1', '--disks', 'gone')
   const { exit, stdout, stderr } = await night.run('recover', '--yes', '--accept', 'betterMissing')
   expect(exit, stdout).toBe(isOpen ? 1 : 0)
-  expect(stderr).toMatch(isOpen ? ABORT : /^$/)
+  expect((stdout + stderr).includes('mayHaveCommitted')).toBe(isOpen)
+  expect(night.writes).not.toContain('WriteTxnMarkers')
   await night.simulator.apply({ deleteTopic: 'output' })
   expect((await night.run('recover', '--yes')).exit).toBe(0)
 })
@@ -48,7 +49,7 @@ test.for([
 test.for([
   ['writes over the offset of the marker', [], 'Replayed 10 records'],
   ['does not finish', [{ broker: 2, api: 'Produce', error: ErrorCode.INVALID_RECORD }], 'INVALID_RECORD'],
-] as const)('recover prints that abort also if the replay %s', async ([, faults, said]) => {
+] as const)('recover aborts it also if the replay %s', async ([, faults, said]) => {
   const night = await outageOf('output', { transactions: endingAt(15), faults })
   const image = join(night.folder, 'disk')
   await night.simulator.writeDisk(1, '/data', image)
@@ -58,7 +59,34 @@ test.for([
   const { exit, stdout, stderr } = await night.run('recover', '--yes', '--accept', 'betterMissing,committedLoss')
   expect(exit).toBe(1)
   expect(stdout + stderr).toContain(said)
-  expect(stderr).toMatch(ABORT)
+  await night.run(...ABORT)
+  expect(night.writes).toContain('WriteTxnMarkers')
+})
+
+async function withOpenTransaction(more: object = {}) {
+  const night = await outageOf('output', { transactions: endingAt(15), ...more })
+  await night.run('declare', '--broker', '1', '--disks', 'gone')
+  await night.run('recover', '--yes', '--accept', 'betterMissing')
+  return night
+}
+
+test('an open transaction fails every run until it is aborted, also if that step is skipped', async () => {
+  const night = await withOpenTransaction()
+  await expect(night.run(...ABORT, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
+  await night.run('recover', '--step', 'abortTransactions', '--skip')
+  expect((await night.run(...ABORT)).exit).toBe(1)
+  expect(night.writes).not.toContain('WriteTxnMarkers')
+  expect((await night.run(...ABORT, '--step', 'abortTransactions')).stdout).toContain('output-0 at offset 5')
+  expect((await night.run('recover', '--yes')).exit).toBe(0)
+})
+
+test('a refused abort names the permission, and is not called done', async () => {
+  const night = await withOpenTransaction({
+    faults: [{ api: 'WriteTxnMarkers', error: ErrorCode.CLUSTER_AUTHORIZATION_FAILED }],
+  })
+  const { exit, stdout, stderr } = await night.run(...ABORT)
+  expect(exit).toBe(1)
+  expect(stdout + stderr).toContain('ClusterAction')
 })
 
 test('producers get their time to retry before the check, if the coordinators have lost records', async () => {

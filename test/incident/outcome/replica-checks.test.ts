@@ -66,12 +66,16 @@ describe.each([
     await run('declare', '--broker', '3', '--disks', 'readable', '--log-dir', join(folder, 'disk'))
     await run('recover', '--step', 'inspect-3', '--yes')
     await run('recover', '--step', 'copyTarget', '--skip')
-    expect(await run(...RECOVER, ...(replayer === 'recover' ? [] : ['--skip-replay', 't']))).toMatchObject({ exit: 0 })
+    await run(...RECOVER, ...(replayer === 'recover' ? [] : ['--skip-replay', 't']))
+    await run('recover', '--step', 'repeatDeletion', '--skip')
+    expect(await run(...RECOVER)).toMatchObject({ exit: 0 })
     if (replayer !== 'recover') await run('salvage', 'produce', ...(await json('incident', 'show')).folders, '--yes')
     expect(await json('incident', 'show')).toMatchObject({ totals: { produced: 10 } })
     const [{ saved, deleted, unreplayed }] = (await json('incident', 'show')).partitions
     expect([deleted ?? 0, unreplayed]).toEqual([saved - 10, undefined])
     expect(await text('status')).toContain('seem to have been deleted, in t-0 below offset 30')
+    await run('recover', '--step', 'repeatDeletion', '--yes', '--accept', 'unprovenDeletion')
+    expect(simulator.inspect().partition('t', 0)?.logs.get(1)?.logStartOffset).toBe(30)
   })
 })
 

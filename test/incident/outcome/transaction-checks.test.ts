@@ -22,6 +22,16 @@ test.each([
   expect([search.merged, search.isAnyOpen]).toEqual([merged, isAnyOpen])
 })
 
+test.each([
+  ['of the old protocol with records on both sides is in doubt', [data(0), data(0), data(0), marker(0)], [0]],
+  ['of the old protocol that only ends after the outage is not', [data(0), data(0), marker(0), data(0)], []],
+  ['whose marker has a new epoch is not', [data(0), data(0), data(0), marker(1)], []],
+])('a transaction %s', (_, batches, maybeMerged) => {
+  const search = new MarkerSearch(2)
+  for (const [baseOffset, batch] of batches.entries()) search.accept({ ...batch, baseOffset })
+  expect([search.maybeMerged, search.merged]).toEqual([maybeMerged, []])
+})
+
 test('an outage lies where a leader epoch has no records, also at the end of the log', () => {
   const epochs = [0, 1, 3].map((epoch) => ({ epoch, startOffset: epoch * 10 }))
   const log = { ...emptyLog(1), logEndOffset: 35, epochs }

@@ -1,10 +1,7 @@
-import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { ConsumerReport } from '../../../src/incident/consumers/consumer-report.js'
 import { unwrapped } from '../../cli/played.js'
 import { type Application, Applications, outputOf, PRODUCER } from '../harness/applications.js'
-import { runWithTools } from '../harness/tools-in-path.js'
 import type { Robot } from './robot.js'
 import { type Stage, sharedCluster } from './stage.js'
 
@@ -53,20 +50,15 @@ async function loseLeader({ kafka, site }: Stage, applications: Applications): P
 /** Runs `recover` until it succeeds, and does what each run says. Returns the applications that it had to stop. */
 async function followRecover(stage: Stage, robot: Robot, applications: Applications): Promise<Application[]> {
   const stopped: Application[] = []
-  const options = ['--accept', 'committedLoss,betterMissing', '--skip-replay', outputOf(IDLE), '--rewind-consumers']
+  const options = ['--accept', 'committedLoss,betterMissing,mayHaveCommitted', '--skip-replay', outputOf(IDLE)]
   for (let run = 1; run <= MAX_RUNS; run++) {
     const { exit, stdout, stderr } = await robot.run('recover', '--yes', ...options)
-    const aborts = stderr.match(/kafka-transactions\.sh .* abort .*/g) ?? []
-    if (aborts.length > 0) {
-      const script = join(robot.home, 'abort.sh')
-      await writeFile(script, aborts.join(' && '))
-      expect(await runWithTools(robot.home, script)).toMatchObject({ exit: 0 })
-    } else if (exit === 0) return stopped
+    if (exit === 0) return stopped
     const said = unwrapped(`${stdout} ${stderr}`)
     const named = RUNNING.filter((one) => !stopped.includes(one) && new RegExp(`Stop [^.]*${one.name}`).test(said))
     await applications.stop(named)
     stopped.push(...named)
-    stage.log(`aborted ${aborts.length} transactions, and stopped [${named.map(({ name }) => name)}]`)
+    stage.log(`stopped [${named.map(({ name }) => name)}]`)
   }
   throw new Error(`the recovery has not finished after ${MAX_RUNS} runs`)
 }

@@ -6,7 +6,6 @@ import {
   int8,
   int16,
   int32,
-  int64,
   nullable,
   optional,
   since,
@@ -63,25 +62,6 @@ export const CreateTopics = rpc({
   },
 })
 
-export const DeleteRecords = rpc({
-  name: 'DeleteRecords',
-  apiKey: 21,
-  versions: [2, 2],
-  flexibleFrom: 2,
-  writes: true,
-  request: {
-    topics: arrayOf({ name: string, partitions: arrayOf({ partitionIndex: int32, offset: int64 }) }),
-    timeoutMs: int32,
-  },
-  response: {
-    throttleTimeMs: int32,
-    topics: arrayOf({
-      name: string,
-      partitions: arrayOf({ partitionIndex: int32, lowWatermark: int64, errorCode: int16 }),
-    }),
-  },
-})
-
 export const DeleteTopics = rpc({
   name: 'DeleteTopics',
   apiKey: 20,
@@ -105,4 +85,4 @@ export const AlterReplicaLogDirs = rpc({
   },
 })
 
-export const HARNESS_RPCS = [AlterReplicaLogDirs, CreateTopics, DeleteRecords, DeleteTopics]
+export const HARNESS_RPCS = [AlterReplicaLogDirs, CreateTopics, DeleteTopics]

@@ -1,6 +1,7 @@
 import type { AnyRpc } from '../schema/rpc.js'
 import { AlterPartitionReassignments } from './alter-partition-reassignments.js'
 import { ApiVersions } from './api-versions.js'
+import { DeleteRecords } from './delete-records.js'
 import { DescribeCluster } from './describe-cluster.js'
 import { DescribeConfigs } from './describe-configs.js'
 import { DescribeLogDirs } from './describe-log-dirs.js'
@@ -22,11 +23,13 @@ import { Metadata } from './metadata.js'
 import { OffsetCommit } from './offset-commit.js'
 import { OffsetFetch } from './offset-fetch.js'
 import { Produce } from './produce.js'
+import { WriteTxnMarkers } from './write-txn-markers.js'
 
 /** Every RPC that this program sends to brokers. */
 export const ALL_RPCS: readonly AnyRpc[] = [
   AlterPartitionReassignments,
   ApiVersions,
+  DeleteRecords,
   DescribeCluster,
   DescribeConfigs,
   DescribeLogDirs,
@@ -48,4 +51,5 @@ export const ALL_RPCS: readonly AnyRpc[] = [
   OffsetCommit,
   OffsetFetch,
   Produce,
+  WriteTxnMarkers,
 ]

@@ -76,6 +76,12 @@ export function* buildDryRunPreviewInSlices(
   }
 }
 
+const VERBS: Partial<Record<Step['kind'], string>> = {
+  produce: 'replay',
+  repeatDeletion: 'delete from',
+  abortTransactions: 'abort in',
+}
+
 /**
  * The phrase that the operator types to confirm a risky step, or null if the step has no risk. It names the action and its
  * target, such as "stop broker 3", so that a habitual "yes" cannot confirm it. A host command that has already run also needs
@@ -95,7 +101,7 @@ export function stepConfirmationPhrase(
   if (kind === 'restoreQuorum') return `start node ${step.broker}${isRepeated ? ' again' : ''}`
   if (kind === 'remedy') return `remedy broker ${step.broker}`
   if (!writesToClusterOrBrokerDisk(step)) return `accept ${counted(accept.length, 'risk')}`
-  return electText(partitions.length, savedAs, kind === 'produce' ? 'replay' : kind)
+  return electText(partitions.length, savedAs, VERBS[kind] ?? kind)
 }
 
 /** The phrase that confirms a whole dry run, such as "recover prod". Null if none of its steps has a risk. */

@@ -19,7 +19,9 @@ import { performInspect } from '../inspection/examine.js'
 import { inspectAndDeclareHostDisks } from '../inspection/look.js'
 import type { StepOutcome } from '../ports/operator.js'
 import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from '../ports/performing.js'
+import { performAbort } from './perform-abort.js'
 import { performCopy } from './perform-copy.js'
+import { performDeletion } from './perform-deletion.js'
 import { performElect, performRestoreAssignments } from './perform-elect.js'
 import { performReplay } from './perform-produce.js'
 import { performRemedy, verifyManualFix } from './perform-remedy.js'
@@ -118,6 +120,10 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
       return performElect({ ...job, action }, performer)
     case 'produce':
       return performReplay({ ...job, action }, performer)
+    case 'repeatDeletion':
+      return performDeletion({ ...job, action }, performer)
+    case 'abortTransactions':
+      return performAbort({ ...job, action }, performer)
     case 'rewind':
       return performRewind({ ...job, action }, performer)
     case 'restoreAssignments':

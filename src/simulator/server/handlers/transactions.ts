@@ -2,6 +2,8 @@ import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
 import { DescribeProducers } from '../../../kafka/protocol/rpc/describe-producers.js'
 import { DescribeTransactions } from '../../../kafka/protocol/rpc/describe-transactions.js'
 import { ListTransactions } from '../../../kafka/protocol/rpc/list-transactions.js'
+import { WriteTxnMarkers } from '../../../kafka/protocol/rpc/write-txn-markers.js'
+import type { RequestOf } from '../../../kafka/protocol/schema/rpc.js'
 import { groupBy } from '../../../lib/groups.js'
 import { api } from './api.js'
 import { coordinates } from './coordinator.js'
@@ -29,7 +31,7 @@ export const describeProducers = api({
         const activeProducers = cluster.transactions.flatMap(({ producerId, partitions }) => {
           const here = partitions.find(({ topic, partition }) => topic === name && partition === partitionIndex)
           if (here === undefined || isLost(here.start)) return []
-          const isOpen = here.endMarker === undefined || isLost(here.endMarker)
+          const isOpen = !here.isAborted && (here.endMarker === undefined || isLost(here.endMarker))
           return [
             {
               producerId: BigInt(producerId),
@@ -56,6 +58,48 @@ export const describeProducers = api({
       partitionIndexes.map((partition) => ({ topic: name, partition })),
     ),
 })
+
+/** Simulated logs have no control batches, so the marker only ends the transaction, and takes no offset. */
+export const writeTxnMarkers = api({
+  rpc: WriteTxnMarkers,
+  needs: { cluster: 'ALTER' },
+  handle: (request, context) =>
+    markerAnswer(request, (producerId, topic, index) => {
+      const { cluster, broker } = context
+      const fault = context.faultFor(topic, index)
+      if (fault !== ErrorCode.NONE) return fault
+      if (cluster.partition(topic, index)?.registration.current.leader !== broker.id)
+        return ErrorCode.NOT_LEADER_OR_FOLLOWER
+      cluster.transactions = cluster.transactions.map((one) => ({
+        ...one,
+        partitions: one.partitions.map((here) =>
+          BigInt(one.producerId) === producerId && here.topic === topic && here.partition === index
+            ? { ...here, isAborted: true }
+            : here,
+        ),
+      }))
+      return ErrorCode.NONE
+    }),
+  refuse: (request, { code }) => markerAnswer(request, () => code),
+})
+
+function markerAnswer(
+  { markers }: RequestOf<typeof WriteTxnMarkers>,
+  codeOf: (producerId: bigint, topic: string, index: number) => number,
+) {
+  return {
+    markers: markers.map(({ producerId, topics }) => ({
+      producerId,
+      topics: topics.map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.map((index) => ({
+          partitionIndex: index,
+          errorCode: codeOf(producerId, name, index),
+        })),
+      })),
+    })),
+  }
+}
 
 export const listTransactions = api({
   rpc: ListTransactions,

@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest'
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js'
+import { logTo, type OnePartition, onePartition, RECOVER } from '../../../cli/one-partition.js'
+
+const ELECT = ['elect', '--leader', 't-0=1', '--yes', '--accept', 'committedLoss,contested,betterMissing']
+const outage = (first: object, second: object) =>
+  onePartition({ 1: first, 2: second }, { down: {}, brokers: [1, 2], state: { elr: [], lastKnownElr: [] } })
+const startOf = ({ simulator }: OnePartition) => simulator.inspect().partition('t', 0)?.logs.get(1)?.logStartOffset
+const deleted = (end: number, epochs: Record<number, number>, start: number) =>
+  logTo(end, epochs, { logStartOffset: start })
+
+test.each([
+  ['in the same epoch', logTo(50), deleted(49, { 0: 30 }, 30), 30],
+  ['after an older epoch', logTo(50, { 0: 0, 2: 10 }), deleted(49, { 2: 30 }, 30), 30],
+  ['up to where the leader has diverged', logTo(50, { 0: 0, 4: 20 }), deleted(40, { 0: 30 }, 30), 20],
+  ['not if no epoch shows the branch', logTo(50), deleted(60, { 3: 55 }, 55), 0],
+  ['not if the other log is empty', logTo(50), deleted(55, {}, 55), 0],
+])('a deletion on another replica is repeated: %s', async (_, leader, other, start) => {
+  const night = await outage(leader, other)
+  await night.run('status')
+  expect(await night.run(...ELECT)).toMatchObject({ exit: 0 })
+  await night.run(...RECOVER)
+  expect(startOf(night)).toBe(start)
+  expect(night.writes.includes('DeleteRecords')).toBe(start > 0)
+})
+
+test('a proven deletion fails every run until it is done, also if it is skipped', async () => {
+  const night = await outage(logTo(50), deleted(49, { 0: 30 }, 30))
+  const exits = async () => [(await night.run('status', '--exit-code')).exit, (await night.run('recover')).exit]
+  await night.run('recover', '--yes', '--step', 'elect')
+  expect(await exits()).toEqual([1, 4])
+  await expect(night.run(...RECOVER, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
+  await night.run('recover', '--step', 'repeatDeletion', '--skip')
+  expect([await exits(), startOf(night)]).toEqual([[1, 1], 0])
+  expect(await night.text('recover', '--step', 'repeatDeletion', '--yes')).toContain('0 to 29')
+  expect([await exits(), startOf(night)]).toEqual([[0, 0], 30])
+})
+
+test('a refused deletion names the permission, and is not called done', async () => {
+  const night = await outage(logTo(50), deleted(49, { 0: 30 }, 30))
+  night.simulator.addFault({ api: 'DeleteRecords', error: ErrorCode.TOPIC_AUTHORIZATION_FAILED })
+  const { exit, stdout, stderr } = await night.run(...RECOVER)
+  expect([exit, startOf(night)]).toEqual([1, 0])
+  expect(stdout + stderr).toContain('permission Delete')
+})
+
+test('a deletion that a kill has undone is a risk, and follows the replay of the records below it', async () => {
+  const newer = logTo(90, { 0: 0, 5: 30 })
+  const night = await onePartition(
+    { 2: logTo(50), 1: newer, 3: newer },
+    { down: { 2: 'kill' }, state: { leader: 3, isr: [1, 3], elr: [], lastKnownElr: [] } },
+  )
+  await night.simulator.apply({ deleteRecords: { topic: 't', partition: 0, offset: 80 } })
+  for (const broker of [1, 3]) await night.simulator.apply({ brokerDown: { broker, kill: true } })
+  for (const broker of [2, 1]) await night.simulator.apply({ brokerUp: broker })
+  await night.run('declare', '--broker', '3', '--disks', 'gone')
+  const { steps, totals } = await night.json(...RECOVER)
+  expect(steps).toContainEqual(expect.objectContaining({ id: 'repeatDeletion', accept: ['unprovenDeletion'] }))
+  expect([totals.produced, startOf(night)]).toEqual([20, 0])
+  await night.run('recover', '--yes', '--accept', 'unprovenDeletion')
+  expect(startOf(night)).toBe(80)
+})
