@@ -18,7 +18,11 @@ export interface ClientCheck {
 }
 
 /** Waits until each written partition has acknowledged this many more records. */
-export function untilAcknowledged({ ledgers }: LiveLoad, records: number, deadlineMs: number): Promise<void> {
+export function untilAcknowledged(
+  { ledgers }: Pick<LiveLoad, 'ledgers'>,
+  records: number,
+  deadlineMs: number,
+): Promise<void> {
   const wanted = [...ledgers].map(([name, { acknowledged }]) => ({
     name,
     acknowledged,

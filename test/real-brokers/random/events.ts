@@ -5,15 +5,19 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { AlterPartitionReassignments } from '../../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
 import { ElectLeaders } from '../../../src/kafka/protocol/rpc/elect-leaders.js'
 import { CHECKPOINT_IN_THE_WAY, type TestBroker } from '../harness/broker.js'
+import type { LiveLoad } from '../harness/live-load.js'
 import { tear } from '../harness/torn-segment.js'
 import { until } from '../harness/until.js'
+import { untilAcknowledged } from './clients.js'
 import { type EventKind, eventText, type IncidentEvent } from './draw.js'
 import type { Machines } from './machines.js'
 import { isCleaned, LARGE_TOPIC } from './topics.js'
 import type { Witness } from './witness.js'
 
 /** For this long the clients write to what an event has left. */
-const WRITING_MS = 3_000
+const WRITING_MS = 2_000
+/** The producer finds a new leader within this time, unless that leader cannot take writes. */
+const RECONNECT_MS = 6_000
 /** Kafka reacts to an event within this time, or never: a crash loop does not end, and without a quorum no one is fenced. */
 const REACTION_MS = 25_000
 /** A purge leaves this many offsets of a log. */
@@ -25,6 +29,7 @@ const SECTOR_BYTES = 4_096
 interface Scene {
   readonly machines: Machines
   readonly witness: Witness
+  readonly load: LiveLoad
   log(line: string): void
 }
 
@@ -38,17 +43,21 @@ export async function stageOutage(scene: Scene, events: readonly IncidentEvent[]
     log(`Event: ${eventText(event)}`)
     await EVENTS[event.kind](scene, machines.kafka.broker(event.broker), event.detail ?? '')
     if (lagging !== undefined && lagging !== event.broker) machines.thaw(lagging)
-    if (index === events.length - 1 || !(event.isSudden || event.kind === 'supervisor')) await react(machines)
+    if (index === events.length - 1 || !(event.isSudden || event.kind === 'supervisor')) await react(scene)
     await scene.witness.noteTornInSync()
   }
   const last = events.at(-1)
   if (last?.kind !== 'lag') return
   machines.thaw(last.broker)
-  await react(machines)
+  await react(scene)
 }
 
-async function react(machines: Machines): Promise<void> {
+async function react({ machines, load }: Scene): Promise<void> {
   await settle(machines)
+  const { partitions } = await machines.view()
+  // A lone replica of this topic acknowledges writes.
+  const led = [...load.ledgers].filter(([name]) => name.startsWith('clicks-') && partitions.get(name)?.leader != null)
+  await untilAcknowledged({ ledgers: new Map(led) }, 1, RECONNECT_MS).catch(() => {})
   await sleep(WRITING_MS)
 }
 

@@ -23,8 +23,8 @@ import { Witness } from './witness.js'
 
 /** Each partition gets ten records a second. */
 const SLOWDOWN = 5
-/** Each partition has this many new records before an outage. */
-const RECORDS_BEFORE = 30
+/** Each partition has this many new records before an outage, which is enough to be torn. */
+const RECORDS_BEFORE = 40
 
 export interface Recovery {
   readonly evidence: Evidence
@@ -69,7 +69,7 @@ export async function tryIncident(
   for (const events of incident.outages) {
     await group.start()
     await untilAcknowledged(load, RECORDS_BEFORE, 150_000)
-    await stageOutage({ machines, witness, log }, events)
+    await stageOutage({ machines, witness, load, log }, events)
     await group.stop()
     const operator = new Operator({ ...deskAt(home), onDryRun: () => witness.noteDryRun() })
     const colleague = new Operator({

@@ -43,7 +43,7 @@ export const WRITTEN: Readonly<Record<string, Incident>> = {
     ],
   },
   // Both state folders have a salvage of the same records.
-  colleague: { ...USUAL, topics: [], colleague: true, outages: [DIVERGED] },
+  colleague: { ...USUAL, topics: [], frontEnd: 'yes', colleague: true, outages: [DIVERGED] },
   // The disk is read for the remedy just before the approval, whose prompt a progress bar must not erase.
   'damaged-checkpoint': {
     ...USUAL,
