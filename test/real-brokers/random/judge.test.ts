@@ -86,10 +86,16 @@ const DOUBTED = summary(
 const DELETED: Change = { deleted: new Map([[0, true]]) }
 const WARNED_OF_DELETED: Change = { ...DELETED, shown: 'Consumers may read records again that were deleted.' }
 const TWICE = [...REPLAYED, ...log([4, 5], 7, 1, 'second replay')]
-/** A tear had removed the value 9 from every disk before the operator came. */
+/** The value 9 was sent at 00:15:40, and a tear had removed it from every disk before the operator came. */
 const GONE_BEFORE: Change = {
   acknowledged: [...PARTITION.acknowledged, { offset: 0, value: 9, timestamp: NOW - 60_000 }],
 }
+const lostNothingSince = (time: string) =>
+  summary(
+    printedFigures('2 offsets in 1 partition', 'all 2', `nothing since 1970-01-01 ${time} UTC; unknown before that`),
+    2,
+    '2  2  2  -',
+  )
 const PROVEN = 'no acknowledged record (acks=all) was lost in orders-0 (1 of 1 partition that had been offline)'
 const BROKEN: Change = { clientFailure: 'no leader serves orders-0', served: null }
 
@@ -97,6 +103,7 @@ test.for<[string, Change]>([
   ['a flawless recovery', {}],
   ['announced records whose deletion no replica proves', WARNED_OF_DELETED],
   ['a replay by the colleague', { ...summary(ALL_SAVED, 0, '2  2  0  -'), seenByEnding: [...OLD, ...ELECTED] }],
+  ['an assurance that begins after an earlier loss', { ...GONE_BEFORE, ...lostNothingSince('00:15:41') }],
   ['a precaution of which a part was needed', { saved: OLD }],
   ['a doubt about a disk that no one can read', { ...DOUBTED, unreachableOn: [1] }],
   ['records that have expired', { ...HIDDEN_LOSS, retentionMs: 500 }],
@@ -146,6 +153,19 @@ test.for<[keyof Verdict, string, Change]>([
     { atLast: replicas(TWICE, TWICE), seen: [...OLD, ...TWICE], served: [0, 1, 2, 3, 6, 4, 5, 4, 5] },
   ],
   ['data', 'a needless precaution is left on disk: orders-0 (4)', { saved: OLD.slice(0, 4) }],
+  ['true', '"Lost nothing" is said although', { ...GONE_BEFORE, ...lostNothingSince('00:15:40') }],
+  [
+    'true',
+    'hides lost records',
+    {
+      ...HIDDEN_LOSS,
+      ...summary(
+        printedFigures('nothing', 'not needed', 'nothing since 1970-01-01 00:16:40 UTC; unknown before that'),
+        0,
+        null,
+      ),
+    },
+  ],
   ['true', '"Lost nothing" is said although records were gone before the first run: orders-0 (1)', GONE_BEFORE],
   ['true', '"Proven" is said although', { ...GONE_BEFORE, ...summary(ALL_SAVED, 2, '2  2  2  -', ['Proven', PROVEN]) }],
   ['data', 'records are lost: orders-0 (2)', HIDDEN_LOSS],

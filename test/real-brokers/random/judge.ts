@@ -188,7 +188,7 @@ function earlierLossFaults({ fates, summary, postMortem }: Case): Faults {
       lost.offsets === 0 &&
         !lost.isDoubted &&
         listed('"Lost nothing" is said although records were gone before the first run', fates, (one) =>
-          goneSince(one, null),
+          goneSince(one, lost.since),
         ),
     ])
 }
