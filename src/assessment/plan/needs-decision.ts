@@ -1,3 +1,4 @@
+import { passedOverBrokerOf } from '../../incident/origin/log-origin.js'
 import type { PartitionEvidence, ReplicaLog, ReplicaNotRead } from '../../kafka/cluster/replica-log.js'
 import type { Loss } from '../../kafka/replication/loss.js'
 import { diskLogsOf } from '../../kafka/replication/loss.js'
@@ -31,11 +32,12 @@ export function doubtsAbout(
 
 function emptyDoubt(
   chosen: ReplicaLog,
-  { state, replicas, seemsUnwritten }: PartitionEvidence,
+  evidence: PartitionEvidence,
   { eligible }: Ranking,
   { emptyBrokers }: Pick<PlanningContext, 'emptyBrokers'>,
 ): Doubt[] {
   if (!isEmptyLog(chosen)) return []
+  const { state, replicas, seemsUnwritten } = evidence
   const onDisks = diskLogsOf({ replicas }).flatMap(({ log, isWhole }) => (isWhole || !isEmptyLog(log) ? log : []))
   const logs = [...eligible, ...onDisks]
   const allEmpty = logs.length === state.replicas.length && logs.every(isEmptyLog)
@@ -49,7 +51,13 @@ function emptyDoubt(
       },
     ]
   }
-  if (allEmpty || seemsUnwritten) return []
+  if (seemsUnwritten) return []
+  if (allEmpty) {
+    const passedOver = passedOverBrokerOf(evidence)
+    if (passedOver === null) return []
+    const reason = `every log of it is empty, and broker ${passedOver} runs without the directory that held it: check its volumes and log.dirs first`
+    return [{ code: 'empty', reason }]
+  }
   const records = logs.filter((log) => !isEmptyLog(log)).map(({ broker }) => broker)
   const unread = state.replicas.filter((id) => !logs.some(({ broker }) => broker === id))
   const doubt = diskLogsOf({ replicas }).some(({ log }) => unread.includes(log.broker))

@@ -1,6 +1,6 @@
 import { ofThisIncident, savedRangesOutside } from '../../incident/ledger/ledger.js'
 import { compactedGaps } from '../../incident/ledger/log-ranges.js'
-import { seemsUnwritten } from '../../incident/origin/log-origin.js'
+import { passedOverBrokerOf, seemsUnwritten } from '../../incident/origin/log-origin.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { knownLog, type PartitionEvidence, type UnknownLoss } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
@@ -79,10 +79,13 @@ function rangesElsewhere(
 
 /**
  * Whether an empty leader is no special risk: the partition seems unwritten, and no other replica may bring records. That
- * does not hold during a reassignment, where a new replica is empty although the partition may have records.
+ * does not hold during a reassignment, where a new replica is empty although the partition may have records. Nor does it
+ * hold while the directory of an in-sync replica is missing, until that is declared lost: it may only be left out of log.dirs.
  */
-export function hasNothingToLose({ reading, incident }: World, partition: Partition): boolean {
+export function hasNothingToLose({ reading, incident, declared }: World, partition: Partition): boolean {
+  const passedOver = partition.evidence && passedOverBrokerOf(partition.evidence)
   return (
+    (passedOver === null || declared.emptied.has(passedOver)) &&
     seemsUnwritten(partition) &&
     !findPartition(incident.progress.partitions, partition.state)?.held.length &&
     !partition.replicas.some((one) => mayReturnWithRecords(one) || (one.fate === 'readable' && !one.isExact)) &&

@@ -8,7 +8,14 @@ const NEW_MACHINE = 'If its machine is gone, set up a new broker with the old id
 
 /** The title and the reason of a `returnLogs` step. `names` is the text for its partitions. */
 export function strayWords(holder: Holder, names: string): Pick<Step, 'title' | 'reason'> {
-  const { broker, isKnown, isRenamed, formerIds, hasOwnReplicas } = holder
+  const { broker, isKnown, isRenamed, formerIds, hasOwnReplicas, leftOutDirs } = holder
+  if (leftOutDirs !== undefined) {
+    const dirs = leftOutDirs.join(', ')
+    return {
+      title: `Add ${dirs} to log.dirs of broker ${broker} again.`,
+      reason: `The records of ${names} are in ${dirs}, which broker ${broker} has started without. It has created empty logs in their place, and Kafka can elect those at any moment. Stop broker ${broker} now, and correct log.dirs. Leave it stopped, and run recover again, which moves the empty logs out before the start. Skip this step only to go on without these records.`,
+    }
+  }
   if (!isKnown) {
     const [failure, fix] = isRenamed
       ? [

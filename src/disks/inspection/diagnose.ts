@@ -8,11 +8,13 @@ import {
   type KafkaReaction,
   type StartFault,
 } from '../../incident/state/start-faults.js'
+import { someNames } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
 import type { UnusableDir } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import type { FaultyPath, Remedy, StartCheck } from './check.js'
+import type { LeftOutLogDir } from './former-dirs.js'
 import type { Inspection } from './inspection.js'
 import { KAFKA_VARIANTS } from './node.js'
 import { type BrokerFacts, brokerFactsOf, type StartCheckContext } from './scene.js'
@@ -22,7 +24,7 @@ import { type LogDirFacts, readDiskFactsForStart } from './start-facts.js'
 
 /** A fault with the files that have it, and the changes that remedy it. */
 export interface DiagnosedFault extends StartFault {
-  readonly code: StartCheckCode | 'noDirectory'
+  readonly code: StartCheckCode | 'noDirectory' | 'leftOutDirectory'
   readonly paths: readonly string[]
   readonly changes: readonly Change[]
 }
@@ -107,6 +109,20 @@ function noDirectory({ path, code }: UnusableDir): DiagnosedFault {
     directory: path,
     cause: `${path} ${code === 'ENOENT' ? 'does not exist' : `cannot be read (${code})`}, so Kafka exits or runs without its logs.`,
     remedy: 'Mount its volume. If an interrupted remedy has moved it, run undo-remedy.',
+    cost: null,
+    isAutomatic: false,
+    paths: [path],
+    changes: [],
+  }
+}
+
+export function leftOutDirectory({ path, partitions }: LeftOutLogDir): DiagnosedFault {
+  return {
+    code: 'leftOutDirectory',
+    reaction: 'empty',
+    directory: path,
+    cause: `${path} holds the records of ${someNames(partitions)} and is missing from log.dirs${EFFECTS.empty}.`,
+    remedy: 'Add it to log.dirs again.',
     cost: null,
     isAutomatic: false,
     paths: [path],
@@ -237,8 +253,8 @@ function predictStart(findings: readonly DiagnosedFault[], { dirs }: BrokerFacts
   const has = (...reactions: KafkaReaction[]): boolean => findings.some(({ reaction }) => reactions.includes(reaction))
   const hides = (other: DiagnosedFault, exit: DiagnosedFault): boolean => {
     if (other.reaction === 'exits') return false
-    const check: Partial<StartCheck> = other.code === 'noDirectory' ? {} : START_CHECKS[other.code]
-    if (check.isMetFirst === true) return other.directory === exit.directory || exit.code === 'twin'
+    const [, check] = CHECKS.find(([code]) => code === other.code) ?? []
+    if (check?.isMetFirst === true) return other.directory === exit.directory || exit.code === 'twin'
     // Kafka stops loading a log at its first bad file.
     const folders = new Set(exit.paths.map((path) => dirname(path)))
     folders.delete(exit.directory)

@@ -1,7 +1,8 @@
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { KafkaReaction } from '../../incident/state/start-faults.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
+import { count } from '../../lib/text/wording.js'
 import { CHECK_AFTER_RENAME, parseFolder } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import {
@@ -47,11 +48,11 @@ export const REPLICA_FOLDER_CHECKS = {
     reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'is also in another log directory',
     remedy: 'Move it out: it is empty, or of a deleted topic, or the other folder has all of its records.',
-    byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
+    byHand: twinAdvice,
     find: findFaultsInEachLog((log, facts) => {
       // Kafka exits if two log directories hold the same partition. The extra folder is moved out only if it is empty,
       // belongs to a deleted topic, or has the same topic id as the folder that is kept, and no other records.
-      const [kept, ...others] = logsCheckedForDuplicates(log, facts).toSorted((a, b) => keepingOrder(a, b, facts))
+      const [kept, ...others] = twinsBestFirst(log, facts)
       if (kept === undefined || !others.includes(log)) return []
       const isCovered =
         isDeepStrictEqual(fingerprintOf(log), fingerprintOf(kept)) ||
@@ -362,15 +363,48 @@ function reactionToId(text: string | undefined): KafkaReaction {
   return text?.replaceAll('\0', '') === '' ? 'offline' : 'unknown'
 }
 
+function twinsBestFirst(log: LogFacts, facts: BrokerFacts): LogFacts[] {
+  return logsCheckedForDuplicates(log, facts).toSorted((a, b) => keepingOrder(a, b, facts))
+}
+
+/** Names the folder to keep for each of `paths`. Both are saved first, since each may have records that the other lacks. */
+function twinAdvice({ logs }: LogDirFacts, facts: BrokerFacts, paths: readonly string[]): string {
+  const moved = logs.filter(({ path }) => paths.includes(path))
+  const described = (log: LogFacts): string =>
+    log.offsets === null ? log.path : `${log.path} (end offset ${count(endOffsetOfLog(log))})`
+  const [first, ...more] = moved.flatMap((log) => {
+    const [kept = log] = twinsBestFirst(log, facts)
+    const why = hasBegunAgainAfter(log, kept) ? ', which began again at offset 0 and lacks the older records' : ''
+    return `Keep ${described(kept)}, and move out ${described(log)}${why}.`
+  })
+  const names =
+    more.length === 0 ? '' : ` Also move out these folders of the same directory: ${someNames(moved.slice(1))}.`
+  return `First save the topic from each of the two directories, with "salvage take --log-dir DIR --topic TOPIC --output FOLDER". ${first}${names} After the start, replay the records that the topic lacks with salvage produce.`
+}
+
 /**
- * Sorts duplicate logs so that the one to keep is first. A log with another topic's id goes last. Among the rest, it
- * prefers the higher log end, then the higher log start, and then a log with an entry in the high watermark checkpoint.
+ * Whether Kafka created this log while the directory of `older` was missing. Its epochs are then the newer ones, and it
+ * may have grown longer, but it has none of the older records. Example: `older` has offsets 0-99 of epoch 0, and this log
+ * has 0-4 of epoch 2.
+ */
+function hasBegunAgainAfter({ offsets: own }: LogFacts, { offsets: older }: LogFacts): boolean {
+  const [first, last] = [own?.epochs[0], older?.epochs.at(-1)]
+  return first?.startOffset === 0 && last !== undefined && first.epoch > last.epoch && older?.sizeBytes !== 0
+}
+
+/**
+ * Sorts duplicate logs so that the one to keep is first. A log with another topic's id goes last, and before it one
+ * that began again. Among the rest, it prefers the higher log end, then the higher log start, and then a log with an
+ * entry in the high watermark checkpoint.
  */
 function keepingOrder(a: LogFacts, b: LogFacts, facts: BrokerFacts): number {
   const isListed = ({ offsets }: LogFacts): number => Number(offsets?.highWatermark != null)
   const startOf = ({ offsets }: LogFacts): number => offsets?.logStartOffset ?? 0
   const byId = Number(hasOtherTopicId(a, facts)) - Number(hasOtherTopicId(b, facts))
-  return byId || endOffsetOfLog(b) - endOffsetOfLog(a) || startOf(b) - startOf(a) || isListed(b) - isListed(a)
+  const byOrigin = Number(hasBegunAgainAfter(a, b)) - Number(hasBegunAgainAfter(b, a))
+  return (
+    byId || byOrigin || endOffsetOfLog(b) - endOffsetOfLog(a) || startOf(b) - startOf(a) || isListed(b) - isListed(a)
+  )
 }
 
 /**

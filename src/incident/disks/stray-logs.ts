@@ -10,7 +10,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { countUp } from '../../lib/groups.js'
 import { anyLogHasRecords } from '../detectors/all-empty.js'
-import { declaresAllDisksLost } from '../detectors/declarations.js'
+import { type Declaration, declaresAllDisksLost } from '../detectors/declarations.js'
 import type { Reading } from '../state/reading.js'
 import type { Incident } from '../state/record.js'
 import { brokerDisksLookup } from './disks.js'
@@ -21,6 +21,8 @@ import { brokerDisksLookup } from './disks.js'
  * Example: broker 1 loses its meta.properties, and returns on its disks as broker 1004. Its partitions stay assigned to
  * broker 1, so they are offline, and no replica seems to be left. Broker 1004 reports only the names and sizes of these
  * logs, so they cannot be compared or saved, and they look the same as the leftovers of a deleted topic.
+ *
+ * A broker is also a holder of its own replicas, if their records are in a directory that was taken out of log.dirs.
  */
 export interface StrayHolder {
   readonly broker: number
@@ -33,6 +35,8 @@ export interface StrayHolder {
   readonly formerIds: readonly number[]
   /** Whether partitions are assigned to its present id, which would lose a replica if the id changed. */
   readonly hasOwnReplicas: boolean
+  /** The directories with these logs, if the broker has started without them. */
+  readonly leftOutDirs?: readonly string[]
 }
 
 /** Every holder that the brokers report, or that their hosts show. An empty log counts only as a sign of the former id. */
@@ -68,6 +72,25 @@ export function strayHoldersIn({ snapshot, strayFolders }: Pick<Reading, 'snapsh
   ]
 }
 
+function holdersOfLeftOutDirs({ snapshot, leftOutDirs }: Reading): StrayHolder[] {
+  return [...(leftOutDirs ?? [])].map(([broker, dirs]) => ({
+    broker,
+    isKnown: true,
+    isRenamed: false,
+    partitions: [
+      ...new Set(dirs.flatMap((dir) => dir.partitions.flatMap((one) => findPartition(snapshot.partitions, one) ?? []))),
+    ],
+    formerIds: [],
+    hasOwnReplicas: true,
+    leftOutDirs: dirs.map(({ path }) => path),
+  }))
+}
+
+/** Whether to search a broker's host for left-out directories. A disk that was declared lost is left out on purpose, and may hang. */
+export function mayHaveLeftOutDirs(broker: number, declarations: readonly Declaration[] = []): boolean {
+  return declarations.every((fact) => fact.broker !== broker || fact.disks === 'intact')
+}
+
 function replicasPerBroker(partitions: readonly PartitionState[]): Map<number, number> {
   const counts = new Map<number, number>()
   for (const { replicas } of partitions) for (const id of replicas) countUp(counts, id)
@@ -75,19 +98,21 @@ function replicasPerBroker(partitions: readonly PartitionState[]): Map<number, n
 }
 
 /** The id of a holder's step. It differs for an unknown holder, so that a skip does not cover logs that are found later. */
-export function strayStepId({ broker, isKnown }: Pick<StrayHolder, 'broker' | 'isKnown'>): string {
+export function strayStepId({ broker, isKnown, leftOutDirs }: Omit<StrayHolder, 'partitions'>): string {
+  if (leftOutDirs !== undefined) return `returnDirs-${broker}`
   return `${isKnown ? 'returnLogs' : 'findLogs'}-${broker}`
 }
 
 /**
  * The holders that the recovery waits for, each with the partitions at stake, until the operator skips their steps.
- * A stopped broker's whole disks always count. Other strays are common leftovers, and count once a replica's own disk
+ * A left-out directory and a stopped broker's whole disks always count. Other strays are common leftovers, and count once a replica's own disk
  * is declared not to return. A broker that could not be asked counts only where no other record is left.
  */
 export function awaitedStrayHolders(reading: Reading, incident: Incident): StrayHolder[] {
   const { timeline, partitions: watched } = incident.progress
-  return strayHoldersIn(reading).flatMap((holder) => {
+  return [...holdersOfLeftOutDirs(reading), ...strayHoldersIn(reading)].flatMap((holder) => {
     if (timeline.some(({ step }) => step?.result === 'skipped' && step.id === strayStepId(holder))) return []
+    if (holder.leftOutDirs !== undefined) return holder
     const disks = brokerDisksLookup(incident)
     const partitions = holder.partitions.filter((state) => {
       const seenOn = (id: number) => findPartition(watched, state)?.logs.find(({ log }) => log.broker === id)

@@ -2,6 +2,7 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence, ReplicaLog, UnknownLoss, UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import {
   hasRole,
+  isInIsrOrElr,
   knownLeader,
   lastLeader,
   type PartitionState,
@@ -242,6 +243,20 @@ export function hasNothingToWipe(
   const first = leaderLog?.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY
   const isComparable = seen.log.logEndOffset === 0 || (seen.log.epochs.length > 0 && seen.log.epochCoverage === 'whole')
   return isComparable && olderThan(first, watched.held.concat(rangesOf(seen.log))).length === 0
+}
+
+/**
+ * A running broker with an empty log that Kafka has not elected, although it is in the ISR or ELR, or is the last known
+ * leader. Kafka elects such a replica at once unless its directory is missing, so that log says nothing about what was
+ * written. Null if there is none.
+ */
+export function passedOverBrokerOf(evidence: PartitionEvidence): number | null {
+  const { state, replicas } = evidence
+  const isPassedOver = (log: ReplicaLog): boolean =>
+    log.logEndOffset === 0 && (isInIsrOrElr(log.broker, state) || isPassedOverWhileUp(log, state, evidence))
+  return (
+    (state.leader === null ? replicas.find((log) => log.kind === 'read' && isPassedOver(log))?.broker : null) ?? null
+  )
 }
 
 /** A replica with the log that it was last seen with. `isSuspect`: that log was emptied, or has shrunk. */

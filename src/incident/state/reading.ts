@@ -50,6 +50,11 @@ export interface Reading {
   readonly foundHosts?: ReadonlyMap<number, string | null>
   /** The -stray folders of the running KRaft brokers whose hosts were searched. Absent: none was. */
   readonly strayFolders?: StrayLogsByBroker
+  /** The log directories that running brokers have started without, and that hold records of offline partitions. Absent: none was found. */
+  readonly leftOutDirs?: ReadonlyMap<
+    number,
+    readonly { readonly path: string; readonly partitions: readonly TopicPartition[] }[]
+  >
   /** The nodes that do not serve or have a mark, as their supervisors and hosts show them. Absent if none was asked. */
   readonly supervised?: SupervisedNodes
   /** When each of those hosts answered. A slow host is not asked at each reading. */

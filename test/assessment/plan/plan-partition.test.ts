@@ -46,7 +46,7 @@ it('does not know what is lost where the last leader came back with a new disk: 
   const emptied = planned(
     planPartition(
       { ...evidenceOf(0), unknownOn: [{ leader: 1, replicas: [{ broker: 1, cause: 'diskLost' }] }] },
-      context,
+      { ...context, accepted: new Set(['empty']) },
     ),
   )
   expect(emptied.loss).toMatchObject({ known: null, atLeast: 0 })

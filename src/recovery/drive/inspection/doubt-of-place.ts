@@ -1,10 +1,8 @@
 import type { Assessment } from '../../../assessment/assessment.js'
 import { inspectedLogDirsOf } from '../../../disks/inspection/inspection.js'
+import { loggedLogDirs } from '../../../disks/inspection/logged-dirs.js'
 import { metaIn } from '../../../disks/log-dir/mounted-log-dir.js'
-import type { Disks } from '../../../hosts/disks.js'
 import { unusable } from '../../../hosts/files.js'
-import { listOf } from '../../../hosts/layout.js'
-import { pathWord } from '../../../hosts/shell.js'
 import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { hostPath } from '../../../lib/files/host-path.js'
 import { loadOrNothing } from '../../read/read-directories.js'
@@ -33,7 +31,8 @@ export async function whyLogDirsMayBeWrong(
   const real = async (path: string) => (await disks.realPath(path).catch(unusable)) ?? path
   const read = await Promise.all(dirs.map(({ path }) => real(path)))
   const reported = new Set<string>()
-  for (const path of [...(await reportedPaths(assessment, broker, stores)), ...(await loggedPaths(disks, broker))]) {
+  const logged = (await loggedLogDirs(disks, broker)).at(-1) ?? []
+  for (const path of [...(await reportedPaths(assessment, broker, stores)), ...logged]) {
     const own = await real(hostPath(broker, path))
     reported.add(own)
     // A container has its directories under other paths than its host. A reported path that was not read therefore
@@ -63,16 +62,4 @@ async function reportedPaths({ reading, incident }: Assessment, broker: number, 
     logs.flatMap(({ log, source }) => (source === 'broker' ? { broker: log.broker, path: log.logDir } : [])),
   )
   return new Set([...directories, ...failedDirs, ...ofLogs].flatMap((dir) => (dir.broker === broker && dir.path) || []))
-}
-
-/** The log.dirs of the node's last successful start as a broker. Kafka logs its settings, with overrides, at each start. */
-async function loggedPaths(disks: Disks, broker: number): Promise<string[]> {
-  const { serverLog } = await disks.layoutOf(broker)
-  if (serverLog === null) return []
-  const script = `show_logged_starts ${pathWord(serverLog)}`
-  const { output } = await disks.shellOf(broker).run(script, { uses: 'hosts/scripts/node.sh' })
-  const starts = [
-    ...String(output).matchAll(/log\.dirs = \[?(\/.*?)\]?\n.*process\.roles = (.*)\n.*Kafka Server started/g),
-  ]
-  return listOf(starts.findLast(([, , roles]) => roles !== '[controller]')?.[1])
 }

@@ -1,7 +1,13 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import { type DiagnosedFault, type StartDiagnosis, toStartFault } from '../../../disks/inspection/diagnose.js'
+import {
+  type DiagnosedFault,
+  leftOutDirectory,
+  type StartDiagnosis,
+  toStartFault,
+} from '../../../disks/inspection/diagnose.js'
+import { findLeftOutLogDirs } from '../../../disks/inspection/former-dirs.js'
 import type { InspectOptions } from '../../../disks/inspection/inspect-dirs.js'
-import type { InspectedLog, Inspection } from '../../../disks/inspection/inspection.js'
+import { type InspectedLog, type Inspection, inspectedLogsOf } from '../../../disks/inspection/inspection.js'
 import { isAnyInUse } from '../../../disks/log-dir/broker-lock.js'
 import {
   type MountedLogDir,
@@ -15,9 +21,10 @@ import type { Disks } from '../../../hosts/disks.js'
 import { unusable } from '../../../hosts/files.js'
 import type { Layout } from '../../../hosts/layout.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
+import { mayHaveLeftOutDirs } from '../../../incident/disks/stray-logs.js'
 import { nodeStateOf } from '../../../incident/nodes/node-state.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../../incident/state/start-faults.js'
-import { hasRole, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { hasRole, knownLeader, partitionName } from '../../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../../lib/files/host-path.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
@@ -154,14 +161,34 @@ async function examineStoppedDisks(
   const { findings, writable } = await diagnose(new Set(spare.map(({ state }) => partitionName(state))))
   // A directory that is declared lost but still has records may be replaced soon, so its faults are not reported.
   const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(mayHaveRecords))
+  const leftOut = layout === null ? [] : await leftOutDirectories(assessment, request, inspection, layout)
   return {
     dirs,
     inspection,
     joined,
     writable,
-    findings: findings.filter(({ directory }) => !going.some(({ path }) => path === directory)),
+    findings: [...leftOut, ...findings.filter(({ directory }) => !going.some(({ path }) => path === directory))],
     isComplete: layout?.isComplete === true || joined.event.isPartial !== true,
   }
+}
+
+/** The directories on a stopped broker's host that its settings leave out, and that have logs on which the cluster counts. */
+async function leftOutDirectories(
+  { reading: { snapshot, planning }, incident }: Assessment,
+  { broker, disks }: DiskExaminationRequest,
+  inspection: Inspection,
+  { isComplete }: Layout,
+): Promise<DiagnosedFault[]> {
+  const isUp = (id: number | null): boolean => id !== null && planning.brokers.get(id) === 'up'
+  if (isUp(broker) || !mayHaveLeftOutDirs(broker, incident.remembered.declarations)) return []
+  const logs = new Map(inspectedLogsOf(inspection).map((log) => [log.folder, log]))
+  const lacking = snapshot.partitions.filter((state) => {
+    if (!hasRole(broker, state) || isUp(knownLeader(state.leader))) return false
+    const log = logs.get(partitionName(state))
+    // If the directories were named by hand, a missing log may be in one that the broker does use.
+    return log === undefined ? isComplete : !mayHaveRecords(log)
+  })
+  return (await findLeftOutLogDirs(disks, { broker, clusterId: snapshot.clusterId }, lacking)).map(leftOutDirectory)
 }
 
 /** Performs an `inspect` step: reads a broker's disks at the paths that were declared for them. */

@@ -1,0 +1,17 @@
+import type { Disks } from '../../hosts/disks.js'
+import { listOf } from '../../hosts/layout.js'
+import { pathWord } from '../../hosts/shell.js'
+
+/**
+ * The log.dirs of each successful start as a broker that the node's server log shows, oldest first. Kafka logs its
+ * settings, with overrides, at each start. @throws InputFileError
+ */
+export async function loggedLogDirs(disks: Disks, broker: number): Promise<string[][]> {
+  const { serverLog } = await disks.layoutOf(broker)
+  if (serverLog === null) return []
+  const script = `show_logged_starts ${pathWord(serverLog)}`
+  const { output } = await disks.shellOf(broker).run(script, { uses: 'hosts/scripts/node.sh' })
+  return [...String(output).matchAll(/log\.dirs = \[?(\/.*?)\]?\n.*process\.roles = (.*)\n.*Kafka Server started/g)]
+    .filter(([, , roles]) => roles !== '[controller]')
+    .map(([, dirs]) => listOf(dirs))
+}
