@@ -11,6 +11,7 @@ import { consumersOf } from '../recovery/drive/approval/preflight.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/ports/operator.js'
 import { consumerSection, consumerSentences, hasSkippingGroup } from './consumers.js'
 import { type Document, type ExplainedTable, facts, section, sentences, tableOf } from './document.js'
+import { handChoices } from './hand-choices.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 import {
@@ -117,7 +118,9 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const afterKill = otherOutcome(path, risksOf)
   const onGroups = consumerSentences(consumers, path.preflight?.isRewindPlanned)
   const groupsSkipRecords = hasSkippingGroup(consumers, path.preflight?.isRewindPlanned)
+  const byHand = handChoices(dryRun)
   const risks = [
+    ...byHand.summary,
     ...sentences(
       [
         isOpen ? UNDECLARED_DISKS : null,
@@ -147,6 +150,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   ]
   const details = [
     ...truncationNotes(totals),
+    ...byHand.details,
     ...afterKill.details,
     ...section('Partitions, worst first', effectsTable(effects, [stepColumn])),
     ...steps.flatMap(changesOf),

@@ -1,0 +1,75 @@
+import { type DryRun, type PartitionEffect, worstFirst } from '../assessment/dry-run.js'
+import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
+import { mayReturnWithRecords } from '../assessment/steps/partition.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
+import { groupBy } from '../lib/groups.js'
+import { brokerList, counted, offsetsText } from '../lib/text/wording.js'
+import { type Document, section, sentences } from './document.js'
+import { EXAMPLES } from './grouping.js'
+
+/**
+ * Names each choice by hand that the steps follow, with its cost, the worst first. A choice is stored, so the operator
+ * who approves may not be the one who made it, and it can replace a start that would have truncated nothing.
+ */
+export function handChoices(dryRun: DryRun): { readonly summary: Document; readonly details: Document } {
+  const texts = [...chosenLeaderTexts(dryRun), ...takenOutTexts(dryRun)]
+  if (texts.length === 0) return { summary: [], details: [] }
+  const more = texts.slice(EXAMPLES)
+  return {
+    summary: [
+      ...sentences(texts.slice(0, EXAMPLES), 'warning'),
+      ...sentences([
+        more.length === 0 ? null : `The details list ${counted(more.length, 'more choice')} by hand.`,
+        "To undo a choice, press = on the partition's Compare screen in the console.",
+      ]),
+    ],
+    details: more.length === 0 ? [] : section('More choices by hand', sentences(more)),
+  }
+}
+
+function chosenLeaderTexts({ steps, assessment }: DryRun): string[] {
+  const elections = steps.flatMap(({ step: { action }, effects }) => {
+    const followed = action.kind === 'elect' ? (action.choices ?? []).filter(({ change }) => change === null) : []
+    const names = new Set(followed.map(partitionName))
+    return names.size === 0 ? [] : effects.filter((effect) => names.has(partitionName(effect)))
+  })
+  if (elections.length === 0) return []
+  // A replica that is down truncates at its start, so the cost of a choice is spread over several steps.
+  const effectsOf = groupBy(
+    steps.flatMap(({ effects }) => effects),
+    partitionName,
+  )
+  return elections.sort(worstFirst).map((election) => {
+    const name = partitionName(election)
+    const replicas = assessment.verdicts.of(election)?.replicas ?? []
+    const awaited = replicas
+      .filter((one) => one.access === 'away' && mayReturnWithRecords(one))
+      .map(({ broker }) => broker)
+    const instead = awaited.length === 0 ? '' : `, without waiting for ${brokerList(awaited)}`
+    return `Chosen by hand: broker ${election.leader} leads ${name}${instead}. ${costText(effectsOf.get(name) ?? [])}`
+  })
+}
+
+function costText(effects: readonly PartitionEffect[]): string {
+  if (effects.some(({ isLostEntirely }) => isLostEntirely)) return 'It loses ALL its records.'
+  const sum = (key: 'truncated' | 'lost'): number => effects.reduce((total, effect) => total + effect[key], 0)
+  const [truncated, lost] = [sum('truncated'), sum('lost')]
+  const unknown = effects.flatMap(({ unknownOn }) => unknownOn)
+  const why = unknownLossText(unknown, 'why')
+  if (truncated === 0)
+    return unknown.length === 0 ? 'That truncates nothing.' : `What that truncates is unknown: ${why}.`
+  const known = `That truncates ${offsetsText(truncated)}, ${lost === 0 ? 'which the steps save' : `and loses ${offsetsText(lost)} unsaved`}.`
+  return unknown.length === 0 ? known : `${known} It may truncate more: ${why}.`
+}
+
+function takenOutTexts({ steps, assessment: { choices, verdicts } }: DryRun): string[] {
+  const takenOut = [...choices.entries.values()].filter((entry) => verdicts.of(entry)?.choice?.kind === 'takenOut')
+  if (takenOut.length === 0) return []
+  const recovered = new Set(
+    steps.flatMap(({ effects }) => effects.filter(({ recovers }) => recovers).map(partitionName)),
+  )
+  return takenOut
+    .map(partitionName)
+    .filter((name) => !recovered.has(name))
+    .map((name) => `Taken out by hand: no step elects ${name}, so it stays offline.`)
+}
