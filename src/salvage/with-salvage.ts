@@ -2,7 +2,6 @@ import { withoutUnfinishedSaves } from '../assessment/plan/election-policy.js'
 import type { Plan } from '../assessment/plan/plan.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import type { TakeReport } from './events.js'
-import { cutsRecords } from './take/expected-salvage.js'
 
 /**
  * The plan after its salvage was taken. A partition that lacks damaged records, or those of a failing broker that the
@@ -14,9 +13,9 @@ export function withSalvage(plan: Plan, { partitions, unsaved, failingBrokers }:
   return withoutUnfinishedSaves(withWarnings(plan, incomplete), new Set(unfinished.map(partitionName)))
 }
 
-/** The plan after the salvage of `wanted` has failed as a whole. Those of them that truncate records are left out. */
-export function withFailedSalvage(plan: Plan, wanted: Plan['partitions'], reason: string): Plan {
-  const unsaved = wanted.filter((planned) => cutsRecords([planned])).map(partitionName)
+/** The plan after its salvage has failed as a whole, without the partitions that needed it. */
+export function withFailedSalvage(plan: Plan, needing: Plan['partitions'], reason: string): Plan {
+  const unsaved = needing.map(partitionName)
   return withoutUnfinishedSaves(withWarnings(plan, new Map(unsaved.map((name) => [name, reason]))), new Set(unsaved))
 }
 

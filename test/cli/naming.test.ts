@@ -175,7 +175,7 @@ describe('client properties', () => {
   })
 })
 
-test.each(['capture -', 'incident export -', 'elect --plan p --salvage -', 'salvage take --output o --report -'])(
+test.each(['capture -', 'incident export -', 'salvage take --output o --report -'])(
   '%s makes or reads no file named -',
   async (line) => {
     await expect(runInProcess(['kafka-recovery', ...line.split(' ')])).rejects.toThrow("does not take '-'")

@@ -164,6 +164,15 @@ describe('a longer log on an older epoch', () => {
     })
     expect((await kafka.describe('older'))[0]?.replicas).toEqual(assignment[0])
     await expectRecords(partitions, 2)
+
+    // No option has asked for a save.
+    const { salvage } = documentOf(ran)
+    expect(salvage).toMatchObject({ lost: 20, saved: 20 })
+    expect(documentOf(await recovery('incident', 'show', '--json')).folders).toContain(salvage.folder)
+    const replayed = await recovery('salvage', 'produce', salvage.folder, '--yes', ...server())
+    const [longer = [], elected = []] = [1, 2].map((broker) => partitions[0]?.logs.get(broker))
+    const values = (await kafka.consume('older', 0)).map(({ value }) => value)
+    expect(values, replayed.stdout + replayed.stderr).toEqual([...elected, ...longer.slice(-20)])
   })
 })
 

@@ -191,7 +191,8 @@ it("Kafka's own DumpLogSegments reads the saved files", async () => {
 
 it('healthy disks count as saved whatever Kafka did to their segments, and damaged copies do not', async () => {
   const leaders = Object.keys(ROLLED).flatMap((topic) => ['--leader', `${topic}-0=3`])
-  const elected = await recovery('elect', ...leaders, '--yes', ...ACCEPT_ALL, '--json', ...server)
+  // A disk's records are left out if the election has saved them from another replica.
+  const elected = await recovery('elect', ...leaders, '--no-salvage', '--yes', ...ACCEPT_ALL, '--json', ...server)
   expect(elected.exit, elected.stderr).toBe(0)
   const take = (dirs: readonly string[], name: string, from = reportPathOf(elected)) =>
     recovery('salvage', 'take', '--log-dir', dirs.join(), '--report', from, '--output', saved(name), '--json')

@@ -162,6 +162,8 @@ describe.each([
       scenario: two(waits),
       leaders: { 'orders-0': 2, 'late-0': 2 },
       accept: ALL,
+      // Broker 1 has a failed directory, and would not be read.
+      options: { noSalvage: true },
       meanwhile: (simulator) => simulator.apply({ brokerUp: 3 }),
     })
     expect(made.elected).toEqual(['orders-0'])

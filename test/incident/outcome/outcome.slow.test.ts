@@ -156,10 +156,12 @@ describe('saved records', () => {
   })
 })
 
-test('what an election by hand truncates counts as given up in every view', async () => {
+test('what an election without a save truncates counts as given up in every view', async () => {
   const night = await outage()
   await night.run('declare', '--broker', '3', '--disks', 'gone')
-  expect(await night.run('elect', '--leader', 'orders-0=2', ...RECOVER.slice(1))).toMatchObject({ exit: 0 })
+  expect(await night.run('elect', '--leader', 'orders-0=2', '--no-salvage', ...RECOVER.slice(1))).toMatchObject({
+    exit: 0,
+  })
   for (const view of [['status'], RECOVER]) expect(await text(night, ...view)).toContain('Given up: 20 offsets')
   expect(await night.run(...RECOVER)).toMatchObject({ exit: 0 })
 })

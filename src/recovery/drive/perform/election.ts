@@ -178,7 +178,10 @@ async function saveFirst(
     throw error
   })
   operator.stop.throwIfAborted()
-  if (taken instanceof Error) return { plan: withFailedSalvage(plan, partitions, errorText(taken)), salvage: null }
+  if (taken instanceof Error) {
+    const truncating = partitions.filter((planned) => cutsRecords([planned]))
+    return { plan: withFailedSalvage(plan, truncating, errorText(taken)), salvage: null }
+  }
   return { plan: await decideAboutUnsaved(withSalvage(plan, taken), terms.isAccepted, operator), salvage: taken }
 }
 
