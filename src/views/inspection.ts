@@ -111,10 +111,12 @@ function faultFacts(fault: StartFault): Document {
 
 /** Null: every segment was read whole. */
 function unreadText(inspection: Inspection): string | null {
-  const bytes = inspectedLogsOf(inspection).reduce((sum, { unreadBytes = 0 }) => sum + unreadBytes, 0)
-  return bytes === 0
-    ? null
-    : `Only the end of each log was read. The other ${bytesText(bytes)} were not checked for damage.`
+  const logs = inspectedLogsOf(inspection).filter(({ unreadBytes = 0 }) => unreadBytes > 0)
+  if (logs.length === 0) return null
+  const bytes = bytesText(logs.reduce((sum, { unreadBytes = 0 }) => sum + unreadBytes, 0))
+  return logs.every(({ role, isRecoveryChecked }) => role !== 'current' || isRecoveryChecked)
+    ? `All that Kafka reads at a start was checked for damage. The other ${bytes} were not.`
+    : `Only the end of some logs was read. The other ${bytes} were not checked for damage.`
 }
 
 /** What a remedy does, file by file. With `undoWords`, what its undo does. */

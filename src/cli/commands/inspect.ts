@@ -14,7 +14,8 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { lastFailureOfStoppedBroker } from '../../recovery/drive/inspection/last-failure.js'
 import { readLastStartFromServerLog } from '../../recovery/drive/inspection/read-last-start.js'
-import { readLogDirs } from '../../recovery/drive/inspection/read-log-dirs.js'
+import { type DiskReadingPorts, readLogDirs } from '../../recovery/drive/inspection/read-log-dirs.js'
+import type { DriveEvent } from '../../recovery/drive/ports/operator.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { type InspectionChecks, inspectionHeadline, inspectionReport } from '../../views/inspection.js'
 import { documentText } from '../../views/render.js'
@@ -23,6 +24,7 @@ import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { deploymentOf } from '../tasks/deployment.js'
 import { withDisks } from '../tasks/disks.js'
+import { startProgress } from '../tasks/progress.js'
 
 interface InspectOptions extends JsonOption, ConnectionOptions {
   readonly logDir?: readonly string[]
@@ -55,9 +57,15 @@ export const inspect: CommandHandler<InspectOptions> = async (context, options) 
   // The log of directories on this machine is here too.
   const { serverLog: _, serverLogCommand: __, ...withoutLog } = options
   const isLocal = paths.length > 0 && paths.every((path) => parseHostPath(path) === null)
+  const progress = startProgress(output)
+  const onEvent = (event: DriveEvent): void => {
+    if (event.type === 'count' && event.phase === 'check segments')
+      progress.count(event.phase, event.done, event.total, event.unit)
+  }
+  const ports = { clock: systemClock, stop: interruption.signal, onEvent }
   const { inspection, ...checked } = await withDisks(context, isLocal ? withoutLog : options, (disks, assessment) =>
-    interruption.whileReading(inspected(disks, assessment, paths, options, interruption.signal)),
-  )
+    interruption.whileReading(inspected(disks, assessment, paths, options, ports)),
+  ).finally(progress.stop)
   if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionFileJson(inspection))}\n`)
   const all = options.all === true
   if (isPiped) output.note(inspectionHeadline(inspection, checked))
@@ -88,7 +96,7 @@ async function inspected(
   assessment: Assessment | null,
   given: readonly string[],
   options: InspectOptions,
-  stop: AbortSignal,
+  ports: DiskReadingPorts,
 ): Promise<{ readonly inspection: Inspection } & InspectionChecks> {
   const paths = given.length > 0 ? given : [hostPath(await onlyNodeOn(disks))]
   const remote = parseHostPath(paths[0] ?? '')
@@ -106,7 +114,7 @@ async function inspected(
     throw new InputFileError(`${error.fact}. ${last.recovery}`)
   })
   const open = { disks, dirs, unusable, layout, ...owner }
-  const { inspection, diagnose } = await readLogDirs(assessment, open, { clock: systemClock, stop })
+  const { inspection, diagnose } = await readLogDirs(assessment, open, ports)
   const diagnosis = await diagnose()
   const failure = await lastFailureOfStoppedBroker(disks, last, dirs, diagnosis.findings)
   const lastStart = typeof last === 'string' ? `${failure?.text ?? ''} ${last}`.trim() : failure?.text

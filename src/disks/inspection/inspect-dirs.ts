@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { errorCode } from '../../hosts/files.js'
 import type { NodeConfig } from '../../hosts/layout.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { counting, type OnCount } from '../../lib/counting.js'
 import { absolutePath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -11,7 +12,8 @@ import { mapEntries } from '../log-dir/entries.js'
 import { METADATA_TOPIC, parseFolder } from '../log-dir/folder-names.js'
 import { readTopicIdOfFolder } from '../log-dir/log-copies.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
-import type { SegmentCheckResult } from '../log-dir/segment-flaws.js'
+import { bytesToCheck, checkSegments, type SegmentToCheck } from '../log-dir/segment-flaws.js'
+import { SegmentWalker } from '../log-dir/segment-walk.js'
 import { StoredLog } from '../log-dir/stored-log.js'
 import {
   type InspectedDirectory,
@@ -22,12 +24,10 @@ import {
 } from './inspection.js'
 
 /**
- * How many bytes an inspection may spend on checking whole segments, beyond reading log ends. Logs share it equally.
+ * How many bytes an inspection may spend on whole segments that it need not read (`CheckDepth.allowance`). Logs share it
+ * equally.
  */
 const EXTRA_BYTES = 32 * 1024 * 1024
-
-/** The result for the metadata log, whose segments `readMetadataLog` checks instead. */
-const NOT_CHECKED: SegmentCheckResult = { flaws: [], unreadBytes: 0 }
 
 export interface InspectOptions {
   readonly now: Date
@@ -39,24 +39,48 @@ export interface InspectOptions {
   readonly config?: NodeConfig | null
   /** Logs, by path, that need not be read again, because the broker has been held down since they were read. */
   readonly unchanged?: ReadonlyMap<string, InspectedLog> | undefined
+  /**
+   * Whether the broker's start can make a log the leader. All that Kafka's recovery reads of such a log is checked,
+   * because a truncation would reach the other replicas. By default, every log can lead.
+   */
+  readonly mayLead?: ((partition: TopicPartition) => boolean) | undefined
   readonly stop?: AbortSignal
   /** Reports progress as a number of logs, over all directories. */
   readonly onCount?: OnCount
+  /** Reports the progress of the check of large segments, which follows. */
+  readonly onBytes?: OnCount
 }
 
 /**
- * Reads the checkpoints and the end of every log. It writes nothing.
+ * Reads the checkpoints, the end of every log, and the segments that Kafka would recover. It writes nothing.
  * @throws InputFileError if a broker starts on the directories meanwhile, or if `options.broker` is absent and they
  * belong to different brokers or clusters
  */
 export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
   const identity = commonOwnerOf(dirs, options.broker)
-  const directories: InspectedDirectory[] = []
   const allowance = EXTRA_BYTES / dirs.reduce((sum, { folders }) => sum + folders.size, 1)
   const counted = counting(dirs.flatMap(logFoldersIn).length, options.onCount)
-  for (const dir of dirs) {
-    directories.push(await inspectDir({ ...dir, path: absolutePath(dir.path) }, options, allowance, counted))
+  let countBytes = (_: number): void => {}
+  // The ends of all logs come first, so that the total of the long part is known when it begins.
+  const opened: (readonly [MountedLogDir, OpenedLog[]])[] = []
+  for (const given of dirs) {
+    const dir = { ...given, path: absolutePath(given.path) }
+    const walker = new SegmentWalker(dir.files, (bytes) => countBytes(bytes), options.stop)
+    const named = logFoldersIn(dir)
+    if (named.length > MAX_INSPECTED_LOGS)
+      throw new InputFileError(`${dir.path}: has more than ${count(MAX_INSPECTED_LOGS)} logs`)
+    const open = (name: NamedFolder) => openLog(dir, name, options, allowance, walker).finally(counted)
+    opened.push([dir, await mapEntries(dir.path, named, open, options.stop)])
   }
+  const total = opened.flatMap(([, logs]) => logs).reduce((sum, { bytesLeft }) => sum + bytesLeft, 0)
+  countBytes = counting(total, options.onBytes)
+  const directories: InspectedDirectory[] = []
+  for (const [dir, logs] of opened)
+    directories.push(
+      directoryOf(dir, await mapEntries(dir.path, logs, ({ finish }) => finish(), options.stop), options),
+    )
+  options.stop?.throwIfAborted()
+  countBytes(total)
   for (const { files, path } of dirs) {
     if (await isInUse(files, path)) throw new InputFileError(`${path}: a broker has started with it while it was read`)
   }
@@ -89,22 +113,12 @@ function logFoldersIn({ folders }: MountedLogDir): NamedFolder[] {
     })
 }
 
-async function inspectDir(
+function directoryOf(
   dir: MountedLogDir,
+  read: readonly (InspectedLog | null)[],
   options: InspectOptions,
-  allowance: number,
-  counted: () => void,
-): Promise<InspectedDirectory> {
+): InspectedDirectory {
   const { path, directoryId, cleanShutdown, missingLogs, warnings } = dir
-  const named = logFoldersIn(dir)
-  if (named.length > MAX_INSPECTED_LOGS)
-    throw new InputFileError(`${path}: has more than ${count(MAX_INSPECTED_LOGS)} logs`)
-  const read = await mapEntries(
-    path,
-    named,
-    (name) => inspectLog(dir, name, options, allowance).finally(counted),
-    options.stop,
-  )
   const found = read.filter((log) => log !== null)
   const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
   // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log. Without the node's
@@ -127,18 +141,35 @@ async function inspectDir(
   }
 }
 
-/** Returns null for a plain file that is named like a log folder, which Kafka ignores too. */
-async function inspectLog(
+/** A log whose end has been read. */
+interface OpenedLog {
+  /** How many bytes `finish` has to read. */
+  readonly bytesLeft: number
+  /** Gives null for a plain file that is named like a log folder, which Kafka ignores too. */
+  readonly finish: () => Promise<InspectedLog | null>
+}
+
+/** A finished log keeps nothing but its result in memory. */
+function finished(log: InspectedLog | null): OpenedLog {
+  return { bytesLeft: 0, finish: async () => log }
+}
+
+async function openLog(
   dir: MountedLogDir,
   name: NamedFolder,
   options: InspectOptions,
   allowance: number,
-): Promise<InspectedLog | null> {
+  walker: SegmentWalker,
+): Promise<OpenedLog> {
   const path = join(dir.path, name.folder)
   const known = options.unchanged?.get(path)
-  if (known !== undefined) return known
+  if (known !== undefined) return finished(known)
   const warnings: string[] = []
-  const identity = { ...name, topicId: await readTopicIdOfFolder(dir.files, path) }
+  const identity = { ...name, topicId: await readTopicIdOfFolder(dir.files, path), warnings }
+  const unreadable = (error: unknown): InspectedLog | null => {
+    const code = errorCode(error)
+    return code === 'ENOTDIR' ? null : { ...identity, offsets: null, damage: [`${path} cannot be read (${code})`] }
+  }
   try {
     const isCompacted = options.isCompacted?.(name.topic)
     const stored = await StoredLog.open({ dir, path }, { ...name, isCompacted }, 'tail', (text) => warnings.push(text))
@@ -147,27 +178,39 @@ async function inspectLog(
     for (const { path: segment } of stored.hasDamagedTail ? stored.files.segments.slice(-1) : []) {
       if (!stored.files.absent.includes(segment)) await (await dir.files.open(segment)).close()
     }
-    const { flaws, unreadBytes } =
-      name.topic === METADATA_TOPIC ? NOT_CHECKED : await stored.check(dir.checkpointsOf(name), allowance)
-    const { damage: found, ...loaded } = await stored.loading(flaws)
-    const offsets = logOffsetsSchema.safeParse(offsetsOf(stored)).data ?? null
-    const damage = offsets === null ? [...found, `${path} has offsets that no log can have`] : [...found]
-    return {
-      ...identity,
-      offsets,
-      damage,
-      ...(offsets === null || damage.length === 0 ? {} : { loaded }),
-      ...(offsets !== null &&
-        (damage.length > 0 || (await stored.endsInsideBatch())) && { formerEndOffset: stored.log.logEndOffset }),
-      warnings,
-      ...(flaws.length > 0 && { flaws: [...flaws] }),
-      ...(unreadBytes > 0 && { unreadBytes }),
-    }
+    const coversRecovery = name.role === 'current' && options.mayLead?.(name) !== false
+    // `readMetadataLog` checks the segments of the metadata log.
+    const planned =
+      name.topic === METADATA_TOPIC
+        ? []
+        : stored.segmentsToCheck(dir.checkpointsOf(name), { allowance, coversRecovery })
+    const finish = () => checkLog(stored, planned, walker).then((found) => ({ ...identity, ...found }), unreadable)
+    const bytesLeft = bytesToCheck(planned)
+    return bytesLeft === 0 ? finished(await finish()) : { bytesLeft, finish }
   } catch (error) {
-    const code = errorCode(error)
-    return code === 'ENOTDIR'
-      ? null
-      : { ...identity, offsets: null, damage: [`${path} cannot be read (${code})`], warnings }
+    return finished(unreadable(error))
+  }
+}
+
+async function checkLog(
+  stored: StoredLog,
+  planned: readonly SegmentToCheck[],
+  walker: SegmentWalker,
+): Promise<Omit<InspectedLog, keyof NamedFolder | 'topicId' | 'warnings'>> {
+  const { files, context } = stored
+  const checked = await checkSegments(planned, files, context.isCompacted === true, walker)
+  const { flaws, unreadBytes, isRecoveryChecked } = checked
+  const { damage: found, ...loaded } = await stored.loading(flaws)
+  const offsets = logOffsetsSchema.safeParse(offsetsOf(stored)).data ?? null
+  const damage = offsets === null ? [...found, `${files.folder} has offsets that no log can have`] : [...found]
+  return {
+    offsets,
+    damage,
+    ...(offsets === null || damage.length === 0 ? {} : { loaded }),
+    ...(offsets !== null &&
+      (damage.length > 0 || (await stored.endsInsideBatch())) && { formerEndOffset: stored.log.logEndOffset }),
+    ...(flaws.length > 0 && { flaws: [...flaws] }),
+    ...(unreadBytes > 0 && { unreadBytes, ...(isRecoveryChecked && { isRecoveryChecked }) }),
   }
 }
 

@@ -68,6 +68,8 @@ const log = z.strictObject({
   flaws: z.array(segmentFlawSchema).exactOptional(),
   /** How many bytes of the segments were not read. Absent if all were read. */
   unreadBytes: whole.exactOptional(),
+  /** Set if a starting broker reads none of those bytes either, so that they cannot make it truncate the log. */
+  isRecoveryChecked: z.literal(true).exactOptional(),
 })
 
 const directory = z.strictObject({

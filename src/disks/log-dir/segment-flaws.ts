@@ -1,14 +1,11 @@
 import { basename } from 'node:path'
 import { z } from 'zod'
-import { unusable } from '../../hosts/files.js'
-import { AT } from '../../kafka/records/layout.js'
-import { DiskFile } from './disk-file.js'
 import { mapEntries } from './entries.js'
-import { intactBatches, type Tail, tailFrom, WHOLE_FILE } from './intact-batches.js'
 import type { LogFiles } from './log-files.js'
 import type { LogCheckpoints } from './mounted-log-dir.js'
 import { unsoundIndexes } from './segment-index.js'
-import { oldFormatOf, type SegmentName, type SegmentScan, type StoredSegment } from './stored-segment.js'
+import { type SegmentWalker, type Walk, walkSegment } from './segment-walk.js'
+import { type SegmentName, type SegmentScan, type StoredSegment, TAIL_BYTES } from './stored-segment.js'
 
 export const segmentFlawSchema = z.strictObject({
   /** The name of the segment's file. */
@@ -38,87 +35,112 @@ export interface SegmentCheckResult {
   /** The flaws in offset order. */
   readonly flaws: readonly SegmentFlaw[]
   readonly unreadBytes: number
-}
-
-/** The intact batches at the beginning of a segment, or of its tail, and what follows them. */
-interface Walk extends Pick<SegmentFlaw, 'intactBytes' | 'endOffset' | 'rest'> {
-  /** The byte at which the reading began. */
-  readonly from: number
-  readonly showsCompaction: boolean
+  /** Whether every byte was read that a starting broker reads. */
+  readonly isRecoveryChecked: boolean
 }
 
 /** A segment to check, with what its position in the log implies. */
-interface SegmentToCheck {
+export interface SegmentToCheck {
   readonly segment: StoredSegment
   /** The base offset of the next segment, or undefined for the last segment. */
   readonly next: number | undefined
   /** The size of the segment's file, in bytes. */
   readonly size: number
+  readonly recovery: SegmentFlaw['recovery']
   /** Whether the broker stopped uncleanly and the segment reaches beyond the recovery point. */
   readonly isUnflushed: boolean
-  /** Whether the read allowance covers the whole segment, so that it is read even without a sign of damage. */
-  readonly isWithinAllowance: boolean
+  /** Why the whole segment is read even without a sign of damage. Null if it is not. */
+  readonly readWhole: 'allowance' | 'recovery' | null
+}
+
+/** How much of a log is read beyond its end. */
+export interface CheckDepth {
+  /** The newest segments are read whole as far as this many bytes reach, which finds damage that only consumers meet. */
+  readonly allowance: number
+  /** Whether to read all that a starting broker reads, however large it is. */
+  readonly coversRecovery: boolean
 }
 
 /** Opening a segment and its indexes takes about as long as reading this many bytes. */
 const OPENING_BYTES = 16 * 1024
 
 /**
- * Checks segments the way Kafka's LogLoader reads them. Kafka recovers a segment that has no offset index, and after an
- * unclean stop each one from the recovery point on. It keeps the batches up to the first bad one, and trusts all other
- * segments unread. Example: with segments 0, 100 and 200, recovery point 150 and a lost sector at offset 120, a start
- * truncates offsets 120 to 199 and deletes segment 200. A lost sector at offset 20 only stops consumers there.
+ * Decides how much of each segment to read, after the way of Kafka's LogLoader. Kafka recovers a segment that has no
+ * offset index, and after an unclean stop each one from the recovery point on. It keeps the batches up to the first bad
+ * one, and trusts all other segments unread. Example: with segments 0, 100 and 200, recovery point 150 and a lost sector
+ * at offset 120, a start truncates offsets 120 to 199 and deletes segment 200. A lost sector at offset 20 only stops
+ * consumers there.
  *
- * Reading all of a broker's segments would take hours. So only the ends of the last one and of the recovered ones are
- * always read, and the newest segments are read whole as far as `allowance` bytes reach.
+ * Reading all of a broker's segments would take hours. So only the ends of the last one and of the unflushed ones are
+ * always read, and `depth` says what else.
  */
-export async function checkSegments(
+export function planSegmentCheck(
   segments: readonly StoredSegment[],
   files: LogFiles,
   { isCleanShutdown, recoveryPoint }: LogCheckpoints,
-  isCompacted: boolean,
-  allowance: number,
-): Promise<SegmentCheckResult> {
+  { allowance, coversRecovery }: CheckDepth,
+): SegmentToCheck[] {
   let left = allowance
   const newestFirst = [...segments.entries()].reverse().flatMap(([index, segment]): SegmentToCheck[] => {
     const { path, isSwap } = segment.name
     if (isSwap || files.absent.includes(path)) return []
     const [next, size] = [segments[index + 1]?.name.baseOffset, files.sizes[index] ?? 0]
     const isUnflushed = !isCleanShutdown && (next === undefined || next > (recoveryPoint ?? 0))
-    const isWithinAllowance = size === 0 || size + OPENING_BYTES <= left
-    if (isWithinAllowance) left -= size + OPENING_BYTES
-    return [{ segment, next, size, isUnflushed, isWithinAllowance }]
+    const recovery = recoveryAtStart(files.names.has(basename(path).replace(/log$/, 'index')), isUnflushed)
+    const planned = { segment, next, size, recovery, isUnflushed }
+    if (size > 0 && size + OPENING_BYTES > left)
+      return [{ ...planned, readWhole: coversRecovery && recovery !== 'none' ? 'recovery' : null }]
+    left -= size + OPENING_BYTES
+    return [{ ...planned, readWhole: 'allowance' }]
   })
-  const checked = await mapEntries(files.folder, newestFirst.reverse(), (one) => checkSegment(one, files, isCompacted))
+  return newestFirst.reverse()
+}
+
+/** The bytes beyond the allowance that a check reads. A small segment does not count, since its end is all of it. */
+export function bytesToCheck(planned: readonly SegmentToCheck[]): number {
+  return planned.reduce(
+    (sum, { size, readWhole }) => (readWhole === 'recovery' && size > TAIL_BYTES ? sum + size : sum),
+    0,
+  )
+}
+
+export async function checkSegments(
+  planned: readonly SegmentToCheck[],
+  files: LogFiles,
+  isCompacted: boolean,
+  walker: SegmentWalker,
+): Promise<SegmentCheckResult> {
+  const checked = await mapEntries(files.folder, planned, (one) => checkSegment(one, files, isCompacted, walker))
   return {
     flaws: checked.flatMap(({ flaws }) => flaws),
     unreadBytes: checked.reduce((sum, { unreadBytes }) => sum + unreadBytes, 0),
+    isRecoveryChecked: planned.every(({ recovery }, index) => recovery === 'none' || checked[index]?.unreadBytes === 0),
   }
 }
 
 async function checkSegment(
-  placed: SegmentToCheck,
+  { segment, next, size, recovery, isUnflushed, readWhole }: SegmentToCheck,
   { names }: LogFiles,
   isCompacted: boolean,
-): Promise<SegmentCheckResult> {
-  const { segment, next, size, isUnflushed, isWithinAllowance } = placed
+  walker: SegmentWalker,
+): Promise<Omit<SegmentCheckResult, 'isRecoveryChecked'>> {
   const { name } = segment
   const isEndRead = next === undefined || isUnflushed
   const unread = { flaws: [], unreadBytes: size }
-  if (!isWithinAllowance && !isEndRead) return unread
-  const hasIndex = names.has(basename(name.path).replace(/log$/, 'index'))
-  const recovery = recoveryAtStart(hasIndex, isUnflushed)
+  if (readWhole === null && !isEndRead) return unread
+  const walkWhole = () =>
+    readWhole === 'allowance' || size <= TAIL_BYTES ? walkSegment(name) : walker.walk(name, size)
   // A crash can leave any bytes after the last batch of the last segment, and Kafka's recovery removes them.
   const isAsAfterCrash = next === undefined && recovery !== 'none'
   const isNormal = ({ rest }: Walk): boolean =>
     rest === 'none' || (isAsAfterCrash && rest !== 'repeats' && rest !== 'records')
   const ending = isEndRead ? walkOf(await segment.ending(), name) : null
   const isWhole = ending?.from === 0 && ending.rest === 'none'
-  let walk = ending !== null && (isWhole || (!isWithinAllowance && isNormal(ending))) ? ending : await walkWhole(name)
+  let walk = ending !== null && (isWhole || (readWhole === null && isNormal(ending))) ? ending : await walkWhole()
   if (walk === null) return unread
   const unsound = recovery === 'none' ? await unsoundIndexes(name, names, walk.endOffset) : []
   // Kafka reads the whole segment to rebuild an index, and truncates it at any damage.
-  if (unsound.length > 0 && walk.from > 0) walk = (await walkWhole(name)) ?? walk
+  if (unsound.length > 0 && walk.from > 0) walk = (await walkWhole()) ?? walk
   const { from, intactBytes, endOffset, rest, showsCompaction } = walk
   const leavesGap = next !== undefined && endOffset < next
   const isShort = leavesGap && !isCompacted && !showsCompaction
@@ -140,29 +162,4 @@ function walkOf({ from, runs, tail, showsCompaction }: SegmentScan, { baseOffset
   if (tail === 'damaged' || runs.some((run, index) => run.at !== (runs[index - 1]?.end ?? from))) return null
   const { end, to } = runs.at(-1) ?? { end: from, to: baseOffset - 1 }
   return { from, intactBytes: end, endOffset: to + 1, rest: tail, showsCompaction }
-}
-
-/**
- * Reads a whole segment. A file that cannot be opened counts as damaged from its first byte. Returns null if it begins
- * with messages from before Kafka 0.11, which Kafka loads but this program cannot check.
- */
-async function walkWhole(name: SegmentName): Promise<Walk | null> {
-  const start = { from: 0, intactBytes: 0, endOffset: name.baseOffset, showsCompaction: false }
-  const read = async (file: DiskFile): Promise<Walk | null> => {
-    if (oldFormatOf(await file.bytes(0, AT.records)) !== null) return null
-    const walk = { ...start }
-    let rest: Tail | 'repeats' | null = null
-    for await (const { at, end, from, to, records } of intactBatches(file, name, WHOLE_FILE)) {
-      if (from < walk.endOffset) rest = 'repeats'
-      if (to < walk.endOffset) continue
-      if (rest !== null || at !== walk.intactBytes) return { ...walk, rest: 'records' }
-      walk.showsCompaction ||= from > walk.endOffset || records <= to - from
-      walk.intactBytes = end
-      walk.endOffset = to + 1
-    }
-    return { ...walk, rest: rest ?? (await tailFrom(file, walk.intactBytes)) }
-  }
-  return DiskFile.use(name.files, name.path, read).catch(
-    (error: unknown) => unusable(error) ?? { ...start, rest: 'damaged' },
-  )
 }

@@ -8,7 +8,7 @@ import type { Warn } from './checkpoints.js'
 import { NO_EPOCH } from './intact-batches.js'
 import { type LogFiles, listLogFiles } from './log-files.js'
 import { type LogCheckpoints, type MountedLogDir, NO_CHECKPOINTS } from './mounted-log-dir.js'
-import { checkSegments, type SegmentCheckResult, type SegmentFlaw } from './segment-flaws.js'
+import { type CheckDepth, planSegmentCheck, type SegmentFlaw, type SegmentToCheck } from './segment-flaws.js'
 import type { SegmentScan } from './stored-segment.js'
 import { type Damage, type Depth, StoredSegment } from './stored-segment.js'
 
@@ -133,7 +133,7 @@ export class StoredLog {
   }
 
   /**
-   * Predicts how a starting broker loads the log, from the ends of its newest segments and the flaws that `check` has
+   * Predicts how a starting broker loads the log, from the ends of its newest segments and the flaws that `checkSegments` has
    * found. After a crash, Kafka checks the segments above the recovery point, and truncates the log at the first bad
    * batch. Example: with recovery point 150, a bad batch at offset 180 makes the log end at 180, even if intact batches
    * follow up to offset 300.
@@ -172,11 +172,11 @@ export class StoredLog {
   }
 
   /**
-   * Checks the segments for flaws that a starting broker would meet. `checkSegments` explains `allowance`.
+   * Decides which segments `checkSegments` reads, to find the flaws that a starting broker would meet.
    * @param checkpoints the partition's checkpoints, which Kafka applies to a stray folder too
    */
-  check(checkpoints: LogCheckpoints, allowance: number): Promise<SegmentCheckResult> {
-    return checkSegments(this.segments, this.files, checkpoints, this.context.isCompacted === true, allowance)
+  segmentsToCheck(checkpoints: LogCheckpoints, depth: CheckDepth): SegmentToCheck[] {
+    return planSegmentCheck(this.segments, this.files, checkpoints, depth)
   }
 
   private async findInSegments(offset: number): Promise<ContentAtOffset> {

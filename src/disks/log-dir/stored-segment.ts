@@ -45,7 +45,7 @@ export type SegmentCopier = (
 export type Depth = 'whole' | 'tail' | SegmentCopier
 
 /** The size of one read in a segment's tail, and the number of zeros that end the scan of a tail. */
-const TAIL_BYTES = 64 * 1024
+export const TAIL_BYTES = 64 * 1024
 
 /** Maximum concurrent scans of large files. Many logs are opened at once, and each scan keeps a window in memory. */
 const MAX_LARGE_SCANS = 4

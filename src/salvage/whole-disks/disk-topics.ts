@@ -33,8 +33,10 @@ export async function topicsOn(
   options: InspectOptions,
 ): Promise<{ readonly clusterId: string; readonly topics: readonly DiskTopic[] }> {
   const all: DiskLog[] = []
+  // No broker starts on these logs, and the save reads each of them whole.
+  const endsOnly = { ...options, mayLead: () => false }
   for (const dir of dirs)
-    for (const log of inspectedLogsOf(await inspectDirs([dir], options))) all.push({ ...log, dir })
+    for (const log of inspectedLogsOf(await inspectDirs([dir], endsOnly))) all.push({ ...log, dir })
   // A topic that has only -delete folders was deleted on purpose, unless it is asked for.
   const live = new Set(all.filter(({ role }) => role !== 'delete').map(({ topicId }) => topicId))
   const isNamed = (log: DiskLog, word: string) => log.topic === word || log.topicId === word

@@ -202,15 +202,33 @@ describe('the end of a log', () => {
     expect(await logWith({ ...converted, ...change })).toMatchObject({ offsets: { ...WHOLE, epochs }, damage: [] })
   })
 
-  it('shows damage before the last index entry on a small disk, and counts the unread bytes of a large one', async () => {
-    const holed = { [LOG]: changed((bytes) => bytes.fill(0, 100 * SIZE, 101 * SIZE)) }
-    expect(await logWith(holed)).toMatchObject({
-      damage: [expect.stringContaining(`is damaged at byte ${100 * SIZE}`)],
-      loaded: { endOffset: 110, isIntact: false },
-    })
+  describe('with a bad sector far from the end of a large disk', () => {
     const others = Object.fromEntries(offsets(1, 40).map((partition) => [fileAt(0, '.log', `u-${partition}`), '']))
-    const unread = await logWith({ ...holed, ...others })
-    expect([unread.damage, unread.unreadBytes]).toEqual([[], 996 * SIZE])
+    const holed = { [LOG]: changed((bytes) => bytes.fill(0, 100 * SIZE, 101 * SIZE)), ...others }
+
+    it.each<[string, DiskFiles]>([
+      ['after a kill', {}],
+      ['without an index after a clean stop', { ...CLEAN, [INDEX]: null }],
+    ])('is where Kafka truncates the log %s', async (_, change) => {
+      expect(await logWith({ ...holed, ...change })).toMatchObject({
+        damage: [expect.stringContaining(`is damaged at byte ${100 * SIZE}`)],
+        loaded: { endOffset: 110, isIntact: false },
+      })
+    })
+
+    it('counts the bytes that neither the inspection nor a start reads', async () => {
+      expect(await logWith({ ...holed, ...CLEAN })).toMatchObject({
+        damage: [],
+        unreadBytes: 996 * SIZE,
+        isRecoveryChecked: true,
+      })
+    })
+
+    it('is not searched in a log that cannot lead, which then does not count as checked', async () => {
+      const dirs = await openLogDirs([madeDisk({ ...KILLED, ...holed })])
+      const [log] = inspectedLogsOf(await inspectDirs(dirs, { now: new Date(0), mayLead: () => false }))
+      expect([log?.unreadBytes, log?.isRecoveryChecked]).toEqual([996 * SIZE, undefined])
+    })
   })
 
   it('is the base offset of a log that a follower has just begun there', async () => {

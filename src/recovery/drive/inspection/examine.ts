@@ -24,7 +24,8 @@ import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { mayHaveLeftOutDirs } from '../../../incident/disks/stray-logs.js'
 import { nodeStateOf } from '../../../incident/nodes/node-state.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../../incident/state/start-faults.js'
-import { hasRole, knownLeader, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { findPartition } from '../../../kafka/cluster/partition-map.js'
+import { hasRole, knownLeader, partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../../lib/files/host-path.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
@@ -145,8 +146,27 @@ async function readStoppedDisks(
   const { broker, mounts, disks, unusable = [], unchanged } = request
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
   const layout = isOnHost(request) ? await disks.layoutOf(broker) : null
-  const reading = await readLogDirs(assessment, { disks, dirs, unusable, layout, broker, unchanged }, ports)
+  const mayLead = assessment === null ? undefined : mayLeadTest(assessment, broker)
+  const reading = await readLogDirs(assessment, { disks, dirs, unusable, layout, broker, unchanged, mayLead }, ports)
   return { ...reading, dirs, layout }
+}
+
+/**
+ * Returns a test for whether a stopped broker's log can become the leader in this recovery. It cannot if another broker
+ * leads, and the incident has given no reason to doubt that leader. The broker then fetches again whatever it truncates.
+ */
+function mayLeadTest({ reading, incident }: Assessment, broker: number): (partition: TopicPartition) => boolean {
+  const { snapshot, planning, isLive, logs } = reading
+  return (partition) => {
+    const leader = findPartition(snapshot.partitions, partition)?.leader
+    const isLedByOther =
+      isLive && typeof leader === 'number' && leader !== broker && planning.brokers.get(leader) === 'up'
+    return (
+      !isLedByOther ||
+      logs.has(partitionName(partition)) ||
+      findPartition(incident.progress.partitions, partition) !== undefined
+    )
+  }
 }
 
 async function examineStoppedDisks(

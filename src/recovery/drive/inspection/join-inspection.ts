@@ -203,7 +203,9 @@ export async function compareDiskWithLeaders(
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
   if (absent.length > 0) notes.push(`The directories that were read lack ${partitionsText(absent)}: is one left out?`)
-  const unchecked = loaded.filter(({ isPartlyChecked }) => isPartlyChecked).map(({ state }) => state)
+  const unchecked = loaded.flatMap(({ isPartlyChecked, state }) =>
+    isPartlyChecked && state.leader === null ? state : [],
+  )
   if (unchecked.length > 0)
     notes.push(
       `Only the newest part of ${partitionsText(unchecked)} was checked. The start can truncate at earlier damage.`,

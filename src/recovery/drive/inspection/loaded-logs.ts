@@ -37,7 +37,7 @@ export interface LogLoadedAtStart {
   readonly isDamaged?: true
   /** As in `SeenLog`. Absent if the replica has other problems than damage to its segments. */
   readonly formerEnd?: number
-  /** The broker was killed, and the inspection's allowance did not cover the log. */
+  /** The broker was killed, and the inspection has not read all that Kafka's recovery reads. */
   readonly isPartlyChecked?: true
   /** Kafka finds nothing to load, and creates an empty log. */
   readonly isRecreated?: true
@@ -125,11 +125,15 @@ export function logsLoadedAtStart(
       isFolderMissing,
       ...(held !== null && log !== null && held.logEndOffset > log.logEndOffset ? { salvageable: held } : {}),
       ...(holes.length > 0 || (source !== undefined && isUnsound(source)) ? { isDamaged: true as const } : {}),
-      ...(first?.directory.cleanShutdown === null && (first.unreadBytes ?? 0) > 0 && { isPartlyChecked: true }),
+      ...(first !== undefined && isPartlyChecked(first) && { isPartlyChecked: true }),
       ...(isRecreated ? { isRecreated } : {}),
       problems: [...current.flatMap(damageOf), ...others],
     }
   })
+}
+
+function isPartlyChecked({ directory, unreadBytes = 0, isRecoveryChecked }: Folder): boolean {
+  return directory.cleanShutdown === null && unreadBytes > 0 && isRecoveryChecked !== true
 }
 
 /**

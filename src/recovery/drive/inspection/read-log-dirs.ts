@@ -13,11 +13,12 @@ import type { Layout } from '../../../hosts/layout.js'
 import { securedRangesOf } from '../../../incident/ledger/ledger.js'
 import { votersOf } from '../../../incident/nodes/node-state.js'
 import { isCompacted, isNoBrokerUp, partitionName } from '../../../kafka/cluster/snapshot.js'
+import type { OnCount } from '../../../lib/counting.js'
 import { withPartitionCount } from '../ports/meter.js'
 import type { StepPortsWithOptionalCluster } from '../ports/performing.js'
 
 /** The open log directories of a node that does not run. */
-interface OpenLogDirs extends Pick<InspectOptions, 'broker' | 'unchanged'> {
+interface OpenLogDirs extends Pick<InspectOptions, 'broker' | 'unchanged' | 'mayLead'> {
   readonly disks: Disks
   readonly dirs: readonly MountedLogDir[]
   /** The configured directories that cannot be listed, and are therefore left out of `dirs`. */
@@ -50,11 +51,11 @@ export async function readLogDirs(
     stop,
   }
   const cache = layout !== null && snapshot && isNoBrokerUp(snapshot) ? inspectedLogs : undefined
-  const inspection = await withPartitionCount(
-    onEvent,
-    'read disk',
-    (onCount) => cache?.inspect(dirs, { ...options, onCount }) ?? inspectDirs(dirs, { ...options, onCount }),
-  )
+  const inspection = await withPartitionCount(onEvent, 'read disk', (onCount, report) => {
+    const onBytes: OnCount = (done, total) => report({ phase: 'check segments', done, total, unit: 'byte' })
+    const counted = { ...options, onCount, onBytes }
+    return cache?.inspect(dirs, counted) ?? inspectDirs(dirs, counted)
+  })
   const expected =
     assessment === null
       ? startCheckContextWithoutCluster(inspection.broker, layout)

@@ -18,7 +18,8 @@ export interface StepProgress {
 type Count = DriveEvent & { readonly type: 'count' }
 
 /**
- * Runs a preparatory phase, and reports how many partitions it has processed, and then its end.
+ * Runs a preparatory phase, and reports how many partitions it has processed, and then its end. `work` can `report` a
+ * further phase of its own.
  *
  * No other event shows that end. A dry run reads disks outside any step, and a reading that fails never reaches its
  * total. Its other partitions may still be counted after the failure, so late counts are dropped.
@@ -26,13 +27,14 @@ type Count = DriveEvent & { readonly type: 'count' }
 export async function withPartitionCount<T>(
   onEvent: ((event: DriveEvent) => void) | undefined,
   phase: NonNullable<Count['phase']>,
-  work: (onCount: OnCount) => Promise<T>,
+  work: (onCount: OnCount, report: (count: Omit<Count, 'type'>) => void) => Promise<T>,
 ): Promise<T> {
   let isRunning = true
+  const report = (count: Omit<Count, 'type'>): void => {
+    if (isRunning) onEvent?.({ type: 'count', ...count })
+  }
   try {
-    return await work((done, total) => {
-      if (isRunning) onEvent?.({ type: 'count', phase, done, total, unit: 'partition' })
-    })
+    return await work((done, total) => report({ phase, done, total, unit: 'partition' }), report)
   } finally {
     isRunning = false
     onEvent?.({ type: 'counted' })

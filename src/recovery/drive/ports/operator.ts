@@ -295,7 +295,7 @@ export type DriveEvent =
   | {
       readonly type: 'count'
       /** A preparatory phase with its own total and rate. Absent while the step copies, replays or changes things. */
-      readonly phase?: 'read disk' | 'compare'
+      readonly phase?: 'read disk' | 'check segments' | 'compare'
       readonly done: number
       readonly total: number
       readonly unit: 'record' | 'partition' | 'byte' | 'file'
