@@ -1,4 +1,3 @@
-import { hasLeadershipStayedInIsr } from '../incident/detectors/led-to-read.js'
 import { wouldServeDeleted } from '../incident/ledger/deletions.js'
 import { type LedgerDifference, LedgerForecast } from '../incident/ledger/ledger-forecast.js'
 import { rangesLackedBy } from '../incident/ledger/log-ranges.js'
@@ -115,8 +114,7 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
     effects.sort(worstFirst)
     const totals = totalsOf([{ step, effects }])
     const isImplied = (code: StepRiskCode): boolean =>
-      (code === 'committedLoss' && effects.some((one) => one.risksCommitted)) ||
-      (code === 'unsavedDisk' && mayTruncateUnreadRecords(step, assessment))
+      code === 'committedLoss' && effects.some((one) => one.risksCommitted)
     const risks = STEP_RISK_CODES.filter((code) => step.accept.includes(code) || isImplied(code))
     const replays =
       step.kind === 'produce'
@@ -131,18 +129,6 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
   const recovers = new Set(effects.filter((effect) => effect.recovers && effect.isOfflineNow).map(partitionName)).size
   const topicsToReplay = topicsToReplayOf(assessment, ledgers.replays(), effects)
   return { assessment, steps, totals: { ...totalsOf(steps), recovers }, topicsToReplay }
-}
-
-/**
- * Whether a start can truncate acknowledged records that no one has read, as after someone's unclean election. Only the
- * controllers can rule that out. It is no code of the step, because unattended runs have never needed one for it.
- */
-function mayTruncateUnreadRecords({ action }: Step, { reading: { snapshot, planning } }: Assessment): boolean {
-  if (action.kind !== 'start') return false
-  return action.unread.some((partition) => {
-    const state = findPartition(snapshot.partitions, partition)
-    return state === undefined || !hasLeadershipStayedInIsr(state, planning.brokers, snapshot.controllers)
-  })
 }
 
 function topicsToReplayOf(

@@ -1,6 +1,7 @@
 import { counted, durationText } from '../lib/text/wording.js'
 import type { DryRun } from './dry-run.js'
 import { sizeOfSave } from './save-size.js'
+import { SAVE_BYTES_PER_SECOND } from './steps/precaution.js'
 import type { Step } from './steps/step.js'
 
 /** How long the steps take until the last partition that they bring online has a leader. It is rough. */
@@ -16,8 +17,6 @@ export interface OfflineTime {
 /** Rough times on two cores, for each partition of a step and of the reading before it. */
 const PARTITION_MS = { reading: 0.4, save: 1.5, saveFromDisk: 4, inspect: 2.5, elect: 2.5, copy: 50 }
 const STEP_MS = 500
-/** The default limit of a save from one broker. */
-const BYTES_PER_SECOND = 32_000_000
 /** A disk behind ssh. */
 const DISK_BYTES_PER_SECOND = 64_000_000
 /** Where the size of a log is not known. */
@@ -45,7 +44,7 @@ export function offlineTime(
     const { bytesByBroker, unsizedOffsets } = sizeOfSave(assessment, action.records)
     const [eachMs, rate] =
       action.disk === null
-        ? [PARTITION_MS.save, maxBytesPerSecond ?? BYTES_PER_SECOND]
+        ? [PARTITION_MS.save, maxBytesPerSecond ?? SAVE_BYTES_PER_SECOND]
         : [PARTITION_MS.saveFromDisk, DISK_BYTES_PER_SECOND]
     // Brokers are read side by side, so the one with the most to give decides.
     const bytes = Math.max(0, ...bytesByBroker.values()) + unsizedOffsets * RECORD_BYTES

@@ -1,5 +1,6 @@
 import type { Assessment } from '../assessment/assessment.js'
 import type { ForecastStep } from '../assessment/dry-run.js'
+import { unsavedText } from '../assessment/steps/start-text.js'
 import type { StepRiskCode } from '../assessment/steps/step.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { isInternal, lossEffects } from '../kafka/cluster/system-topics.js'
@@ -24,6 +25,10 @@ export const RISKS: Readonly<Record<StepRiskCode, { readonly word: string; reado
   unsavedDisk: {
     word: 'unsaved',
     text: 'Records that only an unread disk holds are lost, unless it is read before its broker starts.',
+  },
+  unreadLog: {
+    word: 'unchecked',
+    text: "The broker's disk was not read, so its start can truncate records that are not saved.",
   },
   repairDisk: { word: 'repair', text: 'You repair the disk yourself, after the stop and before the start.' },
   recreateEmpty: { word: 'reset', text: 'The partitions lose ALL records, and consumers must reset their offsets.' },
@@ -94,6 +99,12 @@ export function stepRiskText(
   )
     return PRESUMED_COMMITTED_LOSS
   const steps = forecasts.map(({ step }) => step)
+  if (code === 'unreadLog') {
+    const sizes = steps.flatMap(({ action }) =>
+      action.kind === 'start' && action.unsaved ? unsavedText(action.broker, action.unsaved) : [],
+    )
+    return [RISKS.unreadLog.text, ...sizes].join(' ')
+  }
   const isMeant = ({ topic }: TopicPartition) =>
     code !== 'internalTopic' || isInternal(topic, reading.planning.internalTopics)
   const risk = riskOf(

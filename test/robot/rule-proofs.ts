@@ -188,17 +188,5 @@ export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
     },
     fails: 'stops a leader before its follower has caught up',
   },
-  saveBeforeUnreadReplicaMayLead: {
-    returns: 'null',
-    // The killed last leader has lost more records than the first save takes as a precaution.
-    incident: {
-      partitions: [[1, 2]],
-      history: [
-        ...[write(1_100), stop(2), write(5), kill(1)],
-        ...[{ loseTail: { broker: 1, topic: 't', partition: 0, records: 1_050 } }, start(2)],
-      ],
-    },
-    fails: 'cut unsaved by start',
-  },
   saveDisplaced: { returns: 'null', incident: 290, fails: 'left unreadable, then cut by copy' },
 }

@@ -1,6 +1,8 @@
+import { hasLeadershipStayedInIsr } from '../../incident/detectors/led-to-read.js'
 import { lastStopOrStartOf } from '../../incident/nodes/restart-holds.js'
 import { brokerAskedToStart } from '../../incident/state/record.js'
 import { canDestroyRecords } from '../../incident/state/start-faults.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { isZookeeperBlackout, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
@@ -15,14 +17,11 @@ import { isFailedDirRemedied, knownStartFaults, manualFixBeforeStart } from './h
 import { mayStopLastLeaderAfterUncleanReturn } from './outlook.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
-import {
-  saveBeforeTruncation,
-  saveBeforeUnreadReplicaMayLead,
-  saveFromBrokers,
-  saveRangesFromDisk,
-} from './save-rules.js'
+import { unsavedSizeOf } from './precaution.js'
+import { saveBeforeTruncation, saveFromBrokers, saveRangesFromDisk } from './save-rules.js'
 import type { LogDirChangedSinceLastRun, ProposedStep, StepRiskCode, StopCause } from './step.js'
 import { outageOfStop, waitForFollowers } from './stop-outage.js'
+import type { ActionOf } from './words.js'
 import type { BrokerWithDisks, World } from './world.js'
 
 /** Stops a broker that leads, or may be elected, with an emptied or shorter log. Its own records are saved first. */
@@ -31,7 +30,7 @@ export function stopBrokerThatEndangersRecords(world: World): ProposedStep | nul
   if (first === undefined) return null
   const [broker, affected] = first
   const cause = affected.some(({ state }) => state.leader !== null) ? 'leads' : 'mayLead'
-  return saveFromBrokers(world, { broker, isUrgent: cause === 'mayLead' }) ?? stopStep(world, broker, cause, affected)
+  return saveFromBrokers(world, { broker, cause }) ?? stopStep(world, broker, cause, affected)
 }
 
 function stopStep(world: World, broker: number, cause: StopCause, affected: readonly Partition[]): ProposedStep {
@@ -91,10 +90,7 @@ export function startBroker(world: World): ProposedStep | readonly ProposedStep[
     }
     const fix = manualFixBeforeStart(world, host)
     if (fix === null) {
-      const proposed =
-        (mayLeadUnread(world, id) ? saveBeforeUnreadReplicaMayLead(world) : null) ??
-        stopAgain(world, id) ??
-        startOrRepairStep(world, host)
+      const proposed = stopAgain(world, id) ?? startOrRepairStep(world, host)
       return proposed.action.kind === 'start'
         ? withRequestedStartFirst(world, [proposed, ...independentStarts(world, id)])
         : proposed
@@ -126,7 +122,7 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
     if (!wasStarted(broker) || !mayStopLastLeaderAfterUncleanReturn(world, broker)) continue
     const { cost } = cheapestRecoveryOf(worldAfter(world, stopStep(world, broker, 'unflushed', affected))).best
     if (isCheaper(cost, cheapestRecoveryOf(world).best.cost, 'unflushed'))
-      return saveBeforeUnreadReplicaMayLead(world) ?? nextStepTowardsStop(world, broker, 'unflushed', affected)
+      return nextStepTowardsStop(world, broker, 'unflushed', affected)
   }
   return null
 }
@@ -179,13 +175,40 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
   return whole.length > 0 ? saveRangesFromDisk(world, holder, whole) : askForDiskOrGiveUp(world, holder, [...held])
 }
 
-/** Whether the broker may lead with a log that was not read whole, and may have lost its unflushed tail. */
-function mayLeadUnread(world: World, broker: number): boolean {
+/** The partitions that the broker may lead with a log that was not checked, and that Kafka's recovery may truncate. */
+function partitionsLedUnchecked(world: World, broker: number): Partition[] {
   const isUnread = (replica: Replica): boolean =>
     replica.broker === broker && (replica.log === null || replica.isPartlyChecked)
-  return cheapestRecoveryOf(world).partitions.some(
+  return cheapestRecoveryOf(world).partitions.filter(
     (partition) => partition.replicas.some(isUnread) && leadersAfter(partition, broker).includes(broker),
   )
+}
+
+/** What the precaution has left unsaved in those partitions. Null if nothing, or if an earlier step reads the disk. */
+function unsavedBeforeStart(world: World, broker: number): NonNullable<ActionOf<'start'>['unsaved']> | null {
+  if (world.hosts.get(broker)?.isAssumedRead) return null
+  const unsaved = { offsets: 0, bytes: 0, partitions: [] as PartitionState[] }
+  for (const partition of partitionsLedUnchecked(world, broker)) {
+    const log = replicaOnBroker(partition.replicas, risksOfPartition(partition).exposed[0] ?? null)?.log
+    const { offsets, bytes } = log == null ? { offsets: 0, bytes: 0 } : unsavedSizeOf(partition, log)
+    if (offsets === 0) continue
+    unsaved.offsets += offsets
+    unsaved.bytes += Math.round(bytes)
+    unsaved.partitions.push(partition.state)
+  }
+  return unsaved.offsets === 0 ? null : unsaved
+}
+
+/**
+ * Whether following with these unread logs can truncate acknowledged records, as after someone's unclean election. Only
+ * the controllers can rule that out.
+ */
+function mayTruncateOwnRecords({ reading }: World, unread: readonly PartitionState[]): boolean {
+  const { snapshot, planning } = reading
+  return unread.some((partition) => {
+    const state = findPartition(snapshot.partitions, partition)
+    return state === undefined || !hasLeadershipStayedInIsr(state, planning.brokers, snapshot.controllers)
+  })
 }
 
 function leadersAfter(partition: Partition, broker: number): readonly number[] {
@@ -227,6 +250,8 @@ export function startOrRepairStep(world: World, host: BrokerWithDisks): Proposed
         ? roles
         : [],
     )
+  const unread = following(unreadLogsOf(world, broker, logs))
+  const unsaved = unsavedBeforeStart(world, broker)
   return {
     action: {
       kind: 'start',
@@ -240,7 +265,8 @@ export function startOrRepairStep(world: World, host: BrokerWithDisks): Proposed
       electable: electable.length,
       ...(dependsOnStop && { recoversIfKilled: led.filter((one) => leaderIf('unclean', one) !== null).length }),
       emptied: emptied.map((partition) => partition.state),
-      unread: following(unreadLogsOf(world, broker, logs)),
+      unread,
+      ...(unsaved !== null && { unsaved }),
       givenUp: following(logs.filter(({ safety }) => safety.kind === 'givenUp')),
       truncates: led.reduce((sum, partition) => sum + truncatedOffsetsIn(path.costOf(partition)), 0),
       mayCutSaved: led.some((partition) => {
@@ -254,6 +280,7 @@ export function startOrRepairStep(world: World, host: BrokerWithDisks): Proposed
     partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
     reachedCap: path.reachedCap,
     accept: [
+      ...(unsaved !== null || mayTruncateOwnRecords(world, unread) ? (['unreadLog'] as const) : []),
       ...(failedDirs.some((dir) => !isFailedDirRemedied(world, host, dir)) ? (['repairDisk'] as const) : []),
       // The fix of a destructive fault was skipped or cannot be verified, so the start itself needs an acknowledgement.
       ...(faults.some(canDestroyRecords) ? (['destructiveStart'] as const) : []),
@@ -270,7 +297,7 @@ export function nextStepTowardsStop(
 ): ProposedStep {
   return (
     waitForFollowers(world, broker) ??
-    saveFromBrokers(world, { broker, isUrgent: false }) ??
+    saveFromBrokers(world, { broker, cause }) ??
     stopStep(world, broker, cause, affected)
   )
 }

@@ -28,7 +28,7 @@ import {
   type StartRisk,
   type UnsavedOffsets,
 } from './partition.js'
-import { newestOfUnknownBranch } from './precaution.js'
+import { nextOfUnknownBranch } from './precaution.js'
 import { PARTITIONS_BETWEEN_YIELDS, type World } from './world.js'
 
 /** The findings of a partition. Most are computed once for its whole class. The unsaved offsets are computed per partition. */
@@ -240,7 +240,8 @@ function unsavedOf(
     const log = leader.log ?? (leader.isSuspect ? emptyLog(leader.broker) : null)
     if (log === null || log === held) continue
     lost = lost.concat(rangesLackedBy(log, held))
-    if (replica.source !== null) maybeLost = maybeLost.concat(newestOfUnknownBranch(rangesOfUnknownBranch(log, held)))
+    if (replica.source !== null)
+      maybeLost = maybeLost.concat(nextOfUnknownBranch(rangesOfUnknownBranch(log, held), secured))
   }
   const diverged = withoutRanges(mergeRanges(lost), secured)
   const doubtful = maybeLost.length === 0 ? NONE : withoutRanges(mergeRanges(maybeLost), secured.concat(diverged))
@@ -371,7 +372,7 @@ function findingsWithLeader({ state, replicas, secured, saves }: Partition): Par
       replica,
       diverged: lostBy(replica),
       doubtful: withoutRanges(
-        newestOfUnknownBranch(replica.leftBehind ?? NONE).concat(ofReusedEpochs(replica)),
+        nextOfUnknownBranch(replica.leftBehind ?? NONE, secured).concat(ofReusedEpochs(replica)),
         secured,
       ),
     })),

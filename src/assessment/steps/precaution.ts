@@ -1,34 +1,49 @@
+import type { Reading } from '../../incident/state/reading.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { byEpoch } from '../../kafka/replication/loss.js'
-import { type LostRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
+import { byEpoch, rangesOf } from '../../kafka/replication/loss.js'
+import { type LostRange, offsetsIn, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Partition, Replica } from './partition.js'
 
-/**
- * Maximum bytes of the precautionary save, over all partitions. Saving this much takes seconds.
- *
- * A killed broker can lose records that it had not flushed, even committed ones, and still be elected. So the newest
- * records of the best live log are saved before an unread replica may lead. Example: broker 2 holds offsets 0-12, all
- * committed. The killed last leader, broker 1, returns with 0-9 and leads, and broker 2 truncates 10-12.
- */
-export const PRECAUTION_BYTES = 64 * 1024 * 1024
-/** Maximum offsets per partition in the precautionary save. The limit is lifted when the unread replica is about to start. */
-const PRECAUTION_OFFSETS = 1_000
+// A killed broker can lose records that it had not flushed, even committed ones, and still be elected. So the best live
+// log is saved as a precaution before an unread replica may lead. Example: broker 2 holds offsets 0-12, all committed.
+// The killed last leader, broker 1, returns with 0-9 and leads, and broker 2 truncates 10-12.
+//
+// One bad sector can make Kafka truncate a whole segment, so the precaution takes whole logs, the newest records first.
+// It is needless once the replica's disk is read. If no host is reached, it comes before the questions about the disks,
+// since a supervisor may start the broker at any moment. What does not fit is a risk of the start (`unreadLog`).
+
+/** How long one precaution may prolong the outage, at the default rate of a save. */
+const PRECAUTION_SECONDS = 60
+/** The default limit of a save from one broker. */
+export const SAVE_BYTES_PER_SECOND = 32_000_000
 /** The assumed size of a record in bytes, if the broker does not report the size of the log. */
 const ASSUMED_RECORD_BYTES = 10_000
+/** How many offsets of an unknown branch are saved before the others. */
+const NEWEST_OF_BRANCH = 1_000
 
-export const PRECAUTION_CAP = `This precaution is limited to ${PRECAUTION_BYTES / 2 ** 20} MiB, so older records stay unsaved.`
+/** Maximum bytes of a precaution. It leaves half of the room to the saves of records that are known to be truncated. */
+export function precautionBytesOf({ bytesForSaves = Number.POSITIVE_INFINITY }: Reading): number {
+  return Math.min(PRECAUTION_SECONDS * SAVE_BYTES_PER_SECOND, bytesForSaves / 2)
+}
+
+/** Says which limit leaves older records out of a precaution. */
+export function precautionLimitText(reading: Reading): string {
+  return precautionBytesOf(reading) < PRECAUTION_SECONDS * SAVE_BYTES_PER_SECOND
+    ? 'Only the newest of them fit into the folder for saves. Choose a larger one with recover --salvage DIR.'
+    : `This takes as many of them as can be saved in about ${PRECAUTION_SECONDS} s.`
+}
 
 function bytesOf({ sizeBytes, logStartOffset, logEndOffset }: ReplicaLog): number {
   return sizeBytes || (logEndOffset - logStartOffset) * ASSUMED_RECORD_BYTES
 }
 
 /**
- * The bytes that the precaution saves of each of these logs at most. It is infinite if all fit. Small logs leave the rest
- * of their share to the others. Example: beside 10,000 logs of 1 kB, one large log gets 54 MiB instead of 6 kB.
+ * The bytes that a precaution saves of each of these logs at most. It is infinite if all fit. Small logs leave the rest
+ * of their share to the others. Example: of 100 MB, one large log beside 10,000 logs of 1 kB gets 90 MB instead of 10 kB.
  */
-export function precautionShareOf(replicas: readonly (Replica | null)[]): number {
+export function precautionShareOf(replicas: readonly (Replica | null)[], maxBytes: number): number {
   const sizes = new Float64Array(replicas.map((replica) => (replica?.log == null ? 0 : bytesOf(replica.log)))).sort()
-  let left = PRECAUTION_BYTES
+  let left = maxBytes
   for (const [index, size] of sizes.entries()) {
     const share = left / (sizes.length - index)
     if (size > share) return share
@@ -42,16 +57,10 @@ export function exceedsShare({ log }: Replica, share: number): boolean {
 }
 
 /**
- * The unsaved records among the newest `share` bytes of a log, limited to `PRECAUTION_OFFSETS` unless the save is deep.
- * The share grows as other partitions recover. To avoid a new save each time, the result is empty if the newest record
- * is saved. A deep save is needless once the whole log is saved, or a quarter of the share if the log does not fit.
+ * The unsaved records among the newest `share` bytes of a log. The share changes as other partitions recover and the
+ * disk fills. To avoid a new save each time, the result is empty for a log that does not fit, once half of its share is saved.
  */
-export function newestRecords(
-  { secured }: Partition,
-  replica: Replica,
-  share: number,
-  isDeep: boolean,
-): readonly LostRange[] {
+export function newestRecords({ secured }: Partition, replica: Replica, share: number): readonly LostRange[] {
   const { log } = replica
   if (log === null) return []
   const { logStartOffset, logEndOffset } = log
@@ -59,12 +68,23 @@ export function newestRecords(
     withoutRanges(byEpoch(log, logEndOffset - Math.max(1, Math.floor(offsets)), logEndOffset), secured)
   const isCapped = exceedsShare(replica, share)
   const offsets = (logEndOffset - logStartOffset) * (isCapped ? share / bytesOf(log) : 1)
-  if (!isDeep) return unsavedOfLast(1).length === 0 ? [] : unsavedOfLast(Math.min(PRECAUTION_OFFSETS, offsets))
-  return isCapped && unsavedOfLast(offsets / 4).length === 0 ? [] : unsavedOfLast(offsets)
+  return isCapped && unsavedOfLast(offsets / 2).length === 0 ? [] : unsavedOfLast(offsets)
 }
 
-/** The newest of the records that a leader has either deleted or never had. A branch diverges at the end of a log. */
-export function newestOfUnknownBranch(ranges: readonly LostRange[]): readonly LostRange[] {
+/** How much of a replica's log is neither saved nor given up. The bytes are an estimate. */
+export function unsavedSizeOf({ secured }: Partition, log: ReplicaLog): { offsets: number; bytes: number } {
+  const offsets = offsetsIn(withoutRanges(rangesOf(log), secured))
+  return { offsets, bytes: offsets === 0 ? 0 : (offsets * bytesOf(log)) / (log.logEndOffset - log.logStartOffset) }
+}
+
+/**
+ * Of the records that a leader has either deleted or never had, those to save next. A branch diverges at the end of a
+ * log, so the newest come first. The older ones can be the whole log of a broker that was down for weeks. They get a
+ * save of their own, which the operator can skip without giving up anything else.
+ */
+export function nextOfUnknownBranch(ranges: readonly LostRange[], secured: readonly LostRange[]): readonly LostRange[] {
   const last = ranges.at(-1)
-  return last === undefined ? ranges : within(ranges, last.to + 1 - PRECAUTION_OFFSETS, last.to + 1)
+  if (last === undefined) return ranges
+  const newest = within(ranges, last.to + 1 - NEWEST_OF_BRANCH, last.to + 1)
+  return withoutRanges(newest, secured).length > 0 ? newest : ranges
 }

@@ -22,7 +22,7 @@ export function holdRestartingNodes(world: World): ProposedStep[] {
 export function holdOf(world: World, broker: number, awaitsQuorum = false): ProposedStep {
   const { restarts, hang } = nodeStateOf(world, broker)
   const isListed = hang !== null && isCountedOn(world.hosts.get(broker)?.state)
-  const save = isListed ? saveFromBrokers(world, { broker, isUrgent: true }) : null
+  const save = isListed ? saveFromBrokers(world, { broker, cause: 'restarts' }) : null
   if (save !== null) return save
   const endangered = { brokers: [], offsets: 0, isEmpty: false }
   const outage = isListed ? outageOfStop(world, broker, true) : { offline: [], unwritable: [], minIsrUnknown: [] }

@@ -14,15 +14,18 @@ import {
   replicaOnBroker,
   type UnsavedOffsets,
 } from './partition.js'
-import { exceedsShare, newestRecords, PRECAUTION_BYTES, PRECAUTION_CAP, precautionShareOf } from './precaution.js'
-import { brokerExaminedBy, type ProposedStep, type RecordsToSave, stepKey } from './step.js'
+import { exceedsShare, newestRecords, precautionBytesOf, precautionLimitText, precautionShareOf } from './precaution.js'
+import { brokerExaminedBy, type ProposedStep, type RecordsToSave, type StopCause, stepKey } from './step.js'
 import type { World } from './world.js'
+
+/** Maximum bytes of a precaution, or of one emptied log, before the stop of a broker that endangers records. */
+const URGENT_SAVE_BYTES = 64 * 1024 * 1024
 
 interface Wanted {
   readonly partition: Partition
   readonly replicas: RecordsToSave['replicas']
   readonly diverged: readonly LostRange[]
-  /** Whether `PRECAUTION_BYTES` leaves older records of the log unsaved. */
+  /** Whether the precaution leaves older records of the log unsaved. */
   readonly isCapped?: boolean
 }
 
@@ -30,10 +33,9 @@ interface Wanted {
  * How much a save covers. Each level includes the ones before it.
  * - urgent: what another log is known to lack, and the at-risk tail of an emptied log or of the last leader.
  * - doubtful: also the records above the high watermark of any other replica, which an unread leader may lack.
- * - newest: also the precautionary save of the newest records (see `PRECAUTION_BYTES`).
- * - deep: the precautionary save without its limit of offsets.
+ * - precaution: also the best live log, which an unread leader may lack (see precaution.ts).
  */
-type SaveExtent = 'urgent' | 'doubtful' | 'newest' | 'deep'
+type SaveExtent = 'urgent' | 'doubtful' | 'precaution'
 
 /**
  * Returns the records of a partition that must be saved before a step. `UNSAVED_FINDINGS` is called for every partition
@@ -48,7 +50,7 @@ const UNSAVED_FINDINGS: DueRecords = (partition) => risksOfPartition(partition).
  * only 'urgent', because reading the unknown logs on that host may make the precautionary save needless.
  *
  * A broker that someone else has launched is not looked at, and may lead with an unread log within seconds. So the
- * newest records are saved at once, and then as many as before a step's own start. A hung one may go on at any moment.
+ * precaution is saved at once. A hung one may go on at any moment.
  */
 export function saveAtRiskRecordsFirst(world: World): ProposedStep | null {
   const looks = inspectDisksOnHosts(world).filter(({ action }) => !world.settled.has(stepKey(action)))
@@ -56,8 +58,7 @@ export function saveAtRiskRecordsFirst(world: World): ProposedStep | null {
     .flatMap((look) => brokerExaminedBy(look) ?? [])
     .map((broker) => nodeStateOf(world, broker))
     .some(({ phase, isStartedByStep }) => ['starting', 'looping', 'hung'].includes(phase) && !isStartedByStep)
-  const first = saveFromBrokers(world, null, UNSAVED_FINDINGS, looks.length > 0 && !mayLeadUnread ? 'urgent' : 'newest')
-  return first ?? (mayLeadUnread ? saveBeforeUnreadReplicaMayLead(world) : null)
+  return saveFromBrokers(world, null, UNSAVED_FINDINGS, looks.length > 0 && !mayLeadUnread ? 'urgent' : 'precaution')
 }
 
 /** Saves the records that a start or an election would truncate. Returns null once all that can be read are saved. */
@@ -66,51 +67,50 @@ export function saveBeforeTruncation(world: World, due: DueRecords): ProposedSte
 }
 
 /**
- * Saves the newest records before a start that may make an unread replica the leader. `PRECAUTION_BYTES` still limits
- * this save, but `PRECAUTION_OFFSETS` does not.
- */
-export function saveBeforeUnreadReplicaMayLead(world: World): ProposedStep | null {
-  return saveFromBrokers(world, null, () => NONE, 'deep')
-}
-
-/**
  * The step that saves at-risk records from running brokers, or null if there are none. `toStop` limits it to a broker
- * that is about to be stopped. If that stop is urgent, because Kafka may elect the broker, so is the default `extent`.
+ * that is about to be stopped. If Kafka may elect it at any moment, or it hangs, the default `extent` is 'urgent'. If it
+ * leads with an emptied log, its precaution takes only seconds, since the return of another replica would wipe that one.
  */
 export function saveFromBrokers(
   world: World,
-  toStop: { readonly broker: number; readonly isUrgent: boolean } | null = null,
+  toStop: { readonly broker: number; readonly cause: StopCause } | null = null,
   due = UNSAVED_FINDINGS,
-  extent: SaveExtent = toStop?.isUrgent === true ? 'urgent' : 'newest',
+  extent: SaveExtent = toStop?.cause === 'mayLead' || toStop?.cause === 'restarts' ? 'urgent' : 'precaution',
 ): ProposedStep | null {
   const isFailing = (broker: number): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
+  const maxBytes = Math.min(precautionBytesOf(world.reading), toStop?.cause === 'leads' ? URGENT_SAVE_BYTES : Infinity)
   const wantedOf = (failing: boolean): Wanted[] => {
     const isSource = ({ source, broker }: Replica): boolean =>
       source === 'broker' && (toStop === null || broker === toStop.broker) && isFailing(broker) === failing
-    const wanted = wantedFrom(world, isSource, extent, due)
-    return toStop === null ? wanted : [...wanted, ...unreachableAfterStop(world, isSource, extent, wanted)]
+    const wanted = wantedFrom(world, isSource, extent, due, maxBytes)
+    if (toStop === null) return wanted
+    // What a stop leaves unsaved stays on the broker's disk, so its limit is no risk to name.
+    const beforeStop = wanted.map((one) => ({ ...one, isCapped: false }))
+    return [...beforeStop, ...unreachableAfterStop(world, isSource, extent, wanted, maxBytes)]
   }
   // An I/O error during a read takes a whole directory offline, so a broker with a failed directory is read last.
   const healthy = wantedOf(false)
-  if (healthy.length > 0) return saveStep(healthy, null, [])
+  if (healthy.length > 0) return saveStep(world, healthy, null, [])
   const failing = [...world.hosts.keys()].some(isFailing) ? wantedOf(true) : []
   if (failing.length === 0) return null
   const brokers = [...new Set(failing.flatMap(({ replicas }) => replicas.map(({ broker }) => broker)))]
   brokers.sort((a, b) => a - b)
-  return { ...saveStep(failing, null, brokers), accept: ['readFailingBroker'] }
+  return { ...saveStep(world, failing, null, brokers), accept: ['readFailingBroker'] }
 }
 
 /**
  * The records to save before a broker stops, because they cannot be read while it is down, and a replica that is
- * unavailable now could be elected meanwhile. Normally only the newest records are saved. If the broker leads alone
- * with a log that looks emptied and is not known to exceed `PRECAUTION_BYTES`, that log is saved whole, even before an
- * urgent stop. A leader's log, which producers keep extending, is left out after `MAX_SAVES_OF_EMPTIED_LEADER` saves.
+ * unavailable now could be elected meanwhile. Normally they are saved as a precaution is. If the broker leads alone
+ * with a log that looks emptied and is not known to exceed `URGENT_SAVE_BYTES`, that log is saved whole, even before
+ * an urgent stop. A leader's log, which producers keep extending, is left out after `MAX_SAVES_OF_EMPTIED_LEADER` saves.
+ * What stays unsaved is not lost by this: if a rival is elected, the broker's disk is asked for before it starts again.
  */
 function unreachableAfterStop(
   { partitions, origins }: World,
   isSource: (replica: Replica) => boolean,
   extent: SaveExtent,
   wanted: readonly Wanted[],
+  maxBytes: number,
 ): Wanted[] {
   const covered = new Set(wanted.map(({ partition }) => partition))
   const contested = partitions.flatMap((partition) => {
@@ -124,15 +124,17 @@ function unreachableAfterStop(
     const isDue = own !== undefined && isAlone && hasRival && maySave && !covered.has(partition)
     return isDue ? [{ partition, own }] : []
   })
-  const share = precautionShareOf(contested.map(({ own }) => own))
+  const share = precautionShareOf(
+    contested.map(({ own }) => own),
+    maxBytes,
+  )
   return contested.flatMap(({ partition, own }) => {
     const { broker, log } = own
     const isWhole =
-      log !== null && origins.mayLeadAloneEmptied(partition.state, log) && (log.sizeBytes ?? 0) <= PRECAUTION_BYTES
-    const newest = extent === 'newest' ? newestRecords(partition, own, share, false) : []
+      log !== null && origins.mayLeadAloneEmptied(partition.state, log) && (log.sizeBytes ?? 0) <= URGENT_SAVE_BYTES
+    const newest = extent === 'precaution' ? newestRecords(partition, own, share) : []
     const ranges = isWhole ? withoutRanges(rangesOf(log), partition.secured) : newest
-    const isCapped = !isWhole && exceedsShare(own, share)
-    return ranges.length === 0 ? [] : [{ partition, replicas: [{ broker, ranges }], diverged: [], isCapped }]
+    return ranges.length === 0 ? [] : [{ partition, replicas: [{ broker, ranges }], diverged: [] }]
   })
 }
 
@@ -147,21 +149,21 @@ export function saveFromDisk(world: World, due = UNSAVED_FINDINGS): ProposedStep
       'doubtful',
       due,
     )
-    if (wanted.length > 0) return saveStep(wanted, { broker: id, mounts: disks.mounts }, [])
+    if (wanted.length > 0) return saveStep(world, wanted, { broker: id, mounts: disks.mounts }, [])
   }
   return null
 }
 
 /** The step that saves exactly the given offsets from a broker's mounted disk. */
 export function saveRangesFromDisk(
-  { hosts }: World,
+  world: World,
   broker: number,
   parts: readonly { readonly partition: Partition; readonly ranges: readonly LostRange[] }[],
 ): ProposedStep {
   const wanted = parts.map(
     ({ partition, ranges }): Wanted => ({ partition, replicas: [{ broker, ranges }], diverged: ranges }),
   )
-  return saveStep(wanted, { broker, mounts: hosts.get(broker)?.disks.mounts ?? [] }, [])
+  return saveStep(world, wanted, { broker, mounts: world.hosts.get(broker)?.disks.mounts ?? [] }, [])
 }
 
 function wantedFrom(
@@ -169,18 +171,19 @@ function wantedFrom(
   isSource: (replica: Replica) => boolean,
   extent: SaveExtent,
   due: DueRecords,
+  maxBytes = 0,
 ): Wanted[] {
-  const hasPrecaution = extent === 'newest' || extent === 'deep'
+  const hasPrecaution = extent === 'precaution'
   const { toSave, offline } = partitionsByRisk(world)
   const exposedIn = (one: Partition): Replica | null =>
     replicaOnBroker(one.replicas, risksOfPartition(one).exposed[0] ?? null)
-  const share = hasPrecaution ? precautionShareOf(toSave.map(exposedIn)) : 0
+  const share = hasPrecaution ? precautionShareOf(toSave.map(exposedIn), maxBytes) : 0
   const wanted: Wanted[] = []
   for (const partition of due === UNSAVED_FINDINGS ? toSave : offline) {
     const unsaved = due(partition)
     const exposed = hasPrecaution ? firstSource(partition, risksOfPartition(partition).exposed, isSource) : undefined
     if (unsaved.length === 0 && exposed === undefined) continue
-    const newest = exposed === undefined ? [] : newestRecords(partition, exposed, share, extent === 'deep')
+    const newest = exposed === undefined ? [] : newestRecords(partition, exposed, share)
     const entries = unsaved.filter(({ replica }) => isSource(replica))
     if (entries.length + newest.length === 0) continue
     const replicas: RecordsToSave['replicas'][number][] = []
@@ -213,6 +216,7 @@ function firstSource(
 }
 
 function saveStep(
+  { reading }: World,
   wanted: readonly Wanted[],
   disk: { readonly broker: number; readonly mounts: readonly string[] } | null,
   failingBrokers: readonly number[],
@@ -223,7 +227,7 @@ function saveStep(
     replicas,
   }))
   const offsets = wanted.reduce((sum, { diverged }) => sum + distinctOffsets(diverged), 0)
-  const reachedCap = wanted.some(({ isCapped }) => isCapped) ? PRECAUTION_CAP : undefined
+  const reachedCap = wanted.some(({ isCapped }) => isCapped) ? precautionLimitText(reading) : undefined
   return { action: { kind: 'save', disk, records, offsets, failingBrokers }, partitions: records, reachedCap }
 }
 

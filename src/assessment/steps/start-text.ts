@@ -1,5 +1,6 @@
 import { faultText } from '../../incident/state/start-faults.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { bytesText } from '../../lib/text/bytes.js'
 import { brokerList, counted } from '../../lib/text/wording.js'
 import type { Blocker } from './check-start.js'
 import { type LogDirChangedSinceLastRun, type Step, startsOnEmptiedDisk } from './step.js'
@@ -7,6 +8,7 @@ import { type ActionOf, partitionsText, type Words } from './words.js'
 
 export function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
   const { broker, changed, isFenced, recovers, electable, emptied, unread, givenUp, truncates, mayCutSaved } = action
+  const { unsaved } = action
   const change = ({ path, disks }: LogDirChangedSinceLastRun): string => {
     if (path === null) return 'with its empty disks'
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
@@ -39,7 +41,12 @@ export function startWords(action: ActionOf<'start'>, state: Step['state']): Wor
       ...gains,
       ...(action.recoversIfKilled === undefined ? [] : [ifKilledText(action)]),
       ...(truncates === 0 ? [] : ['The leaders after this start lack records that other replicas have.']),
-      ...(mayCutSaved ? ['Other replicas may be truncated. Only their saved records are then kept.'] : []),
+      ...(unsaved === undefined
+        ? []
+        : [`${unsavedText(broker, unsaved)} To check its disk first, use --host-prefix or declare --log-dir.`]),
+      ...(mayCutSaved && unsaved === undefined
+        ? ['Other replicas may be truncated. Only their saved records are then kept.']
+        : []),
       ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? returnsAlone : follows]),
       ...(givenUp.length === 0
         ? []
@@ -47,6 +54,14 @@ export function startWords(action: ActionOf<'start'>, state: Step['state']): Wor
       ...(unread.length === 0 ? [] : [notComparedText([broker], unread)]),
     ].join(' '),
   }
+}
+
+/** The size of the risk that a broker leads with a log that Kafka's recovery has truncated. */
+export function unsavedText(
+  broker: number,
+  { offsets, bytes, partitions }: NonNullable<ActionOf<'start'>['unsaved']>,
+): string {
+  return `Up to ${counted(offsets, 'record')} (about ${bytesText(bytes)}) of ${partitionsText(partitions)} ${offsets === 1 ? 'is' : 'are'} not saved, and lost if the log of broker ${broker} is damaged.`
 }
 
 /** Says that a start follows leaders with logs that no one has read, and how to read them first. */

@@ -19,6 +19,7 @@ export const STEP_RISK_CODES = [
   ...ACKNOWLEDGED_CODES,
   'readFailingBroker',
   'unsavedDisk',
+  'unreadLog',
   'repairDisk',
   'recreateEmpty',
   'fewerReplicas',
@@ -200,6 +201,15 @@ export type Action =
       readonly truncates: number
       /** Whether a replica with an unread log may become leader of a partition that has saved or given-up records. */
       readonly mayCutSaved: boolean
+      /**
+       * The records on running replicas that are not saved, in partitions that this broker may lead with an unchecked
+       * log. Absent if there are none.
+       */
+      readonly unsaved?: {
+        readonly offsets: number
+        readonly bytes: number
+        readonly partitions: readonly TopicPartition[]
+      }
       /** The known faults that keep the broker from starting or serving, and that no earlier step remedies. Absent if none. */
       readonly faults?: readonly StartFault[]
       /** The other nodes that have to be started first, as controllers only, so that this broker finds a quorum. */

@@ -24,6 +24,7 @@ import {
 } from '../../recovery/read/read-assessment.js'
 import { ServiceReader } from '../../recovery/service/service-reader.js'
 import { SupervisionReader } from '../../recovery/supervision/supervision-reader.js'
+import { roomForSave } from '../../salvage/folder/room.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { type Connected, type RememberedBrokers, resolveTarget, type Target } from './connected.js'
@@ -81,6 +82,11 @@ export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & Di
     ...ports,
     ...(holdMs === null ? {} : { holdMs }),
     choices: (clusterId) => savedChoices(inStateFolder('drafts'), clusterId),
+    bytesForSaves: ({ options }) =>
+      roomForSave(options?.salvageFolder ?? inStateFolder('salvages')).then(
+        ({ usableBytes }) => usableBytes,
+        () => null,
+      ),
     canInspect: (broker) => inspectCommandOf(target, broker) !== null,
   }
 }

@@ -61,6 +61,8 @@ export interface Reading {
   readonly supervisedAt?: ReadonlyMap<number, Date>
   /** The voters in a running broker's configuration. They are read only where no quorum reports them. */
   readonly configuredVoters?: readonly number[]
+  /** How many bytes fit into the folder for saves. Absent if no partition is offline, or the folder cannot be used. */
+  readonly bytesForSaves?: number
   /** How long a protective stop must be seen to hold. Absent: the default. ms */
   readonly holdMs?: number
 }

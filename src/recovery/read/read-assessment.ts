@@ -78,6 +78,8 @@ export interface RecordPorts extends IncidentStores {
   /** What interrupted elections have left on a cluster. Never rejects. */
   leftByElections(clusterId: string): Promise<Pick<Reading, 'ordersLeft' | 'hasUnfinishedJournal'>>
   hasSalvage(folder: string): Promise<boolean>
+  /** How many bytes fit into the incident's folder for saves. Null if it cannot be used. Never rejects. */
+  readonly bytesForSaves?: (progress: Progress) => Promise<number | null>
   /** What the operator has chosen by hand. Never rejects. Absent: nothing. */
   readonly choices?: (clusterId: string) => Promise<OperatorChoices>
   /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
@@ -238,7 +240,15 @@ async function readMoves(
 type AssessPorts = IncidentStores &
   Pick<
     RecordPorts,
-    'servers' | 'canInspect' | 'holdMs' | 'choices' | 'hosts' | 'findHosts' | 'strayFolders' | 'supervision'
+    | 'servers'
+    | 'canInspect'
+    | 'holdMs'
+    | 'bytesForSaves'
+    | 'choices'
+    | 'hosts'
+    | 'findHosts'
+    | 'strayFolders'
+    | 'supervision'
   >
 
 /** Notes a view in the record and advises from both. A healthy cluster leaves no trace, unless an incident is open or an unclean election shows one. */
@@ -291,11 +301,14 @@ function observedEvent(reading: Reading, { servers }: AssessPorts) {
 async function assessUnrecorded(read: Reading, before: Incident, ports: AssessPorts): Promise<Assessment> {
   const incident = await runInSlices(observing(before, observedEvent(read, ports)), sharedSlices)
   const alarms = read.isLive ? withRememberedAlarms(read.alarms, incident.remembered) : read.alarms
+  const isAnyOffline = read.snapshot.partitions.some(({ leader }) => leader === null)
+  const bytesForSaves = isAnyOffline ? await ports.bytesForSaves?.(incident.progress) : null
   const held: Reading = {
     ...read,
     alarms,
     ...(ports.hosts?.key != null && { hostsVia: ports.hosts.key }),
     ...(ports.hosts?.supervisor.risk && { supervisorRisk: ports.hosts.supervisor.risk }),
+    ...(bytesForSaves != null && { bytesForSaves }),
     ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }),
   }
   const reading = withInspectableBrokers(withDiskLogs(held, incident), incident.progress, ports.canInspect)

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { Assessment } from '../../../src/assessment/assessment.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { progressLines } from '../../../src/incident/files/record-file.js'
+import { record } from '../../../src/incident/incident-stores.js'
 import { totalsOf } from '../../../src/incident/outcome/totals.js'
 import { NO_PROGRESS } from '../../../src/incident/state/record.js'
 import { importInspectionIntoIncident } from '../../../src/recovery/drive/inspection/join-inspection.js'
@@ -14,7 +15,7 @@ import { inspectionOf } from '../../robot/model-inspection.js'
 import { World } from '../../robot/world.js'
 
 /** Broker 3 led last and was killed. Broker 1 has 100 records of zz-0, and one of each of the `others`. */
-function outage({ others = 0, recordBytes = 1_000, endOnKilled = 100 }) {
+function outage({ others = 0, recordBytes = 1_000, endOnKilled = 100, room = 1e12 }) {
   const logTo = (end: number) => ({ ...log(0, end, [[0, 0]]), highWatermark: end, sizeBytes: end * recordBytes })
   const partition = (index: number, live: number, killed: number) =>
     offline(index, [3, 1], 3, { 1: logTo(live), 3: logTo(killed) }, { elr: [3], lastKnownElr: [3] })
@@ -33,6 +34,7 @@ function outage({ others = 0, recordBytes = 1_000, endOnKilled = 100 }) {
     servers: [],
     leftByElections: async () => ({ ordersLeft: [], hasUnfinishedJournal: false }),
     hasSalvage: async () => false,
+    bytesForSaves: async () => room,
   }
   return { world, ports, read: () => readAssessment(ports.cluster, ports, { durationMs: 60_000 }) }
 }
@@ -48,27 +50,53 @@ test('a torn log behind 10,000 small ones is saved whole, and its truncation is 
   const { world, read } = outage({ others: 10_000, endOnKilled: 60 })
   const before = await read()
   expect(savedOfLastTopic(before)).toEqual(['0-99'])
-  expect(before.steps[0]?.reason).not.toContain('limited')
+  expect(before.steps[0]?.reason).not.toContain('as many of them')
   expect([...progressLines('c', before.incident.progress)].join('').length).toBeLessThan(1_000_000)
   await world.play({ brokerUp: 3 })
   expect(totalsOf((await read()).incident.progress, new Set()).cut).toBe(40)
 })
 
-test('a save that leaves older records out says so', async () => {
-  const assessment = await outage({ recordBytes: 2 ** 20 }).read()
-  expect(savedOfLastTopic(assessment)).toEqual(['36-99'])
-  expect(assessment.steps[0]?.reason).toContain('limited to 64 MiB')
+async function declaredIntact(change: Parameters<typeof outage>[0]): Promise<Assessment> {
+  const { ports, read } = outage(change)
+  const { clusterId, readAt: at } = (await read()).reading.snapshot
+  const fact = { broker: 3, disks: 'intact', logDir: null, mounts: [], by: 'operator', phase: 'down', lastLed: null }
+  await record(ports, clusterId, {
+    type: 'declared',
+    declarations: [{ ...fact, at }],
+    isOldDiskBack: false,
+    at,
+  } as never)
+  return read()
+}
+
+const startIn = ({ steps }: Assessment) => steps.find(({ kind }) => kind === 'start')!
+
+test('a log of a gigabyte is saved whole, and its start has no risk', async () => {
+  const assessment = await declaredIntact({ recordBytes: 10_000_000 })
+  expect(savedOfLastTopic(assessment)).toEqual(['0-99'])
+  expect(startIn(assessment).accept).toEqual([])
 })
 
 test.each([
-  [0, []],
-  [50_000, ['0-99']],
-])('the disk of a killed broker with %i unchecked bytes leaves %j to save', async (unreadBytes, saved) => {
+  ['time', { recordBytes: 30_000_000 }, '36-99', 'in about 60 s', 'Up to 36 records (about 1.0 GiB)'],
+  ['room', { room: 80_000 }, '60-99', 'recover --salvage DIR', 'Up to 60 records (about 58 KiB)'],
+])('what does not fit into the %s is a risk of the start, with its size', async (_, change, saved, limit, risk) => {
+  const assessment = await declaredIntact(change)
+  expect(savedOfLastTopic(assessment)).toEqual([saved])
+  expect(assessment.steps[0]?.reason).toContain(limit)
+  expect(startIn(assessment)).toMatchObject({ accept: ['unreadLog'], reason: expect.stringContaining(risk) })
+})
+
+test.each([
+  [{ unreadBytes: 0 }, []],
+  [{ unreadBytes: 50_000, isRecoveryChecked: true }, []],
+  [{ unreadBytes: 50_000 }, ['0-99']],
+])('the disk of a killed broker with %j leaves %j to save', async (checked, saved) => {
   const { world, ports, read } = outage({})
   const before = await read()
   world.clock.advance(1_000)
   const inspection = inspectionOf(world, 3, world.disksOf(3))
-  for (const { logs } of inspection.directories) for (const one of logs) one.unreadBytes = unreadBytes
+  for (const { logs } of inspection.directories) for (const one of logs) Object.assign(one, checked)
   await importInspectionIntoIncident(before, inspection, ports)
   expect(savedOfLastTopic(await read())).toEqual(saved)
 })

@@ -149,7 +149,7 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
   ],
   'a leader whose log begins late is asked about': [
     EMPTIED_LEADS,
-    'declare-1 declare-2 declare-3 start-2 start-3',
+    'declare-1 declare-2 declare-3 start-2(unreadLog) start-3(unreadLog)',
     /^Declare whether broker 1 still has/,
     undefined,
   ],
@@ -161,7 +161,7 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
   ],
   'an empty log that may be unwritten is asked about before any start': [
     { ...ONE_DIRECTORY_REPLACED, declared: { 2: 'intact' } },
-    'declare-1 start-2',
+    'declare-1 start-2(unreadLog)',
     /^Declare whether broker 1 still has/,
     undefined,
   ],

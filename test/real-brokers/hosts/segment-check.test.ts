@@ -95,7 +95,8 @@ describe.each(SHELLS)('the check of segments on a host with %s', (_, prefix) => 
     const reported: number[] = []
     const walk = await new SegmentWalker(files, (some) => reported.push(some)).walk(nameOf(path, files), bytes.length)
     expect(walk).toMatchObject({ endOffset: BASE + 3 * 299, rest: 'records' })
-    expect(read.bytes).toBeLessThan(3_000_000)
+    // This machine looks behind the damage, to find whether records follow.
+    expect(read.bytes).toBeLessThan(bytes.length - 28_000_000)
     expect(reported.reduce((sum, some) => sum + some)).toBeGreaterThan(25_000_000)
     expect(readdirSync('/dev/shm').filter((name) => /^kafka-recovery\.\w{6}$/.test(name))).toEqual([])
   })
