@@ -151,5 +151,18 @@ export function manualFixBeforeStart(world: World, host: BrokerWithDisks): Propo
           !isRemediable(fault) || (isDeclined(fault) && (canDestroyRecords(fault) || faultHidesRecords(fault))),
       )
   const action = { kind: 'fix', broker: host.id, faults, lacksHostAccess } as const
-  return faults.length === 0 || world.settled.has(stepKey(action)) ? null : { action, partitions: [] }
+  if (faults.length === 0 || world.settled.has(stepKey(action))) return null
+  return mayBeSecuredSinceLook(world, host, faults) ? inspectionStep(host.id, null) : { action, partitions: [] }
+}
+
+/**
+ * Whether a damaged segment may have ceased to be a fault. It is one only while the start would destroy records that
+ * are neither saved nor on the leader, so after a save or an election a new look decides, and not the operator.
+ */
+function mayBeSecuredSinceLook(world: World, { id }: BrokerWithDisks, faults: readonly StartFault[]): boolean {
+  const look = lastLook(world, id, null)
+  if (look === undefined || world.isForecast || !faults.some(({ code }) => code === 'damagedSegment')) return false
+  return world.incident.progress.timeline.some(
+    ({ at, step }) => at > look.at && step?.result === 'done' && (step.kind === 'save' || step.kind === 'elect'),
+  )
 }

@@ -105,6 +105,6 @@ test.each([
   const { steps } = assess(reading, { ...known, progress: { ...known.progress, nodes: asked } })
   expect(steps.filter(({ kind }) => kind === 'start')).toMatchObject([
     { broker: voters.stopped, accept: [] },
-    { broker: voters.controller, accept: [] },
+    { broker: voters.controller, accept: ['unreadLog'] },
   ])
 })

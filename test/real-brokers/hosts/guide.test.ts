@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
+import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { unwrapped } from '../../cli/played.js'
@@ -62,6 +62,28 @@ describe('with ssh to the hosts, no question about a disk is asked', () => {
     await robot.succeed('recover', '--yes', '--accept', RISKS)
     expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0, moved: 0 })
     expect(await kindsDone(robot)).not.toContain('declare')
+  })
+
+  test('a bad sector early in the large segment of the last leader costs no record', async () => {
+    const stage = current()
+    const { kafka, site } = stage
+    await kafka.createTopic('bad-sector', [[1, 3]], { 'segment.ms': '3600000' })
+    const values = Array.from({ length: 500 }, () => 'x'.repeat(1000))
+    for (let batch = 0; batch < 80; batch += 1) await kafka.produce('bad-sector', 0, values, { acks: -1 })
+    await kafka.broker(3).stop()
+    await kafka.produce('bad-sector', 0, ['only on the last leader'], { acks: -1 })
+    await site.kill(1)
+    const segment = openSync(
+      join(kafka.broker(1).logDirOf('bad-sector', 0), 'bad-sector-0', `${'0'.repeat(20)}.log`),
+      'r+',
+    )
+    writeSync(segment, Buffer.alloc(4096), 0, 4096, 4096 * 1000)
+    closeSync(segment)
+    await site.start(3)
+    const robot = await operator(stage)
+    await robot.succeed('recover', '--yes', '--accept', RISKS)
+    expect((await kafka.consume('bad-sector', 0)).length).toBe(40_001)
+    expect(await kindsDone(robot)).not.toContain('fix')
   })
 
   test("after someone else's unclean election, what the old leader's start truncates is saved and replayed", async () => {
