@@ -184,15 +184,14 @@ function topicNotes(routes: readonly PlannedRoute[]): string[] {
   for (const [topic, { limits, isOwnTopic }] of topics) {
     if (limits === null) {
       notes.push(
-        `${topic}: this user may not read its configuration (DescribeConfigs): Kafka's defaults are assumed${isOwnTopic ? ', and nothing is replayed where a saved key has a newer value' : ''}`,
+        `${topic}: this user may not read its configuration (DescribeConfigs): Kafka's defaults are assumed, and nothing is replayed where a saved key has a newer value`,
       )
       continue
     }
     if (limits.setsAppendTime) notes.push(`${topic} has LogAppendTime: the records get new times`)
-    if (limits.isCompacted && !isOwnTopic) notes.push(`${topic} is compacted: saved values replace those that it holds`)
-    if (limits.isCompacted && isOwnTopic) {
+    if (limits.isCompacted) {
       notes.push(
-        `${topic} is compacted: records whose key was written later are left out, also during this run. If a producer writes a key just as its saved value is sent, the newer value is written again afterwards, so consumers see the older one for a moment`,
+        `${topic} is compacted: records whose key ${isOwnTopic ? 'was written later' : 'an application has written to it'} are left out, also during this run. If a producer writes a key just as its saved value is sent, the newer value is written again afterwards, so consumers see the older one for a moment`,
       )
     }
   }

@@ -1,6 +1,6 @@
-import { writeFile } from 'node:fs/promises'
+import { cp, mkdir, rm, writeFile } from 'node:fs/promises'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { ACCEPT_ALL, documentOf, ownFolder, recovery, reportPathOf } from '../cli/harness.js'
+import { ACCEPT_ALL, command, documentOf, ownFolder, recovery, reportPathOf } from '../cli/harness.js'
 import { tableOf } from '../salvage/produce/incident.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { type JavaClients, startJavaClients } from './harness/java-clients.js'
@@ -20,7 +20,13 @@ const CONFIGS: Record<string, Record<string, string>> = {
   cleaned: CLEAN_AT_ONCE,
   purged: {},
   checked: {},
+  elsewhere: {},
+  stamped: { 'message.timestamp.type': 'LogAppendTime' },
+  together: {},
+  table: COMPACT,
 }
+/** Replayed from several machines. */
+const SHARED = ['elsewhere', 'stamped', 'together', 'table']
 const POLL = { timeout: 120_000, interval: 300 }
 
 /** The writes of one phase to 100 keys: each phase skips some keys and deletes others. */
@@ -75,7 +81,9 @@ beforeAll(async () => {
   await writePhase(1)
   await ask('split', 'write c=1')
   for (const topic of ['aborted', 'cleaned', 'purged', 'checked']) await ask(topic, 'write a=1 b=1')
+  for (const topic of SHARED) await ask(topic, 'write a=1 a=1 b=1')
   await kill(2)
+  for (const topic of SHARED) await ask(topic, 'write a=1 a=1')
   await writePhase(2)
   await ask('split', 'write d=1', 'commit', 'begin', 'write e=1', 'abort', 'write f=1')
   await vi.waitUntil(async () => (await read('split')).includes('f=1'), POLL)
@@ -124,6 +132,48 @@ test('a transaction whose COMMIT only the dead disk has comes whole after the pr
   ])
   await produced('saved', 'split')
   expect(await read('split')).toEqual(['a=1', 'b=1', 'c=1', 'd=1', 'f=1'])
+})
+
+/** A copy of a folder without its journal, and a state folder that knows nothing. */
+async function onAnotherMachine(machine: string, folder: string, topic: string, ...options: string[]) {
+  const copy = own.path(`${machine}/${folder}`)
+  await mkdir(own.path(machine))
+  await cp(own.path(folder), copy, { recursive: true })
+  await rm(`${copy}/produced.jsonl`, { force: true })
+  const words = ['salvage', 'produce', copy, '--topic', topic, '--yes', '--json', ...options, ...server()]
+  return () =>
+    command('kafka-recovery', words, { executable: true, env: { KAFKA_RECOVERY_HOME: own.path(`${machine}/state`) } })
+}
+
+test.each(['elsewhere', 'stamped'])('other machines replay only what the topic lacks: %s', async (topic) => {
+  const counts = []
+  for (const [machine, folder] of ['saved', 'saved', 'found', 'found'].entries()) {
+    const ran = await (await onAnotherMachine(`${topic}-${machine}`, folder, topic))()
+    expect(ran.exit, ran.stderr).toBe(0)
+    const { records, byEarlierRuns } = documentOf(ran)
+    counts.push(records - byEarlierRuns)
+  }
+  expect(counts).toEqual([3, 0, 2, 0])
+  expect(await read(topic)).toEqual(['a=1', 'a=1', 'b=1', 'a=1', 'a=1'])
+})
+
+test('three machines that replay at the same time store each record once', async () => {
+  const replays = await Promise.all(
+    [1, 2, 3].map((machine) => onAnotherMachine(`at-once-${machine}`, 'saved', 'together')),
+  )
+  const exits = (await Promise.all(replays.map((replay) => replay()))).map(({ exit }) => exit)
+  expect(exits).toContain(0)
+  expect(await read('together')).toEqual(['a=1', 'a=1', 'b=1'])
+})
+
+test('another compacted topic keeps its own values, whichever machine replays to it', async () => {
+  await kafka.createTopics([{ name: 'live', assignment: [[2, 3]], config: COMPACT }])
+  await ask('live', 'write a=live')
+  for (const machine of ['to-1', 'to-2']) {
+    const ran = await (await onAnotherMachine(machine, 'saved', 'table', '--to', 'live'))()
+    expect(ran.exit, ran.stderr).toBe(0)
+  }
+  expect(await read('live')).toEqual(['a=live', 'b=1'])
 })
 
 test('an aborted write does not hide a saved value', async () => {

@@ -9,8 +9,8 @@ import { errorText } from '../../lib/text/error-text.js'
 import { count, counted } from '../../lib/text/wording.js'
 import { packSpans } from '../reading/packed-places.js'
 import { sizeOf } from '../reading/places.js'
+import { labelledProducer } from './batch-label.js'
 import { Copies, CopyScan, firstOffsetOf } from './copies.js'
-import type { LogFollower } from './log-follower.js'
 import { endOf, isTruncated, lastPlaceIn } from './log-places.js'
 import { PartlyCutError, type RoutedHistory } from './missing-records.js'
 import type { PlannedRoute } from './plan-route.js'
@@ -19,21 +19,23 @@ import type { Comparison } from './race-facts.js'
 import type { TargetState } from './read-target.js'
 import type { ReadyBatch } from './ready-batches.js'
 import { isMinIsrOutOfReach, refusalText, TOO_FEW_REPLICAS, tooFewReplicasText } from './refusals.js'
-import { type ProducerId, type SentBatch, sentKey } from './sent-batch.js'
-import { type LeaderLog, NeedsChangeError, ProduceError, type Target, TruncatedError } from './target.js'
+import { type SentBatch, sentKey } from './sent-batch.js'
+import {
+  ConcurrentReplayError,
+  type LeaderLog,
+  NeedsChangeError,
+  ProduceError,
+  type Target,
+  TruncatedError,
+} from './target.js'
 
 export interface SenderOptions {
   readonly clock: Clock
-  /** The producer with which every partition of this run begins. */
-  readonly sharedProducer: () => Promise<ProducerId>
-  readonly newProducer: () => Promise<ProducerId>
   /** Resolves when the entry is on the disk. */
   readonly journal: (entry: Entry) => Promise<void>
   readonly stop: AbortSignal
 }
 
-/** Sequences of a producer are int32, and go on at 0. */
-const SEQUENCES = 2 ** 31
 /** Some half a minute without a leader, or with too few replicas in sync. */
 export const RETRY: RetryPolicy = { retries: 10, firstDelayMs: 250, maxDelayMs: 5000 }
 
@@ -49,6 +51,10 @@ export class BatchSender {
   readonly missing = new Set<string>()
   /** The number of records that an election has cut during this run. */
   cutRecords = 0
+  /** The log before this end holds no batch of another replay. Null: nothing was read since the comparison. */
+  private checked: { readonly leaderEpoch: number; readonly end: number } | null = null
+  /** The offset after the batch that this run has stored last. */
+  private storedEnd = 0
 
   constructor(
     private readonly target: Target,
@@ -56,18 +62,28 @@ export class BatchSender {
     private readonly options: SenderOptions,
   ) {}
 
+  /** Reads what was written since the last look. Call it right before a batch is sent. @throws ConcurrentReplayError, TruncatedError */
+  async catchUp(history: RoutedHistory, state: TargetState): Promise<void> {
+    const { follower } = state
+    if (follower !== null) {
+      await follower.follow()
+      return this.refuseConcurrent(follower.concurrentFrom)
+    }
+    const isAtEnd = this.sent.length > 0 && this.checked?.end === this.storedEnd
+    if (isAtEnd && (await this.unlessStopped(this.target.endsAt(this.storedEnd)))) return
+    await this.unlessStopped(this.readOn(history, state))
+  }
+
   async deliver(batch: ReadyBatch, history: RoutedHistory, state: TargetState, meanwhile?: Meanwhile): Promise<void> {
     // A full disk is to stop the replay here, and not while this batch covers a newer value.
     state.scratch.makeRoom()
     const compared = state.follower?.watch(batch.records)
     const send = (numbering: Numbering): Promise<boolean> =>
-      this.send(batch, numbering, state.follower, compared, meanwhile)
-    if (await send(await this.numberingOf(batch, history))) return
-    // The leader has forgotten the producer, or has lost its batches: only the first case allows going on.
+      this.send(batch, numbering, history, state, compared, meanwhile)
+    if (await send(this.unansweredAs(batch, history) ?? this.newNumbering(batch, history, state))) return
     await this.journalCheck('checked', await this.unlessStopped(this.verify(history, state)))
-    if (!(await send({ producer: await this.unlessStopped(this.options.newProducer()), sequence: 0 }))) {
+    if (!(await send(this.newNumbering(batch, history, state))))
       throw new ProduceError('the broker expects another batch')
-    }
   }
 
   refuseStopped(): void {
@@ -92,7 +108,11 @@ export class BatchSender {
     const log = await this.target.refresh()
     const { follower, survey } = before
     const isCut = isTruncated(log, follower?.last ?? lastPlaceIn(before.log))
-    if (follower !== null && !isCut && this.sent.every((batch) => follower.hasSeen(batch))) return log
+    if (follower !== null && !isCut && this.sent.every((batch) => follower.hasSeen(batch))) {
+      this.refuseOverlap(follower.concurrentFrom)
+      return log
+    }
+    let concurrentFrom: number | null = null
     const from =
       this.sent.length === 0 ? log.logEndOffset : firstOffsetOf([...this.sent, { since: endOf(before.log) }], log)
     const scan = new CopyScan(new Copies(this.sent), log, from)
@@ -100,6 +120,7 @@ export class BatchSender {
       for (const batch of batches) {
         scan.add(batch)
         survey.retries.addLate(batch)
+        if (history.copies.isUnexplained(batch)) concurrentFrom ??= batch.baseOffset
       }
     }
     scan.finish()
@@ -109,11 +130,12 @@ export class BatchSender {
     this.cutRecords = recordsIn(cut)
     if (cut.length > 0) {
       if (cut[0] !== this.sent.at(-cut.length) && history.limits?.isCompacted !== true) throw new PartlyCutError()
-      throw new ProduceError(
+      throw new TruncatedError(
         `${count(this.cutRecords)} of ${counted(recordsIn(this.sent), 'record')} that were stored are gone: another election has truncated them meanwhile`,
       )
     }
     if (isCut) throw new TruncatedError()
+    this.refuseOverlap(concurrentFrom)
     return log
   }
 
@@ -124,25 +146,51 @@ export class BatchSender {
   }
 
   /** The last batch of a killed run may still reach the broker. Sent under the same number, it is stored only once. */
-  private async numberingOf({ origins }: ReadyBatch, history: RoutedHistory): Promise<Numbering> {
-    const earlier = lastBatches(history)
-    const previous = this.sent.at(-1)
-    if (previous === undefined) {
-      const unanswered = earlier.find((batch) => !batch.isStored && isDeepStrictEqual([...batch.origins], origins))
-      if (unanswered !== undefined) return unanswered
-    } else if (earlier.every(({ producer }) => producer !== previous.producer)) {
-      return { producer: previous.producer, sequence: (previous.sequence + sizeOf(previous.origins)) % SEQUENCES }
-    }
-    // An earlier run's producer gets no new batch: a copy of its folder may have used the next sequence already.
-    if (previous !== undefined) await this.journalCheck('checked', null)
-    return { producer: await this.unlessStopped(this.options.sharedProducer()), sequence: 0 }
+  private unansweredAs({ origins }: ReadyBatch, history: RoutedHistory): Numbering | undefined {
+    if (this.sent.length > 0) return undefined
+    return lastBatches(history).find((batch) => !batch.isStored && isDeepStrictEqual([...batch.origins], origins))
   }
 
-  /** Journals the batch, then stores it. @returns false if the broker rejects its sequence */
+  /** Every machine arrives at the same producer for the same records, unless it knows that they were sent before. */
+  private newNumbering({ origins }: ReadyBatch, { route, copies }: RoutedHistory, { log }: TargetState): Numbering {
+    for (let sendings = 0; ; sendings += 1) {
+      const producer = labelledProducer(route.from, origins, `${log.state.leaderEpoch}/${sendings}`)
+      if (!copies.has({ producer, sequence: 0 })) return { producer, sequence: 0 }
+    }
+  }
+
+  /** Kafka links no batch to the one before it, so this is also what keeps a replay from going on after a truncation. */
+  private async readOn(history: RoutedHistory, state: TargetState): Promise<void> {
+    const { copies } = history
+    const compared = { leaderEpoch: state.log.state.leaderEpoch, end: state.log.logEndOffset }
+    const checked = this.checked ?? compared
+    let log = await this.target.log()
+    const isSameLog = log.state.leaderEpoch === checked.leaderEpoch
+    if (!isSameLog) log = await this.verify(history, state)
+    const from = Math.max((isSameLog ? checked : compared).end, log.logStartOffset)
+    for await (const batches of this.target.batches(log, from)) {
+      this.refuseConcurrent(batches.find((batch) => copies.isUnexplained(batch))?.baseOffset ?? null)
+    }
+    this.checked = { leaderEpoch: log.state.leaderEpoch, end: log.logEndOffset }
+  }
+
+  /** @param offset where another replay has written during this one; null: none has */
+  private refuseConcurrent(offset: number | null): void {
+    this.refuseOverlap(offset)
+    if (offset !== null) throw new ConcurrentReplayError(false)
+  }
+
+  /** A replay that has only written after this one's last batch has seen all of them. */
+  private refuseOverlap(offset: number | null): void {
+    if (offset !== null && offset < this.storedEnd) throw new ConcurrentReplayError(true)
+  }
+
+  /** Journals the batch, then stores it. @returns false if it needs another producer */
   private async send(
     batch: ReadyBatch,
     { producer, sequence }: Numbering,
-    follower: LogFollower | null,
+    history: RoutedHistory,
+    state: TargetState,
     compared: Comparison | undefined,
     meanwhile: Meanwhile | undefined,
   ): Promise<boolean> {
@@ -163,51 +211,67 @@ export class BatchSender {
     await this.options.journal(entry)
     const sending = { producer, sequence, origins: packSpans(origins), since, isStored: false, witness: null }
     this.missing.add(sentKey(sending))
-    follower?.expect({ ...entry, origins }, sending)
-    if (!(await this.store(bytes, batch, sending, follower, meanwhile))) return false
+    history.copies.add(sending)
+    state.follower?.expect({ ...entry, origins }, sending)
+    if (!(await this.store(bytes, batch, sending, history, state, meanwhile))) return false
     this.missing.delete(sentKey(sending))
     this.sent.push({ ...sending, isStored: true })
+    this.storedEnd = this.target.nextPlace.offset
+    if (this.checked?.end === this.storedEnd - batch.records.length)
+      this.checked = { ...this.checked, end: this.storedEnd }
     return true
   }
 
-  /** Sends until the batch is stored. False: the broker has not the one before it, or has forgotten its producer. */
+  /** Sends until the batch is stored. False: the broker refuses its producer, or takes it for a batch that is gone. */
   private async store(
     bytes: Buffer,
     { records }: ReadyBatch,
     { producer, sequence }: Numbering,
-    follower: LogFollower | null,
+    history: RoutedHistory,
+    state: TargetState,
     meanwhile: Meanwhile | undefined,
   ): Promise<boolean> {
     const { target } = this
     const { limits } = this.planned
     let hopeless = 0
-    const send = async (isAgain: boolean): Promise<ProduceAnswer> =>
-      isAgain && (await target.holds(producer, sequence)) ? { kind: 'duplicate' } : target.append(bytes, records.length)
+    const send = async (isAgain: boolean): Promise<ProduceAnswer | { readonly kind: 'gone' }> => {
+      if (isAgain && (await target.holds(producer, sequence))) return { kind: 'duplicate' }
+      if (isAgain) await this.readOn(history, state)
+      const { offset: end } = target.nextPlace
+      const answer = await target.append(bytes, records.length)
+      // A leader remembers a producer after retention or compaction has removed its batch.
+      return answer.kind === 'stored' && answer.baseOffset < end ? { kind: 'gone' } : answer
+    }
     for (let attempt = 1; ; attempt += 1) {
       // No leader at the moment, a lost connection, a deadline: it may be stored by now.
       const answering = send(attempt > 1).catch(
-        (error: unknown) => ({ kind: 'failed', text: errorText(error) }) as const,
+        (error: unknown) => ({ kind: 'failed', error, text: errorText(error) }) as const,
       )
       // The request leaves in the next turn of the event loop, together with those of other partitions.
       if (meanwhile !== undefined) await nextTurn().then(nextTurn).then(meanwhile)
       const answer = await answering
       if (answer.kind === 'stored' || answer.kind === 'duplicate') return true
-      if (answer.kind === 'refused' && LOST_PRODUCER.has(answer.name)) return false
+      if (answer.kind === 'gone' || (answer.kind === 'refused' && LOST_PRODUCER.has(answer.name))) return false
+      if (answer.kind === 'failed' && isFinal(answer.error)) throw answer.error
       if (answer.kind === 'refused' && !answer.retriable) {
         throw new NeedsChangeError(refusalText(answer, target.partition.topic))
       }
       if (answer.kind === 'refused' && TOO_FEW_REPLICAS.has(answer.name)) {
-        const state = (await target.log().catch(() => null))?.state ?? null
+        const partition = (await target.log().catch(() => null))?.state ?? null
         // A follower may have joined just after the refusal, so it takes a second one to be sure.
-        if (state !== null && isMinIsrOutOfReach(limits, state)) hopeless += 1
-        if (hopeless > 1 || attempt > RETRY.retries) throw new NeedsChangeError(tooFewReplicasText(limits, state))
+        if (partition !== null && isMinIsrOutOfReach(limits, partition)) hopeless += 1
+        if (hopeless > 1 || attempt > RETRY.retries) throw new NeedsChangeError(tooFewReplicasText(limits, partition))
       }
       if (attempt > RETRY.retries || this.options.stop.aborted) throw new ProduceError(answer.text)
       // The batch may be stored, and the cleaner does not wait. A read that fails here is repeated after the next attempt.
-      await follower?.follow().catch(() => null)
+      await state.follower?.follow().catch(() => null)
       await this.unlessStopped(this.options.clock.sleep(delayBeforeRetry(RETRY, attempt)))
     }
   }
+}
+
+function isFinal(error: unknown): boolean {
+  return [TruncatedError, PartlyCutError, ConcurrentReplayError].some((kind) => error instanceof kind)
 }
 
 function lastBatches({ journals, route }: RoutedHistory): SentBatch[] {
@@ -218,7 +282,7 @@ function recordsIn(batches: readonly SentBatch[]): number {
   return batches.reduce((sum, { origins }) => sum + sizeOf(origins), 0)
 }
 
-/** The broker has not the producer's last batch: it was cut. Before Kafka 2.5 also where the producer was forgotten. */
+/** The broker expects another batch of this producer. */
 const LOST_PRODUCER: ReadonlySet<string> = new Set([
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
   'UNKNOWN_PRODUCER_ID',

@@ -9,5 +9,7 @@ export interface ChosenRecord {
   readonly origin: Place
   /** Where it was saved from, if that is a copy by an earlier replay. */
   readonly copy?: Place | undefined
+  /** Whether an offset since the last chosen record must stay outside every label, so that a new batch begins here. */
+  readonly followsHole?: boolean
   readonly compression: Compression
 }

@@ -5,7 +5,10 @@ import { type Place, sizeOf, toPlaces } from '../reading/places.js'
 import { holds, writtenSince } from './log-places.js'
 import { COPY_EPOCH, type SentBatch, sentKey, storedKey } from './sent-batch.js'
 
-/** The batches that this program sent, from all journals. A copy has the identity and the age of its original. */
+/** The leader epoch in the origin of a copy whose original no folder at hand holds. It is later than any other. */
+export const UNKNOWN_EPOCH = 2 ** 31 - 1
+
+/** The batches that this program sent, from all journals and from their labels. A copy has the identity and the age of its original. */
 export class Copies {
   private readonly sent = new Map<string, SentBatch>()
 
@@ -36,11 +39,15 @@ export class Copies {
     return this.sent.get(storedKey(batch))
   }
 
+  has(batch: Pick<SentBatch, 'producer' | 'sequence'>): boolean {
+    return this.sent.has(sentKey(batch))
+  }
+
   includes(batch: RecordBatch): boolean {
     return this.sent.has(storedKey(batch))
   }
 
-  /** Whether this program sent the batch, and its originals are unknown. */
+  /** Whether this program sent the batch, and neither a journal nor a comparison has accounted for it. */
   isUnexplained(batch: RecordBatch): boolean {
     const isMarked = batch.producer?.epoch === COPY_EPOCH && !batch.isTransactional
     return (isMarked || this.unmarked.has(storedKey(batch))) && !this.includes(batch)

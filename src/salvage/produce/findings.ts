@@ -1,5 +1,6 @@
 import { count } from '../../lib/text/wording.js'
 import { type Span, sizeOf } from '../reading/places.js'
+import { OTHER_TOPIC_EPOCHS } from './target.js'
 
 /** Records that the operator has to know of by their offsets. */
 export interface Finding {
@@ -37,7 +38,7 @@ const TEXTS = {
   expired: (offsets: string) =>
     `the records at ${offsets} are older than the topic's retention.ms, so Kafka may delete them at once. To keep them, use --to with another topic`,
   unexplainedCopies: (offsets: string) =>
-    `the topic holds records from another salvage folder at ${offsets}. Name that folder too, or a record that both folders hold is produced twice`,
+    `an earlier release has replayed another salvage folder to ${offsets}. Name that folder too, or a record that both folders hold is produced twice`,
 } as const
 
 export type FindingCode = keyof typeof TEXTS
@@ -80,7 +81,8 @@ export function costsNewerValues(wrong: ReturnType<typeof leftWrong> | undefined
 }
 
 /** No finding for empty ranges. */
-export function finding(code: FindingCode, ranges: readonly Span[]): Finding[] {
+export function finding(code: FindingCode, spans: readonly Span[]): Finding[] {
+  const ranges = spans.map((span) => ({ ...span, epoch: span.epoch % OTHER_TOPIC_EPOCHS }))
   return ranges.length === 0 ? [] : [{ code, ranges, text: TEXTS[code](rangesText(ranges)) }]
 }
 

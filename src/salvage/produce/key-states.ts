@@ -61,6 +61,11 @@ export class KeyStates {
     this.absent.add(write[0])
   }
 
+  /** Notes a copy of unknown age. The replay that sent it has compared it with the key's earlier records. */
+  addUnexplained([key]: KeyWrite): void {
+    this.overwritten.delete(key)
+  }
+
   addOpen(producer: bigint, [key, origin]: KeyWrite): void {
     const open = this.open.get(producer) ?? { writes: new Map(), covered: new Map() }
     this.open.set(producer, open)

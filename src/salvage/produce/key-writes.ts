@@ -1,7 +1,7 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { byPlace, type Place } from '../reading/places.js'
 import type { KeyFilter, Scratch, ScratchTable } from '../scratch/scratch.js'
-import type { Copies } from './copies.js'
+import { type Copies, UNKNOWN_EPOCH } from './copies.js'
 import { decodable } from './saved-history.js'
 
 /** A key by keyName, and where its record was first written. */
@@ -49,7 +49,9 @@ export function keyWrites(
   mayBeProduced: boolean,
 ): KeyWrite[] {
   if (tracked === null || batch.isControl) return []
-  const originOf = copies.originsIn(batch)
+  const originOf = copies.isUnexplained(batch)
+    ? (offset: number): Place => ({ epoch: UNKNOWN_EPOCH, offset })
+    : copies.originsIn(batch)
   const writes: KeyWrite[] = []
   for (const { keyName: name, offset } of decodable(batch)) {
     if (name === null) continue

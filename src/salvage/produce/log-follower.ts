@@ -31,6 +31,8 @@ export class LogFollower {
   readonly newer: NewerValues
   /** Whether the keys can no longer be trusted, so that the log has to be compared from the beginning. */
   isStale = false
+  /** The first offset at which another replay has written since the comparison; null: none has. */
+  concurrentFrom: number | null = null
   private readonly windows = new WindowScan()
   /** The batches of copies that were read, by sentKey. */
   private readonly seen = new Set<string>()
@@ -122,7 +124,6 @@ export class LogFollower {
   /** Call it before a journalled batch is sent. */
   expect(entry: LoadedSending, batch: SentBatch): void {
     this.expected = sentKey(batch)
-    this.history.copies.add(batch)
     this.windows.expect(this.history.races.open(entry), this.log)
   }
 
@@ -167,7 +168,9 @@ export class LogFollower {
       for (const batch of batches) {
         if (!accepts(batch)) return
         this.survey.retries.addLate(batch)
-        this.add(batch, keyWrites(batch, copies, this.survey.keys, false))
+        const isForeign = copies.isUnexplained(batch)
+        if (isForeign) this.concurrentFrom ??= batch.baseOffset
+        this.add(batch, isForeign ? [] : keyWrites(batch, copies, this.survey.keys, false))
       }
     }
   }

@@ -7,13 +7,11 @@ import type { ProducedBefore } from './produce-journal.js'
 import { type TargetState, wronglyAbortedBatches } from './read-target.js'
 import type { RecordChoice } from './record-choice.js'
 import { savedHistory } from './saved-history.js'
-import type { Route } from './sent-batch.js'
 import { NeedsChangeError, type Target } from './target.js'
 import { OR_OTHER_TOPIC } from './topic-checks.js'
 
 /** A history on its way to one partition. */
 export interface RoutedHistory extends PartitionHistory {
-  readonly route: Route
   /** The journals of the named folders that hold the partition. */
   readonly journals: readonly ProducedBefore[]
 }

@@ -3,9 +3,11 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 import type { Copies } from './copies.js'
 import type { RaceLedger } from './race-ledger.js'
 import type { SavedSource } from './saved-history.js'
+import type { Route } from './sent-batch.js'
 
 /** All that is known of a saved partition before its target is read. */
 export interface PartitionHistory {
+  readonly route: Route
   readonly sources: readonly SavedSource[]
   /** Copies that were sent to the target. */
   readonly copies: Copies

@@ -9,6 +9,7 @@ import { ScratchError } from '../scratch/scratch-file.js'
 import { Copies } from './copies.js'
 import type { Finding } from './findings.js'
 import { type LeftOut, nothingLeftOut } from './findings.js'
+import { withSavedForeignCopies } from './foreign-copies.js'
 import type { HistoryFolder } from './history-folders.js'
 import { migrateBatches, originResolver } from './migrate-batches.js'
 import { missingRecords, type RoutedHistory } from './missing-records.js'
@@ -28,7 +29,6 @@ import { minIsrObstacle, OR_OTHER_TOPIC, retentionObstacle, timestampObstacle } 
 export interface WantedRoute extends Omit<PartitionHistory, 'sources' | 'copies' | 'savedCopies' | 'races'> {
   readonly saved: SavedPartition
   readonly to: TopicPartition
-  readonly route: Route
   readonly scratchBounds: ScratchBounds
 }
 
@@ -136,7 +136,8 @@ async function historyOf(
   }
   const copies = await copiesOn(wanted.route, target)
   const clusterId = named[0]?.salvage.manifest.clusterId ?? wanted.route.clusterId
-  const savedCopies = wanted.isOwnTopic ? copies : await copiesOn({ clusterId, from: name, to: name }, null)
+  const journalled = wanted.isOwnTopic ? copies : await copiesOn({ clusterId, from: name, to: name }, null)
+  const savedCopies = await withSavedForeignCopies(journalled, sources, { ...wanted, partition: name })
   const resolve = await originResolver(sources, savedCopies)
   return {
     ...wanted,

@@ -78,6 +78,8 @@ interface JournalledRoute {
   readonly batches: JournalledBatch[]
   readonly entries: LoadedEntry[]
   isDone: boolean
+  /** Whether no check has followed the last batch. Each run that finds earlier batches begins with a check. */
+  isSending: boolean
 }
 
 /** What earlier runs have produced from one folder. */
@@ -140,21 +142,21 @@ export class ProducedBefore {
   }
 
   private add(next: LoadedEntry): void {
-    const route = this.routes.get(routeKey(next.route)) ?? { batches: [], entries: [], isDone: false }
+    const route = this.routes.get(routeKey(next.route)) ?? { batches: [], entries: [], isDone: false, isSending: false }
     this.routes.set(routeKey(next.route), route)
     route.entries.push(next)
     if (next.type === 'followed') return
     route.isDone = next.type === 'done'
-    const { batches } = route
+    const { batches, isSending } = route
+    route.isSending = next.type === 'sending'
     if (next.type === 'sending') {
       const { topicId, sequence, origins, since } = next
       const producer = { id: BigInt(next.producerId), epoch: COPY_EPOCH }
       const previous = batches.at(-1)
-      if (previous?.producer.id === producer.id) {
-        // A producer either repeats its last batch, or moves on because that batch was acknowledged.
-        if (previous.sequence === sequence) return
-        previous.isStored = true
-      }
+      const isSameProducer = previous?.producer.id === producer.id
+      // A run either repeats the last batch, or moves on because that batch was acknowledged.
+      if (isSameProducer && previous.sequence === sequence) return
+      if (previous !== undefined && (isSameProducer || isSending)) previous.isStored = true
       batches.push({ topicId, producer, sequence, origins, since, isStored: false, witness: null, missingSince: 0 })
       return
     }

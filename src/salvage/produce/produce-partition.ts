@@ -73,7 +73,7 @@ export class PartitionProducer {
     private readonly planned: PlannedRoute,
     private readonly options: PartitionOptions,
   ) {
-    this.target = new Target(cluster, planned.to, { ...options, signal: options.stop })
+    this.target = new Target(cluster, planned, { ...options, signal: options.stop })
     this.sender = new BatchSender(this.target, planned, options)
     this.scratch = new Scratch(planned.scratchBounds)
   }
@@ -153,7 +153,7 @@ export class PartitionProducer {
       // The wait comes before the last comparison, so that a low rate does not widen the race window.
       await pace.admit(ready.draft().length)
       this.sender.refuseStopped()
-      await follower?.follow()
+      await this.sender.catchUp(history, state)
       const batch = follower === null ? ready : ready.filter((record) => choice.confirm(record))
       refuseObstacle(history, state, choice)
       const { length } = batch.records

@@ -136,7 +136,7 @@ export async function planProduce(
       deleted: deletedIn(saved),
       scratchBounds: scratchBounds ?? boundsFor(savedAmount('records', saved, folders)),
     }
-    const target = new Target(reads, to, { clock, timeoutMs: TIMEOUT_MS, ...(stop && { signal: stop }) })
+    const target = new Target(reads, wanted, { clock, timeoutMs: TIMEOUT_MS, ...(stop && { signal: stop }) })
     return inLane(savedAmount('bytes', saved, folders), async () => {
       stop?.throwIfAborted()
       return planRoute(target, wanted, folders, related.backups, clock.now().getTime()).finally(compared)

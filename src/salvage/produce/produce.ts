@@ -1,11 +1,9 @@
-import { RequestFailedError } from '../../kafka/cluster/cluster.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
 import { lockFolder } from '../../lib/files/folder-lock.js'
 import type { ProcessTable } from '../../lib/files/process-table.js'
 import { Pace } from '../../lib/pace.js'
 import { RefusedError } from '../../lib/refused.js'
-import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { cannotBegin } from '../folder/folder-error.js'
 import type { Finding } from './findings.js'
@@ -14,7 +12,6 @@ import type { HistoryFolder } from './history-folders.js'
 import { type Entry, JournalWriter, ProducedBefore } from './produce-journal.js'
 import { PartitionProducer, type ProducedPartition } from './produce-partition.js'
 import type { ProducePlan } from './produce-plan.js'
-import { COPY_EPOCH, type ProducerId } from './sent-batch.js'
 import { lanes, savedAmount, sharedReads } from './side-by-side.js'
 import { type ClusterToProduce, ProduceError } from './target.js'
 
@@ -65,12 +62,6 @@ export async function produceSaved(
         if (folder.isNamed || error instanceof RefusedError) throw cannotBegin(path, error, 'nothing was sent')
       }
     }
-    const newProducer = (): Promise<ProducerId> => producerId(cluster, clock, timeoutMs)
-    let shared: Promise<ProducerId> | null = null
-    const sharedProducer = (): Promise<ProducerId> => {
-      shared ??= newProducer()
-      return shared
-    }
     // Each named folder gets the entries of its partitions, so that it can later be produced without the others.
     const journal = async (entry: Entry): Promise<void> => {
       for (const [folder, writer] of writers) if (folder.partitions.has(entry.route.from)) await writer.append(entry)
@@ -84,7 +75,7 @@ export async function produceSaved(
       throw new ProduceError(errorText(error))
     })
     const pace = new Pace(clock, choice.replayRate || null, () => stop.aborted)
-    const options = { clock, pace, startedMs, timeoutMs, sharedProducer, newProducer, journal, stop, onStored }
+    const options = { clock, pace, startedMs, timeoutMs, journal, stop, onStored }
     const [reads, inLane] = [sharedReads(cluster, timeoutMs), lanes()]
     const producing = routes.map((route) => {
       // The fewer partitions a key's check waits with, the less time an application has to write it before its old value is sent.
@@ -110,19 +101,4 @@ export function findingsIn({ routes, finished }: ProducePlan, report?: ProduceRe
   return [...current, ...finished].flatMap(({ saved: { topic, partition }, findings }) =>
     findings.map((found) => ({ topic, partition, ...found })),
   )
-}
-
-/** A broker that has just started has none to give yet. */
-const RETRY: RetryPolicy = { retries: 8, firstDelayMs: 250, maxDelayMs: 4000 }
-
-/** @throws RequestFailedError */
-async function producerId(cluster: ClusterToProduce, clock: Clock, timeoutMs: number): Promise<ProducerId> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return { ...(await cluster.records.producerId(timeoutMs)), epoch: COPY_EPOCH }
-    } catch (error) {
-      if (!(error instanceof RequestFailedError) || !error.retriable || attempt > RETRY.retries) throw error
-      await clock.sleep(delayBeforeRetry(RETRY, attempt))
-    }
-  }
 }

@@ -2,16 +2,19 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import type { PlaceBits } from '../reading/packed-places.js'
 import { PlaceSet, placeOf, spanOf, toSpans } from '../reading/places.js'
 import type { Scratch } from '../scratch/scratch.js'
-import { CopyScan, firstOffsetOf, originalsOf } from './copies.js'
+import { labelOf } from './batch-label.js'
+import { CopyScan, firstOffsetOf, originalsOf, UNKNOWN_EPOCH } from './copies.js'
 import { type Finding, finding } from './findings.js'
+import { ForeignCopies } from './foreign-copies.js'
 import { KeyStates } from './key-states.js'
 import { type KeyWrite, KeyWrites, keyWrites } from './key-writes.js'
 import { firstTransactionOffset, LeaderTransactions } from './leader-transactions.js'
 import { LogFollower } from './log-follower.js'
 import { isTruncated, lastPlaceIn, spansFrom, writtenSince } from './log-places.js'
 import type { PartitionHistory } from './partition-history.js'
+import { savedHistory } from './saved-history.js'
 import { addTombstones, hasKeyOutside, type Survey, surveyHistory } from './survey.js'
-import { type LeaderLog, type Target, TruncatedError } from './target.js'
+import { ConcurrentReplayError, type LeaderLog, type Target, TruncatedError } from './target.js'
 
 /** What the target holds of a history. */
 export interface TargetState {
@@ -24,25 +27,47 @@ export interface TargetState {
   readonly restoredTombstones: KeyWrites
   readonly leader: LeaderTransactions
   readonly keys: KeyStates
-  /** Keeps `keys` current. Null: the topic is another one, or is known not to be compacted. */
+  /** Keeps `keys` current. Null: the topic is known not to be compacted. */
   readonly follower: LogFollower | null
-  /** Copies that no journal at hand explains, and their keys. */
+  /** Labelled copies that `history.copies` lacks. */
+  readonly foreign: ForeignCopies
+  /** Copies without a label that no journal at hand explains. */
   readonly unexplained: PlaceSet
+  /** The keys of all copies whose origins are unknown. */
   readonly unexplainedKeys: KeyWrites
   /** COMMIT markers whose transaction may not reach the target whole. */
   readonly partialCommits: PlaceSet
 }
 
-/** Reads the saved files, then the leader's log from the oldest saved record on. @throws InputFileError, ProduceError */
+/**
+ * Reads what the target holds, and adds the copies of other replays to the history.
+ * @throws InputFileError, ProduceError
+ */
 export async function readTarget(target: Target, history: PartitionHistory, scratch: Scratch): Promise<TargetState> {
+  const first = await compare(target, history, scratch)
+  if (!first.foreign.isEmpty) {
+    const batches = savedHistory(history.sources, wronglyAbortedBatches(target, first))
+    const saved = { ...history, partition: history.route.from, batches, transactions: first.survey.transactions }
+    for (const batch of await first.foreign.explain(saved, (place) => target.batchAt(first.log, place))) {
+      history.copies.add(batch)
+    }
+  }
+  // The age of each key depends on those origins, so the log is read again.
+  const state = first.foreign.isEmpty ? first : await compare(target, history, scratch)
+  if (!state.foreign.isEmpty) throw new ConcurrentReplayError(false)
+  return state
+}
+
+/** Reads the saved files, then the leader's log from the oldest saved record on. Another topic is read whole. */
+async function compare(target: Target, history: PartitionHistory, scratch: Scratch): Promise<TargetState> {
   const { sources, copies, savedCopies, isOwnTopic, limits } = history
   const log = await target.refresh()
   const survey = await surveyHistory(sources, savedCopies, scratch, {
-    tracksKeys: limits?.isCompacted ?? isOwnTopic,
+    tracksKeys: limits?.isCompacted ?? true,
     lowestOffset: isOwnTopic && !history.includeDeleted ? log.logStartOffset : 0,
   })
   const split = isOwnTopic ? await firstTransactionOffset(target, log, survey) : log.logEndOffset
-  const oldest = isOwnTopic && survey.oldest !== null ? writtenSince(log, survey.oldest) : log.logEndOffset
+  const oldest = survey.oldest === null ? log.logEndOffset : writtenSince(log, survey.oldest)
   const from = Math.min(oldest, split, firstOffsetOf(copies.batches, log))
   if (isOwnTopic) survey.transactions.cover(spansFrom(log, from))
 
@@ -51,23 +76,26 @@ export async function readTarget(target: Target, history: PartitionHistory, scra
   const scan = new CopyScan(copies, log, from)
   const leader = new LeaderTransactions(survey)
   const keys = new KeyStates(scratch)
-  const follower = isOwnTopic && survey.keys !== null ? new LogFollower(target, history, survey, keys, log, from) : null
+  const follower = survey.keys === null ? null : new LogFollower(target, history, survey, keys, log, from)
+  const foreign = new ForeignCopies()
   const unexplained = new PlaceSet()
   const unexplainedKeys = new KeyWrites(scratch)
   const writesIn = (batch: RecordBatch): KeyWrite[] => keyWrites(batch, copies, survey.keys, leader.mayBeCut(batch))
-  const keyReader = follower ?? keys
   const read = async (current: LeaderLog, start: number): Promise<void> => {
     for await (const batches of target.batches(current, start)) {
       for (const batch of batches) {
         scan.add(batch)
-        if (isOwnTopic && copies.isUnexplained(batch)) {
-          if (batch.lastOffset >= oldest) unexplained.addSpan(spanOf(batch))
-          unexplainedKeys.add(writesIn(batch))
-          follower?.add(batch, [])
-        } else if (isOwnTopic || copies.includes(batch)) {
-          leader.add(batch)
-          keyReader.add(batch, writesIn(batch))
-        }
+        if (copies.isUnexplained(batch)) {
+          foreign.add(batch)
+          if (labelOf(batch) === null && batch.lastOffset >= oldest) unexplained.addSpan(spanOf(batch))
+        } else if (isOwnTopic) leader.add(batch)
+        if (follower === null) continue
+        const writes = writesIn(batch)
+        const isDated = ([, { epoch }]: KeyWrite): boolean => epoch !== UNKNOWN_EPOCH
+        const undated = writes.filter((write) => !isDated(write))
+        unexplainedKeys.add(undated)
+        follower.add(batch, writes.filter(isDated))
+        for (const write of undated) keys.addUnexplained(write)
       }
     }
   }
@@ -86,7 +114,7 @@ export async function readTarget(target: Target, history: PartitionHistory, scra
     const grown = await target.refresh()
     if (isTruncated(grown, lastPlaceIn(log))) throw new TruncatedError()
     await read(grown, log.logEndOffset)
-    await follower?.takeOver(grown)
+    if (foreign.isEmpty) await follower?.takeOver(grown)
   }
   leader.finish()
 
@@ -107,6 +135,7 @@ export async function readTarget(target: Target, history: PartitionHistory, scra
     leader,
     keys,
     follower,
+    foreign,
     unexplained,
     unexplainedKeys,
     partialCommits,

@@ -4,6 +4,7 @@ import { draftBatch } from '../../kafka/records/encode-batch.js'
 import type { StoredRecord } from '../../kafka/records/stored-record.js'
 import { count } from '../../lib/text/wording.js'
 import { type Span, toSpans } from '../reading/places.js'
+import { MAX_LABEL_LENGTH } from './batch-label.js'
 import type { ChosenRecord } from './chosen-record.js'
 import { NeedsChangeError } from './target.js'
 
@@ -94,7 +95,7 @@ export async function* readyBatches(
           `offset ${count(record.offset)} takes ${count(needed)} bytes, and the topic's max.message.bytes is ${count(maxMessageBytes)}: raise it and run the same command again, or produce to another topic with --to`,
         )
       }
-      if (packed.length > 0 && (isFull(size + bytes) || codec !== compression)) {
+      if (packed.length > 0 && (isFull(size + bytes) || codec !== compression || !sharesLabel(packed, next))) {
         yield ready()
         packed = []
         wanted = undefined
@@ -106,6 +107,13 @@ export async function* readyBatches(
     }
   }
   if (packed.length > 0) yield ready()
+}
+
+/** Whether one label can cover the origins of all these records. */
+function sharesLabel(packed: readonly ChosenRecord[], { origin, followsHole }: ChosenRecord): boolean {
+  const [first, last] = [packed[0]?.origin ?? origin, packed.at(-1)?.origin ?? origin]
+  const isNear = origin.epoch === first.epoch && origin.offset - first.offset < MAX_LABEL_LENGTH
+  return isNear && origin.offset > last.offset && followsHole !== true
 }
 
 /** At most what the record takes in an uncompressed batch. */

@@ -53,6 +53,9 @@ export class RecordChoice {
   /** The records counted as keyInTransaction, whose verdict depends on how that transaction ends. */
   private readonly waiting: ChosenRecord[] = []
   private readonly firstTakenMs: number
+  /** The offset after the last one that was gone through, and whether a hole has come since the last chosen record. */
+  private nextOffset = 0
+  private hasHole = false
 
   constructor(
     private readonly history: PartitionHistory,
@@ -80,6 +83,7 @@ export class RecordChoice {
   from(saved: HistoryBatch): ChosenRecord[] {
     const { batch } = saved
     if (batch.isControl) {
+      this.pass(saved, batch.baseOffset, true)
       if (holdersOf(saved, batch.baseOffset).some(isNamed)) this.leftOut.markers += 1
       return []
     }
@@ -99,6 +103,8 @@ export class RecordChoice {
       const origin = originOf(record.offset)
       const verdict = this.verdictOn(record, origin, facts)
       const named = holders.reduce((sum, holder) => sum + (isNamed(holder) ? 1 : 0), 0)
+      const isSent = verdict === 'produce' && (named > 0 || hasRequestedCommit)
+      this.pass(saved, record.offset, isSent || (verdict === 'uncommitted' && facts.outcome === 'aborted'))
       if (named === 0 && (!hasRequestedCommit || verdict === 'restored' || verdict === 'notCut')) {
         // If a folder holds copies, a named one may have this record too, and it must count once.
         if (verdict === 'restored' && !hasCopies) this.replayed.ofOtherFolders.add(origin)
@@ -108,10 +114,11 @@ export class RecordChoice {
       }
       this.leftOut.savedTwice += Math.max(0, named - 1)
       const copy = isCopy ? { epoch: batch.leaderEpoch, offset: record.offset } : undefined
-      const candidate = { record, origin, copy, compression: batch.compression }
+      const candidate = { record, origin, copy, followsHole: this.hasHole, compression: batch.compression }
       if (verdict === 'produce') {
         this.choose(record, origin, named > 0)
         chosen.push(candidate)
+        this.hasHole = false
       } else this.skip(verdict, candidate, facts.outcome)
     }
     if (chosen.length > 0) this.bytes += (batch.bytes.length * chosen.length) / batch.records
@@ -142,6 +149,19 @@ export class RecordChoice {
       else this.skip(verdict, chosen, null)
       return verdict === 'produce'
     })
+  }
+
+  /**
+   * A label may cover the records of its batch, markers, aborted records and the work of compaction. Any other offset is
+   * a hole: another machine would look for its record in the batch, and could find an equal one. A compacted topic can
+   * leave out every other record, and those have newer values anyway.
+   */
+  private pass({ holders }: HistoryBatch, offset: number, mayBeCovered: boolean): void {
+    const { nextOffset } = this
+    const isSaved = ({ from, to }: LostRange): boolean => from <= nextOffset && offset <= to
+    this.hasHole ||= offset > nextOffset && !holders.some(({ ranges }) => ranges.some(isSaved))
+    this.hasHole ||= !mayBeCovered && this.state.survey.keys === null
+    this.nextOffset = offset + 1
   }
 
   private verdictOn(record: StoredRecord, origin: Place, { batch, outcome, attempts }: BatchFacts): Verdict {

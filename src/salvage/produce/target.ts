@@ -4,7 +4,7 @@ import type { ReplicaLog, ReplicaRead } from '../../kafka/cluster/replica-log.js
 import { knownLeader, type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
-import type { Place } from '../reading/places.js'
+import { byPlace, type Place, placeOf } from '../reading/places.js'
 import { type ReplicaReadOptions, replicaBatches } from '../reading/replica-batches.js'
 import { endOf, writtenSince } from './log-places.js'
 import type { ProducerId } from './sent-batch.js'
@@ -31,10 +31,26 @@ export class NeedsChangeError extends ProduceError {}
 
 /** The log on which the choice of records rests is no longer the leader's. */
 export class TruncatedError extends ProduceError {
-  constructor() {
-    super('another election has truncated the log during this run')
+  constructor(message = 'another election has truncated the log during this run') {
+    super(message)
   }
 }
+
+/** Two replays would each send what the other has not sent yet. */
+export class ConcurrentReplayError extends ProduceError {
+  /** @param hasOverlapped whether this run has stored a batch after the other one's, without having seen that */
+  constructor(hasOverlapped: boolean) {
+    super(
+      `another replay is writing to this partition${hasOverlapped ? ', and the last batches of the two may hold the same records' : ''}: wait until it ends`,
+    )
+  }
+}
+
+/**
+ * The places of another topic have nothing to do with the saved ones. So much is added to its leader epochs, which
+ * makes whatever its applications write newer than every saved record.
+ */
+export const OTHER_TOPIC_EPOCHS = 2 ** 30
 
 /** The leader's log, and the partition's state when the log was read. */
 export interface LeaderLog extends ReplicaLog {
@@ -49,11 +65,17 @@ export class Target {
   /** What is sent next will stand behind it. */
   private end: Place = { epoch: -1, offset: 0 }
 
+  readonly partition: TopicPartition
+  private readonly firstEpoch: number
+
   constructor(
     private readonly cluster: TargetReads,
-    readonly partition: TopicPartition,
+    { to, isOwnTopic }: { readonly to: TopicPartition; readonly isOwnTopic: boolean },
     private readonly options: ReplicaReadOptions,
-  ) {}
+  ) {
+    this.partition = to
+    this.firstEpoch = isOwnTopic ? 0 : OTHER_TOPIC_EPOCHS
+  }
 
   /** Appends a batch. After anything but `stored` and `duplicate` its leader is looked for again. @throws ProduceError, RequestFailedError, TransportError */
   async append(batch: Buffer, records: number): Promise<ProduceAnswer> {
@@ -97,7 +119,8 @@ export class Target {
     if (log?.kind !== 'read')
       throw new ProduceError(log?.reason ?? `broker ${leader} did not report the log of ${name}`)
     this.leader = leader
-    return { ...log, state, askedAtMs }
+    const epochs = log.epochs.map((start) => ({ ...start, epoch: this.firstEpoch + start.epoch }))
+    return { ...log, epochs, state: this.inOwnEpochs(state), askedAtMs }
   }
 
   /**
@@ -145,8 +168,30 @@ export class Target {
     const { signal: _, ...unstoppable } = this.options
     const options = isStoppable ? this.options : unstoppable
     for await (const batches of replicaBatches(this.cluster.records, broker, this.partition, from, options)) {
-      yield batches.filter(({ baseOffset }) => baseOffset < end)
+      yield batches.filter(({ baseOffset }) => baseOffset < end).map((batch) => this.inOwnEpochs(batch))
       if (batches.some(({ lastOffset }) => lastOffset + 1 >= end)) return
     }
+  }
+
+  /** Whether the last known leader has nothing from this offset on. It takes one request, where `log` takes several. */
+  async endsAt(offset: number): Promise<boolean> {
+    if (this.leader === null) return false
+    const limits = { maxBytes: 1, timeoutMs: this.options.timeoutMs }
+    const [answer] = await this.cluster.records
+      .fetch(this.leader, [{ ...this.partition, offset }], limits)
+      .catch(() => [])
+    return answer?.kind === 'records' && answer.bytes.length === 0
+  }
+
+  /** Undefined: the log no longer has a batch at this place. @throws ReplicaReadError */
+  async batchAt(log: ReplicaLog, place: Place): Promise<RecordBatch | undefined> {
+    for await (const batches of this.batches(log, place.offset, place.offset + 1)) {
+      return batches.find((batch) => byPlace(placeOf(batch), place) === 0)
+    }
+    return undefined
+  }
+
+  private inOwnEpochs<T extends { readonly leaderEpoch: number }>(read: T): T {
+    return this.firstEpoch === 0 ? read : { ...read, leaderEpoch: this.firstEpoch + read.leaderEpoch }
   }
 }

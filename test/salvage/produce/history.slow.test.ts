@@ -64,12 +64,6 @@ describe('the other folders of a partition', () => {
     expect(incident.consumed).toEqual(incident.truth)
   })
 
-  it('are warned of where an uncompacted topic holds their copies', async () => {
-    const { incident, saved, found } = await twoFolders(false)
-    await produce(incident.topics, saved)
-    expect(findingsOf(await produce(incident.topics, found))).toEqual(['notSaved 1-3', 'unexplainedCopies 1-3'])
-  })
-
   it('give another topic the same final state in any order', async () => {
     const { incident, saved, found } = await twoFolders()
     for (const folder of [found, saved]) await incident.produce(folder, { to: 'copy' })

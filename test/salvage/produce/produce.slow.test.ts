@@ -372,21 +372,32 @@ describe('another election cuts what was produced', () => {
     expect((await planProduce(topics, 'made-cluster', [folder], CHOICE)).routes).toEqual([])
   })
 
-  it('some of it, while it is produced: that is said, and the rest is not there twice', async () => {
+  /** The new leader has neither of the first two batches, and the third is on its way. */
+  async function cutMeanwhile(isNoticed: boolean) {
     const { folder } = await madeSalvage(saved)
     const topics = new PlayedTopics(['ledger-0'])
     let produced = 0
     topics.step = (name, isDone) => {
-      if (name === 'produce' && isDone) produced += 1
-      // An unclean election: the new leader has none of the first two.
-      if (name === 'produce' && isDone && produced === 2) topics.logs.set('ledger-0', [])
+      if (name !== 'produce' || isDone || ++produced !== 3) return
+      topics.logs.set('ledger-0', [])
+      topics.epoch += 1
+      if (isNoticed) throw new Error('the connection was closed')
     }
-    const said = 'produce this partition to another topic with --to'
-    for (let times = 0; times < 2; times++) {
-      const report = await produce(topics, folder)
-      expect(report.partitions).toMatchObject([{ canGoOn: false, records: 1, failure: expect.stringContaining(said) }])
-      expect(valuesIn(topics)).toEqual(['value-12'])
-    }
+    expect(failuresOf(await produce(topics, folder))).toEqual([expect.stringMatching(/^2 of 2 records .* are gone/)])
+    return { topics, folder }
+  }
+
+  it('some of it, while it is produced: nothing follows, and the next run brings all in their order', async () => {
+    const { topics, folder } = await cutMeanwhile(true)
+    expect(failuresOf(await produce(topics, folder))).toEqual([null])
+    expect(valuesIn(topics)).toEqual(['value-10', 'value-11', 'value-12'])
+  })
+
+  it('some of it, and keeps a later batch: that is said, and the rest is not there twice', async () => {
+    const { topics, folder } = await cutMeanwhile(false)
+    const failure = expect.stringContaining('produce this partition to another topic with --to')
+    expect((await produce(topics, folder)).partitions).toMatchObject([{ canGoOn: false, records: 1, failure }])
+    expect(valuesIn(topics)).toEqual(['value-12'])
   })
 })
 
