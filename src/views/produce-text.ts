@@ -7,7 +7,7 @@ import type { LeftOut } from '../salvage/produce/findings.js'
 import { isUnresolved } from '../salvage/produce/findings.js'
 import type { PlannedRoute } from '../salvage/produce/plan-route.js'
 import { findingsIn, type ProduceReport } from '../salvage/produce/produce.js'
-import type { ProducePlan } from '../salvage/produce/produce-plan.js'
+import { onRequestLines, type ProducePlan } from '../salvage/produce/produce-plan.js'
 import { PRODUCER_RETRY_MS } from '../salvage/produce/retries.js'
 import type { ConnectionOptions } from './command-line.js'
 import { type Document, sentences } from './document.js'
@@ -75,6 +75,7 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
         missing === 0 ? null : `The saved records are not complete. Missing: ${counted(missing, 'range')} of offsets.`,
         ...findingsText(findingsIn(plan), all),
         ...plan.warnings.map((warning) => `warning: ${warning}`),
+        ...onRequestLines(plan.onRequest),
         ...topicNotes(routes),
       ],
       'warning',
@@ -108,13 +109,15 @@ function savedOf({ saved }: { readonly saved: TopicPartition }): TopicPartition 
 }
 
 export function producedText(plan: ProducePlan, report: ProduceReport): string[] {
-  const { routes, finished } = plan
+  const { routes, finished, onRequest } = plan
   const found = findingsIn(plan, report).filter(isUnresolved)
   const unresolved = new Map(found.map((one) => [partitionName(one), one]))
-  const lacking =
-    unresolved.size === 0
+  const lacking = [
+    ...(unresolved.size === 0
       ? []
-      : [`Records may still be missing, as named above: ${namesText([...unresolved.values()])}`]
+      : [`Records may still be missing, as named above: ${namesText([...unresolved.values()])}`]),
+    ...(onRequest.length === 0 ? [] : [`Replayed only if --topic names them: ${namesText(onRequest)}`]),
+  ]
   if (routes.length === 0) {
     const were = finished.length === 1 ? 'was' : 'were'
     return [`nothing to replay: ${counted(finished.length, 'partition')} ${were} replayed before`, ...lacking]

@@ -1,6 +1,7 @@
 import type { DryRun, ForecastStep, TopicToReplay } from '../assessment/dry-run.js'
 import { stopOutageText } from '../assessment/steps/stop-outage.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { isReplayedOnRequest } from '../kafka/cluster/system-topics.js'
 import { mayYieldRecords } from '../kafka/replication/unknown-losses.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { count, counted, offsetsText } from '../lib/text/wording.js'
@@ -68,7 +69,7 @@ export function saveRoomText({ preflight, dryRun }: DryRunPreview): string | nul
 /** Which topics the replay can duplicate, and which it leaves out. */
 export function replayChoiceSentences(preview: DryRunPreview): Document {
   const warning = duplicateOutputText(transactionalTopicsToReplay(preview))
-  return [...sentences([warning], 'warning'), ...sentences([leftOutText(preview.dryRun)])]
+  return [...sentences([warning], 'warning'), ...sentences(leftOutTexts(preview.dryRun))]
 }
 
 /** The warning before a replay of topics that transactions wrote. Null if there is none. */
@@ -77,9 +78,15 @@ export function duplicateOutputText(topics: readonly string[], how = 'recover --
   return `A replay can duplicate the transactional output in ${topics.join(', ')}, also under read_committed; a copy of the logs would not. You can leave an output out (${how}). It then lacks the results of any input that was not truncated, until you reset the application to an earlier offset.`
 }
 
-function leftOutText({ topicsToReplay }: DryRun): string | null {
+function leftOutTexts({ topicsToReplay }: DryRun): (string | null)[] {
   const topics = topicsToReplay.flatMap(({ topic, isSelected }) => (isSelected ? [] : topic))
-  return topics.length === 0 ? null : `You left ${topics.join(', ')} out of the replay. Those records stay saved.`
+  const [onRequest, chosen] = [topics.filter(isReplayedOnRequest), topics.filter((one) => !isReplayedOnRequest(one))]
+  return [
+    chosen.length === 0 ? null : `You left ${chosen.join(', ')} out of the replay. Those records stay saved.`,
+    onRequest.length === 0
+      ? null
+      : `The records of ${onRequest.join(', ')} are saved and not replayed, since they can corrupt an application's state. Afterwards, "salvage produce FOLDER --topic TOPIC" says what to do first, and replays them.`,
+  ]
 }
 
 export function replaySection({ dryRun, preflight }: DryRunPreview): Document {

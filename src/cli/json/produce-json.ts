@@ -35,7 +35,7 @@ export function produceReportToJson(plan: ProducePlan, report: ProduceReport) {
   }
 }
 
-function headOf({ folders, pendingFolders, warnings, clusterId, finished, internal }: ProducePlan) {
+function headOf({ folders, pendingFolders, warnings, clusterId, finished, internal, onRequest }: ProducePlan) {
   const named = folders.filter(({ isNamed }) => isNamed).map(({ salvage }) => salvage.folder)
   return {
     folder: named[0],
@@ -45,5 +45,6 @@ function headOf({ folders, pendingFolders, warnings, clusterId, finished, intern
     clusterId,
     producedBefore: finished.map(({ saved }) => partitionName(saved)),
     neverProduced: internal.map(partitionName),
+    onRequest: onRequest.map(partitionName),
   }
 }

@@ -1,3 +1,4 @@
+import { isReplayedOnRequest } from '../../kafka/cluster/system-topics.js'
 import { offsetsText } from '../../lib/text/wording.js'
 import type { OptionsQuestion, OptionsReply } from '../../recovery/drive/ports/operator.js'
 import { sentences } from '../../views/document.js'
@@ -19,7 +20,8 @@ export async function askOptions(
   control: ConsoleControl<ConsoleData>,
   { preview, current, problem }: OptionsQuestion,
 ): Promise<OptionsReply | null> {
-  const topics = preview.dryRun.topicsToReplay.map(
+  const offered = preview.dryRun.topicsToReplay.filter(({ topic }) => !isReplayedOnRequest(topic))
+  const topics = offered.map(
     ({ topic, offsets }): Field => ({
       id: `topic ${topic}`,
       label: topic,

@@ -1,7 +1,9 @@
+import { isReplayedOnRequest } from '../../kafka/cluster/system-topics.js'
 import type { Progress, RecoveryOptions } from './record.js'
 
+/** Whether no step replays the topic, because of its kind or because the operator has left it out. */
 export function isLeftOutOfReplay({ options }: Progress, topic: string): boolean {
-  return options?.topicsNotReplayed?.includes(topic) === true
+  return isReplayedOnRequest(topic) || options?.topicsNotReplayed?.includes(topic) === true
 }
 
 /** Adds `added` to `options`. A topic that either leaves out stays left out, because a replay cannot be undone. */

@@ -39,6 +39,15 @@ export function isInternal(topic: string, reported: ReadonlySet<string>): boolea
   return reported.has(topic) || (kind !== null && KINDS[kind].internal)
 }
 
+/**
+ * Whether the topic holds an application's state, which old records can corrupt (`produceWarning`). Its records are
+ * saved like any others, and replayed only by a command that names the topic. Kafka's own topics are never replayed.
+ */
+export function isReplayedOnRequest(topic: string): boolean {
+  const kind = kindOf(topic)
+  return kind !== null && kind !== 'kafka'
+}
+
 /** The loss warning of any internal topic, including one that only the cluster's metadata marks as such. */
 export function internalLossWarning(topic: string): string {
   return systemTopic(topic)?.lossWarning ?? `${topic} ${KINDS.kafka.identity}: ${KINDS.kafka.ifLost}`

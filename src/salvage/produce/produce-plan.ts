@@ -8,7 +8,7 @@ import {
   sameTopic,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
-import { systemTopic } from '../../kafka/cluster/system-topics.js'
+import { isReplayedOnRequest, systemTopic } from '../../kafka/cluster/system-topics.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { type Clock, systemClock } from '../../lib/clock.js'
 import { counting, type OnCount } from '../../lib/counting.js'
@@ -71,6 +71,8 @@ export interface ProducePlan {
   readonly cut: readonly SavedPartition[]
   /** Of internal topics: never produced. */
   readonly internal: readonly SavedPartition[]
+  /** Of topics that hold an application's state, and that the command does not name: not produced. */
+  readonly onRequest: readonly SavedPartition[]
   readonly records: number
   readonly leftOut: Readonly<LeftOut>
 }
@@ -102,9 +104,13 @@ export async function planProduce(
   const salvage = named[0]?.salvage
   if (salvage === undefined) throw new ProduceError('name a salvage folder')
   const chosen = partitionsOf(salvage, named)
-  const isProducible = ({ topic }: SavedPartition): boolean => !INTERNAL_TOPICS.has(topic)
-  const internal = chosen.filter((saved) => !isProducible(saved))
+  const isOnRequest = ({ topic }: SavedPartition): boolean =>
+    isReplayedOnRequest(topic) && choice.to === null && choice.topic?.includes(topic) !== true
+  const isInternal = ({ topic }: SavedPartition): boolean => INTERNAL_TOPICS.has(topic)
+  const isProducible = (saved: SavedPartition): boolean => !isInternal(saved) && !isOnRequest(saved)
+  const [internal, onRequest] = [chosen.filter(isInternal), chosen.filter(isOnRequest)]
   const producible = chosen.filter(isProducible)
+  if (producible.length === 0 && onRequest.length > 0) throw refused(onRequestLines(onRequest).join('. '))
   refuseChoice(salvage, clusterId, choice, producible, internal)
   for (const folder of named) await checkFiles(folder.salvage, [...folder.partitions.values()].filter(isProducible))
 
@@ -162,9 +168,17 @@ export async function planProduce(
     finished: planned.filter(isFinished),
     cut: routes.filter(({ isCut }) => isCut).map(({ saved }) => saved),
     internal,
+    onRequest,
     records: routes.reduce((sum, { records }) => sum + records, 0),
     leftOut,
   }
+}
+
+/** For each topic, why it is not replayed, and how to ask for that. */
+export function onRequestLines(partitions: readonly TopicPartition[]): string[] {
+  return [...new Set(partitions.map(({ topic }) => topic))].map(
+    (topic) => `${systemTopic(topic)?.produceWarning}. It is replayed only if you name it, with --topic ${topic}`,
+  )
 }
 
 function isFinished({ history, route, records, obstacle, leftOut }: PlannedRoute): boolean {

@@ -403,7 +403,10 @@ describe('the topic is checked before anything is sent', () => {
 
   it('warns of a topic that holds the state of a service', async () => {
     const { folder } = await madeSalvage([{ topic: '_schemas', batches: [batch([0])] }])
-    const plan = await planProduce(new PlayedTopics(['_schemas-0']), 'made-cluster', [folder], CHOICE)
+    const plan = await planProduce(new PlayedTopics(['_schemas-0']), 'made-cluster', [folder], {
+      ...CHOICE,
+      topic: ['_schemas'],
+    })
     expect(plannedText(plan, { all: false })).toContainEqual(
       expect.stringMatching(/^warning: _schemas .*Schema Registry/),
     )
