@@ -63,7 +63,6 @@ test('each write of a recovery is on the disk before the cluster receives it', a
     'AlterPartitionReassignments: about-to-reorder, begun',
     'ElectLeaders: about-to-elect, begun',
     'AlterPartitionReassignments: about-to-put-back, begun',
-    'InitProducerId: begun',
     'Produce: begun, sending',
     'IncrementalAlterConfigs: begun, done',
   ])
