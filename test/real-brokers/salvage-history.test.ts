@@ -77,6 +77,7 @@ beforeAll(async () => {
   await writePhase(0)
   await ask('split', 'begin', 'write a=1 b=1')
   for (const topic of ['aborted', 'cleaned', 'purged', 'checked']) await ask(topic, 'write a=0 b=0')
+  for (const topic of SHARED) await ask(topic, 'write z=0')
   await kill(3)
   await writePhase(1)
   await ask('split', 'write c=1')
@@ -154,7 +155,7 @@ test.each(['elsewhere', 'stamped'])('other machines replay only what the topic l
     counts.push(records - byEarlierRuns)
   }
   expect(counts).toEqual([3, 0, 2, 0])
-  expect(await read(topic)).toEqual(['a=1', 'a=1', 'b=1', 'a=1', 'a=1'])
+  expect(await read(topic)).toEqual(['z=0', 'a=1', 'a=1', 'b=1', 'a=1', 'a=1'])
 })
 
 test('three machines that replay at the same time store each record once', async () => {
@@ -163,7 +164,7 @@ test('three machines that replay at the same time store each record once', async
   )
   const exits = (await Promise.all(replays.map((replay) => replay()))).map(({ exit }) => exit)
   expect(exits).toContain(0)
-  expect(await read('together')).toEqual(['a=1', 'a=1', 'b=1'])
+  expect(await read('together')).toEqual(['z=0', 'a=1', 'a=1', 'b=1'])
 })
 
 test('another compacted topic keeps its own values, whichever machine replays to it', async () => {
