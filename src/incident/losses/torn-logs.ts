@@ -42,6 +42,16 @@ export function brokersWithHarmlessTears(
     .map(({ log }) => log.broker)
 }
 
+/**
+ * Whether a log still has the records that a broker's start dropped from `offset` on, or has expired them since. Example:
+ * broker 2 truncates its torn log to 45 in epoch 3. If it then follows, it fetches 45-69 again, and epoch 3 continues.
+ * If it leads, every log ends at 45, or has a new epoch from 45 on.
+ */
+export function continuesAt({ logStartOffset, logEndOffset, epochs }: ReplicaLog, offset: number): boolean {
+  if (logStartOffset > offset) return true
+  return logEndOffset > offset && !epochs.some(({ epoch, startOffset }) => startOffset === offset && epoch > 0)
+}
+
 /** Whether the replica was in sync at the last write. After a blackout, the first broker to be fenced is in no ELR. */
 function wasInSync(broker: number, state: PartitionState, history: MetadataHistory | null | undefined): boolean {
   if (isInIsrOrElr(broker, state)) return true

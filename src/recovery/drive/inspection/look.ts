@@ -26,6 +26,7 @@ import {
 import { untilStopped } from '../../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../../lib/files/host-path.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
+import { loggedTearEvents } from '../../read/logged-tears.js'
 import type { StepOutcome } from '../ports/operator.js'
 import { brokerDiskAccess, type StepPortsWithOptionalCluster } from '../ports/performing.js'
 import { type DiskExamination, type DiskExaminationRequest, examineBrokerDisks, findLogDirsOnHost } from './examine.js'
@@ -138,12 +139,17 @@ export async function inspectAndDeclareHostDisks(
   const declared = state === null ? [] : [declaredEvent(assessment, examined, logDir, state, pending)]
   // Directories that may not be the broker's real ones get no remedy, so that the program never changes them.
   const kept = doubt === null ? faults : faults.map(withoutRemedy)
+  const { event } = examined.joined
+  const tears = await untilStopped(
+    loggedTearEvents(assessment, broker, disks, performer.cluster, areLogsUsable ? event.logs : []),
+    performer.stop,
+  )
   const { text, notes } = describeVerdict(subject, verdict, examined, faults)
   return {
     isDone: true,
     text,
     notes: [...failure, ...notes],
-    events: [...declared, ...(areLogsUsable ? [examined.joined.event] : []), { ...looked, faults: kept }],
+    events: [...declared, ...(areLogsUsable ? [event] : []), ...tears, { ...looked, faults: kept }],
     faults: kept,
   }
 }

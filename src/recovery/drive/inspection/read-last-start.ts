@@ -1,13 +1,9 @@
 import { parseServerLog } from '../../../disks/inspection/log-formats.js'
-import { quotableLogLine, quotedOutputText } from '../../../disks/inspection/log-quotes.js'
+import { quotedOutputText } from '../../../disks/inspection/log-quotes.js'
+import { END_BYTES, outputOf, readStreams } from '../../../disks/inspection/read-server-log.js'
 import { type LastBrokerStart, lastStartInServerLog } from '../../../disks/inspection/server-log.js'
-import { errorCode, type Files, readEnd, unusable } from '../../../hosts/files.js'
+import { type Files, readEnd, unusable } from '../../../hosts/files.js'
 import type { Layout, LogSources } from '../../../hosts/layout.js'
-import { commandExitText, commandSucceeded, runCommand } from '../../../hosts/run-command.js'
-
-/** How much of the end of a server log is read: about 5,000 lines. */
-const END_BYTES = 1024 * 1024
-const COMMAND_MS = 20_000
 
 /**
  * Reads what a broker's server log says about its last start, from the log command or else from the file. Returns a string that
@@ -31,14 +27,6 @@ export async function readLastStartFromServerLog(
 export async function readServerLogEnd(files: Files, sources: LogSources): Promise<Buffer | string | null> {
   const streams = await readStreams(files, sources)
   return Array.isArray(streams) ? Buffer.concat(streams) : streams
-}
-
-async function readStreams(files: Files, { serverLog, logCommand }: LogSources): Promise<Buffer[] | string | null> {
-  const [program, ...words] = logCommand ?? []
-  if (program !== undefined) return outputOf([program, ...words])
-  if (serverLog === null) return null
-  const bytes = (await readEnd(files, serverLog, END_BYTES).catch(errorCode)) ?? 'ENOENT'
-  return typeof bytes === 'string' ? `${serverLog} cannot be read (${bytes}).` : [bytes]
 }
 
 function unknownFormatText(log: string): string {
@@ -66,22 +54,4 @@ async function logsNewerThan(
     program && outputOf([program, ...words, `--since=@${Math.floor(latest)}`], 'stdout'),
   ])
   return logs.flat().filter((log) => Buffer.isBuffer(log))
-}
-
-async function outputOf(
-  argv: readonly [string, ...string[]],
-  streams: 'stdout' | 'both' = 'both',
-): Promise<Buffer[] | string> {
-  let [stdout, stderr] = [Buffer.alloc(0), Buffer.alloc(0)]
-  const result = await runCommand(argv, {
-    timeLimitMs: COMMAND_MS,
-    signal: new AbortController().signal,
-    onLine: () => {},
-    onStdout: (chunk) => (stdout = Buffer.concat([stdout, chunk]).subarray(-END_BYTES)),
-    onStderr: (chunk) => (stderr = Buffer.concat([stderr, chunk]).subarray(-END_BYTES)),
-  })
-  // The true order of stdout and stderr is lost. They stay apart, so that a later call finds where each one ended.
-  if (commandSucceeded(result)) return streams === 'both' ? [stderr, stdout] : [stdout]
-  const said = quotableLogLine(String(stderr).trim().split('\n').at(-1) ?? '')
-  return `The log command failed (${commandExitText(result)})${said ? `: "${said}"` : ''}.`
 }
