@@ -28,9 +28,9 @@ export interface IncidentSummary extends Outcome {
   /** Null: no incident is recorded. */
   readonly startedAt: Date | null
   /**
-   * The time from which the figures hold. No reading vouches for the time before it: a power loss can take the newest
-   * acknowledged records from every replica without a trace, and a later clean stop does not rule that out.
-   * Null: no incident is recorded.
+   * The time from which the figures hold, which is the first reading of the last outage. No reading vouches for the
+   * time before it: a power loss can take the newest acknowledged records from every replica without a trace, and a
+   * later clean stop does not rule that out. Null: no incident is recorded.
    */
   readonly knownSince: Date | null
   /** The number of partitions that were seen offline: those that have a leader again, and those that had none at the last reading. */
@@ -75,7 +75,7 @@ export function incidentSummaryOf(
       .length,
     stillOffline: offline.size,
     startedAt,
-    knownSince: startedAt,
+    knownSince: progress.lastOutageAt ?? startedAt,
     ...outcomeOf(whole, totalsOf(whole, missingFolders), now),
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
     earlier: earlierOutcomesOf(progress, missingFolders, now),

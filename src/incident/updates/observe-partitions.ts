@@ -5,6 +5,7 @@ import { sameRead, sameState } from '../../kafka/cluster/same-reads.js'
 import {
   byTopicPartition,
   hasRole,
+  lastLeader,
   type PartitionState,
   partitionName,
   passedOverIn,
@@ -46,6 +47,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   const shortened = new Set<number>()
   const unused = new Set<string>()
   const watched = new Map<string, WatchedPartition>()
+  let isOutageNew = false
   for (const before of toWatch(progress.partitions, reading)) {
     if (watched.size % STRIDE === 0) yield
     const state = findPartition(reading.snapshot.partitions, before)
@@ -96,6 +98,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const byCommits = leaderShortenedByCommits(kept, truncated)
     for (const broker of byCommits) shortened.add(broker)
     const after = withUnknownLossOn(truncated, byCommits, 'maybeShortened')
+    isOutageNew ||= hasJustFailed(kept, state, knowledge)
     if (kept.state?.leader === null && state.leader !== null) {
       ledAgain.push({ watched: after, unwitnessedOn: unwitnessedBrokerOf(kept, after) })
       const leader = leaderThatLostItsTail(kept, after)
@@ -124,10 +127,21 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   return {
     remembered: withWipedPartitions({ ...remembered, unreadDisks }, wiped, unused),
     progress: withUnwitnessedLogsDoubted(
-      { ...withLedAgain(progress, ledAgain, reading), partitions: [...watched.values()].sort(byTopicPartition) },
+      {
+        ...withLedAgain(progress, ledAgain, reading),
+        ...(isOutageNew && { lastOutageAt: reading.snapshot.readAt }),
+        partitions: [...watched.values()].sort(byTopicPartition),
+      },
       shortened,
     ),
   }
+}
+
+/** Whether the partition has lost a leader since the last reading, and no step has stopped that one. */
+function hasJustFailed({ state: before }: WatchedPartition, state: PartitionState, { disks }: Knowledge): boolean {
+  if (state.leader !== null || (before?.leader === null && state.leaderEpoch < before.leaderEpoch + 2)) return false
+  const last = lastLeader(state)
+  return last === null || !disks(last).isAsLastRead
 }
 
 /** The unknown losses without the harmless tears, and with their present causes. `before` lacks the reading's logs. */
