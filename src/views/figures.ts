@@ -11,6 +11,8 @@ export interface RecordFigures {
   /** Of `truncated`. What is neither saved nor lost can still be saved. */
   readonly saved: number
   readonly lost: number
+  /** Whether a group's commit shows offsets that no log was seen with. More may be gone than it has consumed. */
+  readonly hasConsumedUnseen: boolean
   /** When more will be saved, such as "500 offsets will be saved in step 4". */
   readonly savedLater?: string
   readonly lostEntirely: readonly (TopicPartition & { readonly saved?: number })[]
@@ -37,7 +39,7 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
   const { truncated, truncatedIn, saved, lost, savedLater, lostEntirely, unknown, unread, isUndecided, isOpen } =
     figures
   const isDoubted = lostEntirely.length + unknown.length > 0 || unread.mayHoldMore
-  const atLeast = isDoubted || unread.partitions > 0 ? 'at least ' : ''
+  const atLeast = isDoubted || unread.partitions > 0 || figures.hasConsumedUnseen ? 'at least ' : ''
   const noAmount = isUndecided ? 'not known yet' : isDoubted ? 'unknown' : null
   const nothing = `nothing${unread.brokers.length === 0 ? '' : ' in the logs that were read'}`
   const where = truncatedIn === undefined ? '' : ` in ${counted(truncatedIn, 'partition')}`
@@ -84,6 +86,16 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
         ? ['Not read', isUndecided ? 'not known yet' : 'nothing']
         : ['Not read', notRead.join('; '), 'unknown'],
   }
+}
+
+/** What `rangesShownOnlyByCommits` means for partitions that are about to get a leader. Null: there are no such offsets. */
+export function consumedUnseenText(
+  partitions: readonly (TopicPartition & { readonly shownByCommits: number })[],
+): string | null {
+  const some = partitions.filter(({ shownByCommits }) => shownByCommits > 0)
+  if (some.length === 0) return null
+  const offsets = offsetsText(some.reduce((sum, { shownByCommits }) => sum + shownByCommits, 0))
+  return `At least ${offsets} of ${partitionsText(some)} will be missing. A consumer group has consumed them, and no log that was read has them.`
 }
 
 /** "Lost: nothing." */

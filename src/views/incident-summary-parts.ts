@@ -24,6 +24,7 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
 function figuresOf({ totals, cameOnline, stillOffline, finishedAt, knownSince, folders }: IncidentSummary): Fact[] {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
   const unknown = uncertainOf(totals)
+  const shownByCommits = partitions.reduce((sum, entry) => sum + (entry.shownByCommits ?? 0), 0)
   const ascending = (brokers: readonly number[]): number[] => [...new Set(brokers)].sort((a, b) => a - b)
   const lostOn = ascending([
     ...unknown.flatMap((entry) => entry.lostOn ?? []),
@@ -41,7 +42,8 @@ function figuresOf({ totals, cameOnline, stillOffline, finishedAt, knownSince, f
         truncated: cut,
         truncatedIn: partitions.filter((entry) => entry.cut > 0).length,
         saved,
-        lost: offsetsGoneIn(totals),
+        lost: offsetsGoneIn(totals) + shownByCommits,
+        hasConsumedUnseen: shownByCommits > 0,
         lostEntirely,
         unknown,
         unread: { brokers, partitions: 0, mayHoldMore: false },

@@ -1,14 +1,34 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { nearlyFullDirsOf } from '../assessment/status.js'
+import { rangesShownOnlyByCommits } from '../incident/losses/unknown-losses.js'
 import { type OutcomeKind, shownOutcomes } from '../incident/outcome/outcome.js'
+import { offsetsIn } from '../kafka/replication/ranges.js'
 import { counted } from '../lib/text/wording.js'
 import { skippingGroupsText } from './consumers.js'
 import { earlierIncidentLine, outcomeLines } from './cost-facts.js'
+import { consumedUnseenText } from './figures.js'
 
 /** The losses and doubts of this incident and of earlier ones. They stand above the state of the cluster. */
 export function shownOutcomeLines(assessment: Assessment): string[] {
   const { current, earlier } = shownOutcomes(assessment)
-  return [...outcomeLines(current), ...earlier.map(earlierIncidentLine)]
+  return [...outcomeLines(current), ...comingLossLines(assessment), ...earlier.map(earlierIncidentLine)]
+}
+
+/** The console asks for each frame. */
+const comingLosses = new WeakMap<Assessment, readonly string[]>()
+
+/** What the commits of groups prove the elections to lose. A partition that waits for a broker may get those records back. */
+function comingLossLines(assessment: Assessment): readonly string[] {
+  const known = comingLosses.get(assessment)
+  if (known !== undefined) return known
+  const partitions = assessment.incident.progress.partitions.flatMap((watched) => {
+    const shownByCommits = offsetsIn(rangesShownOnlyByCommits(watched))
+    const isElected = shownByCommits > 0 && assessment.verdicts.of(watched)?.kind === 'ready'
+    return isElected ? { topic: watched.topic, partition: watched.partition, shownByCommits } : []
+  })
+  const lines = [consumedUnseenText(partitions) ?? []].flat()
+  comingLosses.set(assessment, lines)
+  return lines
 }
 
 /** What "all is well" has to leave out, the gravest first. */

@@ -6,7 +6,7 @@ import { partitionName } from '../kafka/cluster/snapshot.js'
 import { brokersOf, canReadingSettle, isDiskLost } from '../kafka/replication/unknown-losses.js'
 import { count, LOWER_BOUND, offsetsText } from '../lib/text/wording.js'
 import { type Document, sentences, table } from './document.js'
-import { factSentence, type RecordFacts, recordFacts } from './figures.js'
+import { consumedUnseenText, factSentence, type RecordFacts, recordFacts } from './figures.js'
 import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 
@@ -30,6 +30,7 @@ export function totalFacts(
     saved: saved - later,
     ...(later > 0 && { savedLater: `${offsetsText(later)} will be saved ${savedLater}` }),
     lost,
+    hasConsumedUnseen: totals.shownByCommits.length > 0,
     lostEntirely,
     unknown: unknowable,
     unread: {
@@ -80,6 +81,7 @@ export function doubtNotes(totals: Totals): Document {
   )
   return sentences(
     [
+      consumedUnseenText(totals.shownByCommits),
       unknowable.length === 0 ? null : `The loss in ${partitionsText(unknowable)} is unknown: ${causes}.`,
       unread.length === 0 ? null : notComparedText(unreadOn, unread),
       servesDeleted.length === 0

@@ -233,7 +233,7 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
 export function contradictedFigures(summary: PrintedSummary): string[] {
   const { lost, truncated, saved, notSavedYet, lostEntirely, unknown, notRead, notCompared } = summary
   const holds = {
-    'lost offsets': lost.offsets === truncated - saved - notSavedYet.offsets,
+    'lost offsets': lost.offsets === truncated - saved - notSavedYet.offsets + summary.missing.offsets,
     'lost entirely': lost.entirely === lostEntirely.count,
     'missing in doubt': summary.missing.count <= unknown.count,
     'unknown loss': lost.unknown === unknown.count,

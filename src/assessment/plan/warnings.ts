@@ -95,7 +95,7 @@ function lossWarning({ chosen, loss, evidence }: Chosen): Warning[] {
       ({ broker, ranges }) => `${holderText(broker, evidence)}: ${count(distinctOffsets(ranges))}`,
     )
     const elsewhere = distinctOffsets(lackedElsewhere(chosen, evidence))
-    if (elsewhere > 0) each.push(`seen or saved earlier: ${count(elsewhere)}`)
+    if (elsewhere > 0) each.push(`seen, saved or consumed earlier: ${count(elsewhere)}`)
     const [first] = losers
     const where =
       first !== undefined && each.length === 1 ? `on ${holderText(first.broker, evidence)}` : `(${each.join(', ')})`

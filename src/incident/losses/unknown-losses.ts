@@ -1,14 +1,15 @@
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, knownLeader, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { lossOf } from '../../kafka/replication/loss.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { mayBeAheadOfLeader, type RoleHolder } from '../../kafka/replication/role-trust.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { logReadFromBroker } from '../detectors/held-logs.js'
 import type { Knowledge } from '../origin/disk-knowledge.js'
 import { hasLostItsLog } from '../origin/log-origin.js'
-import { isAheadOfMetadata, type SeenLog, type WatchedPartition } from '../state/record.js'
-import { groupsFirstAffectedBy, isProvenByCommit, type Truncation } from '../state/truncation.js'
+import { isAheadOfMetadata, logsSeenIn, type SeenLog, type WatchedPartition } from '../state/record.js'
+import { groupInOldLog, groupsFirstAffectedBy, isProvenByCommit, type Truncation } from '../state/truncation.js'
 import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 
 /**
@@ -93,6 +94,27 @@ export function offsetsShownOnlyByCommits(watched: WatchedPartition): number {
     shownByCommits,
     ...truncations.map((one) => (one.isOfEarlierIncident ? 0 : unseenOffsetsOf(one, watched))),
   )
+}
+
+/**
+ * The same before the election: the offsets of an offline partition that a group has consumed, and that neither a log nor
+ * a salvage was seen with. Every leader among those logs lacks them, and their leader epochs are unknown.
+ *
+ * Example: the longest log that was read ends at 180, and a group has committed offset 241. So 180-240 were committed.
+ */
+export function rangesShownOnlyByCommits(watched: WatchedPartition | undefined): readonly LostRange[] {
+  if (watched?.commits === undefined || watched.state?.leader !== null || watched.logs.length === 0) return NONE
+  const { state, commits, held, cut, saved } = watched
+  const offset = Math.max(
+    ...logsSeenIn(watched).map(({ logEndOffset }) => logEndOffset),
+    ...[...held, ...cut, ...saved.flatMap(({ ranges }) => ranges)].map(({ to }) => to + 1),
+  )
+  const groups = commits.map((commit) => groupInOldLog(commit, offset))
+  const offsets = unseenOffsetsOf(
+    { leaderEpoch: state.leaderEpoch, offset, groups, isUnclean: true, isChecked: false },
+    watched,
+  )
+  return offsets === 0 ? NONE : [{ from: offset, to: offset + offsets - 1, epoch: null }]
 }
 
 function unseenOffsetsOf(truncation: Truncation, { truncations = NONE, cut }: WatchedPartition): number {

@@ -160,9 +160,9 @@ export interface PartitionEvidence {
   readonly readAt: Date
   /** Added by the assessment (assessment/steps/assessed-evidence.ts). Absent: the logs alone give the order. */
   readonly standing?: ReplicaStanding
-  /** Added by the assessment: the offsets that none of these logs has, and that a salvage or a stopped replica does. */
+  /** Added by the assessment: the offsets that none of these logs has, and that a salvage, a stopped replica or a commit shows. */
   readonly elsewhere?: readonly { readonly from: number; readonly to: number; readonly epoch: number | null }[]
-  /** Added by the assessment: the offsets that only an earlier reading of a stopped replica shows to be committed. */
+  /** Added by the assessment: the offsets that only an earlier reading of a stopped replica, or a group, shows to be committed. */
   readonly committedEarlier?: NonNullable<PartitionEvidence['elsewhere']>
   /**
    * Added by the assessment: why the loss is unknown under a leader, where the logs alone suggest something else. An
