@@ -2,6 +2,7 @@ import { wouldServeDeleted } from '../incident/ledger/deletions.js'
 import { type LedgerDifference, LedgerForecast } from '../incident/ledger/ledger-forecast.js'
 import { rangesLackedBy } from '../incident/ledger/log-ranges.js'
 import { hasBegunAgain } from '../incident/losses/total-losses.js'
+import { rangesShownOnlyByCommits } from '../incident/losses/unknown-losses.js'
 import { seemsUnwritten } from '../incident/origin/log-origin.js'
 import type { PartitionRanges } from '../incident/state/event.js'
 import { isLeftOutOfReplay } from '../incident/state/recovery-options.js'
@@ -9,7 +10,7 @@ import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
 import type { ReplicaLog, UnknownLoss } from '../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS, knownLeader, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { distinctOffsets, rangesOf } from '../kafka/replication/loss.js'
-import { commonRanges, type LostRange } from '../kafka/replication/ranges.js'
+import { commonRanges, type LostRange, offsetsIn } from '../kafka/replication/ranges.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { canReadingSettle, mayYieldRecords } from '../kafka/replication/unknown-losses.js'
 import { countUp } from '../lib/groups.js'
@@ -39,6 +40,8 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly leaderLog: ReplicaLog | null
   /** Whether it truncates committed offsets, or offsets of a log whose high watermark is unknown. */
   readonly risksCommitted: boolean
+  /** Of `committed`: the offsets that no log was seen with, and that a group has consumed. */
+  readonly shownByCommits: number
   /** Whether it comes online. */
   readonly recovers: boolean
   /** Whether it has no leader in the reading, before any step. */
@@ -55,6 +58,7 @@ export interface Totals extends Amounts {
   /** The number of partitions that come online. */
   readonly recovers: number
   readonly lostEntirely: readonly Pick<PartitionEffect, keyof TopicPartition | 'saved'>[]
+  readonly shownByCommits: readonly Pick<PartitionEffect, keyof TopicPartition | 'shownByCommits'>[]
   readonly servesDeleted: readonly TopicPartition[]
   readonly unknown: readonly TopicPartition[]
   /** Of `unknown`, those with a lost, torn or incomparable log, and those with a log that a reading can still settle. */
@@ -266,15 +270,19 @@ function effectOf(
           replicas.flatMap(({ held }) => held ?? []),
         )
       : NONE
+  const watched = findPartition(incident.progress.partitions, state)
+  const consumed = recovers && leaderLog !== null ? rangesShownOnlyByCommits(watched) : NONE
   const { ranges, truncated, countedBefore, saved, savedBySteps, lost } = ledgers.truncate(
     state,
-    change.truncated.concat(onlySaved),
+    change.truncated.concat(onlySaved, consumed),
   )
-  const committed = truncated === 0 ? 0 : distinctOffsets(commonRanges(ranges, committedRanges(state, replicas)))
-  const watched = findPartition(incident.progress.partitions, state)
+  const committed =
+    truncated === 0 ? 0 : distinctOffsets(commonRanges(ranges, committedRanges(state, replicas).concat(consumed)))
   // A leader that restarts with the empty log of an earlier total loss does not lose those records a second time.
   const isSameLoss = beginsAgain && hasBegunAgain(watched) && replicaOnBroker(replicas, leader)?.fate === 'kept'
   const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
+  const shownByCommits = offsetsIn(commonRanges(ranges, consumed))
+  const unknownLosses = unknownOn.map((broker) => unknownLossOn(before, broker, leaderLog))
   return {
     topic: state.topic,
     partition: state.partition,
@@ -285,13 +293,15 @@ function effectOf(
     isOfflineNow: findPartition(reading.snapshot.partitions, state)?.leader === null,
     truncated,
     committed,
+    shownByCommits,
     risksCommitted:
       committed > 0 || (truncated > 0 && commonRanges(ranges, presumedCommittedRanges(state, replicas)).length > 0),
     countedBefore,
     saved,
     savedBySteps,
-    lost,
-    unknownOn: unknownOn.map((broker) => unknownLossOn(before, broker, leaderLog)),
+    // A log that is read later may still have the consumed offsets.
+    lost: unknownLosses.some(mayYieldRecords) ? lost - shownByCommits : lost,
+    unknownOn: unknownLosses,
     isLostEntirely: beginsAgain && (truncated === 0 ? !isSameLoss : lost > 0),
     servesDeleted: recovers && leaderLog !== null && wouldServeDeleted(watched, leaderLog),
   }
@@ -330,6 +340,7 @@ function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Tot
     lost: sum('lost'),
     recovers: partitions(({ recovers }) => recovers).length,
     lostEntirely: partitions(({ isLostEntirely }) => isLostEntirely),
+    shownByCommits: partitions(({ shownByCommits }) => shownByCommits > 0),
     servesDeleted: partitions(({ servesDeleted }) => servesDeleted),
     unknown: partitions(isUnknown),
     unknowable: partitions((one) => isUnknown(one) && !one.unknownOn.every(canReadingSettle)),

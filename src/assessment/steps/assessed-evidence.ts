@@ -1,5 +1,6 @@
 import { ofThisIncident, savedRangesOutside } from '../../incident/ledger/ledger.js'
 import { compactedGaps } from '../../incident/ledger/log-ranges.js'
+import { rangesShownOnlyByCommits } from '../../incident/losses/unknown-losses.js'
 import { passedOverBrokerOf, seemsUnwritten } from '../../incident/origin/log-origin.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { knownLog, type PartitionEvidence, type UnknownLoss } from '../../kafka/cluster/replica-log.js'
@@ -23,8 +24,10 @@ import type { World } from './world.js'
  * them, but the election of broker 2 truncates them.
  */
 export function assessedEvidence(world: World, partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
-  const ranked = withUnknownLosses(partition, withCommittedEarlier(partition, withStanding(world, partition, evidence)))
-  const elsewhere = rangesElsewhere(world, partition, evidence)
+  const consumed = rangesShownOnlyByCommits(findPartition(world.incident.progress.partitions, partition.state))
+  const standing = withStanding(world, partition, evidence)
+  const ranked = withUnknownLosses(partition, withCommittedEarlier(partition, standing, consumed))
+  const elsewhere = rangesElsewhere(world, partition, evidence).concat(consumed)
   if (elsewhere.length > 0) return { ...ranked, elsewhere }
   // No other log vouches for an only replica that is empty.
   return hasNothingToLose(world, partition) && (evidence.replicas.length > 1 || ranked.unknownOn === undefined)
@@ -50,10 +53,15 @@ function keyOf(losses: readonly UnknownLoss[]): string {
   return losses.map(({ broker, cause }) => `${broker} ${cause}`).join()
 }
 
-function withCommittedEarlier({ state, replicas }: Partition, evidence: PartitionEvidence): PartitionEvidence {
-  if (replicas.every(({ access, held }) => access === 'live' || held === null)) return evidence
+function withCommittedEarlier(
+  { state, replicas }: Partition,
+  evidence: PartitionEvidence,
+  consumed: readonly LostRange[],
+): PartitionEvidence {
+  if (consumed.length === 0 && replicas.every(({ access, held }) => access === 'live' || held === null)) return evidence
   const known = evidence.replicas.flatMap((replica) => knownLog(replica) ?? [])
-  const committedEarlier = mergeRanges(withoutRanges(committedRanges(state, replicas), committedIn(state, known)))
+  const committed = committedRanges(state, replicas).concat(consumed)
+  const committedEarlier = mergeRanges(withoutRanges(committed, committedIn(state, known)))
   return committedEarlier.length === 0 ? evidence : { ...evidence, committedEarlier }
 }
 

@@ -295,6 +295,7 @@ const progressFields = {
       }),
     )
     .exactOptional(),
+  lastOutageAt: date.exactOptional(),
   electionsJudgedUntil: date.exactOptional(),
   voters: z.array(voter).exactOptional(),
   holds: z.array(hold).exactOptional(),

@@ -63,11 +63,13 @@ export interface Progress extends NodeRecords {
   readonly ledAgain?: readonly {
     readonly at: Date
     readonly partitions: readonly string[]
-    /** As in `WatchedPartition`, for each of their outages. */
+    /** As in `WatchedPartition`. */
     readonly wasAcknowledgedRead?: true
     /** The broker that has their only replicas, and whose disk was not read. See unwitnessed-logs.ts. */
     readonly unwitnessedOn?: number
   }[]
+  /** When a reading last found a partition newly offline, other than by a step's stop. Absent: none has. */
+  readonly lastOutageAt?: Date
   /** The unclean elections up to this time are in this account or in an earlier one. Absent: none is. */
   readonly electionsJudgedUntil?: Date
   /** What the last check for lost transaction markers has left. Absent: there was none. See transaction-checks.ts. */
@@ -378,7 +380,7 @@ export interface WatchedPartition extends TopicPartition {
   readonly mayDiffer?: true
   /** Absent: its replicas have not been compared. */
   readonly check?: ReplicaCheck
-  /** Every record that was acknowledged before its outage is in `held`. See acknowledged.ts. */
+  /** Only in files of earlier releases. Nothing reads it, since it rested on a clean stop, which proves too little. */
   readonly wasAcknowledgedRead?: true
   /** In `state`, the original disk of its leader or last leader showed that nothing was ever written to it. */
   readonly isUnwritten?: true

@@ -42,6 +42,7 @@ import { type CheckedCluster, withCheckedReplicas } from './check-replicas.js'
 import { configuredVoters } from './configured-voters.js'
 import { GroupFollower } from './group-follower.js'
 import { ledToRead } from './led-logs.js'
+import { withLoggedTears } from './logged-tears.js'
 import { missingFoldersOf } from './missing-salvages.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
 import type { GroupsCluster } from './read-groups.js'
@@ -84,7 +85,7 @@ export interface RecordPorts extends IncidentStores {
   readonly choices?: (clusterId: string) => Promise<OperatorChoices>
   /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
   readonly canInspect?: (broker: Broker) => boolean
-  /** Absent: groups are read only once no leader is awaited. */
+  /** Absent: each reading reads the groups by itself. */
   readonly groups?: GroupFollower
   readonly request?: Assessment['request']
   /** Absent: no host is reached. */
@@ -194,10 +195,11 @@ export async function readAssessment(
     stored.trouble,
     (advice) => withService(cluster, ports, advice),
   )
-  const requested = { ...(await withStopCosts(cluster, assessed)), request: ports.request }
-  const advised = await withCheckedReplicas(cluster, ports, requested, options.durationMs)
   const { groups = new GroupFollower() } = ports
-  const assessment = withClosingSteps(options.skipsGroups ? advised : await groups.follow(cluster, ports, advised))
+  const requested = { ...assessed, request: ports.request }
+  const informed = options.skipsGroups ? requested : await groups.follow(cluster, ports, requested)
+  const advised = await withLoggedTears(cluster, ports, await withStopCosts(cluster, informed))
+  const assessment = withClosingSteps(await withCheckedReplicas(cluster, ports, advised, options.durationMs))
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
 }
