@@ -22,7 +22,7 @@ export async function applyNotingDisks(
   { clusterId, partitions: planned }: Plan,
   apply: () => Promise<RecoveryReport>,
 ): Promise<RecoveryReport> {
-  await keepFacts(memory, clusterId, { type: 'electionPlanned', planned, report: null })
+  await keepFacts(memory, clusterId, { type: 'electionPlanned', planned })
   try {
     return await apply()
   } catch (error) {

@@ -173,13 +173,12 @@ export function updateFacts(remembered: RememberedFacts, event: FactEvent): Reme
     case 'wipesAcknowledged':
       return { ...remembered, wiped: [] }
     case 'electionPlanned': {
-      const { planned, report } = event
-      // A runbook replaces every earlier plan from the same leader epochs, and a run only those of killed runs.
-      const others = withoutUnreadLogsOfElections(unreadDisks, planned, (noted) => report !== null || noted === null)
-      return { ...remembered, unreadDisks: [...others, ...leftUnread(planned, report)] }
+      // A run replaces what killed runs have noted for the same leader epochs.
+      const others = withoutUnreadLogsOfElections(unreadDisks, event.planned)
+      return { ...remembered, unreadDisks: [...others, ...leftUnread(event.planned, null)] }
     }
     case 'electionEnded': {
-      const others = withoutUnreadLogsOfElections(unreadDisks, event.planned, (noted) => noted === null)
+      const others = withoutUnreadLogsOfElections(unreadDisks, event.planned)
       const epochs = new Map(
         event.emptied.map(({ evidence: { state } }) => [partitionName(state), state.leaderEpoch + 1]),
       )

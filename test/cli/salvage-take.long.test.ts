@@ -158,14 +158,18 @@ describe('an election with --salvage', () => {
     },
   )
 
-  test.runIf(canMount())('elects nothing where the disk is full', async () => {
-    const { plan, server, writes } = await planned(rackWithoutPower(), 'full')
+  test.runIf(canMount())('elects only what loses no records where the disk is full', async () => {
+    const { plan, server } = await planned(rackWithoutPower(), 'full')
     const disk = folder.path('small')
     mkdirSync(disk)
     await onSmallDisk({ path: disk } as never, 'size=16500k', async () => {
       const elect = ['elect', '--plan', plan, '--yes', '--salvage', join(disk, 'salvage'), ...NO_LIMIT, ...ACCEPT_ALL]
-      const ran = await recovery(...elect, ...server)
+      const ran = await recovery(...elect, ...server, '--json')
       expect(ran.exit).toBe(1)
+      const outcome: { result: string; code: string | null; loss?: { predicted: number } }[] = documentOf(ran).outcome
+      const elected = outcome.filter(({ result }) => result === 'elected')
+      expect(new Set(elected.map(({ loss }) => loss?.predicted))).toEqual(new Set([0]))
+      expect(outcome.map(({ code }) => code)).toContain('salvageIncomplete')
       expect(ran.stderr).toMatch(
         /no room: about .* are needed, and [\d.]+ MiB have to stay free .*; [\d.]+ MiB are free: free space and save the same/,
       )
@@ -178,7 +182,6 @@ describe('an election with --salvage', () => {
       expect(ran).toMatchObject({ exit: 1, stderr: expect.stringMatching(/: the disk is full: free space, and run /) })
       expect(existsSync(output) ? readdirSync(output) : []).toEqual([])
     })
-    expect(writes()).toBe(0)
   })
 })
 

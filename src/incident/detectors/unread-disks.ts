@@ -190,16 +190,15 @@ export function mergeUnreadLogsByBrokerAndElection(disks: readonly UnreadDisk[])
     .sort((a, b) => a.broker - b.broker)
 }
 
-/** Removes the logs noted for these elections (same partition and epoch) whose report path passes `shouldRemove`. */
+/** Removes the logs noted for these elections (same partition and epoch) by a run that has left no report. */
 export function withoutUnreadLogsOfElections(
   disks: readonly UnreadDisk[],
   elections: readonly ElectionWithEvidence[],
-  shouldRemove: (report: string | null) => boolean,
 ): UnreadDisk[] {
   const epochs = new Map(elections.map(({ evidence: { state } }) => [partitionName(state), state.leaderEpoch]))
   return withoutUnreadLogsWhere(
     disks,
-    (_, one, report) => shouldRemove(report) && epochs.get(partitionName(one)) === one.leaderEpoch,
+    (_, one, report) => report === null && epochs.get(partitionName(one)) === one.leaderEpoch,
   )
 }
 

@@ -79,12 +79,8 @@ export type FactEvent =
   | { readonly type: 'detected'; readonly examined: ReadingWithAlarmFindings }
   | ({ readonly type: 'sighted' } & Sighted)
   | { readonly type: 'wipesAcknowledged' }
-  /** `report`: the plan's file, where it is handed to Kafka's own tools. Null: this program is about to elect. */
-  | {
-      readonly type: 'electionPlanned'
-      readonly planned: readonly ElectionWithEvidence[]
-      readonly report: string | null
-    }
+  /** This program is about to elect. */
+  | { readonly type: 'electionPlanned'; readonly planned: readonly ElectionWithEvidence[] }
   | {
       readonly type: 'electionEnded'
       readonly planned: readonly ElectionWithEvidence[]

@@ -206,36 +206,12 @@ describe('after an election that left a disk unread', () => {
     expect(await advice(night)).toContain('Before broker 3 starts again, copy its log directories to another disk')
   })
 
-  it('knows it where others elect from a runbook, with its plan as the report; silent while no one has run it', async () => {
-    const night = await played(nightOf(['ledger']), [append('ledger'), kill(1), kill(2), append('ledger'), kill(3)])
-    await played(night, [start(1), start(2)])
-    await keepFacts(night.memory, 'night', {
-      type: 'electionPlanned',
-      planned: planOf(night).partitions,
-      report: '/old/plan.json',
-    })
-    await keepFacts(night.memory, 'night', {
-      type: 'electionPlanned',
-      planned: planOf(night).partitions,
-      report: '/runbook/plan.json',
-    })
-    expect(await advice(night)).not.toContain('mount its disk')
-    night.elect('ledger', 0, 2)
-    const said = await advice(night)
-    expect(said).toContain('Before broker 3 starts again, mount its disk')
-    expect(said).toContain('--report /runbook/plan.json')
-    expect(said).not.toContain('/old/')
-    await night.apply(start(3))
-    expect(await advice(night)).not.toContain('save')
-  })
-
-  it('is silent where no one ran the runbook, and the last leader came back by itself', async () => {
+  it('is silent where a killed run has elected nothing, and the last leader came back by itself', async () => {
     const night = nightOf(['ledger'])
     await played(night, [...[1, 2, 3].flatMap((id) => [append('ledger'), kill(id)]), start(1)])
     await keepFacts(night.memory, 'night', {
       type: 'electionPlanned',
       planned: planOf(night).partitions,
-      report: '/runbook/plan.json',
     })
     await night.apply(start(3))
     expect(night.snapshot().partitions).toMatchObject([{ leader: 3 }])
