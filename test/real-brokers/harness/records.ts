@@ -11,6 +11,7 @@ type EncodeBatch = (batch: { lastOffsetDelta: number; records: readonly Encoder[
 interface DecodedBatch {
   readonly partitionLeaderEpoch: number
   readonly producerId: string
+  readonly producerEpoch: number
   readonly inTransaction: boolean
   readonly records: readonly {
     readonly offset: string

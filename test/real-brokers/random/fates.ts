@@ -118,20 +118,11 @@ function currentValues({ isCompacted }: PartitionEvidence, values: readonly numb
   return (value) => current.has(value)
 }
 
-/** A replay writes plain records under a producer id of its own, which no record had when the operator came. */
-function replayedRecords({ seen, atFirst, acknowledged, saved }: PartitionEvidence): DiskRecord[] {
-  const places = new Set(acknowledged.map(placeOf))
-  const savedValues = new Set(valuesOf(saved))
-  const ofClients = seen.filter((record) => places.has(placeOf(record)) && !savedValues.has(record.value!))
-  const clients = new Set([...recordsOn(atFirst), ...saved, ...ofClients].map(({ producerId }) => producerId))
-  const replays = seen.filter(
-    ({ kind, value, producerId }) => kind === 'plain' && savedValues.has(value!) && !clients.has(producerId),
-  )
-  // It also sends the records whose COMMIT marker was truncated, and those of the client check, which have no value here.
-  const replayers = new Set(replays.map(({ producerId }) => producerId))
+/** The records that were replayed in this outage. */
+function replayedRecords({ seen, atFirst }: PartitionEvidence): DiskRecord[] {
   return without(
-    seen.filter(({ producerId }) => replayers.has(producerId)),
-    [],
+    seen.filter(({ kind }) => kind === 'replayed'),
+    recordsOn(atFirst),
   )
 }
 

@@ -7,14 +7,14 @@ import { committedValues, type DiskRecord } from './segments.js'
 // Broker 1 acknowledged the values 0 to 5, and broker 2 was elected with 0 to 3. It then took the value 6. A flawless
 // recovery saves 4 and 5, and replays them. Each case changes a fact or a statement of that recovery.
 
-function log(values: readonly number[], from = 0, epoch = 0, producerId = 'client'): DiskRecord[] {
-  return values.map((value, index) => ({ offset: from + index, epoch, value, producerId, kind: 'plain' }))
+function log(values: readonly number[], from = 0, epoch = 0, kind: DiskRecord['kind'] = 'plain'): DiskRecord[] {
+  return values.map((value, index) => ({ offset: from + index, epoch, value, producerId: kind, kind }))
 }
 const replicas = (...logs: DiskRecord[][]) => new Map(logs.map((records, index) => [index + 1, records]))
 
 const OLD = log([0, 1, 2, 3, 4, 5])
 const ELECTED = [...OLD.slice(0, 4), ...log([6], 4, 1)]
-const REPLAYED = [...ELECTED, ...log([4, 5], 5, 1, 'replay')]
+const REPLAYED = [...ELECTED, ...log([4, 5], 5, 1, 'replayed')]
 const NOW = 1_000_000
 
 const PARTITION: PartitionEvidence = {
@@ -85,7 +85,7 @@ const DOUBTED = summary(
 )
 const DELETED: Change = { deleted: new Map([[0, true]]) }
 const WARNED_OF_DELETED: Change = { ...DELETED, shown: 'Consumers may read records again that were deleted.' }
-const TWICE = [...REPLAYED, ...log([4, 5], 7, 1, 'second replay')]
+const TWICE = [...REPLAYED, ...log([4, 5], 7, 1, 'replayed')]
 /** The value 9 was sent at 00:15:40, and a tear had removed it from every disk before the operator came. */
 const GONE_BEFORE: Change = {
   acknowledged: [...PARTITION.acknowledged, { offset: 0, value: 9, timestamp: NOW - 60_000 }],

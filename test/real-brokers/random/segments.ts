@@ -9,7 +9,7 @@ export interface DiskRecord {
   /** Null for a transaction's marker, and for the record of a probe. */
   readonly value: number | null
   readonly producerId: string
-  readonly kind: 'plain' | 'transactional' | 'commit' | 'abort'
+  readonly kind: 'plain' | 'replayed' | 'transactional' | 'commit' | 'abort'
 }
 
 /** A batch begins with its first offset and the length of the rest. */
@@ -18,6 +18,8 @@ const PREFIX_BYTES = 12
 const IDENTITY_BYTES = 21
 const MAGIC_AT = 16
 const MAGIC = 2
+/** docs/reference/files.md says that each replayed batch has this producer epoch. */
+const REPLAY_EPOCH = 32_348
 /** No test writes a larger batch, so a larger length is damage. */
 const MAX_BATCH_BYTES = 2 ** 21
 
@@ -96,13 +98,14 @@ export class SegmentReader {
     if (known !== undefined) return known
     const batch = await intactBatch(bytes)
     if (batch === null) return null
+    const kind = batch.inTransaction ? 'transactional' : batch.producerEpoch === REPLAY_EPOCH ? 'replayed' : 'plain'
     const records = batch.records.map(
       ({ offset, key, value, isControlRecord }): DiskRecord => ({
         offset: Number(offset),
         epoch: batch.partitionLeaderEpoch,
         value: /^\d+$/.test(String(value)) ? Number(String(value)) : null,
         producerId: batch.producerId,
-        kind: isControlRecord ? markerOf(key) : batch.inTransaction ? 'transactional' : 'plain',
+        kind: isControlRecord ? markerOf(key) : kind,
       }),
     )
     this.#batches.set(digest, records)
@@ -129,7 +132,7 @@ export function committedValues(log: readonly DiskRecord[]): number[] {
   const nextMarkers = new Map<string, DiskRecord['kind']>()
   return log.toReversed().flatMap(({ kind, producerId, value }) => {
     if (kind === 'commit' || kind === 'abort') nextMarkers.set(producerId, kind)
-    return kind === 'plain' || nextMarkers.get(producerId) === 'commit' ? (value ?? []) : []
+    return kind !== 'transactional' || nextMarkers.get(producerId) === 'commit' ? (value ?? []) : []
   })
 }
 
