@@ -41,6 +41,8 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
       return action.deletions.map((one) => `${partitionName(one)} ${one.offset}`)
     case 'abortTransactions':
       return action.transactions.map((one) => `${partitionName(one)} ${one.offset}`)
+    case 'repairReplicas':
+      return action.repairs.map((one) => `${partitionName(one)} ${one.kept.join()} ${one.to.join()}`)
     case 'disableUnclean':
       return [...action.topics]
     case 'save':

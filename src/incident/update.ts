@@ -22,6 +22,7 @@ import { withReplay } from './ledger/replays.js'
 import { advisedNodes } from './nodes/observe-nodes.js'
 import { withEarlierLossesSaved } from './outcome/earlier-incidents.js'
 import { begun, finished, stillReported, withLossesReported } from './outcome/lifecycle.js'
+import { withRepairs, withRepairsEnded } from './outcome/replica-checks.js'
 import { withTransactionFindings } from './outcome/transaction-checks.js'
 import { withUnseenElections } from './outcome/unseen-elections.js'
 import { changed, withUnknownLosses } from './state/change-watched.js'
@@ -140,6 +141,10 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return withProgress({
         partitions: changed(progress, event.partitions, (watched, { check }) => ({ ...watched, check })),
       })
+    case 'repairsAdvanced':
+      return { remembered, progress: withRepairs(progress, event.repairs, event.repairs) }
+    case 'repairsEnded':
+      return { remembered, progress: withRepairsEnded(progress, event.partitions) }
     case 'deletedAgain':
       return withProgress({
         partitions: changed(progress, event.partitions, (watched, { offset }) => withLeaderStart(watched, offset)),

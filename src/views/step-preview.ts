@@ -2,6 +2,7 @@ import type { Assessment } from '../assessment/assessment.js'
 import { electionAlternativeText } from '../assessment/steps/elect-text.js'
 import type { AssignmentChange, CopiedLog, Step } from '../assessment/steps/step.js'
 import { brokerDisksLookup } from '../incident/disks/disks.js'
+import type { ReplicaRepair } from '../incident/state/record.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { offsetRangesText } from '../kafka/replication/ranges-text.js'
@@ -97,6 +98,11 @@ function changeTexts({ action }: Step, assessment: Assessment): (string | null)[
       return ['The records are not saved first, and no one can undo this. Newer records stay.']
     case 'abortTransactions':
       return ['The records stay in the log, where consumers with read_uncommitted can read them.']
+    case 'repairReplicas':
+      return [
+        "This step saves the differing records, removes their replicas, and adds them again, so that they copy the leader's whole log.",
+        'Meanwhile only the other replicas have the records. If those are fewer than min.insync.replicas, writes with acks=all can fail.',
+      ]
     case 'rewind':
       return rewindTexts(action.moves)
     case 'fix':
@@ -114,6 +120,19 @@ const MOVE_COLUMNS: readonly Column<AssignmentChange>[] = [
   PARTITION,
   { title: 'REPLICAS NOW', cell: ({ from }) => from.join() },
   { title: 'NEW REPLICAS', cell: ({ to }) => to.join() },
+]
+
+const REPAIR_COLUMNS: readonly Column<ReplicaRepair>[] = [
+  PARTITION,
+  {
+    title: 'DIFFERING OFFSETS',
+    cut: 'end',
+    cell: ({ differences }) =>
+      differences.map(({ broker, from, to }) => `${count(from)} to ${count(to)} on broker ${broker}`).join(', '),
+  },
+  { title: 'REPLICAS', cell: ({ from }) => from.join() },
+  { title: 'MEANWHILE', cell: ({ kept }) => kept.join() },
+  { title: 'AFTERWARDS', cell: ({ to }) => to.join() },
 ]
 
 const DAMAGE_COLUMNS: readonly Column<TopicPartition & LostRange & { readonly broker: number }>[] = [
@@ -165,6 +184,8 @@ function changeTable({ action, partitions }: Step): Document {
         [PARTITION, { title: 'FIRST OFFSET', align: 'right', cell: ({ offset }) => count(offset) }],
         action.transactions,
       )
+    case 'repairReplicas':
+      return table(REPAIR_COLUMNS, action.repairs)
     case 'rewind':
       return rewindTable(action.moves)
     case 'restoreUnclean':

@@ -33,7 +33,7 @@ async function untilEach(what: string, leader: number, inSync?: number): Promise
   }
 }
 
-test('recover elects a log with a shortened epoch history, and replays what had diverged below it', async () => {
+test('recover elects a log with a shortened epoch history, and repairs what had diverged below it', async () => {
   kafka = await startCluster({
     version: '4.4.0',
     config: {
@@ -78,7 +78,7 @@ test('recover elects a log with a shortened epoch history, and replays what had 
   expect.soft((await recovery('recover', '--dry-run', '--all', ...server)).stdout).toContain('Elect broker 2')
   await declare('gone')
   const ran = await recovery('recover', '--yes', '--accept', 'betterMissing', ...server)
-  expect(ran.exit).toBe(0)
+  expect([ran.exit, ran.stdout + ran.stderr]).toEqual([1, expect.stringContaining('unprovenDeletion')])
 
   expect(await kafka.consume('behind', 0)).toEqual(acknowledged.get('behind'))
   const replayed = [0, 1, 2].map((n) => ({ value: `of 1 alone ${n}` }))
@@ -97,8 +97,18 @@ test('recover elects a log with a shortened epoch history, and replays what had 
   await kafka.start(1)
   await untilEach('1 in sync under 2', 2, 2)
 
-  await kafka.reorder('diverged', 0, [1, 2, 3])
+  await declare('gone')
+  expect(
+    await recovery('recover', '--step', 'repairReplicas', '--yes', '--accept', 'fewerReplicas', ...server),
+  ).toMatchObject({ exit: 0 })
   await kafka.elect('preferred', 'diverged', 0)
   await kafka.untilDescribed('diverged', '1 to lead', ([view]) => view?.leader === 1)
-  expect((await kafka.consume('diverged', 0))[5]?.value).toBe('of 1 alone 0')
+  expect(await kafka.consume('diverged', 0)).toMatchObject([...acknowledged.get('diverged'), ...replayed])
+
+  expect(await recovery('recover', '--yes', '--accept', 'unprovenDeletion', ...server)).toMatchObject({ exit: 0 })
+  for (const [topic, leader] of [
+    ['behind', 2],
+    ['diverged', 1],
+  ] as const)
+    expect(await listOffset(kafka.broker(leader), topic, 0, EARLIEST_TIMESTAMP)).toMatchObject({ offset: 12 })
 })

@@ -132,6 +132,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'wait':
     case 'repeatDeletion':
     case 'abortTransactions':
+    case 'repairReplicas':
     case 'rewind':
     case 'produce':
       return settled()

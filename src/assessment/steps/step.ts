@@ -3,7 +3,7 @@ import { type StrayHolder, type StrayLogsLeftOut, strayStepId } from '../../inci
 import { restartHoldId } from '../../incident/nodes/restart-holds.js'
 import type { PartitionRanges } from '../../incident/state/event.js'
 import type { GroupMove } from '../../incident/state/group-events.js'
-import type { Progress, StepSummary } from '../../incident/state/record.js'
+import type { Progress, ReplicaRepair, StepSummary } from '../../incident/state/record.js'
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/state/start-faults.js'
 import type { PartitionOffset } from '../../kafka/cluster/consumers.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
@@ -295,6 +295,7 @@ export type Action =
     }
   /** Each transaction is named by its first offset. */
   | { readonly kind: 'abortTransactions'; readonly transactions: readonly PartitionOffset[] }
+  | { readonly kind: 'repairReplicas'; readonly repairs: readonly ReplicaRepair[]; readonly isResumed: boolean }
   | { readonly kind: 'recreate'; readonly moves: readonly AssignmentChange[]; readonly strays: StrayLogsLeftOut }
   | { readonly kind: 'reassign' | 'cancelMoves'; readonly moves: readonly AssignmentChange[] }
   /** The first replica of each new assignment becomes the leader. */

@@ -137,6 +137,16 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
         reason:
           'Its end marker is lost, and no coordinator will send another. Consumers with read_committed stop there.',
       }
+    case 'repairReplicas':
+      return action.isResumed
+        ? {
+            title: `Finish the repair of the replicas of ${names}.`,
+            reason: 'Until then, a replica may be missing from the assignment.',
+          }
+        : {
+            title: `Repair the replicas of ${names} that differ.`,
+            reason: 'Kafka has left truncated records in them, so they serve other records whenever they lead.',
+          }
     case 'rewind':
       return {
         title: `Move ${counted(new Set(action.moves.map(({ from }) => from.group)).size, 'consumer group')} back in ${names}.`,

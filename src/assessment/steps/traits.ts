@@ -49,6 +49,7 @@ export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
   restoreUnclean: { phase: 'restore', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
   repeatDeletion: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
   abortTransactions: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
+  repairReplicas: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
   rewind: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
   produce: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
 }

@@ -1,3 +1,4 @@
+import { isClosingStep } from '../../assessment/closing/closing-steps.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
 import type { IncidentTotals } from '../../incident/outcome/totals.js'
@@ -211,10 +212,12 @@ async function oneStep(
   driver: Driver<SessionRead>,
   session: Session,
   first: SessionRead,
-  id: string,
+  wanted: string,
   { skip = false, accept = [] }: RecoverOptions,
 ): Promise<Ended> {
   const { steps, done } = first.assessment
+  // The summary names a closing step by its kind, which may be needed a second time.
+  const id = steps.find((step) => isClosingStep(step) && step.kind === wanted)?.id ?? wanted
   if (done.some((step) => step.id === id)) {
     say(output, `Step ${id} is done already.`)
     return { lastAssessed: first, turn: 'next' }

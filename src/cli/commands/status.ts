@@ -1,6 +1,6 @@
+import { hasClosingWork } from '../../assessment/closing/closing-steps.js'
 import { withStartsUnderWay } from '../../assessment/starts-under-way.js'
 import { type ClusterStatus, statusOf } from '../../assessment/status.js'
-import { hasClosingWork } from '../../assessment/steps/closing-steps.js'
 import { acknowledgeWiped, record } from '../../incident/incident-stores.js'
 import { shownOutcomes } from '../../incident/outcome/outcome.js'
 import { type SeenFailure, seenFailures } from '../../incident/state/directories.js'

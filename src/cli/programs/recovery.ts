@@ -73,7 +73,7 @@ export function guideCommands(program: Command, run: Run): void {
       .addOption(
         option(
           '--rewind-consumers',
-          'move consumer groups back even if that step was skipped, or the incident is over 12 hours old',
+          'move consumer groups back even if that step was skipped, or the incident is older than 12 hours',
         ),
       )
       .addOption(option('--step <step-id>', 'do only this step, if it is ready'))

@@ -1,7 +1,7 @@
 import { type Assessment, assessing } from '../../assessment/assessment.js'
+import { withClosingSteps } from '../../assessment/closing/closing-steps.js'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
 import { NO_CHOICES } from '../../assessment/steps/choices.js'
-import { withClosingSteps } from '../../assessment/steps/closing-steps.js'
 import type { Incident, Progress } from '../../incident/state/record.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
 import type { Broker } from '../../kafka/cluster/snapshot.js'

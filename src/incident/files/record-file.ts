@@ -270,6 +270,19 @@ const progressFields = {
   copies: z.array(copy).exactOptional(),
   silent: z.array(z.object({ broker: z.int(), since: date })),
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
+  repairs: z
+    .array(
+      z.object({
+        ...topicPartition,
+        topicId: z.string().nullable(),
+        differences: check.shape.differences,
+        from: ids,
+        kept: ids,
+        to: ids,
+        isRemoved: flag,
+      }),
+    )
+    .exactOptional(),
   isUncleanOffByDefault: flag,
   isBlackout: flag,
   transactions: z

@@ -34,11 +34,20 @@ export function begun(incident: Incident, reading: Reading, at: Date): Incident 
   if (progress.id === null) return { ...incident, progress: { ...progress, id, recordsElections: true } }
   if (isOpen(progress) || (isRecent(progress, at) && !showsNewOutage(reading, progress))) return incident
   const { earlier = [], ...last } = progress
+  // However old it is, an unfinished repair has left a partition without one of its replicas.
+  const { repairs } = progress
   const known = isRecent(progress, at) ? knowledgeLeftBy(progress, reading.missingFolders) : NO_PROGRESS
   const all = [...earlier.map((one) => withBrokersStillDown(one, last)), last]
   return {
     ...incident,
-    progress: { ...known, id, recordsElections: true, electionsJudgedUntil: endOf(last), earlier: all },
+    progress: {
+      ...known,
+      ...(repairs && { repairs }),
+      id,
+      recordsElections: true,
+      electionsJudgedUntil: endOf(last),
+      earlier: all,
+    },
   }
 }
 

@@ -3,6 +3,7 @@ import type { Reading } from '../state/reading.js'
 import type { Incident, Progress } from '../state/record.js'
 import { replaysOwedBy } from './earlier-incidents.js'
 import { isOpen, isRecent, stillReported } from './lifecycle.js'
+import { awaitsRepair } from './replica-checks.js'
 import { type IncidentTotals, knownLossesOf, lostWithoutConsent, totalsOf } from './totals.js'
 
 /**
@@ -58,7 +59,8 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
   const isBlocked = transactions.has('open') || transactions.has('stuck')
   const servesDeleted = totals.servedAgain?.some(({ provenEnd }) => provenEnd !== undefined) === true
   const needsAction =
-    isRecent(progress, now) && (isBlocked || servesDeleted || maySkipRecords(progress, totals.consumers))
+    isRecent(progress, now) &&
+    (isBlocked || servesDeleted || awaitsRepair(progress) || maySkipRecords(progress, totals.consumers))
   const applies: readonly (readonly [OutcomeKind, boolean])[] = [
     ['failed', hasLoss || isOverwritten],
     ['blocked', isBlocked],

@@ -4,6 +4,7 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import {
   type ClusterSnapshot,
   type PartitionState,
+  partitionName,
   sameTopic,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
@@ -11,10 +12,12 @@ import { rangesBelowHistories, rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges } from '../../kafka/replication/ranges.js'
 import { epochsKnownFrom } from '../../kafka/replication/truncation.js'
 import { NONE } from '../../lib/shared-lists.js'
+import { changed } from '../state/change-watched.js'
 import type {
   Progress,
   ReplicaCheck,
   ReplicaDifference,
+  ReplicaRepair,
   ServedAgain,
   TransactionFinding,
   WatchedPartition,
@@ -131,6 +134,37 @@ function spansOfEpochs(batches: readonly EpochStretch[]): EpochStretch[] {
     spans.set(epoch, { epoch, from: Math.min(from, batch.from), to: Math.max(to, batch.to) })
   }
   return [...spans.values()]
+}
+
+/** The partitions in which a replica was seen to differ, with the comparison that has shown it. */
+export function differingPartitionsOf({
+  partitions,
+}: Progress): (ReplicaCheck & TopicPartition & Pick<PartitionState, 'topicId'>)[] {
+  return partitions.flatMap(({ topic, partition, state, check }) =>
+    check?.differences.length ? { topic, partition, topicId: state?.topicId ?? null, ...check } : NONE,
+  )
+}
+
+/** Whether a replica was seen to differ, or its repair is unfinished. */
+export function awaitsRepair(progress: Progress): boolean {
+  return progress.repairs !== undefined || differingPartitionsOf(progress).length > 0
+}
+
+/** Replaces the unfinished repairs of these partitions with `added`. */
+export function withRepairs(
+  { repairs: before = NONE, ...progress }: Progress,
+  partitions: readonly TopicPartition[],
+  added: readonly ReplicaRepair[],
+): Progress {
+  const names = new Set(partitions.map(partitionName))
+  const repairs = [...before.filter((repair) => !names.has(partitionName(repair))), ...added]
+  return repairs.length === 0 ? progress : { ...progress, repairs }
+}
+
+/** A repair proves nothing by itself, so its partition is in doubt until the replicas have been compared again. */
+export function withRepairsEnded(progress: Progress, ended: readonly TopicPartition[]): Progress {
+  const partitions = changed(progress, ended, ({ check: _, ...watched }) => ({ ...watched, mayDiffer: true }))
+  return withRepairs({ ...progress, partitions }, ended, NONE)
 }
 
 /** What the replicas serve after a recovery. A key is absent if it would be empty. */

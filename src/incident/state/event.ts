@@ -17,6 +17,7 @@ import type {
   Progress,
   RecoveryOptions,
   ReplicaCheck,
+  ReplicaRepair,
   StepResult,
   StepSummary,
   TransactionFinding,
@@ -157,6 +158,10 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly type: 'replicasCompared'
       readonly partitions: readonly (TopicPartition & { readonly check: ReplicaCheck })[]
     }
+  /** Recorded before each change of these assignments. */
+  | { readonly type: 'repairsAdvanced'; readonly repairs: readonly ReplicaRepair[] }
+  /** Nothing more is to be sent for the repairs of these partitions. */
+  | { readonly type: 'repairsEnded'; readonly partitions: readonly TopicPartition[] }
   /** The leaders of these partitions serve no record below these offsets any more. */
   | { readonly type: 'deletedAgain'; readonly partitions: readonly (TopicPartition & { readonly offset: number })[] }
   | {

@@ -52,6 +52,8 @@ export interface Progress extends NodeRecords {
   readonly copies?: readonly CopyTarget[]
   /** Topics whose unclean.leader.election.enable was switched off. `before` null: the topic had no override. */
   readonly settings: readonly { readonly topic: string; readonly before: boolean | null }[]
+  /** The repairs of differing replicas that have begun, and are not finished. Absent: none. */
+  readonly repairs?: readonly ReplicaRepair[]
   /** An offline partition had a live replica, which shows that the controllers' own default allows no unclean election. */
   readonly isUncleanOffByDefault?: true
   /** No broker has answered since the cluster was read on its hosts, so the record alone cannot order the starts. */
@@ -283,6 +285,18 @@ export interface ReplicaDifference {
   readonly broker: number
   readonly from: number
   readonly to: number
+}
+
+/** The replicas of one partition that are removed from it and added again, so that they copy the leader's log. */
+export interface ReplicaRepair extends TopicPartition {
+  readonly topicId: string | null
+  readonly differences: readonly ReplicaDifference[]
+  /** The assignments before the repair, while the replicas are removed, and afterwards. */
+  readonly from: readonly number[]
+  readonly kept: readonly number[]
+  readonly to: readonly number[]
+  /** The brokers have deleted their logs, so that they may be added again. */
+  readonly isRemoved?: true
 }
 
 /** A transaction that has lost its end marker, or may have. */

@@ -1,5 +1,5 @@
+import { isClosingStep } from '../../assessment/closing/closing-steps.js'
 import type { Repair } from '../../assessment/repair/repair.js'
-import { isClosingStep } from '../../assessment/steps/closing-steps.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'

@@ -3,6 +3,7 @@ import { groupBrokersByDeclaration } from '../../incident/detectors/declarations
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { isRecent } from '../../incident/outcome/lifecycle.js'
 import {
+  awaitsRepair,
   logsToCompare,
   offsetsToCompare,
   partitionsToCompare,
@@ -29,7 +30,8 @@ export async function withCheckedReplicas(
   durationMs: number,
 ): Promise<Assessment> {
   const { steps, reading, incident } = assessment
-  if (steps.length > 0 || !reading.isLive || !isRecent(incident.progress, reading.snapshot.readAt)) return assessment
+  if (steps.length > 0 || !reading.isLive) return assessment
+  if (!isRecent(incident.progress, reading.snapshot.readAt) && !awaitsRepair(incident.progress)) return assessment
   const checks = [compareReplicas, findRepeatedDeletions, checkTransactions].map((check) =>
     check(cluster, assessment, durationMs),
   )

@@ -1,5 +1,5 @@
 import { type Assessment, assessing, hasBroker } from '../../assessment/assessment.js'
-import { isOffered } from '../../assessment/steps/closing-steps.js'
+import { isOffered } from '../../assessment/closing/closing-steps.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { observeGroups, partitionsToFollow } from '../../incident/consumers/observe-groups.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'

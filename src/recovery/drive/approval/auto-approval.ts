@@ -1,6 +1,6 @@
 import { Approval, isRisky } from '../../../assessment/approval.js'
 import type { Assessment } from '../../../assessment/assessment.js'
-import { isClosingStep } from '../../../assessment/steps/closing-steps.js'
+import { isClosingStep } from '../../../assessment/closing/closing-steps.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { untilStopped } from '../../../lib/deadline.js'

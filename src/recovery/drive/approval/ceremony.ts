@@ -79,6 +79,7 @@ export function* buildDryRunPreviewInSlices(
 const VERBS: Partial<Record<Step['kind'], string>> = {
   produce: 'replay',
   repeatDeletion: 'delete from',
+  repairReplicas: 'repair',
   abortTransactions: 'abort in',
 }
 

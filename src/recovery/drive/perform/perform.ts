@@ -1,5 +1,5 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import { isClosingStep } from '../../../assessment/steps/closing-steps.js'
+import { isClosingStep } from '../../../assessment/closing/closing-steps.js'
 import { offsetRangesToSave } from '../../../assessment/steps/save-rules.js'
 import { isPartOfLogCopy, type Step } from '../../../assessment/steps/step.js'
 import { STEP_TRAITS } from '../../../assessment/steps/traits.js'
@@ -25,6 +25,7 @@ import { performDeletion } from './perform-deletion.js'
 import { performElect, performRestoreAssignments } from './perform-elect.js'
 import { performReplay } from './perform-produce.js'
 import { performRemedy, verifyManualFix } from './perform-remedy.js'
+import { performReplicaRepair } from './perform-replica-repair.js'
 import { performRewind } from './perform-rewind.js'
 import { performSave } from './perform-save.js'
 
@@ -124,6 +125,8 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
       return performDeletion({ ...job, action }, performer)
     case 'abortTransactions':
       return performAbort({ ...job, action }, performer)
+    case 'repairReplicas':
+      return performReplicaRepair({ ...job, action }, performer)
     case 'rewind':
       return performRewind({ ...job, action }, performer)
     case 'restoreAssignments':

@@ -1,6 +1,6 @@
+import { hasClosingWork } from '../../../../assessment/closing/closing-steps.js'
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { areLeadersServing } from '../../../../assessment/status.js'
-import { hasClosingWork } from '../../../../assessment/steps/closing-steps.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { worstOutageText } from '../../../../assessment/steps/stop-outage.js'
 import { type FailureKind, isFailure, type OutcomeKind, shownOutcomes } from '../../../../incident/outcome/outcome.js'

@@ -2,10 +2,10 @@ import { isRecent } from '../../incident/outcome/lifecycle.js'
 import { shownOutcomes } from '../../incident/outcome/outcome.js'
 import { type Assessment, hasBroker } from '../assessment.js'
 import { moveGroupsBack } from '../consumers/rewind.js'
-import { stepAfter } from './advise.js'
-import { abortHangingTransactions, repeatDeletions } from './closing-rules.js'
-import type { ProposedStep, Step } from './step.js'
-import { STEP_TRAITS } from './traits.js'
+import { stepAfter } from '../steps/advise.js'
+import type { ProposedStep, Step } from '../steps/step.js'
+import { STEP_TRAITS } from '../steps/traits.js'
+import { abortHangingTransactions, repairDifferingReplicas, repeatDeletions } from './closing-rules.js'
 
 // A closing step undoes what an outage has done to the clients of a partition that has a leader again. It follows from
 // checks that no forecast can anticipate, and may wait for an application's owner for hours. So it is no rule of the
@@ -23,7 +23,8 @@ export function hasClosingWork(assessment: Assessment): boolean {
 /** Whether a closing step of this kind is proposed, provided that something needs it. */
 export function isOffered({ incident: { progress }, reading, request }: Assessment, kind: Step['kind']): boolean {
   const requestedAt = request?.kind === kind ? request.at : null
-  if (requestedAt === null && !isRecent(progress, reading.snapshot.readAt)) return false
+  // Time settles what clients have read or skipped, but it repairs no replica.
+  if (requestedAt === null && kind !== 'repairReplicas' && !isRecent(progress, reading.snapshot.readAt)) return false
   return !progress.timeline.some(
     ({ step, at }) => step?.kind === kind && step.result === 'skipped' && (requestedAt === null || at >= requestedAt),
   )
@@ -33,7 +34,7 @@ type ClosingRule = (assessment: Assessment) => ProposedStep | null
 
 /** A replay must not keep deleted records visible for longer, and an open transaction can block it. */
 const BEFORE_REPLAY: readonly ClosingRule[] = [repeatDeletions, abortHangingTransactions]
-const LAST: readonly ClosingRule[] = [moveGroupsBack]
+const LAST: readonly ClosingRule[] = [repairDifferingReplicas, moveGroupsBack]
 
 /** Adds the closing steps to those of the rules. None of them waits for another one. */
 export function withClosingSteps(assessment: Assessment): Assessment {

@@ -1,9 +1,12 @@
 import { rangesToReplay } from '../../incident/ledger/ledger.js'
-import type { WatchedPartition } from '../../incident/state/record.js'
+import { differingPartitionsOf } from '../../incident/outcome/replica-checks.js'
+import type { ReplicaRepair, WatchedPartition } from '../../incident/state/record.js'
 import { findPartition, hasLeader } from '../../kafka/cluster/partition-map.js'
 import { isCompacted, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
-import type { ProposedStep } from './step.js'
+import { movesOffGoneBrokers } from '../steps/elect-rules.js'
+import type { ProposedStep } from '../steps/step.js'
+import { lazyWorldOf } from '../steps/world.js'
 
 /** Deletes the records again that a leader serves although another replica had deleted them. Proven ones come first. */
 export function repeatDeletions(assessment: Assessment): ProposedStep | null {
@@ -51,4 +54,43 @@ export function abortHangingTransactions({ incident, reading }: Assessment): Pro
   if (transactions.length === 0) return null
   const partitions = [...new Map(transactions.map((one) => [partitionName(one), one])).values()]
   return { action: { kind: 'abortTransactions', transactions }, partitions, accept: ['mayHaveCommitted'] }
+}
+
+/**
+ * Removes the replicas that differ from their partitions, and adds them again. A partition is repaired once in an
+ * incident unless the operator asks, because a difference that survives a fresh copy has another cause.
+ *
+ * Kafka completes a removal only while all other replicas are in sync. So the repair waits for one that is behind, and
+ * replaces one whose broker will not return.
+ */
+export function repairDifferingReplicas({
+  incident,
+  reading,
+  choices,
+  done,
+  request,
+}: Assessment): ProposedStep | null {
+  const begun = incident.progress.repairs
+  if (begun !== undefined)
+    return { action: { kind: 'repairReplicas', repairs: begun, isResumed: true }, partitions: begun }
+  const earlier = done.filter(({ kind }) => kind === 'repairReplicas' && request?.kind !== kind)
+  const repaired = new Set(earlier.flatMap((step) => step.partitions.map(partitionName)))
+  const differing = differingPartitionsOf(incident.progress).filter((one) => !repaired.has(partitionName(one)))
+  if (differing.length === 0) return null
+  const { world } = lazyWorldOf(reading, incident, choices)
+  const repairs = differing.flatMap(
+    ({ topic, partition, topicId: seenId, differences, compared }): ReplicaRepair | [] => {
+      const state = findPartition(reading.snapshot.partitions, { topic, partition })
+      if (typeof state?.leader !== 'number' || !sameTopic(state, seenId)) return []
+      const { topicId, replicas: from, isr, offlineReplicas } = state
+      const [{ to } = { to: from }] = movesOffGoneBrokers(world, [state])
+      const kept = from.filter((id) => to.includes(id) && !differences.some(({ broker }) => broker === id))
+      const areRunning = differences.every(({ broker }) => from.includes(broker) && !offlineReplicas.includes(broker))
+      const isPossible = areRunning && kept.length > 0 && kept.every((id) => isr.includes(id) && compared.includes(id))
+      return isPossible ? { topic, partition, topicId, differences, from, kept, to } : []
+    },
+  )
+  if (repairs.length === 0) return null
+  const accept = repairs.some(({ from, to }) => to.length < from.length) ? (['fewerReplicas'] as const) : []
+  return { action: { kind: 'repairReplicas', repairs, isResumed: false }, partitions: repairs, accept }
 }
