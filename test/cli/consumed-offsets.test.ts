@@ -3,8 +3,8 @@ import { logTo } from './one-partition.js'
 import { played, unwrapped } from './played.js'
 
 /** Broker 1 led two partitions, and is down. The best running replica ends at 180. */
-async function outage(committed: number, disks: 'gone' | 'intact') {
-  const logs = { 1: logTo(250), 2: logTo(180), 3: logTo(120) }
+async function outage(committed: number, disks: 'gone' | 'intact', epochs: Record<number, number> = { 0: 0 }) {
+  const logs = { 1: logTo(250, epochs), 2: logTo(180, epochs), 3: logTo(120, { 0: 0 }, { highWatermark: 100 }) }
   const offline = { assignment: [3, 1, 2], leader: -1, leaderEpoch: 3, isr: [], elr: [1], lastKnownElr: [1], logs }
   const night = await played({
     clusterId: 'SIMULATED-consumed',
@@ -62,4 +62,10 @@ test('consumed offsets count for an election by hand, and not for the start of a
   const { text } = await outage(241, 'intact')
   for (const said of [await text('status'), await text('recover', '--dry-run')]) expect(said).not.toContain('122')
   expect(await text(...PLAN)).toContain('Truncates at least 122 offsets')
+})
+
+test('the first confirmation has the figure also if a save comes before the election', async () => {
+  const said = await (await outage(241, 'gone', { 0: 0, 1: 100 })).text('recover')
+  expect(said).toMatch(/Save .*Elect /)
+  expect(said).toContain(MISSING)
 })
