@@ -18,6 +18,7 @@ import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } fro
 import { withHostRead } from './disks/host-reads.js'
 import { withoutRefutedLosses } from './disks/stray-logs.js'
 import { withLeaderStart } from './ledger/deletions.js'
+import { withoutSalvage } from './ledger/needless-saves.js'
 import { withReplay } from './ledger/replays.js'
 import { advisedNodes } from './nodes/observe-nodes.js'
 import { withEarlierLossesSaved } from './outcome/earlier-incidents.js'
@@ -89,6 +90,10 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
         partitions: changed(progress, event.partitions, (watched, { ranges }) =>
           observeSave(watched, event.folder, ranges),
         ),
+      })
+    case 'saveDeleted':
+      return withProgress({
+        partitions: changed(progress, event.partitions, (watched) => withoutSalvage(watched, event.folder)),
       })
     case 'elected':
       return withProgress({ partitions: changed(progress, event.partitions, withElectionFacts) })

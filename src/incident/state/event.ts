@@ -119,6 +119,8 @@ export type IncidentEvent = { readonly at: Date } & (
   | { readonly type: 'step'; readonly step: StepSummary; readonly result: StepResult; readonly text: string }
   | { readonly type: 'damageFound'; readonly replicas: readonly (PartitionRanges & { readonly broker: number })[] }
   | { readonly type: 'saved'; readonly folder: string; readonly partitions: readonly PartitionRanges[] }
+  /** Recorded before the folder's records of these partitions are deleted. */
+  | { readonly type: 'saveDeleted'; readonly folder: string; readonly partitions: readonly TopicPartition[] }
   | { readonly type: 'elected'; readonly partitions: readonly ElectionFacts[] }
   | { readonly type: 'recordsGivenUp'; readonly partitions: readonly PartitionRanges[] }
   | { readonly type: 'produced'; readonly partitions: readonly ReplayedPartition[] }

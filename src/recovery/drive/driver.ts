@@ -12,6 +12,7 @@ import { askQuestions } from './declarations/ask-questions.js'
 import { DriveRun } from './drive-run.js'
 import type { AssessedCluster, DriverResult, DriveSession, PerformedStep, StepAttemptResult } from './drive-session.js'
 import { holdAfterFailedStart, startsNode, undoesOwnStart } from './nodes/failed-start.js'
+import { deleteNeedlessSaves } from './perform/delete-needless-saves.js'
 import { performOwnStep } from './perform-own-step.js'
 import { type Operator, untilStopped } from './ports/operator.js'
 import { type RepairCommandRequest, takeRepairCommand } from './repair-command.js'
@@ -95,6 +96,8 @@ export class Driver<R extends AssessedCluster> {
       before = this.performed.length
       const [step] = assessed.assessment.steps
       if (await this.#run.saves.settleBefore(step)) continue
+      if (step === undefined && (await deleteNeedlessSaves(assessed.assessment, this.#run.stepPortsAt(assessed))))
+        continue
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
       if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)
       const attempt = await turnAt(step, assessed)

@@ -1,0 +1,42 @@
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { sameTopic } from '../../kafka/cluster/snapshot.js'
+import { rangesOf } from '../../kafka/replication/loss.js'
+import { commonRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import type { SavedRanges, WatchedPartition } from '../state/record.js'
+import { ledgerOf } from './ledger.js'
+
+/** The salvages of a partition of which no record is known to be truncated. They were saved as a precaution. */
+export function precautionsOf(watched: WatchedPartition): SavedRanges[] {
+  // Epochs prove nothing where replicas may differ, and a replay that is still owed can need the records around its own.
+  const isInDoubt = watched.mayDiffer === true || (watched.check?.differences.length ?? 0) > 0
+  if (isInDoubt || watched.leftWrong !== undefined || ledgerOf(watched, new Set()).saved.length > 0) return []
+  const truncated = watched.cut.concat(watched.earlier?.cut ?? [])
+  return watched.saved.filter(({ ranges }) => commonRanges(ranges, truncated).length === 0)
+}
+
+/**
+ * Whether every in-sync replica was read, and has each saved offset in the same leader epoch, below the high watermark.
+ * An ISR below min.insync.replicas does not count, since the topic's owner wants more copies than that.
+ */
+export function isHeldInSync(
+  { ranges, leaderEpoch }: SavedRanges,
+  watched: WatchedPartition,
+  { state, replicas }: PartitionEvidence,
+  minIsr: number,
+): boolean {
+  const logs = replicas.filter((log) => log.kind === 'read').filter(({ broker }) => state.isr.includes(broker))
+  const highWatermark = logs.find(({ broker }) => broker === state.leader)?.highWatermark ?? 0
+  return (
+    watched.state !== null &&
+    sameTopic(watched.state, state.topicId) &&
+    logs.length === state.isr.length &&
+    logs.length >= Math.min(minIsr, state.replicas.length) &&
+    // An epoch that the partition had not reached at the save may have been used again since.
+    ranges.every(({ epoch, to }) => epoch !== null && epoch <= leaderEpoch && to < highWatermark) &&
+    logs.every((log) => withoutRanges(ranges, rangesOf(log)).length === 0)
+  )
+}
+
+export function withoutSalvage(watched: WatchedPartition, folder: string): WatchedPartition {
+  return { ...watched, saved: watched.saved.filter((salvage) => salvage.folder !== folder) }
+}
