@@ -8,7 +8,7 @@ import { isUnresolved } from '../salvage/produce/findings.js'
 import type { PlannedRoute } from '../salvage/produce/plan-route.js'
 import { findingsIn, type ProduceReport } from '../salvage/produce/produce.js'
 import { onRequestLines, type ProducePlan } from '../salvage/produce/produce-plan.js'
-import { PRODUCER_RETRY_MS } from '../salvage/produce/retries.js'
+import { PRODUCER_RETRY_MS, PRODUCER_TIMEOUT_MS } from '../salvage/produce/retries.js'
 import type { ConnectionOptions } from './command-line.js'
 import { type Document, sentences } from './document.js'
 import { namesText, type Remark } from './grouping.js'
@@ -33,7 +33,7 @@ const LEFT_OUT: Readonly<Record<keyof LeftOut, string>> = {
   unreadable: 'that cannot be decoded',
 }
 
-const RETRY_WAIT = `Producers get ${PRODUCER_RETRY_MS / 1000} s to retry unacknowledged records. A later retry can cause a duplicate.`
+const RETRY_WAIT = `Producers get ${PRODUCER_RETRY_MS / 1000} s to retry unacknowledged records, once those are ${PRODUCER_TIMEOUT_MS / 1000} s old. A later retry can cause a duplicate.`
 
 /** Partitions that are listed for each kind of finding, unless --all is given. */
 const LISTED = 3

@@ -49,6 +49,8 @@ interface Preview {
   readonly isCut: boolean
   /** Whether the original producers may still send some of the records again. */
   readonly mayBeRetried: boolean
+  /** When the last of them was sent, by its timestamp. ms since 1970 */
+  readonly lastSentMs: number
   /** Whether a record to produce was written in a transaction. */
   readonly isTransactional: boolean
   /** Why the run cannot reach the end, one line; null: it can. */
@@ -97,7 +99,7 @@ export async function planRoute(
       findings: [],
       pendingFolders: [],
     }
-    const traits = { isCut: false, mayBeRetried: false, isTransactional: false }
+    const traits = { isCut: false, mayBeRetried: false, lastSentMs: 0, isTransactional: false }
     return { ...wanted, ...nothing, ...traits, obstacle: failure, canGoOn, history: null }
   } finally {
     scratch.close()
@@ -192,6 +194,7 @@ async function preview(target: Target, history: RoutedHistory, scratch: Scratch,
     isCut:
       records > 0 && wasDone && history.copies.batches.some((batch) => batch.isStored && !state.scan.isPresent(batch)),
     mayBeRetried: records > 0 && history.isOwnTopic && state.survey.retries.mayFollow,
+    lastSentMs: state.survey.retries.newestMs,
     isTransactional: blocker === null && choice.isTransactional,
     obstacle: blocker ?? stop?.message ?? minIsr?.text ?? null,
     canGoOn: false,

@@ -14,7 +14,7 @@ import { raceFindings, readTarget, type TargetState } from './read-target.js'
 import { type ChosenRecords, readyBatches } from './ready-batches.js'
 import { newerWrite, RecordChoice } from './record-choice.js'
 import type { ReplayedRecords } from './replayed-records.js'
-import { PRODUCER_RETRY_MS } from './retries.js'
+import { PRODUCER_RETRY_MS, PRODUCER_TIMEOUT_MS } from './retries.js'
 import { sentKey } from './sent-batch.js'
 import { NeedsChangeError, ProduceError, Target, type TargetReads, TruncatedError } from './target.js'
 import { minIsrObstacle } from './topic-checks.js'
@@ -217,11 +217,14 @@ export class PartitionProducer {
   /** A retry of an unacknowledged batch can be left out only if it reaches the leader before the replay does. */
   private async awaitRetries(writableMs: number): Promise<void> {
     const { clock } = this.options
-    const { writable, obstacle } = this.planned
+    const { writable, obstacle, lastSentMs } = this.planned
     // The time of the preview counts too, unless the leader has changed since.
     const isUnchanged = obstacle === null && writable?.leaderEpoch === (await this.target.log()).state.leaderEpoch
     const sinceMs = isUnchanged ? Math.min(writable.sinceMs, writableMs) : writableMs
-    await clock.sleep(Math.max(0, sinceMs + PRODUCER_RETRY_MS - clock.monotonicMs()))
+    // A timestamp can lie in the future, but its record was sent before this leader took writes.
+    const sentMs = Math.min(sinceMs, clock.monotonicMs() - (clock.now().getTime() - lastSentMs))
+    const retriedMs = Math.max(sinceMs, sentMs + PRODUCER_TIMEOUT_MS) + PRODUCER_RETRY_MS
+    await clock.sleep(Math.max(0, retriedMs - clock.monotonicMs()))
   }
 
   /** Right after an election, followers need a moment to join the ISR. @returns since when the partition takes writes */

@@ -7,6 +7,8 @@ import { COPY_EPOCH, storedKey } from './sent-batch.js'
 
 /** The time that producers get to retry once a partition takes writes. A Java client backs off for a second at most. */
 export const PRODUCER_RETRY_MS = 5000
+/** A producer whose broker froze or lost power gets no error, and retries only after this (request.timeout.ms, by default). */
+export const PRODUCER_TIMEOUT_MS = 30_000
 
 /** The places at which one batch of a producer was written. */
 export interface Attempts {
@@ -26,6 +28,8 @@ export class Retries {
   readonly late = new PlaceSet()
   /** Whether a saved batch is from an idempotent producer, which may not have sent its retry yet. */
   mayFollow = false
+  /** The newest timestamp of those batches, ms since 1970. */
+  newestMs = 0
   private readonly sendings: ScratchTable<Sending>
   private readonly raised: RaisedEpochs
   /** The batches that were seen more than once, by the placeName of their first attempt. */
@@ -40,6 +44,7 @@ export class Retries {
   addSaved(batch: RecordBatch): void {
     if (batch.producer === null || batch.producer.baseSequence < 0) return
     this.mayFollow = true
+    if (batch.producer.epoch !== COPY_EPOCH) this.newestMs = Math.max(this.newestMs, batch.maxTimestamp ?? 0)
     const { name, first } = this.find(batch)
     const earlier = first ?? this.raised.add(batch)
     const { epoch, offset } = earlier ?? placeOf(batch)

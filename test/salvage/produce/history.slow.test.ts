@@ -307,7 +307,11 @@ describe("a producer's retry", () => {
     expect(incident.consumed).toEqual(['a=0', ...written, 'c=1'])
   })
 
-  it.each([1, 5])('is left out if its %i batches are still on their way when the replay begins', async (inFlight) => {
+  it.each([
+    [1, 3000],
+    [5, 3000],
+    [1, 31_000],
+  ])('is left out if its %i batches arrive %i ms after they were first sent', async (inFlight, afterMs) => {
     const incident = new Incident().write('a=0').write('a=1')
     const written = Array.from({ length: inFlight }, (_, index) => `b=${index}`)
     for (const values of written) incident.write(values)
@@ -316,7 +320,7 @@ describe("a producer's retry", () => {
     const retry = () => {
       for (const sent of retries.splice(0)) incident.topics.append('ledger-0', sent)
     }
-    incident.topics.afterWaiting = (waitedMs) => waitedMs >= 3000 && retry()
+    incident.topics.afterWaiting = (waitedMs) => waitedMs >= afterMs && retry()
     await incident.produce(await incident.save(truncated))
     retry()
     expect(incident.consumed).toEqual(['a=0', ...written, 'a=1'])
@@ -327,13 +331,13 @@ describe("a producer's retry", () => {
     [1, 9000],
   ])('gets its 5 s from the preview on, unless the leader changes (%i times)', async (elections, sentAtMs) => {
     const incident = new Incident().write('a=0').write('a=1')
-    const [{ topics }, clock] = [incident, hurriedClock()]
+    const [{ topics }, clock] = [incident, hurriedClock(TIME + 60_000)]
     const plan = await planProduce(topics, 'made-cluster', [await incident.save(incident.elect(1))], CHOICE, { clock })
     await clock.sleep(4000)
     topics.epoch += elections
     const options = { requestTimeoutMs: 1000, stop: new AbortController().signal, onStored: () => {} }
     const { records } = await produceSaved(topics, plan, { clock, processes: systemProcesses }, options)
-    expect([records, clock.monotonicMs()]).toEqual([1, sentAtMs])
+    expect([records, clock.monotonicMs()]).toEqual([1, TIME + 60_000 + sentAtMs])
   })
 
   it.each([true, false])('is named if it comes after the wait for it (compacted: %s)', async (isCompacted) => {
