@@ -33,3 +33,9 @@ export async function activityOn(disks: Disks, logDirs: readonly string[]): Prom
   const field = (name: string): number => Number(new RegExp(`^${name}: (\\d+)`, 'm').exec(output)?.[1] ?? 0)
   return stat && { ...stat, openSegments: field('segments'), readBytes: field('rchar') }
 }
+
+/** The TCP sockets of a broker's network, as /proc/net/tcp lists them. Empty if /proc shows no process. @throws HostError */
+export async function socketsOn(disks: Disks, broker: number): Promise<string> {
+  const locks = (await disks.layoutOf(broker)).logDirs.map((dir) => pathWord(`${dir}/.lock`)).join(' ')
+  return String((await disks.shellOf(broker).run(`show_sockets ${locks}`, { uses: 'hosts/scripts/node.sh' })).output)
+}

@@ -1,6 +1,13 @@
 import { metadataLagOf } from '../../kafka/cluster/metadata-lag.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
-import { isCaughtUpVoter, isCountedOn, isDedicatedController, isNoBrokerUp } from '../../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  isCaughtUpVoter,
+  isCountedOn,
+  isDedicatedController,
+  isNoBrokerUp,
+  knownLeader,
+} from '../../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import { type Hold, nodeRecordOf, nodesWith, type Voter } from '../state/node-records.js'
@@ -139,6 +146,27 @@ function hangOf({ snapshot, supervised }: Reading, id: number, silentSince: Date
   if (isListed && snapshot.stalledLeaders?.includes(id))
     return 'It answers other requests, but none for the logs that it leads, as if a disk were stuck.'
   return supervised?.get(id)?.hang ?? null
+}
+
+/**
+ * Whether the cluster shows that a broker still does its work: it sends heartbeats, and its replication has not stopped.
+ * Null if no broker or no controller answers, since the metadata then says nothing about the present.
+ *
+ * Replication has stopped if the broker is in no ISR of a running leader, or if a partition that it leads has lost all its
+ * running followers. Example: broker 1 has reached max.connections. It answers no new client, but stays in every ISR.
+ */
+export function showsWorkOf(id: number, snapshot: ClusterSnapshot): boolean | null {
+  if (hasNoQuorum(snapshot)) return null
+  if (!isCountedOn(snapshot.brokers.find((broker) => broker.id === id)?.state)) return false
+  if (isNoBrokerUp(snapshot)) return null
+  const others = new Set(snapshot.brokers.flatMap((one) => (one.id !== id && one.state === 'up' ? one.id : [])))
+  const own = snapshot.partitions.filter((state) => state.replicas.includes(id) && !state.offlineReplicas.includes(id))
+  const followed = own.filter(({ leader }) => others.has(knownLeader(leader) ?? id))
+  const hasLostFollowers = own.some(
+    ({ leader, isr, replicas, offlineReplicas }) =>
+      leader === id && isr.length === 1 && replicas.some((one) => others.has(one) && !offlineReplicas.includes(one)),
+  )
+  return !hasLostFollowers && (followed.length === 0 || followed.some(({ isr }) => isr.includes(id)))
 }
 
 function phaseOf(evidence: Evidence, id: number): Exclude<NodePhase, 'hung'> {

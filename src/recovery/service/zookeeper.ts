@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { askPort } from '../../hosts/ask-port.js'
 import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
-import { pathWord } from '../../hosts/shell.js'
+import { socketsOn } from '../../hosts/process-activity.js'
 import type { Endpoint } from '../../kafka/config/endpoint.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { zookeeperAddressOf } from '../read/zookeeper-cluster-id.js'
@@ -64,11 +64,8 @@ async function reachesZookeeper(disks: Disks, broker: number, servers: readonly 
 
 /** Whether the broker's network has a connection to one of these ports. Null: its process is not visible. */
 async function isConnected(disks: Disks, broker: number, ports: readonly number[]): Promise<boolean | null> {
-  const locks = (await disks.layoutOf(broker)).logDirs.map((dir) => pathWord(`${dir}/.lock`))
-  const { output } = await disks
-    .shellOf(broker)
-    .run(`show_sockets ${locks.join(' ')}`, { uses: 'hosts/scripts/node.sh' })
+  const sockets = await socketsOn(disks, broker)
   // The state 01 is ESTABLISHED. A running broker has at least the connection of this program.
-  const remote = [...String(output).matchAll(/:([0-9A-F]{4}) 01 /g)].map(([, port = '']) => Number.parseInt(port, 16))
+  const remote = [...sockets.matchAll(/:([0-9A-F]{4}) 01 /g)].map(([, port = '']) => Number.parseInt(port, 16))
   return remote.length === 0 ? null : remote.some((port) => ports.includes(port))
 }

@@ -6,16 +6,14 @@ import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { RestartTracker } from './restart-tracker.js'
-import { sightNode, withHang } from './sight-node.js'
+import { type ClusterSigns, sightNode, withHang } from './sight-node.js'
 
 /** What a reading knows about a node before its host is asked. */
-export interface NodeQuery {
+export interface NodeQuery extends ClusterSigns {
   readonly disks: Disks
   readonly host: string | null
   readonly progress: Progress
   readonly isServing: boolean
-  /** Whether the cluster counts on it. */
-  readonly isListed: boolean
 }
 
 /** A host that does not answer costs a timeout, so it is not tried at each reading. */
@@ -54,7 +52,7 @@ export class NodeFollower {
     const releases = query.progress.timeline.filter(
       ({ step }) => step?.kind === RELEASE_KIND && step.broker === this.id,
     )
-    const situation = `${query.isServing} ${query.host} ${changes.length + releases.length}`
+    const situation = `${query.isServing} ${query.showsWork} ${query.host} ${changes.length + releases.length}`
     const isSame = this.#answered?.situation === situation
     const last = changes.at(-1)?.step
     // An answer from the middle of a start still shows the hold, and the console would then ask for that start again.
@@ -90,13 +88,13 @@ export class NodeFollower {
     this.#asking = null
   }
 
-  async #read({ disks, progress, isServing, isListed }: NodeQuery): Promise<SupervisedNode> {
+  async #read({ disks, progress, isServing, ...signs }: NodeQuery): Promise<SupervisedNode> {
     const request = stopsAndStartsOf(progress, this.id).findLast(
       ({ step }) => step?.result === (step?.kind === 'stop' ? 'done' : 'begun'),
     )
     const sight = async (): Promise<SupervisedNode> =>
       this.#tracker.after(
-        await withHang(await sightNode(disks, this.id, isServing), disks, this.id, isListed),
+        await withHang(await sightNode(disks, this.id, isServing), disks, this.id, signs),
         this.nowMs(),
         request?.at.getTime() ?? null,
       )

@@ -1,6 +1,9 @@
+import { join } from 'node:path'
+import { METADATA_FOLDER } from '../../disks/inspection/metadata-log.js'
 import { lastStartInServerLog } from '../../disks/inspection/server-log.js'
 import type { StartFailure } from '../../disks/inspection/start-failure.js'
 import { type LoggedRun, runsInServerLog } from '../../disks/inspection/start-history.js'
+import { entriesIn } from '../../disks/log-dir/entries.js'
 import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { hangOnHost, SUSPENDED_TEXT } from '../../hosts/hung-process.js'
@@ -40,20 +43,43 @@ export interface NodeSighting {
 const TICK_MS = 10
 const NOTHING_READ = { process: null, logged: [], logAgeMs: null } as const
 
-/** Adds the proof of a hang, if the node's host gives one. `isListed` says that the cluster counts on the broker. */
+/** What the cluster shows of a broker that does not answer. */
+export interface ClusterSigns {
+  /** Whether the cluster counts on it. */
+  readonly isListed: boolean
+  /** As `showsWorkOf` gives it. */
+  readonly showsWork: boolean | null
+}
+
+/** Adds the proof of a hang, if the node's host gives one. A port that may only be full needs the node's work to have stopped too. */
 export async function withHang(
   sighting: NodeSighting,
   disks: Disks,
   node: number,
-  isListed: boolean,
+  { isListed, showsWork }: ClusterSigns,
 ): Promise<NodeSighting> {
   const { run, isLoading, isSuspended } = sighting
   if (run === null || isStartAdvancing(sighting)) return sighting
   if (isSuspended) return { ...sighting, hang: SUSPENDED_TEXT }
   // A starting broker can open its port before it answers, so only a listed broker or an old process is asked.
   const shouldAnswer = !isLoading && (isListed || run.uptimeMs >= LAUNCH_MS)
-  const hang = shouldAnswer ? await hangOnHost(disks, node).catch(nullIfUnreadable) : null
+  const hang = shouldAnswer ? await provenHang(disks, node, showsWork).catch(nullIfUnreadable) : null
   return hang === null ? sighting : { ...sighting, hang }
+}
+
+/** Where the cluster shows nothing, the node's metadata log does: a working quorum appends to it twice a second. */
+async function provenHang(disks: Disks, node: number, showsWork: boolean | null): Promise<string | null> {
+  const before = showsWork === null ? await metadataBytesOf(disks, node) : null
+  const sign = await hangOnHost(disks, node)
+  if (sign === null || !sign.mayBeFull) return sign?.text ?? null
+  const works = showsWork ?? before !== (await metadataBytesOf(disks, node))
+  return works ? null : `${sign.text} Its heartbeat or its replication has stopped too.`
+}
+
+async function metadataBytesOf(disks: Disks, node: number): Promise<number> {
+  const { logDirs } = await disks.layoutOf(node)
+  const entries = await Promise.all(logDirs.map((dir) => entriesIn(disks, join(dir, METADATA_FOLDER))))
+  return entries.flat().reduce((sum, { info }) => sum + info.size, 0)
 }
 
 /** Asks the supervisor about a node, and reads its host as far as that leaves a doubt. @throws InputFileError */

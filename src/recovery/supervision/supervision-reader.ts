@@ -4,6 +4,7 @@ import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow } from '../../assessment/steps/phases.js'
 import { brokerExaminedBy, nodesChangedBy, type Step } from '../../assessment/steps/step.js'
 import type { Hosts } from '../../hosts/hosts.js'
+import { showsWorkOf } from '../../incident/nodes/node-state.js'
 import type { Reading } from '../../incident/state/reading.js'
 import type { Progress } from '../../incident/state/record.js'
 import { type ClusterSnapshot, isCaughtUpVoter, isCountedOn } from '../../kafka/cluster/snapshot.js'
@@ -106,7 +107,15 @@ export class SupervisionReader implements Supervision {
     const host = lastKnownHostname(id, reading, progress)
     const disks = this.hosts.disks(() => host, reading.snapshot.clusterId)
     const isListed = reading.snapshot.brokers.some((broker) => broker.id === id && isCountedOn(broker.state))
-    return { disks, host, progress, isListed, isServing: isServing(id, reading.snapshot) }
+    const serves = isServing(id, reading.snapshot)
+    return {
+      disks,
+      host,
+      progress,
+      isListed,
+      isServing: serves,
+      showsWork: serves || showsWorkOf(id, reading.snapshot),
+    }
   }
 
   async #answers(ids: readonly number[], patienceMs: number): Promise<void> {

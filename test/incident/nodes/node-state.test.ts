@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { nodeStateOf, SILENCE_MS } from '../../../src/incident/nodes/node-state.js'
+import { nodeStateOf, SILENCE_MS, showsWorkOf } from '../../../src/incident/nodes/node-state.js'
 import { blackoutOf } from '../../assessment/steps/blackout-world.js'
 
 const PROOF = 'It does not answer on its own host.'
@@ -38,4 +38,22 @@ test.each([
   const supervised = new Map([[1, { phase: 'running', marks, restarts: null, isLoading: true }]])
   const snapshot = { ...reading.snapshot, nodes: undefined }
   expect(nodeStateOf({ reading: { ...reading, snapshot, supervised }, incident } as never, 1).phase).toBe(phase)
+})
+
+test.each([
+  { what: 'is in sync', led: [1, 2], followed: [[2, 1]], works: true },
+  { what: 'is catching up in one partition', led: [1, 2], followed: [[2], [2, 1]], works: true },
+  { what: 'has no follower that runs', led: [1], followed: [], offlineReplicas: [2], works: true },
+  { what: 'is in no ISR of another leader', led: [1, 2], followed: [[2], [2]], works: false },
+  { what: 'has lost its running followers', led: [1], followed: [[2, 1]], works: false },
+  { what: 'is fenced', states: ['down', 'up'], led: [1, 2], followed: [], works: false },
+  { what: 'is silent like all others', states: ['unreachable', 'unreachable'], led: [1, 2], followed: [], works: null },
+])('whether a silent broker that $what shows work is $works', (given) => {
+  const { states = ['unreachable', 'up'], led, followed, offlineReplicas = [], works } = given
+  const snapshot = {
+    problems: [],
+    brokers: states.map((state, index) => ({ id: index + 1, state })),
+    partitions: [led, ...followed].map((isr) => ({ leader: isr[0], isr, replicas: [1, 2], offlineReplicas })),
+  }
+  expect(showsWorkOf(1, snapshot as never)).toBe(works)
 })

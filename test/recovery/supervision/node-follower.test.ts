@@ -27,7 +27,7 @@ test('a slow host is asked again at once while it shows the hold that a start is
   const progress = { ...NO_PROGRESS, timeline: [{ at: new Date(0), text: '', step }] }
   const follower = new NodeFollower(1, () => nowMs)
   for (let reading = 0; reading < 3; reading += 1) {
-    follower.ask({ disks, host: null, progress, isListed: false, isServing: false })
+    follower.ask({ disks, host: null, progress, isListed: false, showsWork: false, isServing: false })
     await follower.answer(60_000)
   }
   expect([follower.node?.marks, questions]).toEqual([[], 2])
