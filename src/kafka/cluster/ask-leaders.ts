@@ -2,7 +2,7 @@ import { systemClock } from '../../lib/clock.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { addTo } from '../../lib/groups.js'
 import { errorName, isNotAllowed } from '../protocol/error-codes.js'
-import { EARLIEST_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
+import { CONSUMER_REPLICA_ID, EARLIEST_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import { listOffsets } from './list-offsets.js'
@@ -99,6 +99,8 @@ async function refusalsOf(
       if (errorCode !== 0 && !isNotAllowed(errorCode))
         refused.push({ ...partition, leader, reason: errorName(errorCode) })
     },
+    // Any other id switches off the broker's check that it is the leader, which is the question here.
+    CONSUMER_REPLICA_ID,
   )
   const ended = Promise.allSettled([request])
   if ((await answeredWithin(patienceMs, ended)) !== null) return request.then(() => refused)

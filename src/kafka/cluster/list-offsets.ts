@@ -20,7 +20,7 @@ export interface ListedOffset {
 
 /**
  * Asks one broker for the start or the end of its logs (EARLIEST_TIMESTAMP, LATEST_TIMESTAMP), of followers too; at most 2,000 in one request.
- * `onAnswer` is called for each partition that was answered.
+ * `onAnswer` is called for each partition that was answered. With CONSUMER_REPLICA_ID, a broker refuses those that it does not lead.
  * @throws TransportError
  */
 export async function listOffsets(
@@ -29,6 +29,7 @@ export async function listOffsets(
   timestamp: bigint,
   timeoutMs: () => number,
   onAnswer: (answer: ListedOffset) => void,
+  replicaId: number = DEBUGGING_REPLICA_ID,
 ): Promise<void> {
   const requests = [...chunks(partitions, PARTITIONS_PER_REQUEST)].map(async (chunk) => {
     const topics = [...groupByTopic(chunk)].map(([name, group]) => ({
@@ -37,7 +38,7 @@ export async function listOffsets(
     }))
     const { body } = await link.request(
       ListOffsets,
-      { replicaId: DEBUGGING_REPLICA_ID, topics },
+      { replicaId, topics },
       {
         timeoutMs: timeoutMs(),
         maxVersion: timestamp === EARLIEST_LOCAL_TIMESTAMP ? VERSION_WITH_LOCAL_START : VERSION,

@@ -10,6 +10,8 @@ export const MAX_TIMESTAMP = -3n
 export const EARLIEST_LOCAL_TIMESTAMP = -4n
 /** Asks a broker for its own log, as a debugging consumer (Kafka: FetchRequest.DEBUGGING_CONSUMER_ID). */
 export const DEBUGGING_REPLICA_ID = -2
+/** Asks as a client does, which only the partition's leader answers (Kafka: ListOffsetsRequest.CONSUMER_REPLICA_ID). */
+export const CONSUMER_REPLICA_ID = -1
 
 export const ListOffsets = rpc({
   name: 'ListOffsets',
