@@ -1,4 +1,9 @@
-import type { NotReadCause, PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import {
+  type NotReadCause,
+  type PartitionEvidence,
+  type ReplicaLog,
+  reportedLog,
+} from '../../kafka/cluster/replica-log.js'
 import { hasRole } from '../../kafka/cluster/snapshot.js'
 import { diskLogOn, lossOnDisk } from '../../kafka/replication/loss.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
@@ -9,7 +14,7 @@ import { isPlanned } from './plan.js'
 
 /**
  * The replicas that cannot be elected and may hold more than `leader`, in the order of the assignment. A replica in the
- * ISR, ELR or last known ELR is assumed to hold more, unless the log on its disk was read and settles the question.
+ * ISR, ELR or last known ELR is assumed to hold more, unless its log was read and settles the question.
  * The incident can rule more of them out (assessment/missing-replicas.ts).
  * @param leader null if no leader is chosen
  */
@@ -24,23 +29,23 @@ export function missingWithMore(
 }
 
 function mayHoldMore(broker: number, evidence: PartitionEvidence, leader: number | null): boolean {
-  return holdsMoreOnDisk(broker, evidence, leader) ?? hasRole(broker, evidence.state)
+  return isReadWithMore(broker, evidence, leader) ?? hasRole(broker, evidence.state)
 }
 
-/** Whether the broker's disk has records that `leader` lacks. Null if the disk was not read, or the logs cannot be compared. */
-function holdsMoreOnDisk(
-  broker: number,
-  { state, replicas }: PartitionEvidence,
-  leader: number | null,
-): boolean | null {
-  const disk = diskLogOn(broker, { replicas })
-  if (disk === undefined) return null
+/**
+ * Whether the broker has records that `leader` lacks, by its disk or by what it has reported while fenced. Null if its log
+ * was not read, or the logs cannot be compared.
+ */
+function isReadWithMore(broker: number, { state, replicas }: PartitionEvidence, leader: number | null): boolean | null {
+  const reported = reportedLog(replicas.find((replica) => replica.broker === broker))
+  const read = reported === undefined ? diskLogOn(broker, { replicas }) : { log: reported, isWhole: true }
+  if (read === undefined) return null
   const elected = replicas.find((replica) => replica.broker === leader)
   if (elected?.kind !== 'read') return null
-  const { offsets, ranges } = lossOnDisk(elected, disk)
+  const { offsets, ranges } = lossOnDisk(elected, read)
   if (ranges.length === 0) return offsets === null ? null : false
   // If the replica has no role and ends in an older epoch than the leader, an earlier election superseded its tail.
-  return hasRole(broker, state) || lastEpoch(disk.log) >= lastEpoch(elected)
+  return hasRole(broker, state) || lastEpoch(read.log) >= lastEpoch(elected)
 }
 
 function lastEpoch({ epochs }: ReplicaLog): number {
@@ -55,9 +60,10 @@ export function betterMissingWarning(
   gone: readonly number[] = [],
 ): Warning {
   const clauses = groupBy(missing, (broker) => {
+    const source = diskLogOn(broker, evidence) === undefined ? 'log' : 'disk'
     const [how, what] =
-      holdsMoreOnDisk(broker, evidence, leader) === true
-        ? ['', `records that broker ${leader} lacks (its disk was read)`]
+      isReadWithMore(broker, evidence, leader) === true
+        ? ['', `records that broker ${leader} lacks (its ${source} was read)`]
         : ['probably ', 'more records (it is in the ISR, ELR or last known ELR)']
     if (gone.includes(broker)) return `${how}held ${what} and will not bring them back, so waiting does not help`
     const replica = evidence.replicas.find((read) => read.broker === broker)
@@ -68,7 +74,10 @@ export function betterMissingWarning(
     const said =
       brokers.length === 1
         ? clause
-        : clause.replace('holds', 'hold').replace('it is', 'they are').replace('its disk was', 'their disks were')
+        : clause
+            .replace('holds', 'hold')
+            .replace('it is', 'they are')
+            .replace(/its (disk|log) was/, 'their $1s were')
     return `${brokerList(brokers)} ${said}`
   })
   return { code: 'betterMissing', text: text.join('; ') }

@@ -295,6 +295,18 @@ describe('warnings', () => {
     })
   })
 
+  it.each([
+    [0, undefined],
+    [80, undefined],
+    [500, 'broker 3 cannot be elected now (fenced) and holds records that broker 1 lacks (its log was read)'],
+  ])('judge a fenced replica by the log that it has reported, which ends at %d', (logEndOffset, text) => {
+    const context = { ...UP, brokers: new Map([...UP.brokers, [3, 'fenced' as const]]) }
+    const shown = replicaLog(3, { logStartOffset: 0, logEndOffset, epochs: logEndOffset === 0 ? [] : [[2, 0]] })
+    const evidence = partition({ ...notRead(3, 'fenced'), shown }, { elr: [3], offlineReplicas: [3] })
+    const { warnings } = planned(planPartition(evidence, context))
+    expect(warnings.find(({ code }) => code === 'betterMissing')?.text).toBe(text)
+  })
+
   it('name loss, committed loss and the longest log where it is not the first', () => {
     const older = replicaLog(3, {
       logStartOffset: 0,
