@@ -306,7 +306,15 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
     nodes: nodes.sort((a, b) => a.id - b.id),
     listener: controllerListenerOf(best ?? witness),
     ...withStaticSettings(image, electing, staticOf),
+    appendingVoters: () => appendingBeyond(best?.log.end ?? null, voting.filter(isRunning)),
   }
+}
+
+/** A working quorum appends twice a second, so after one such pause and a follower's fetch its voters have a new batch. */
+async function appendingBeyond(end: MetadataLog['end'], voters: readonly Found[]): Promise<number[]> {
+  await new Promise((resolve) => setTimeout(resolve, 2 * FOLLOWED_MS))
+  const logs = await Promise.all(voters.map((node) => readRecent(node).catch(nullIfUnreadable)))
+  return voters.filter((_, index) => byLogEnd(logs[index]?.end ?? null, end) > 0).map(({ id }) => id)
 }
 
 /** A loopback address in the settings of another machine is left out, because it would lead to this one. */

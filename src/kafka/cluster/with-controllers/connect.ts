@@ -72,14 +72,17 @@ function decorated(
     sources.either(session, fromBrokers, fromControllers)
   // Asked after the brokers: facts older than the snapshot would miss a broker that has just returned emptied.
   const beside = (): Promise<ControllersAnswer | null> => sources.besideBrokers(session)
-  const withNodes = async ({ nodes: _, ...read }: ClusterSnapshot): Promise<ClusterSnapshot> => {
-    const nodes = read.problems.some(({ code }) => code === 'noQuorum') ? await sources.nodesOf(session) : undefined
-    return nodes === undefined ? read : { ...read, nodes }
-  }
+  const withNodes = (
+    { nodes: _, ...read }: ClusterSnapshot,
+    answer: ControllersAnswer | null,
+  ): Promise<ClusterSnapshot> => sources.withQuorumChecked(session, read, confirmed(answer))
   const snapshot: Cluster['snapshot'] = (options) => {
     sources.renew(session)
     return either(
-      async () => sources.withElections(await withNodes(withFacts(await brokers.snapshot(options), await beside()))),
+      async () => {
+        const [read, answer] = [await brokers.snapshot(options), await beside()]
+        return sources.withElections(await withNodes(withFacts(read, answer), answer))
+      },
       (outage) => snapshotOf(outage, options),
     )
   }
@@ -99,8 +102,9 @@ function decorated(
       sources.renew(session)
       return either(
         async () => {
-          const refreshed = refreshedWith(await brokers.refresh(previous), await beside())
-          return { ...refreshed, snapshot: await withNodes(refreshed.snapshot) }
+          const [read, answer] = [await brokers.refresh(previous), await beside()]
+          const refreshed = refreshedWith(read, answer)
+          return { ...refreshed, snapshot: await withNodes(refreshed.snapshot, answer) }
         },
         async (outage) => ({ snapshot: await snapshotOf(outage, whole), fullReadNeeded: false }),
       )

@@ -5,7 +5,7 @@ import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage } from '../controllers/replay/image.js'
 import { ReplayedConfigs } from '../controllers/replay/replayed-configs.js'
 import { brokersToFence, hasMajorityRunning, isRunning, majorityOf, type NodeOnHost } from '../nodes.js'
-import { type ClusterSnapshot, type ReadProblem, withoutLeader } from '../snapshot.js'
+import { type ClusterSnapshot, type Quorum, type ReadProblem, withoutLeader } from '../snapshot.js'
 
 /** Where the controllers listen, according to a voter's settings. */
 export interface ControllerListener {
@@ -27,6 +27,8 @@ export interface NodesRead {
   readonly listener?: ControllerListener | undefined
   /** The brokers as their settings describe them. Present only in ZooKeeper mode. */
   readonly zookeeperBrokers?: MetadataImage['brokers']
+  /** Finds the voters whose metadata logs have since grown beyond the best one of this reading. Absent in ZooKeeper mode. */
+  readonly appendingVoters?: (() => Promise<number[]>) | undefined
 }
 
 /** Where a node may be. `id` null: only its address is known. `host` null: only its id is. */
@@ -42,7 +44,7 @@ export type ReadNodes = (leads: readonly Lead[]) => Promise<NodesRead | string>
 export type ReadElections = (snapshot: ClusterSnapshot) => Promise<readonly UncleanElection[] | null>
 
 /** The controllers' answer as their disks give it. */
-export interface ReadOnDisks extends ControllersRead, Pick<NodesRead, 'nodes' | 'listener'> {}
+export interface ReadOnDisks extends ControllersRead, Pick<NodesRead, 'nodes' | 'listener' | 'appendingVoters'> {}
 
 /** A string: why the disks cannot stand in for the controllers. */
 export function readOnDisks({
@@ -52,6 +54,7 @@ export function readOnDisks({
   uncleanLeaderElection,
   listener,
   zookeeperBrokers,
+  appendingVoters,
 }: NodesRead): ReadOnDisks | string {
   if (zookeeperBrokers !== undefined)
     return {
@@ -93,6 +96,7 @@ export function readOnDisks({
     clusterId,
     nodes,
     listener,
+    appendingVoters,
     active: null,
     quorum: { leader: hasMajority ? 'unknown' : null, highWatermark, voters: votes, observers: new Map() },
     authorizedOperations: null,
@@ -135,6 +139,13 @@ function withEachBroker(image: MetadataImage, nodes: readonly NodeOnHost[]): Met
     isBroker ? (image.brokers.find((one) => one.id === id) ?? { id, listeners: [], rack: null, fenced: true }) : [],
   )
   return { ...image, brokers }
+}
+
+/** The quorum as the disks show it, if a majority of the voters appends to the metadata log. Otherwise null. */
+export async function workingQuorumOnDisks({ nodes, quorum, appendingVoters }: ReadOnDisks): Promise<Quorum | null> {
+  const appending = (hasMajorityRunning(nodes) && (await appendingVoters?.())) || []
+  if (quorum === null || appending.length < majorityOf(nodes)) return null
+  return { ...quorum, voters: quorum.voters.map((one) => ({ ...one, caughtUp: appending.includes(one.id) })) }
 }
 
 /** Says where a snapshot is from, and which brokers run although they do not answer. */

@@ -4,13 +4,19 @@ import { TransportError } from '../../protocol/transport/transport-error.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../connections.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage, RegisteredBroker } from '../controllers/replay/image.js'
-import type { NodeOnHost } from '../nodes.js'
 import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
 import { MixedClustersError } from '../servers-by-cluster.js'
 import type { ClusterSession, Silence } from '../session.js'
-import type { Broker, ClusterSnapshot } from '../snapshot.js'
+import type { Broker, ClusterSnapshot, Quorum } from '../snapshot.js'
 import { type ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
-import { type NodesRead, type ReadElections, type ReadNodes, type ReadOnDisks, readOnDisks } from './from-hosts.js'
+import {
+  type NodesRead,
+  type ReadElections,
+  type ReadNodes,
+  type ReadOnDisks,
+  readOnDisks,
+  workingQuorumOnDisks,
+} from './from-hosts.js'
 
 /** One reading makes several calls, and hosts without power would cost each a timeout. ms */
 const ASK_BROKERS_AGAIN_MS = 1_000
@@ -20,6 +26,9 @@ const ASK_BROKERS_AGAIN_MS = 1_000
  * ones get this long. Otherwise every question of every reading would wait again, and delay that broker's stop. ms
  */
 const ASK_HUNG_BROKERS_MS = 3_000
+
+const UNFORWARDED =
+  "the controllers have a quorum, but the brokers' requests do not reach its leader yet, so their metadata may be stale"
 
 /** What the controllers show while no broker answers. */
 export interface Outage {
@@ -56,11 +65,36 @@ export class Sources {
     this.#hasBegun = true
   }
 
-  /** The nodes of a cluster whose brokers answer without a quorum. Undefined: its voters' hosts cannot be read. */
-  async nodesOf(session: ClusterSession): Promise<readonly NodeOnHost[] | undefined> {
+  /**
+   * Checks the brokers' report that there is no quorum against the named controllers and the voters' hosts. If it stands,
+   * this adds the nodes that the hosts show.
+   *
+   * A broker forwards that question over one connection, and waits up to 30 s there. Example: the active controller is
+   * frozen. The other two voters elect a leader within seconds, and the brokers send their heartbeats to it, but no
+   * broker answers DescribeQuorum. A broker that is fenced may really be cut off, so then the report stands.
+   */
+  async withQuorumChecked(
+    session: ClusterSession,
+    snapshot: ClusterSnapshot,
+    named: ControllersRead | null,
+  ): Promise<ClusterSnapshot> {
+    const problems = snapshot.problems.filter(({ code }) => code !== 'noQuorum')
+    if (problems.length === snapshot.problems.length) return snapshot
+    const hearsBrokers = ({ image }: ControllersRead): boolean =>
+      snapshot.brokers.every(
+        ({ id, state }) => state !== 'up' || image?.brokers.some((one) => one.id === id && !one.fenced),
+      )
+    const withQuorum = (quorum: Quorum): ClusterSnapshot => ({
+      ...snapshot,
+      quorum,
+      controller: typeof quorum.leader === 'number' ? quorum.leader : null,
+      problems: [...problems, { code: 'staleView', broker: null, text: UNFORWARDED }],
+    })
+    if (named?.quorum?.leader != null && hearsBrokers(named)) return withQuorum(named.quorum)
     const read = await this.#hosts(session)
-    const isOwn = typeof read === 'object' && read?.clusterId === this.#brokersId
-    return isOwn ? read?.nodes : undefined
+    if (read === null || typeof read === 'string' || read.clusterId !== this.#brokersId) return snapshot
+    const quorum = hearsBrokers(read) ? await workingQuorumOnDisks(read) : null
+    return quorum === null ? { ...snapshot, nodes: read.nodes } : withQuorum(quorum)
   }
 
   /** Adds the elections that a host shows, if the controllers gave none and nothing else shows that there was trouble. */

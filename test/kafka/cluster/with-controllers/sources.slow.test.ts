@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Step } from '../../../../src/assessment/steps/step.js'
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js'
 import { loadNamedScenario } from '../../../../src/simulator/scenarios/named.js'
 import { logTo } from '../../../cli/one-partition.js'
 import { played } from '../../../cli/played.js'
@@ -40,3 +41,26 @@ test('if the only listed broker hangs, status gives steps from the controllers w
   const { run } = await played(scenario, '--request-timeout-ms', '1500')
   expect((await run('status')).stdout).toMatch(/broker 1 UNREACHABLE.*STEPS/s)
 })
+
+test.each([
+  ['whose controllers have a quorum', null, false],
+  ['whose controllers have none', { controllerDown: true }, true],
+] as const)(
+  'brokers that forward no DescribeQuorum, and %s, are judged by the controllers',
+  async (_, event, isRaised) => {
+    const { run, simulator } = await played(
+      {
+        clusterId: 'SIMULATED-unforwarded',
+        bootstrapController: true,
+        brokers: [1, 2].map((id) => ({ id, logDirs: ['/d'] })),
+        topics: [],
+        faults: [{ api: 'DescribeQuorum', error: ErrorCode.REQUEST_TIMED_OUT }],
+      },
+      ...['--request-timeout-ms', '1500'],
+    )
+    if (event !== null) await simulator.apply(event)
+    const { exit, stdout } = await run('status', '--exit-code', '--json')
+    const kinds = JSON.parse(stdout).steps.map(({ kind }: Step) => kind)
+    expect([exit === 0, kinds.includes('restoreQuorum')]).toEqual([false, isRaised])
+  },
+)
