@@ -60,6 +60,9 @@ function observeVoter(
   if (voter.isAsked !== true && isShownNotToRunAlone(node, reading)) return silent
   if (snapshot.quorum === null) return hasNoQuorum(snapshot) ? silent : voter
   const votes = isCaughtUpVoter(node, snapshot)
+  // The quorum works without this node, and a step now asks for its broker, so the request for a controller has lapsed.
+  // Otherwise the vote of the starting node would pass for a run as a controller only, which a step would then undo.
+  if (!votes && isAskedToStart && snapshot.nodes === undefined) return {}
   // A combined node votes before its broker answers, too.
   const isBooting = isAskedToStart && voter.isAsked !== true && voter.aloneSince === undefined
   return votes && state === 'down' && !isBooting ? { ...voter, aloneSince } : silent

@@ -30,6 +30,7 @@ import {
   isSameDir,
   NO_PROGRESS,
   type Progress,
+  type StepSummary,
   type TimelineEntry,
 } from '../state/record.js'
 
@@ -45,7 +46,7 @@ const EMPTY_LOG_ALARMS: ReadonlySet<AlarmCode> = new Set(['emptyLogMayLead', 'em
 export function observeBrokers({ remembered, progress }: Incident, reading: Reading, at: Date): Incident {
   const { snapshot } = reading
   const states = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
-  const finished = finishedStep(progress, states, at)
+  const finished = asSeen(progress, finishedStep(progress, states, at))
   const held = finishedRestartHolds(progress, reading)
   const done = [...(finished === null ? [] : [finished]), ...held]
   const stopped = finished?.kind === 'stop' ? finished.broker : restarting(progress, states)
@@ -168,6 +169,16 @@ function finishedStep(
   const state = states.get(asked.step.broker)
   if (asked.step.kind === 'start') return state === 'up' ? asked.step : null
   return !isCountedOn(state) && at.getTime() - asked.at.getTime() < ASKED_FOR_MS ? asked.step : null
+}
+
+/**
+ * A stop may also ask to start its node as a controller only. The cluster shows just that the broker has stopped, and a
+ * stop command does no more, so the timeline claims no more.
+ */
+function asSeen(progress: Progress, step: StepSummary | null): StepSummary | null {
+  const hasSecondPart =
+    step?.kind === 'stop' && step.broker !== null && nodeRecordOf(progress, step.broker).voter?.isAsked
+  return hasSecondPart ? { ...step, title: `Stop broker ${step.broker}.` } : step
 }
 
 /** The fenced broker that the operator was asked to start, while its restart has it down. */

@@ -105,13 +105,12 @@ function rolesOf(
     return action.start?.node.isBroker && action.start.node.rolesFile ? 'controller' : null
   if (action.kind !== 'start' || reading.hostsVia === undefined) return null
   if (markOf(reading.supervised?.get(action.broker), 'controllerOnly') !== null) return 'own'
-  const last = timeline.findLast(
-    ({ step }) =>
-      step?.broker === action.broker &&
-      step.result === (step.kind === 'start' ? 'done' : 'begun') &&
-      ['start', 'restoreQuorum'].includes(step.kind),
-  )
-  return last?.step?.kind === 'restoreQuorum' ? 'own' : null
+  const own = timeline.flatMap(({ step }) => (step?.broker === action.broker ? step : []))
+  const sinceStart = own.slice(own.findLastIndex(({ kind, result }) => kind === 'start' && result === 'done') + 1)
+  const tries = sinceStart.filter(({ kind }) => kind === 'restoreQuorum').map(({ result }) => result)
+  // A try can fail before it has changed anything. The node's host then shows no mark.
+  const isUnchanged = tries.includes('failed') && !tries.includes('done') && reading.supervised?.has(action.broker)
+  return tries.includes('begun') && !isUnchanged ? 'own' : null
 }
 
 function commandNameOf(action: Action): Exclude<HostCommand['name'], 'checkDisk'> | null {
