@@ -62,7 +62,7 @@ describe.each([false, true])('a disk that is found later (after another outage: 
     })
     await declare('readable', '--log-dir', disk)
     const said = await text(...RECOVER)
-    expect(said).toContain(`t-0 below offset ${servedBelow}`)
+    expect(said).toContain(`OFFSETS TO DELETE t-0 0 to ${servedBelow - 1}`)
     expect(said).not.toContain('no folder at hand')
   })
 })

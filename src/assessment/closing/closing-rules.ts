@@ -15,7 +15,8 @@ export function repeatDeletions(assessment: Assessment): ProposedStep | null {
     const state = watched.servedAgain && findPartition(snapshot.partitions, watched)
     return typeof state?.leader === 'number' && sameTopic(state, watched.state?.topicId ?? null)
   })
-  for (const isProven of [true, false]) {
+  // One that needs the operator's decision must not hold up the replay.
+  for (const isProven of assessment.steps.some(({ kind }) => kind === 'produce') ? [true] : [true, false]) {
     const deletions = serving.flatMap((watched) => {
       const { topic, partition, servedAgain } = watched
       const offset = isProven ? servedAgain?.provenEnd : servedAgain?.likelyEnd

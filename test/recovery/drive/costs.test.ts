@@ -240,7 +240,7 @@ describe('the choice of topics to replay', () => {
     await night.run('recover', '--skip-replay', 'output')
     expect((await night.run('recover', ...RISKS)).exit).toBe(0)
     expect(await night.text('incident', 'show')).toMatch(
-      /300 records of input-0 output-0 unless it is moved back, and may read up to 150 records twice/,
+      /was moved back in input-0 output-0, and may read up to 150 records twice/,
     )
     expect(await night.text('incident', 'show')).toContain('200 saved offsets of output-0')
     const { partitions, folders } = await night.json('incident', 'show')
@@ -264,7 +264,7 @@ describe('the choice of topics to replay', () => {
         topicsNotReplayed: [problem === null ? 'ouptut' : 'output'],
       }),
     })
-    expect(asked.map(({ kind }) => kind)).toEqual(['dryRun', 'dryRun'])
+    expect(asked.map(({ kind }) => kind)).toEqual(['dryRun', 'dryRun', 'step'])
     expect((await night.json('incident', 'show')).partitions).toMatchObject(INPUT_ONLY)
   })
 
