@@ -277,6 +277,8 @@ export type Action =
       readonly choices?: readonly (TopicPartition & { readonly broker: number; readonly change: string | null })[]
       /** The unavailable brokers that have a replica of these partitions, grouped by whether they and their data return. */
       readonly missing?: Readonly<Record<'gone' | 'emptied' | 'returning', readonly number[]>>
+      /** The running brokers whose empty logs of these partitions are not in the directories that held them. Absent if none. */
+      readonly passedOver?: readonly number[]
       /** Why the saved choices could not be read. */
       readonly choicesProblem?: string
       /**

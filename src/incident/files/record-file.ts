@@ -242,7 +242,17 @@ const look = z.object({
   logDir: z.string().nullable(),
   faults: z.array(startFaultSchema),
   via: z.string().nullable(),
-  logs: z.array(z.object({ topic: z.string(), partition: z.int(), end: z.int(), isTorn: flag })).exactOptional(),
+  logs: z
+    .array(
+      z.object({
+        topic: z.string(),
+        partition: z.int(),
+        end: z.int(),
+        epochs: z.array(z.object({ epoch: z.int(), startOffset: z.int() })).exactOptional(),
+        isTorn: flag,
+      }),
+    )
+    .exactOptional(),
   isProvisional: z.literal(true).exactOptional(),
   at: date,
 } satisfies Fields<HostRead>)

@@ -135,8 +135,12 @@ export interface HostRead {
   readonly via: string | null
   /** It was made before a quorum had fenced the brokers, and so only for the faults. */
   readonly isProvisional?: true
-  /** The end offsets of its logs. Present only in ZooKeeper mode while no broker answers. */
-  readonly logs?: readonly (TopicPartition & { readonly end: number; readonly isTorn?: true })[]
+  /** The end offset of each log, with its first and last epoch. Present only in ZooKeeper mode while no broker answers. */
+  readonly logs?: readonly (TopicPartition & {
+    readonly end: number
+    readonly epochs?: ReplicaLog['epochs']
+    readonly isTorn?: true
+  })[]
   readonly at: Date
 }
 

@@ -23,7 +23,7 @@ export interface ReplicaFolders {
   readonly current: readonly Folder[]
   /** Folders with the right name that Kafka does not load, because their topic id is different or missing. */
   readonly rejected: readonly Folder[]
-  /** The partition's -stray, -future and -delete folders. */
+  /** The partition's -stray, -future and -delete folders, without those that a finished move has left. */
   readonly aside: readonly Folder[]
 }
 
@@ -47,7 +47,10 @@ export interface LogLoadedAtStart {
   readonly problems: readonly string[]
 }
 
-export function replicaFoldersIn({ directories }: Inspection, states: readonly PartitionState[]): ReplicaFolders[] {
+export function replicaFoldersIn(
+  { broker, directories }: Inspection,
+  states: readonly PartitionState[],
+): ReplicaFolders[] {
   const all = directories.flatMap((directory) =>
     directory.logs.map((log): Folder => ({ ...log, directory, path: `${directory.path}/${log.folder}` })),
   )
@@ -60,7 +63,13 @@ export function replicaFoldersIn({ directories }: Inspection, states: readonly P
       log.topicId === null && state.topicId !== null && log.directory.directoryId !== null && mayHaveHeldRecords(log)
     const named = logs.filter(({ role }) => role === 'current')
     const current = named.filter((log) => sameTopic(log, state.topicId) && !lacksId(log))
-    const aside = logs.filter((log) => log.role !== 'current' && sameTopic(log, state.topicId))
+    // A move to another directory or broker leaves a -delete folder for a minute, once the new replica has all its records.
+    const hasMoved = state.replicas.includes(broker)
+      ? current.some(mayHaveHeldRecords)
+      : state.replicas.some((id) => hasRole(id, state))
+    const aside = logs.filter(
+      (log) => log.role !== 'current' && sameTopic(log, state.topicId) && !(log.role === 'delete' && hasMoved),
+    )
     return { state, current, rejected: named.filter((log) => !current.includes(log)), aside }
   })
 }

@@ -162,12 +162,17 @@ export function faultsFoundText(faults: readonly StartFault[]): string {
 function logEndsOf({ inspection }: DiskExamination): NonNullable<HostRead['logs']> {
   return inspectedLogsOf(inspection)
     .filter(({ role }) => role === 'current')
-    .map((log) => ({
-      topic: log.topic,
-      partition: log.partition,
-      end: log.loaded?.endOffset ?? log.offsets?.logEndOffset ?? 0,
-      ...(isTorn(log) && { isTorn: true as const }),
-    }))
+    .map((log) => {
+      const end = log.loaded?.endOffset ?? log.offsets?.logEndOffset ?? 0
+      const epochs = log.offsets?.epochs.filter(({ startOffset }) => startOffset < end) ?? []
+      return {
+        topic: log.topic,
+        partition: log.partition,
+        end,
+        epochs: epochs.filter((_, index) => index === 0 || index === epochs.length - 1),
+        ...(isTorn(log) && { isTorn: true as const }),
+      }
+    })
     .sort(byTopicPartition)
 }
 
