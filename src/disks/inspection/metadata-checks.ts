@@ -14,7 +14,14 @@ import {
   salvageCommandText,
 } from './check.js'
 import { METADATA_FOLDER, QUORUM_STATE_FILE } from './metadata-log.js'
-import { type BrokerFacts, isCurrentLogWithRecords, isOfDeletedTopic, partitionStateOfLog } from './scene.js'
+import {
+  type BrokerFacts,
+  hasOtherTopicId,
+  isCurrentLogWithRecords,
+  isOfDeletedTopic,
+  mayBeAssignedToBroker,
+  partitionStateOfLog,
+} from './scene.js'
 import { isUnmigrated } from './settings-checks.js'
 import { BOOTSTRAP_CHECKPOINT_FILE, type LogDirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
 
@@ -43,14 +50,23 @@ export const METADATA_CHECKS = {
   metadataAhead: {
     reactions: reactionOnlyInKraft('unknown'),
     is: 'is newer than the metadata of the controllers, as after their restore from an older backup',
-    remedy: `Move ${METADATA_FOLDER} out; the broker fetches it from the controllers again. With its own copy, it would use leader epochs that they reject.`,
-    risk: 'The broker then sets aside or deletes the logs of topics that the controllers do not know. If they have a newer backup, restore that instead.',
-    find: inMetadata(({ path, end, epochs }, facts, { meta }) => {
-      if (end === null || facts.role !== 'broker' || meta?.clusterId !== facts.clusterId) return []
-      // Without the controllers' log, only a partition's log can show it.
-      const isAhead = isOfOtherHistory(epochs, facts.quorumEpochs) || hasNewerEpoch(facts)
-      return faultIf(isAhead, path, remedyAutomaticIfProven(false, [moveAsideChange(path)]))
-    }),
+    remedy: `Save the logs that the controllers do not assign to this broker, and move ${METADATA_FOLDER} out; the broker fetches it from the controllers again. With its own copy, it would use leader epochs that they reject.`,
+    risk: 'The broker then no longer serves the logs of topics that the controllers do not know. If they have a newer backup, restore that instead.',
+    find(dir, facts) {
+      if (!isMetadataAhead(facts)) return []
+      const unserved = (dir.isScanned ? dir.logs : []).filter(
+        (log) => isCurrentLogWithRecords(log) && (!mayBeAssignedToBroker(log, facts) || hasOtherTopicId(log, facts)),
+      )
+      // From 3.7 on, Kafka renames such a log to a stray. Before that it deletes it, so the remedy moves it out. A log
+      // of a partition that is assigned to this broker has checks of its own.
+      const isDeleted = (log: LogFacts): boolean => facts.kafkaKind !== 'kraft' && !mayBeAssignedToBroker(log, facts)
+      const fault = (path: string, isMoved: boolean): FaultyPath[] =>
+        faultIf(true, path, remedyAutomaticIfProven(false, isMoved ? [moveAsideChange(path)] : []))
+      return [
+        ...(dir === facts.metadataDir && dir.metadata !== null ? fault(dir.metadata.path, true) : []),
+        ...unserved.flatMap((log) => fault(log.path, isDeleted(log))),
+      ]
+    },
   },
   noMetadata: {
     reactions: reactionOnlyInKraft('unrecognised'),
@@ -155,6 +171,13 @@ function isDamaged(damage: MetadataFacts['damage']): damage is NonNullable<Metad
 
 function logsWithRecords({ dirs }: BrokerFacts): LogFacts[] {
   return dirs.flatMap((dir) => dir.logs.filter(isCurrentLogWithRecords))
+}
+
+function isMetadataAhead(facts: BrokerFacts): boolean {
+  const { metadata, meta } = facts.metadataDir ?? {}
+  if (metadata?.end == null || facts.role !== 'broker' || meta?.clusterId !== facts.clusterId) return false
+  // Without the controllers' log, only a partition's log can show it.
+  return isOfOtherHistory(metadata.epochs, facts.quorumEpochs) || hasNewerEpoch(facts)
 }
 
 function isMetadataLost(metadata: MetadataFacts | null, facts: BrokerFacts): boolean {

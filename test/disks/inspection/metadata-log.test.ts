@@ -1,5 +1,5 @@
 import { utimesSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { encodeMetadataRecord, metadataRecord } from '../../../src/kafka/protocol/metadata-log/record-frame.js'
 import { batchAt } from '../../hosts/metadata-log.js'
@@ -70,4 +70,19 @@ describe('the folder of a topic that the voters do not know', () => {
   ])('shows that metadata is lost if %s', async (_, files, day) => {
     expect(await codesOf(files, day)).toContain('metadataLost')
   })
+})
+
+test.each([
+  ['kraft', []],
+  ['earlyKraft', ['later-0']],
+] as const)('newer metadata on %s: the remedy names each unserved log, and none is deleted', async (line, moved) => {
+  const { findings } = await judged({
+    line,
+    a: segment(0, NO_OP),
+    b: logFiles('later-0', OTHER_ID),
+    state: { leaderEpoch: 2 },
+  })
+  const ahead = findings.filter(({ code }) => code === 'metadataAhead')
+  expect(ahead.flatMap(({ paths }) => paths.map((path) => basename(path)))).toEqual([FOLDER, 'later-0'])
+  expect(ahead.flatMap(({ changes }) => changes.map(({ path }) => basename(path)))).toEqual([FOLDER, ...moved])
 })

@@ -25,6 +25,7 @@ test('brokers whose disks are newer than a restored controller serve all records
   await whileControllerIsDown(() => cpSync(metadata, backup, { recursive: true }))
   // No partition's log on broker 2 shows the epochs after the backup. Only its copy of the metadata log does.
   await kafka.createTopic('later', [[2]])
+  await kafka.produce('later', 0, ['only', 'here'], { acks: -1 })
   await kafka.broker(2).stop()
   for (let restarts = 0; restarts < 2; restarts += 1) {
     await kafka.broker(1).stop()
@@ -49,4 +50,9 @@ test('brokers whose disks are newer than a restored controller serve all records
   await untilInSync()
   expect(await auditor.committedValues('orders', 0)).toEqual(['before', 'after'])
   expect(await auditor.committedValues('busy', 0)).toEqual(['before', 'after', 'after'])
+
+  const [, saved = ''] = /Saved 2 records of later-0 in (\S+)\./.exec(said) ?? expect.fail(said)
+  await kafka.createTopic('later', [[2]])
+  await robot.succeed('salvage', 'produce', saved, '--new-cluster', '--yes')
+  expect(await auditor.committedValues('later', 0)).toEqual(['only', 'here'])
 })

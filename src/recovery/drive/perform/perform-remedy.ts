@@ -8,8 +8,11 @@ import { applyRemedy } from '../../../disks/remedy/remedy.js'
 import { nullIfUnreadable } from '../../../hosts/files.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { faultCausesText, isRemediable } from '../../../incident/state/start-faults.js'
+import { INTERNAL_TOPICS, partitionName, someNames } from '../../../kafka/cluster/snapshot.js'
 import { parseHostPath, pathOnHost } from '../../../lib/files/host-path.js'
 import { counted } from '../../../lib/text/wording.js'
+import { SalvageFolderError } from '../../../salvage/folder/folder-error.js'
+import { withEmptyLeader } from '../../../salvage/whole-disks/whole-logs.js'
 import {
   type DiskExamination,
   type DiskExaminationPorts,
@@ -27,6 +30,8 @@ import {
   suggestedCommandLine,
 } from '../ports/performing.js'
 import { timestampedFolderPath } from './perform-save.js'
+import { recordWholeDisks } from './record-salvage.js'
+import { saveWholeLogs } from './save-whole-logs.js'
 
 export type RemedyPlanPorts = DiskExaminationPorts & Pick<StepPortsWithOptionalCluster, 'hosts'>
 
@@ -100,6 +105,8 @@ export async function performRemedy(
     if (!makesSameChanges(now, { dirs, changes })) {
       return { isDone: false, text: 'The disks have changed since the preview, and nothing was changed.', notes: [] }
     }
+    const saved = await saveUnservedLogs(assessment, examined, findings, performer)
+    performer.stop.throwIfAborted()
     const folder = timestampedFolderPath(performer.folders.salvages, 'remedy', performer.clock.now())
     const { clusterId } = assessment.reading.snapshot
     const onProgress = (done: number): void =>
@@ -113,10 +120,43 @@ export async function performRemedy(
     return {
       ...after,
       isDone: problem === null && after.isDone && !isLeft,
-      text: `${made}. Until the broker starts, undo-remedy can reverse the remedy with the journal in ${folder}. ${after.text}`,
+      notes: [...saved.notes, ...after.notes],
+      text: `${saved.text}${made}. Until the broker starts, undo-remedy can reverse the remedy with the journal in ${folder}. ${after.text}`,
       undo: suggestedCommandLine(performer, 'undo-remedy', folder),
     }
   })
+}
+
+/**
+ * Saves the logs that a broker stops serving when it gets the metadata of restored controllers. They stay on its disk,
+ * as strays or among the moved files. So a save that fails costs no record, and does not hold up the remedy.
+ */
+async function saveUnservedLogs(
+  assessment: Assessment,
+  { dirs, inspection }: DiskExamination,
+  findings: RemedyPlan['findings'],
+  performer: StepPortsWithOptionalCluster,
+): Promise<Pick<StepOutcome, 'text' | 'notes'>> {
+  const paths = new Set(findings.flatMap((finding) => (finding.code === 'metadataAhead' ? finding.paths : [])))
+  const unserved = inspection.directories.flatMap(({ path, logs }) =>
+    logs.filter(({ folder }) => paths.has(join(path, folder))),
+  )
+  if (unserved.length === 0) return { text: '', notes: [] }
+  const logs = [...new Map(unserved.map((log) => [partitionName(log), log])).values()].map((log) => {
+    const isCompacted = INTERNAL_TOPICS.has(log.topic) || dirs.some((dir) => dir.checkpointsOf(log).cleanedTo !== null)
+    return withEmptyLeader(log, { isCompacted, isTiered: false })
+  })
+  const names = someNames(logs)
+  try {
+    const { folder, records, problems } = await saveWholeLogs(assessment, dirs, logs, performer)
+    if (folder === null) return { text: '', notes: problems }
+    await recordWholeDisks(performer, folder)
+    const replay = `Once their topics exist, "salvage produce ${folder} --new-cluster" replays the records of ${names}.`
+    return { text: `Saved ${counted(records, 'record')} of ${names} in ${folder}. `, notes: [...problems, replay] }
+  } catch (error) {
+    if (!(error instanceof SalvageFolderError)) throw error
+    return { text: `The logs of ${names} were not saved, and stay on the broker's disk. `, notes: [error.message] }
+  }
 }
 
 /**
