@@ -1,7 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { consumerImpact } from '../../src/assessment/consumers/impact.js'
-import type { RequestFailedError } from '../../src/kafka/cluster/cluster.js'
 import type { ConnectedCluster } from '../../src/kafka/cluster/connect.js'
 import type { Compression, KafkaRecord, RecordBatch } from '../../src/kafka/records/batch.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
@@ -14,7 +13,6 @@ import { startCluster, type TestCluster } from './harness/cluster.js'
 import { startJavaClients } from './harness/java-clients.js'
 import { javaRecord, produceWithJava } from './harness/java-producer.js'
 import { connectTo, replicaBatches } from './harness/replica-records.js'
-import { until } from './harness/until.js'
 
 // Records of every replica of real brokers, as Kafka's own producer writes them: with each codec, of partitions without a leader, above the high
 // watermark. And what this program produces, as real brokers take it.
@@ -162,16 +160,8 @@ describe('producing to real 4.4.0 brokers', () => {
   it('takes every codec, and a batch that is sent twice is stored once', async () => {
     const [partition] = await kafka.describe('ours')
     const leader = partition!.leader
-    // A broker that has just started has none to give yet.
-    const { id, epoch } = await until('a producer id', () =>
-      cluster.records.producerId(10_000).then(
-        (done) => ({ done }),
-        (seen: RequestFailedError) => {
-          if (!seen.retriable) throw seen
-          return { seen }
-        },
-      ),
-    )
+    // No broker has handed this id out.
+    const [id, epoch] = [2n ** 62n, 0]
     const batches = COMPRESSIONS.map((compression, index) => made(compression, { id, epoch, baseSequence: index * 2 }))
     for (const [index, batch] of batches.entries()) {
       const stored = { kind: 'stored', baseOffset: index * 2 }

@@ -161,7 +161,7 @@ describe('producing', () => {
 
   test('what was produced comes back from every replica; a batch sent twice is stored once', async () => {
     const cluster = await connected(await start(scenario))
-    const { id } = await cluster.records.producerId(5_000)
+    const id = 7n
     const produce = (baseSequence: number, name: string) =>
       cluster.records.produce(1, plain, batch(baseSequence, name, id), 5_000)
     expect(await produce(0, 'first')).toEqual({ kind: 'stored', baseOffset: 0 })
@@ -178,7 +178,7 @@ describe('producing', () => {
     const apis: string[] = []
     const running = await start(scenario, { onRequest: ({ api }) => void apis.push(api) })
     const cluster = await connected(running)
-    const { id } = await cluster.records.producerId(5_000)
+    const id = 7n
     const answers = await Promise.all([
       cluster.records.produce(1, plain, batch(0, 'first', id), 5_000),
       cluster.records.produce(1, { ...plain, partition: 99 }, batch(0, 'nowhere', id), 5_000),

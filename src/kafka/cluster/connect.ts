@@ -4,7 +4,7 @@ import type { Cluster } from './cluster.js'
 import { commitOffsets } from './commit-offsets.js'
 import { fetchRecords } from './fetch-records.js'
 import { alterUncleanOverrides, uncleanOverrides } from './override-requests.js'
-import { newProducerId, producing } from './produce-records.js'
+import { producing } from './produce-records.js'
 import { readBrokerConfig } from './read-broker-config.js'
 import { readEvidence } from './read-evidence.js'
 import { readGroupOffsets } from './read-group-offsets.js'
@@ -65,7 +65,6 @@ export function recordsOf(session: ClusterSession): ClusterRecords {
   const links = new RecordLinks(session)
   return {
     fetch: async (broker, wanted, limits) => fetchRecords(await links.to(broker), wanted, limits),
-    producerId: (timeoutMs) => newProducerId(session, timeoutMs),
     topicLimits: async (topics) => readTopicLimits((await session.freshView()).link, topics, session.requestTimeoutMs),
     produce: producing(session, (leader) => links.to(leader)),
   }

@@ -1,6 +1,5 @@
 import { batchedBy } from '../../lib/batched.js'
 import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.js'
-import { InitProducerId } from '../protocol/rpc/init-producer-id.js'
 import { Produce } from '../protocol/rpc/produce.js'
 import type { ResponseOf } from '../protocol/schema/rpc.js'
 import type { BrokerLink } from './broker-link.js'
@@ -8,31 +7,11 @@ import { RequestFailedError } from './cluster.js'
 import type { ClusterRecords, ProduceAnswer } from './records.js'
 import type { ClusterSession } from './session.js'
 import { groupByTopic, type TopicPartition } from './snapshot.js'
-import { refuseTopLevelError, write } from './write.js'
+import { write } from './write.js'
 
 const ALL_IN_SYNC = -1
 /** Of the batches in one request, unless one alone is larger. Brokers take 100 MiB (socket.request.max.bytes). */
 const REQUEST_BYTES = 4 * 1024 * 1024
-
-/** @throws RequestFailedError */
-export async function newProducerId(
-  session: ClusterSession,
-  timeoutMs: number,
-): Promise<{ id: bigint; epoch: number }> {
-  const { version, body } = await write(session, InitProducerId, timeoutMs, () => ({
-    transactionalId: null,
-    // Of transactions, which there are none of; brokers want a positive number.
-    transactionTimeoutMs: 60_000,
-  }))
-  if (body.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
-    // Write on any one topic is enough for an id (KIP-679).
-    const needed =
-      'this user lacks the permission Write on the topics (before Kafka 2.8: IdempotentWrite on the cluster)'
-    throw new RequestFailedError(needed, true, 'errorCode', false, errorName(body.errorCode))
-  }
-  refuseTopLevelError(`InitProducerId ${version}`, body.errorCode, null)
-  return { id: body.producerId, epoch: body.producerEpoch }
-}
 
 interface Appending extends TopicPartition {
   readonly batch: Buffer

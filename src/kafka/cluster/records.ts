@@ -10,8 +10,6 @@ export interface ClusterRecords {
    * @throws TransportError
    */
   fetch(broker: number, wanted: readonly WantedRecords[], limits: FetchLimits): Promise<FetchedRecords[]>
-  /** An id with which a broker recognises a batch that it has stored already (KIP-98). @throws RequestFailedError */
-  producerId(timeoutMs: number): Promise<{ readonly id: bigint; readonly epoch: number }>
   /** What producing to these topics has to respect. Those whose configuration may not be read are missing. @throws TransportError */
   topicLimits(topics: readonly string[]): Promise<ReadonlyMap<string, TopicLimits>>
   /**

@@ -66,7 +66,7 @@ const NEEDS: readonly Need[] = [
 const IDEMPOTENT_WRITE: Need = {
   resource: 'Cluster',
   operation: 'IDEMPOTENT_WRITE',
-  needed: 'to replay saved records (InitProducerId)',
+  needed: 'to replay saved records (Produce)',
   optional: true,
 }
 

@@ -19,7 +19,6 @@ import { RaceLedger } from './race-ledger.js'
 import { raceFindings, readTarget } from './read-target.js'
 import { readyBatches, TooLargeError } from './ready-batches.js'
 import { RecordChoice } from './record-choice.js'
-import { GRANT_IT } from './refusals.js'
 import { ReplayedRecords } from './replayed-records.js'
 import { type Route, type SentBatch, sentKey } from './sent-batch.js'
 import { NeedsChangeError, type Target } from './target.js'
@@ -109,8 +108,6 @@ export async function planRoute(
 /** An error as one line, and whether another run may get further. */
 export function failureOf(error: unknown): { readonly failure: string; readonly canGoOn: boolean } {
   if (error instanceof RequestFailedError && !error.retriable) {
-    if (error.code === 'CLUSTER_AUTHORIZATION_FAILED')
-      return { failure: `${errorText(error)}. ${GRANT_IT}`, canGoOn: false }
     return { failure: `${errorText(error)}; fix that and ${OR_OTHER_TOPIC}`, canGoOn: false }
   }
   return { failure: errorText(error), canGoOn: !(error instanceof NeedsChangeError || error instanceof ScratchError) }

@@ -10,7 +10,7 @@ export const TOO_FEW_REPLICAS: ReadonlySet<string> = new Set([
   'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
 ])
 
-export const GRANT_IT = 'Grant that with kafka-acls.sh, or replay as another user'
+const GRANT_IT = 'Grant that with kafka-acls.sh, or replay as another user'
 
 export function refusalText({ name, text }: ProduceAnswer & { readonly kind: 'refused' }, topic: string): string {
   if (name === 'TOPIC_AUTHORIZATION_FAILED')

@@ -13,7 +13,6 @@ export const NO_BATCHES: ClusterRecords = {
       text: 'UNKNOWN_SERVER_ERROR',
       retriable: false,
     })),
-  producerId: unused,
   topicLimits: unused,
   produce: unused,
 }

@@ -13,7 +13,6 @@ import { Operated } from '../guided/stage.js'
 import { leaveTwoBehind } from '../harness/diverge.js'
 import { startJavaClients } from '../harness/java-clients.js'
 import { replicaBatches, valuesOf } from '../harness/replica-records.js'
-import { until } from '../harness/until.js'
 import { authorizerAnswers } from './authorizer-answers.js'
 import { type GuardedCluster, type Rights, startGuardedCluster, type User } from './guarded-cluster.js'
 
@@ -388,14 +387,8 @@ describe('records', () => {
   it('are produced with Write on the topic alone', async () => {
     await cluster.kafka.createTopic('written', [[2]])
     const connected = await connectAs('writer')
-    const { id, epoch } = await until('a producer id', () =>
-      connected.records.producerId(10_000).then(
-        (done) => ({ done }),
-        (seen) => ({ seen }),
-      ),
-    )
     const batch = encodeBatch({
-      producer: { id, epoch, baseSequence: 0 },
+      producer: { id: 2n ** 62n, epoch: 0, baseSequence: 0 },
       records: [{ offset: 0, timestamp: Date.now(), key: null, value: Buffer.from('v'), headers: [] }],
     })
     const produce = (topic: string) => connected.records.produce(2, { topic, partition: 0 }, batch, 10_000)

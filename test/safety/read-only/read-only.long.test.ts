@@ -90,7 +90,6 @@ describe('at the port', () => {
     }
     await expect(session.reorder([{ ...named[0]!, replicas: [3, 2, 1] }], 1_000)).rejects.toMatchObject(refused)
     for (const election of elections) await expect(session.elect(election, 1_000)).rejects.toMatchObject(refused)
-    await expect(session.records.producerId(1_000)).rejects.toMatchObject(refused)
     await expect(session.records.produce(2, named[0]!, batch([0]), 1_000)).rejects.toMatchObject(refused)
     expectUntouched()
   })

@@ -62,7 +62,6 @@ export class PlayedTopics implements ClusterToProduce {
   afterWaiting: (waitedMs: number) => void = () => {}
   /** The first offset of each leader epoch, where the cleaner may have removed that batch. */
   readonly epochStarts = new Map<number, number>()
-  private producers = 0n
 
   constructor(partitions: readonly string[]) {
     for (const name of partitions) this.logs.set(name, [])
@@ -87,7 +86,6 @@ export class PlayedTopics implements ClusterToProduce {
   }
 
   readonly records: ClusterRecords = {
-    producerId: () => this.request('producerId', () => ({ id: 9000n + this.producers++, epoch: 0 })),
     topicLimits: (topics) =>
       this.request('limits', () => {
         const { limits } = this
