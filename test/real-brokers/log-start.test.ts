@@ -103,7 +103,8 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
     )
     expect(planned.warnings.map(({ code }: { code: string }) => code)).toContain('divergence')
 
-    const ran = await unclean(...server, '--all-offline-partitions', '--automated-recovery', '--json')
+    // A replay would come before the findings that the next test is about.
+    const ran = await unclean(...server, '--all-offline-partitions', '--automated-recovery', '--no-salvage', '--json')
     expect(documentOf(ran).outcome).toEqual([expect.objectContaining({ result: 'elected', leader: 2 })])
     await kafka.untilDescribed(TOPIC, '3 in sync under 2', ([view]) => view?.leader === 2 && view.isr.length === 2)
     const under2 = await kafka.consume(TOPIC, 0)

@@ -182,10 +182,8 @@ export function admittedPlan(plan: Plan, { refused, wanted }: ElectionTerms, isA
 }
 
 /** Leaves out partitions whose save has met a failure that may pass. No acknowledgement gives up their records. */
-export function withoutUnfinishedSaves(plan: Plan, unfinished: ReadonlySet<string>): Plan {
+export function withoutUnfinishedSaves(plan: Plan, unfinished: ReadonlySet<string>, next: string): Plan {
   const code = 'salvageIncomplete'
-  const next =
-    'these records are not known to be damaged: run it again to save them, or elect without saving (--no-salvage) to give them up'
   const withheld = plan.partitions.filter((planned) => unfinished.has(partitionName(planned)))
   return {
     ...plan,

@@ -129,6 +129,11 @@ export async function startJournal(place: JournalPlace, header: JournalHeader): 
   })
 }
 
+/** Throws the RefusedError of `startJournal` if not even a small journal can be written. */
+export function assertJournalWritable({ storage }: Pick<JournalPlace, 'storage'>): Promise<void> {
+  return attempt({ storage }, { purpose: 'apply' }, () => storage.probe(4096))
+}
+
 function refuseIfTaken(journals: readonly FoundJournal[], { clusterId, purpose }: JournalHeader): void {
   for (const journal of journals) {
     const of = journal.contents?.clusterId ?? null
@@ -146,7 +151,11 @@ function refuseIfTaken(journals: readonly FoundJournal[], { clusterId, purpose }
   }
 }
 
-async function attempt<T>({ storage }: JournalPlace, { purpose }: JournalHeader, action: () => Promise<T>): Promise<T> {
+async function attempt<T>(
+  { storage }: Pick<JournalPlace, 'storage'>,
+  { purpose }: Pick<JournalHeader, 'purpose'>,
+  action: () => Promise<T>,
+): Promise<T> {
   try {
     return await action()
   } catch (error) {

@@ -22,6 +22,7 @@ import {
   isUnfinished,
   unfinishedOn,
 } from '../../../election/journal/found.js'
+import { assertJournalWritable } from '../../../election/journal/journal.js'
 import { applyNotingDisks, keepUnreadDisks } from '../../../election/note-election.js'
 import type { UnreadDisk } from '../../../incident/detectors/unread-disks.js'
 import { record } from '../../../incident/incident-stores.js'
@@ -179,6 +180,8 @@ async function saveFirst(
   })
   operator.stop.throwIfAborted()
   if (taken instanceof Error) {
+    // If the whole state folder fails, no partition can be elected, not even without a save.
+    await assertJournalWritable(ports.journals)
     const truncating = partitions.filter((planned) => cutsRecords([planned]))
     return { plan: withFailedSalvage(plan, truncating, errorText(taken)), salvage: null }
   }
