@@ -181,7 +181,8 @@ function wantedFrom(
   const wanted: Wanted[] = []
   for (const partition of due === UNSAVED_FINDINGS ? toSave : offline) {
     const unsaved = due(partition)
-    const exposed = hasPrecaution ? firstSource(partition, risksOfPartition(partition).exposed, isSource) : undefined
+    const isExposed = hasPrecaution && !isReadByEarlierLooks(world, partition)
+    const exposed = isExposed ? firstSource(partition, risksOfPartition(partition).exposed, isSource) : undefined
     if (unsaved.length === 0 && exposed === undefined) continue
     const newest = exposed === undefined ? [] : newestRecords(partition, exposed, share)
     const entries = unsaved.filter(({ replica }) => isSource(replica))
@@ -201,6 +202,13 @@ function wantedFrom(
     if (replicas.length > 0) wanted.push({ partition, replicas: orNone(replicas), diverged, isCapped })
   }
   return wanted
+}
+
+/** Whether earlier steps of the forecast read every unread replica on its host, which makes the precaution needless. */
+function isReadByEarlierLooks({ reading, hosts }: World, { replicas }: Partition): boolean {
+  if (reading.hostsVia === undefined) return false
+  const unread = replicas.filter((one) => mayReturnWithRecords(one) && (one.log === null || one.isPartlyChecked))
+  return unread.length > 0 && unread.every(({ broker }) => hosts.get(broker)?.isAssumedRead)
 }
 
 function firstSource(
