@@ -56,6 +56,7 @@ export function totalSentences(totals: Totals, words?: TotalWords): Document {
   ]
   return [
     ...sentences([said.map(factSentence).join(' ')], lost + lostEntirely.length > 0 ? 'danger' : 'plain'),
+    ...sentences([consumedUnseenText(totals.shownByCommits)], 'danger'),
     ...truncationNotes(totals),
     ...doubtNotes(totals),
   ]
@@ -81,7 +82,6 @@ export function doubtNotes(totals: Totals): Document {
   )
   return sentences(
     [
-      consumedUnseenText(totals.shownByCommits),
       unknowable.length === 0 ? null : `The loss in ${partitionsText(unknowable)} is unknown: ${causes}.`,
       unread.length === 0 ? null : notComparedText(unreadOn, unread),
       servesDeleted.length === 0

@@ -8,7 +8,7 @@ const TRUNCATION = new RegExp(
 )
 const DAY_MS = 86_400_000
 
-export interface LoggedTruncation extends TopicPartition {
+interface LoggedTruncation extends TopicPartition {
   /** The end offset with which the broker has loaded the log. */
   readonly offset: number
 }
