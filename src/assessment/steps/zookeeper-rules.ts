@@ -1,10 +1,17 @@
 import { lookAt } from '../../incident/disks/host-reads.js'
-import { lastStopOrStartOf } from '../../incident/nodes/restart-holds.js'
+import { stopsAndStartsOf } from '../../incident/nodes/restart-holds.js'
+import { emptiedAmong } from '../../incident/origin/log-origin.js'
+import type { HostRead, Progress } from '../../incident/state/record.js'
+import { type ReplicaLog, replicaLogOf } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { addTo } from '../../lib/groups.js'
 import { startOrRepairStep } from './broker-rules.js'
 import { manualFixBeforeStart } from './host-rules.js'
 import { type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
+
+/** ZooKeeper drops the registration of a killed broker within this time, unless its maxSessionTimeout was raised. ms */
+const SESSION_MS = 40_000
 
 /**
  * Starts one broker of a cluster in ZooKeeper mode, in which none answers. Only a running broker shows the partitions.
@@ -12,14 +19,15 @@ import type { World } from './world.js'
  * That start truncates nothing, because the broker has no one to follow. It leads wherever it is in the ISR, so the
  * broker whose logs lack the fewest offsets goes first. Example: the log ends at 90 on broker 1, and at 100 on broker 2.
  * If broker 1 led, offsets 90-99 would have to be saved from the other disk, and would return at new offsets.
+ *
+ * A failed start only breaks a tie, until the failures have outlasted a session: a killed broker exits with NodeExists for
+ * as long as its old registration lives, and that is no reason to let a shorter log lead.
  */
 export function startFirstBroker(world: World): ProposedStep | null {
   const { progress } = world.incident
   const stopped = [...world.hosts.values()].filter(({ state, disks }) => state === 'down' && disks.returns)
   const read = stopped.map((host) => ({ host, logs: lookAt(progress, host.id, null)?.logs ?? [] }))
-  const longest = new Map<string, number>()
-  for (const log of read.flatMap(({ logs }) => logs))
-    longest.set(partitionName(log), Math.max(log.end, longest.get(partitionName(log)) ?? 0))
+  const lacked = offsetsLackedBy(read.map(({ host, logs }) => [host.id, logs]))
   const ranked = read.map(({ host, logs }) => {
     const { faults = [] } = lookAt(progress, host.id, null) ?? {}
     // A broker creates its missing logs empty, and nothing shows which ones are missing.
@@ -27,9 +35,10 @@ export function startFirstBroker(world: World): ProposedStep | null {
       logs.length === 0 ||
       world.declared.emptied.has(host.id) ||
       faults.some(({ code }) => code === 'unformatted' || code === 'noDirectory')
-    const hasFailed = lastStopOrStartOf(progress, host.id)?.step?.result === 'failed'
-    const lacked = logs.reduce((sum, log) => sum + (longest.get(partitionName(log)) ?? 0) - log.end, 0)
-    return { host, order: [Number(mayLackLogs), Number(hasFailed), lacked, -logs.length] }
+    const failedMs = failingForMs(progress, host.id)
+    const keepsFailing = (failedMs ?? 0) > SESSION_MS
+    const order = [mayLackLogs, keepsFailing, lacked.get(host.id) ?? 0, failedMs !== null, -logs.length]
+    return { host, order: order.map(Number) }
   })
   const [first] = ranked.sort((a, b) => a.order.map((value, index) => value - (b.order[index] ?? 0)).find(Boolean) ?? 0)
   if (first === undefined) return null
@@ -40,6 +49,50 @@ export function startFirstBroker(world: World): ProposedStep | null {
   if (isBlank && host.disks.pending.length === 0 && !world.settled.has(stepKey(question)))
     return { action: question, partitions: [] }
   return manualFixBeforeStart(world, host) ?? startOrRepairStep(world, host)
+}
+
+/** The time from a broker's first failed start to its last one, since it last ran. Null unless its last start has failed. */
+function failingForMs(progress: Progress, broker: number): number | null {
+  const entries = stopsAndStartsOf(progress, broker)
+  const last = entries.at(-1)
+  if (last?.step?.result !== 'failed') return null
+  const served = entries.findLastIndex(({ step }) => step?.kind === 'start' && step.result === 'done')
+  const first = entries.slice(served + 1).find(({ step }) => step?.result === 'failed') ?? last
+  return last.at.getTime() - first.at.getTime()
+}
+
+/**
+ * How many offsets of the best logs each broker lacks. The best log has the newest epoch, unless it began again on a new
+ * disk. Example: broker 1 has offsets 0-119 of epoch 0. Broker 2 was elected at offset 90, and has 90-99 of epoch 1.
+ * Broker 1 lacks those 10 offsets, although its log is longer.
+ */
+function offsetsLackedBy(looks: readonly (readonly [number, NonNullable<HostRead['logs']>])[]): Map<number, number> {
+  const byPartition = new Map<string, ReplicaLog[]>()
+  for (const [broker, logs] of looks) {
+    for (const { end, epochs = [], ...partition } of logs) {
+      const offsets = { logStartOffset: epochs[0]?.startOffset ?? 0, logEndOffset: end, epochs }
+      addTo(
+        byPartition,
+        partitionName(partition),
+        replicaLogOf(broker, null, { ...offsets, highWatermark: null, sizeBytes: null }),
+      )
+    }
+  }
+  const lacked = new Map<number, number>()
+  for (const logs of byPartition.values()) {
+    const emptied = emptiedAmong(logs.map((log) => ({ log, isRefilled: false })))
+    const originals = logs.filter(({ broker }) => !emptied.includes(broker))
+    const hasEpochs = originals.every(({ epochs, logEndOffset }) => epochs.length > 0 || logEndOffset === 0)
+    const epochOf = ({ epochs }: ReplicaLog): number => (hasEpochs ? (epochs.at(-1)?.epoch ?? -1) : -1)
+    const [best] = originals.toSorted((a, b) => epochOf(b) - epochOf(a) || b.logEndOffset - a.logEndOffset)
+    if (best === undefined) continue
+    for (const log of logs) {
+      const agreedUpTo = epochOf(log) === epochOf(best) ? best.logEndOffset : (best.epochs.at(-1)?.startOffset ?? 0)
+      const shared = emptied.includes(log.broker) ? 0 : Math.min(log.logEndOffset, agreedUpTo)
+      lacked.set(log.broker, (lacked.get(log.broker) ?? 0) + best.logEndOffset - shared)
+    }
+  }
+  return lacked
 }
 
 /** A broker whose port is open on its host may be serving, and no other one starts blindly beside it. */

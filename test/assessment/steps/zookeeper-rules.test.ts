@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest'
+import { startFirstBroker } from '../../../src/assessment/steps/zookeeper-rules.js'
+import { blackoutOf } from './blackout-world.js'
+
+/** `epochs` gives the first offset of each epoch. */
+const log = (end: number, epochs: Record<number, number> = { 0: 0 }) => ({
+  topic: 'orders',
+  partition: 0,
+  end,
+  epochs: Object.entries(epochs).map(([epoch, startOffset]) => ({ epoch: Number(epoch), startOffset })),
+})
+
+/** The broker that starts first. The starts of broker 2 have failed at these seconds. */
+function firstOf(logs: readonly object[], failures: readonly number[] = []) {
+  const looks = logs.map((one, index) => ({
+    broker: index + 1,
+    logDir: null,
+    faults: [],
+    via: null,
+    at: new Date(0),
+    logs: [one],
+  }))
+  const timeline = failures.flatMap((second) =>
+    ['begun', 'failed'].map((result) => ({
+      at: new Date(second * 1_000),
+      text: '',
+      step: { id: 'start-2', kind: 'start', broker: 2, result },
+    })),
+  )
+  const action = startFirstBroker(blackoutOf({ looks, timeline }, 'held', 'held'))?.action
+  return action?.kind === 'start' ? action.broker : action
+}
+
+test.each([
+  ['is longer', [log(90), log(100)]],
+  ['has a newer epoch, and is shorter', [log(120), log(100, { 0: 0, 1: 90 })]],
+  ['is the original one, beside a log that began again', [log(5, { 4: 0 }), log(100)]],
+  ['is longer, and has no epochs', [log(90), log(100, {})]],
+])('the broker goes first whose log %s', (_, logs) => {
+  expect([firstOf(logs), firstOf(logs.toReversed())]).toEqual([2, 1])
+})
+
+test.each([
+  { failures: [0], first: 2 },
+  { failures: [0, 15], first: 2 },
+  { failures: [0, 15, 60], first: 1 },
+])('after the best broker has failed to start at $failures s, broker $first is next', ({ failures, first }) => {
+  expect(firstOf([log(90), log(100)], failures)).toBe(first)
+})
