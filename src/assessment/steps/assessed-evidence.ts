@@ -90,13 +90,19 @@ function rangesElsewhere(
  * does not hold during a reassignment, where a new replica is empty although the partition may have records. Nor does it
  * hold while the directory of an in-sync replica is missing, until that is declared lost: it may only be left out of log.dirs.
  */
-export function hasNothingToLose({ reading, incident, declared }: World, partition: Partition): boolean {
-  const passedOver = partition.evidence && passedOverBrokerOf(partition.evidence)
+export function hasNothingToLose(world: World, partition: Partition): boolean {
+  const { reading, incident } = world
   return (
-    (passedOver === null || declared.emptied.has(passedOver)) &&
+    brokerWithMissingDirectory(world, partition) === null &&
     seemsUnwritten(partition) &&
     !findPartition(incident.progress.partitions, partition.state)?.held.length &&
     !partition.replicas.some((one) => mayReturnWithRecords(one) || (one.fate === 'readable' && !one.isExact)) &&
     !reading.moveTargets.has(partitionName(partition.state))
   )
+}
+
+/** A running broker whose empty log stands in for one in a missing directory, which no one has declared lost. Null if none. */
+export function brokerWithMissingDirectory({ declared }: World, { evidence }: Partition): number | null {
+  const broker = evidence && passedOverBrokerOf(evidence)
+  return broker === null || declared.emptied.has(broker) ? null : broker
 }

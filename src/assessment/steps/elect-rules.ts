@@ -10,7 +10,7 @@ import { NONE, orNone } from '../../lib/shared-lists.js'
 import { acknowledgementsOf } from '../plan/election-policy.js'
 import { type DecidedPartition, isPlanned } from '../plan/plan.js'
 import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
-import { assessedEvidence, hasNothingToLose } from './assessed-evidence.js'
+import { assessedEvidence, brokerWithMissingDirectory, hasNothingToLose } from './assessed-evidence.js'
 import { partitionsByRisk, unsavedOffsetsLostIfElected } from './findings.js'
 import { electionCandidateOf } from './outlook.js'
 import { mayHoldMoreThan, mayReturnWithRecords, type Partition, type Replica } from './partition.js'
@@ -125,11 +125,13 @@ function electStep(world: World, decided: readonly Partition[]): ProposedStep {
     const isFollowed = leaders[index]?.leader === broker
     return [{ topic, partition, broker, change: isFollowed ? null : 'it cannot be elected by then' }]
   })
+  const passedOver = [...new Set(partitions.flatMap((partition) => brokerWithMissingDirectory(world, partition) ?? []))]
   return {
     action: {
       kind: 'elect',
       leaders,
       missing: missingBrokersByFate(partitions),
+      ...(passedOver.length > 0 && { passedOver }),
       ...(choices.length === 0 ? {} : { choices }),
       ...(world.choicesProblem === null ? {} : { choicesProblem: world.choicesProblem }),
       ...(world.isForecast ? {} : { alternative: cheapestRecoveryOf(world).orderIfWaiting(partitions) }),

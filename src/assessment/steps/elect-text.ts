@@ -6,7 +6,7 @@ import { type ActionOf, partitionsText, type Words } from './words.js'
 export const BEST = 'the best replica'
 
 export function electWords(action: ActionOf<'elect'>, leader: string, names: string): Words {
-  const { leaders, choices = [], choicesProblem } = action
+  const { leaders, choices = [], choicesProblem, passedOver } = action
   const followed = choices.filter(({ change }) => change === null)
   const [outdated, ...others] = choices.filter(({ change }) => change !== null)
   const isByHand = followed.length === leaders.length
@@ -16,7 +16,9 @@ export function electWords(action: ActionOf<'elect'>, leader: string, names: str
       `The choice of broker ${outdated.broker} for ${partitionName(outdated)} no longer counts: ${outdated.change}.${more}`,
     choicesProblem && `The choices saved by the console are ignored: ${choicesProblem}.`,
     followed.length > 0 && `The leader of ${partitionsText(followed)} was chosen by hand.`,
-    !isByHand && electReason(action),
+    passedOver &&
+      `A log directory of ${brokerList(passedOver)} is missing, and Kafka has created empty logs in its place. If a volume is not mounted or was taken out of log.dirs, restore it instead of electing.`,
+    !isByHand && !passedOver && electReason(action),
     !isByHand &&
       (leader === BEST
         ? 'For each partition, the replica with the best remaining log is elected.'

@@ -87,7 +87,9 @@ test.each([
 test('after a skip, the election still needs consent', async () => {
   const { onHost, ready } = await withoutVolume()
   await onHost('recover', '--step', 'returnDirs-1', '--skip')
-  expect(await ready()).toMatchObject([{ kind: 'elect', accept: ['empty'] }])
+  expect(await ready()).toMatchObject([
+    { kind: 'elect', accept: ['empty'], reason: expect.stringContaining('A log directory of broker 1 is missing') },
+  ])
 })
 
 test.each([
