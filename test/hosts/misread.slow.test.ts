@@ -272,7 +272,7 @@ describe('a directory that the broker may not use', () => {
     paths: reported,
   }
 
-  describe.each(Object.entries(KNOWN))('where the cluster has reported %s', (_, make) => {
+  describe.each(Object.entries(KNOWN))('where the cluster has reported %s', (known, make) => {
     test.each([
       ['alone', () => []],
       ['beside a real one', ({ a }: Host) => [a]],
@@ -287,7 +287,9 @@ describe('a directory that the broker may not use', () => {
 
       await host.run('declare', '--broker', '1', '--disks', 'intact')
       await host.run('recover', '--yes', '--accept', 'committedLoss,betterMissing')
-      expect([(await host.open())[0], host.night.writes]).toEqual(['start-1', []])
+      // The real directories are found as left out of log.dirs, unless they are beside none of the configured ones.
+      const isFound = known !== 'paths' || others(host).length > 0
+      expect([(await host.open())[0], host.night.writes]).toEqual([isFound ? 'fix-1' : 'start-1', []])
     })
 
     test('is not asked for if the disks are healthy, also with an unused new one', async () => {

@@ -122,7 +122,8 @@ export function leftOutDirectory({ path, partitions }: LeftOutLogDir): Diagnosed
     reaction: 'empty',
     directory: path,
     cause: `${path} holds the records of ${someNames(partitions)} and is missing from log.dirs${EFFECTS.empty}.`,
-    remedy: 'Add it to log.dirs again.',
+    remedy:
+      'Add it to log.dirs again. If the broker gets it from --override log.dirs, name its directories with --host-log-dirs.',
     cost: null,
     isAutomatic: false,
     paths: [path],
