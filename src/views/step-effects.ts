@@ -86,7 +86,7 @@ export function doubtNotes(totals: Totals): Document {
       unread.length === 0 ? null : notComparedText(unreadOn, unread),
       servesDeleted.length === 0
         ? null
-        : `Records of ${partitionsText(servesDeleted)} that seem to have been deleted are served again, because the new leader still has them. The summary says how to delete them.`,
+        : `Records of ${partitionsText(servesDeleted)} that seem to have been deleted are served again, because the new leader still has them. A later step deletes them, as far as the replicas show that deletion.`,
     ],
     'unknown',
   )

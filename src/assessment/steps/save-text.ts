@@ -32,7 +32,8 @@ export function saveWords(
       reason: `The last save found these damaged or deleted: ${places.join('; ')}.${more} The step reads them again, and saves what it can.`,
     }
   }
-  const precaution = 'A returning replica may lack the newest records. If it becomes leader, they are truncated.'
+  const precaution =
+    'A returning replica may lack the newest records. If it becomes leader, they are truncated. The copy is deleted once the in-sync replicas are proven to hold it.'
   const reasons = [
     offsets > 0 &&
       disk === null &&
