@@ -14,7 +14,7 @@ import { errorText } from '../../../lib/text/error-text.js'
 import { counted } from '../../../lib/text/wording.js'
 import { deleteSaved } from '../../../salvage/folder/delete-saved.js'
 import { readManifest } from '../../../salvage/manifest-file.js'
-import type { ConfirmedStepPorts, StepPortsWithOptionalCluster } from '../ports/performing.js'
+import { type ConfirmedStepPorts, type StepPortsWithOptionalCluster, salvageFolderOf } from '../ports/performing.js'
 
 interface Precaution {
   readonly watched: WatchedPartition
@@ -31,12 +31,12 @@ export async function deleteNeedlessSaves(
   { cluster, ...others }: StepPortsWithOptionalCluster,
 ): Promise<boolean> {
   const { reading, incident } = assessment
-  const hasChosenFolder = incident.progress.options?.salvageFolder !== undefined
-  if (cluster === null || !reading.isLive || others.readOnly || hasChosenFolder) return false
+  if (cluster === null || !reading.isLive || others.readOnly) return false
   const ports = { ...others, cluster }
+  const parents = [ports.folders.salvages, salvageFolderOf(assessment, ports)].map((parent) => resolve(parent))
   const precautions = incident.progress.partitions
     .flatMap((watched) => precautionsOf(watched).map((save) => ({ watched, save })))
-    .filter(({ save: { folder } }) => isOfStep(folder, ports) && !reading.missingFolders.has(folder))
+    .filter(({ save: { folder } }) => isOfStep(folder, parents) && !reading.missingFolders.has(folder))
   if (precautions.length === 0) return false
   let hasChanged = false
   try {
@@ -50,9 +50,9 @@ export async function deleteNeedlessSaves(
   return hasChanged
 }
 
-/** Folders that the operator has named are elsewhere, and those of elections have other names. */
-function isOfStep(folder: string, { folders }: ConfirmedStepPorts): boolean {
-  return dirname(folder) === resolve(folders.salvages) && basename(folder).startsWith('salvage-')
+/** A step names its folder after the time. What the operator or an election has saved has another name or place. */
+function isOfStep(folder: string, parents: readonly string[]): boolean {
+  return parents.includes(dirname(folder)) && /^salvage-\d{8}T\d{6}Z/.test(basename(folder))
 }
 
 async function heldInSync(

@@ -52,10 +52,10 @@ test('the records of a partition that has needed some of them stay, in a salvage
   expect((await night.run('salvage', 'produce', folder, '--dry-run')).stdout).toContain('Already replayed')
 })
 
-test('a folder that the operator has chosen stays', async () => {
+test('a precaution is deleted also below a folder that the operator has chosen, which itself stays', async () => {
   const { night, folder } = await savedBeforeStart({ orders: 60 }, '--salvage', join('FOLDER', 'mine'))
   for (const flags of [[], ['--salvage', join(night.folder, 'mine')]]) await night.run(...RECOVER, ...flags)
-  expect(existsSync(folder)).toBe(true)
+  expect([existsSync(folder), existsSync(join(night.folder, 'mine'))]).toEqual([false, true])
 })
 
 test('a precaution stays while an in-sync replica does not report its log', async () => {
