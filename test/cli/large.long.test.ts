@@ -85,7 +85,7 @@ describe('1,200 of 1,800 partitions offline', () => {
       /^Unknown +1,150 partitions may have lost more \(\?\): the logs on brokers 1, 2 and 3 were not read/,
     )
     // No broker starts before it is known what became of the disks that no one has read.
-    expect(stdout).toMatch(/^1,150 elected, 50 skipped in .*\nDO NOW +.*broker 1/m)
+    expect(stdout).toMatch(/^1,150 elected, 50 skipped in .*\n.* saved 82,788 (.*\n)+DO NOW +.*broker 1/m)
     expect(stderr.match(/^audit-\d+: skipped: no replica can be elected/gm)).toHaveLength(50)
   })
 
