@@ -11,7 +11,14 @@ import { type Action, brokerExaminedBy, type ProposedStep, stepKey } from './ste
 import type { World } from './world.js'
 
 /** These steps protect records regardless of which brokers run, so they never wait for a start. */
-const PROTECTIVE_STEPS: readonly Action['kind'][] = ['fixRecord', 'disableUnclean', 'stop', 'acknowledgeWiped']
+const PROTECTIVE_STEPS: readonly Action['kind'][] = [
+  'fixRecord',
+  'disableUnclean',
+  'stop',
+  'linkSegments',
+  'saveSegments',
+  'acknowledgeWiped',
+]
 
 /**
  * Replaces the proposed steps by a wait, if they must not run while a broker is starting.

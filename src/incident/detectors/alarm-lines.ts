@@ -80,6 +80,7 @@ export const TRUNCATED_SEGMENTS_ADVICE: string = [
   'Look for *.log.deleted files in the partition folders on every follower, and hard-link each (ln FILE FILE.keep).',
   'No broker needs to stop. Whether any exist is unknown: a log with one segment from offset 0 leaves none.',
   'Kafka deletes them file.delete.delay.ms after the truncation (60 s by default), or when a stopped broker starts.',
+  'With host access, recover links and saves them.',
 ].join(' ')
 
 /** A version of `TRUNCATED_SEGMENTS_ADVICE` that fits into a header line. */

@@ -88,10 +88,14 @@ export async function performSave(
 
 /** Returns an unused path below `parent`, such as `salvage-20260101T030000Z`. */
 export function timestampedFolderPath(parent: string, kind: string, at: Date): string {
-  return freeName(join(parent, `${kind}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}`))
+  return freeName(join(parent, timestampedName(kind, at)))
 }
 
-function lossOfWanted({ replicas }: RecordsToSave): Loss {
+export function timestampedName(kind: string, at: Date): string {
+  return `${kind}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}`
+}
+
+export function lossOfWanted({ replicas }: Pick<RecordsToSave, 'replicas'>): Loss {
   const atLeast = distinctOffsets(replicas.flatMap(({ ranges }) => ranges))
   const perReplica = replicas.map(({ broker, ranges }) => ({ broker, offsets: offsetsIn(ranges), ranges }))
   return { known: atLeast, atLeast, perReplica }

@@ -1,0 +1,136 @@
+import type { Assessment } from '../../../assessment/assessment.js'
+import { linkTruncatedSegments, openLinkedSegments } from '../../../disks/rescue/truncated-segments.js'
+import type { Disks } from '../../../hosts/disks.js'
+import { savedRangesOf } from '../../../incident/ledger/ledger.js'
+import { findPartition } from '../../../kafka/cluster/partition-map.js'
+import { isCompacted, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { withoutRanges } from '../../../kafka/replication/ranges.js'
+import { answeredWithin, untilStopped } from '../../../lib/deadline.js'
+import { groupBy } from '../../../lib/groups.js'
+import { InputFileError } from '../../../lib/input-file-error.js'
+import { brokerList, counted } from '../../../lib/text/wording.js'
+import type { PartitionLoss } from '../../../salvage/take/partition-salvage.js'
+import { withEmptyLeader } from '../../../salvage/whole-disks/whole-logs.js'
+import type { StepOutcome } from '../ports/operator.js'
+import { brokerDiskAccess, type StepPortsWithOptionalCluster } from '../ports/performing.js'
+import { lossOfWanted, timestampedName } from './perform-save.js'
+import { recordSalvage } from './record-salvage.js'
+import { saveWholeLogs } from './save-whole-logs.js'
+
+/** The stop of an emptied leader may be next, so a slow host is left to the save, which links again. */
+const LINK_WAIT_MS = 10_000
+
+interface Linked {
+  readonly broker: number
+  readonly folders: readonly string[]
+  readonly problems: readonly string[]
+}
+
+/** Links the truncated segments on the running followers of the wiped partitions. A host that fails holds up no later step. */
+export async function performLinkSegments(
+  assessment: Assessment,
+  { hosts, stop }: StepPortsWithOptionalCluster,
+): Promise<StepOutcome> {
+  const disks = brokerDiskAccess(hosts, assessment)
+  const running = [...followersOfWiped(assessment)].filter(
+    ([id]) => assessment.reading.planning.brokers.get(id) === 'up',
+  )
+  const linking = running.map(async ([broker, names]): Promise<Linked> => {
+    const linked = await answeredWithin(LINK_WAIT_MS, linkOn(assessment, disks, broker, names))
+    return linked ?? { broker, folders: [], problems: [`broker ${broker}: its host has not finished yet`] }
+  })
+  const linked = await untilStopped(Promise.all(linking), stop)
+  const text = linksText(linked) ?? 'No truncated segment was linked.'
+  return { isDone: true, text, notes: linked.flatMap(({ problems }) => problems) }
+}
+
+/**
+ * Links again, now also on stopped followers, whose start would delete the files, and saves the records for the replay.
+ * It fails if a running follower's host could not be searched, since its files are about to be deleted.
+ */
+export async function performSaveSegments(
+  assessment: Assessment,
+  performer: StepPortsWithOptionalCluster,
+): Promise<StepOutcome> {
+  const { snapshot, planning } = assessment.reading
+  const { wiped } = assessment.incident.remembered
+  const disks = brokerDiskAccess(performer.hosts, assessment)
+  const linking = [...followersOfWiped(assessment)].map(([broker, names]) => linkOn(assessment, disks, broker, names))
+  const linked = await untilStopped(Promise.all(linking), performer.stop)
+  const dirs = await Promise.all(linked.map(({ broker, folders }) => openLinkedSegments(disks, broker, folders)))
+  const logs = wiped.map((one) => {
+    const config = snapshot.topicConfigs.get(one.topic)
+    return withEmptyLeader(one, { isCompacted: isCompacted(config), isTiered: config?.remoteStorage === true })
+  })
+  const { folder, records, problems } = await saveWholeLogs(
+    assessment,
+    dirs.flat(),
+    logs,
+    performer,
+    unsavedOfWipes(assessment),
+  )
+  if (folder !== null) await recordSalvage(performer, folder)
+  const unsearched = linked.filter((one) => one.problems.length > 0).map(({ broker }) => broker)
+  const sentences = [
+    folder === null
+      ? 'Found no unsaved records in truncated segments.'
+      : `Saved ${counted(records, 'record')} in ${folder}.`,
+    linksText(linked),
+    unsearched.length > 0 && `The disks of ${brokerList(unsearched)} could not be searched completely.`,
+  ]
+  return {
+    isDone: !performer.stop.aborted && !unsearched.some((broker) => planning.brokers.get(broker) === 'up'),
+    text: sentences.filter(Boolean).join(' '),
+    notes: [...linked.flatMap((one) => one.problems), ...problems],
+  }
+}
+
+/** The names of the wiped partitions, by each broker that has had to truncate them. */
+function followersOfWiped({ incident, reading }: Assessment): Map<number, string[]> {
+  const replicas = incident.remembered.wiped.flatMap((wiped) =>
+    (findPartition(reading.snapshot.partitions, wiped)?.replicas ?? [])
+      .filter((broker) => broker !== wiped.broker)
+      .map((broker) => ({ broker, name: partitionName(wiped) })),
+  )
+  const byBroker = groupBy(replicas, ({ broker }) => broker)
+  return new Map([...byBroker].map(([broker, own]) => [broker, own.map(({ name }) => name)]))
+}
+
+async function linkOn(
+  { incident }: Assessment,
+  disks: Disks,
+  broker: number,
+  names: readonly string[],
+): Promise<Linked> {
+  // Both steps, and each repetition, use the same folder until the wipe is acknowledged.
+  const since = incident.remembered.wiped.reduce((first, { noticedAt }) => Math.min(first, Number(noticedAt)), Infinity)
+  try {
+    return {
+      broker,
+      ...(await linkTruncatedSegments(disks, broker, names, timestampedName('rescue', new Date(since)))),
+    }
+  } catch (error) {
+    if (!(error instanceof InputFileError)) throw error
+    return { broker, folders: [], problems: [`broker ${broker}: ${error.message}`] }
+  }
+}
+
+function linksText(linked: readonly Linked[]): string | null {
+  const folders = linked.flatMap((one) => one.folders)
+  return folders.length === 0 ? null : `The truncated segments are linked in ${folders.join(', ')}.`
+}
+
+/** Leaves out what is saved, and the records since the wipe: retention also renames their segments to `*.log.deleted`. */
+function unsavedOfWipes({ incident, reading }: Assessment): (whole: PartitionLoss) => PartitionLoss {
+  const wipeEpochs = new Map(incident.remembered.wiped.map((one) => [partitionName(one), one.leaderEpoch]))
+  return (whole) => {
+    const wipeEpoch = wipeEpochs.get(partitionName(whole)) ?? 0
+    const watched = findPartition(incident.progress.partitions, whole)
+    const saved = watched === undefined ? [] : savedRangesOf(watched, reading.missingFolders)
+    const replicas = whole.loss.perReplica.map(({ broker, ranges }) => ({
+      broker,
+      ranges: withoutRanges(ranges, saved).filter(({ epoch }) => epoch === null || epoch < wipeEpoch),
+    }))
+    return { ...whole, loss: lossOfWanted({ replicas }) }
+  }
+}

@@ -1,0 +1,75 @@
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { rememberedFactsFileStore } from '../../../../src/incident/detectors/seen-empty-file.js'
+import { played, unwrapped } from '../../../cli/played.js'
+import { fileAt, madeDisk, offsets } from '../../../disks/log-dir/made-disk.js'
+import { batch, record } from '../../../salvage/made-salvage.js'
+
+const CLUSTER_ID = 'SIMULATED-wiped'
+const WIPE_EPOCH = 7
+
+/** A truncated segment with the offsets from `from` to below `end`. */
+function truncated(from: number, end: number, leaderEpoch = 5) {
+  const records = offsets(from, end).map((offset) =>
+    record(offset, { key: null, value: Buffer.from(`value-${offset}`), timestamp: Date.now() }),
+  )
+  return { [fileAt(from, '.log.deleted')]: batch([], { records, leaderEpoch }) }
+}
+
+/** Broker 1 has wiped t-0. Each follower with a disk here has a host. */
+async function wiped(disks: Record<number, string>) {
+  const empty = { logDir: '/a', logStartOffset: 0, logEndOffset: 0, epochs: [] }
+  const [brokers, logs] = [[1, 2, 3], { 1: empty, 2: empty, 3: empty }]
+  const partition = { partition: 0, assignment: brokers, leader: 1, leaderEpoch: WIPE_EPOCH, isr: brokers, logs }
+  const night = await played({
+    clusterId: CLUSTER_ID,
+    brokers: brokers.map((id) => ({ id, logDirs: ['/a'] })),
+    topics: [{ name: 't', partitions: [partition] }],
+  })
+  for (const [id, disk] of Object.entries(disks)) {
+    writeFileSync(join(night.folder, `${id}.properties`), `node.id=${id}\nlog.dirs=${disk}\n`)
+    writeFileSync(join(disk, 'meta.properties'), `node.id=${id}\ncluster.id=${CLUSTER_ID}\n`)
+  }
+  const at = new Date(Date.now() - 1_000)
+  const wipe = { topic: 't', topicId: null, partition: 0, leaderEpoch: WIPE_EPOCH, broker: 1, held: [] }
+  await rememberedFactsFileStore(join(night.folder, 'home/seen')).update(CLUSTER_ID, (kept) => ({
+    ...kept,
+    wiped: [{ ...wipe, seenAt: at, noticedAt: at }],
+  }))
+  const hosts = ['--host-prefix', 'env', '--server-properties', join(night.folder, '{broker}.properties')]
+  return async (...args: string[]) => {
+    const { exit, stdout, stderr } = await night.run(...args, ...hosts)
+    return { exit, said: unwrapped(stdout + stderr) }
+  }
+}
+
+test('the records of all followers are replayed once, also if Kafka deletes the files after the link', async () => {
+  const [two, three] = [madeDisk({ ...truncated(4, 8), ...truncated(8, 12) }, 2), madeDisk(truncated(2, 10), 3)]
+  const run = await wiped({ 2: two, 3: three })
+  await expect(run('recover', '--yes', '--read-only')).rejects.toThrow('read-only')
+  expect(existsSync(`${two}.aside`)).toBe(false)
+  expect((await run('recover', '--step', 'linkSegments', '--yes')).exit).toBe(0)
+  for (const disk of [two, three]) rmSync(join(disk, 't-0'), { recursive: true })
+  const { exit, said } = await run('recover', '--yes', '--accept', 'wiped')
+  expect(exit, said).toBe(0)
+  expect(said).toContain('Saved 10 records')
+  expect(said).not.toContain('not saved:')
+  expect(said).toMatch(/[Rr]eplayed 10 /)
+})
+
+test('the rescue needs no consent to the wipe, and leaves out what was written after it', async () => {
+  const two = madeDisk({ ...truncated(4, 8), ...truncated(8, 12, WIPE_EPOCH) }, 2)
+  const run = await wiped({ 2: two, 3: madeDisk({}, 3) })
+  const { exit, said } = await run('recover', '--yes')
+  expect(said).toContain('Saved 4 records')
+  expect(exit).not.toBe(0)
+  expect(readdirSync(join(two, 't-0'))).toHaveLength(2)
+})
+
+test('a running follower whose disks cannot be searched fails the save, and the others are saved', async () => {
+  const run = await wiped({ 2: madeDisk(truncated(4, 8), 2) })
+  const { exit, said } = await run('recover', '--yes', '--accept', 'wiped')
+  expect(said).toMatch(/Saved 4 records.* The disks of broker 3 could not be searched/)
+  expect([exit, said.match(/Saved \d/g)?.length]).toEqual([1, 1])
+})
