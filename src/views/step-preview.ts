@@ -211,6 +211,8 @@ function changeTable({ action, partitions }: Step): Document {
       return partitions.length === 0 ? [] : table([PARTITION, { title: 'GIVEN UP', cut: 'end', cell }], partitions)
     }
     case 'restoreAssignments':
+    case 'linkSegments':
+    case 'saveSegments':
     case 'acknowledgeWiped':
       return partitions.length > 2 ? section('Partitions', table([PARTITION], partitions)) : []
     default:

@@ -19,6 +19,8 @@ export const RULES_TESTED_ELSEWHERE = {
   moveLeadersOffDamagedLogs: ['test/real-brokers/hosts/service.test.ts', 'Move the leadership'],
   cancelMovesToGoneBrokers: ['test/real-brokers/hosts/service.test.ts', 'Cancel the reassignment'],
   restoreFailedControllers: ['test/real-brokers/hosts/dedicated-controllers.test.ts', 'Start controller 101'],
+  linkSegments: ['test/real-brokers/hosts/rescue.test.ts', 'Hard-link the truncated segments'],
+  saveSegments: ['test/real-brokers/hosts/rescue.test.ts', 'Save the records in the truncated segments'],
   awaitCoordinators: ['test/cli/service.slow.test.ts', 'Wait for the coordinators'],
 } as const
 

@@ -207,6 +207,7 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state']): Step 
     isUrgent:
       (mustKeepBrokerDown(action) && !isPartOfLogCopy(action)) ||
       (kind === 'disableUnclean' && action.isKnownOn) ||
+      kind === 'linkSegments' ||
       kind === 'acknowledgeWiped',
   }
 }

@@ -123,6 +123,8 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'restoreQuorum':
     case 'restoreUnclean':
     case 'restoreAssignments':
+    case 'linkSegments':
+    case 'saveSegments':
     case 'acknowledgeWiped':
     case 'chooseLeader':
     case 'returnLogs':

@@ -23,6 +23,7 @@ import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { brokersToInspect, inspectViaMountOrProfileCommand } from './inspect-rules.js'
 import { downBrokersToAskAbout, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
+import { linkSegments, saveSegments } from './rescue-rules.js'
 import { holdRestartingNodes } from './restart-rules.js'
 import { saveAtRiskRecordsFirst, saveFromDisk } from './save-rules.js'
 import { awaitCoordinators, cancelMovesToGoneBrokers, moveLeadersOffDamagedLogs } from './service-rules.js'
@@ -37,9 +38,11 @@ type Rule = (world: World) => ProposedStep | readonly ProposedStep[] | null
 const RULES: readonly Rule[] = [
   fixRecord,
   // These rules have priority, because records can be lost at any moment until their steps are done.
+  linkSegments,
   disableUnclean,
   stopBrokerThatEndangersRecords,
   saveReadableRecordsFirst,
+  saveSegments,
   acknowledgeWiped,
   // These establish the facts about brokers and disks on which the later rules decide.
   holdRestartingNodes,
@@ -144,7 +147,11 @@ function acknowledgeWiped({ incident, reading }: World): ProposedStep | null {
   const { wiped } = incident.remembered
   return wiped.length === 0 || !reading.isLive
     ? null
-    : { action: { kind: 'acknowledgeWiped' }, partitions: wiped, accept: ['wiped'] }
+    : {
+        action: { kind: 'acknowledgeWiped', hasHostAccess: reading.hostsVia !== undefined },
+        partitions: wiped,
+        accept: ['wiped'],
+      }
 }
 
 function restoreAssignments({ reading }: World): ProposedStep | null {

@@ -136,7 +136,9 @@ export type Action =
         readonly faults: readonly StartFault[]
       }
     }
-  | { readonly kind: 'restoreAssignments' | 'acknowledgeWiped' }
+  | { readonly kind: 'restoreAssignments' | 'linkSegments' | 'saveSegments' }
+  /** `hasHostAccess`: earlier steps rescue the truncated segments. */
+  | { readonly kind: 'acknowledgeWiped'; readonly hasHostAccess: boolean }
   | { readonly kind: 'disableUnclean'; readonly topics: readonly string[]; readonly isKnownOn: boolean }
   | { readonly kind: 'restoreUnclean'; readonly settings: Progress['settings'] }
   | {

@@ -35,7 +35,24 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
         title: 'Restore the assignments of an interrupted election.',
         reason: 'No other election can begin until they are restored.',
       }
+    case 'linkSegments':
+      return {
+        title: `Hard-link the truncated segments of ${names} on the followers.`,
+        reason:
+          'An empty log became leader, and Kafka deletes the truncated segments after 60 s by default. The links go into a new folder on the same disk, and change no log.',
+      }
+    case 'saveSegments':
+      return {
+        title: `Save the records in the truncated segments of ${names}.`,
+        reason:
+          'They can then be replayed. The segments of stopped followers are linked first, since a start deletes them.',
+      }
     case 'acknowledgeWiped':
+      if (action.hasHostAccess) {
+        const reason =
+          'An empty log became leader. Only the records that are saved from the truncated segments can be replayed.'
+        return { title: `Acknowledge the wipe of ${names}.`, reason }
+      }
       return {
         title: `Hard-link any *.log.deleted files of ${names} on the followers, then acknowledge the wipe.`,
         reason: 'An empty log became leader, and Kafka deletes the truncated segments after 60 s by default.',

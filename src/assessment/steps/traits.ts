@@ -27,6 +27,8 @@ export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
   fixRecord: { phase: 'contain', needs: 'operator', writes: false, isRisky: false, isOptional: false },
   restoreQuorum: { phase: 'contain', needs: 'operator', writes: false, isRisky: false, isOptional: false },
   disableUnclean: { phase: 'contain', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
+  linkSegments: { phase: 'contain', needs: 'disks', writes: true, isRisky: false, isOptional: true },
+  saveSegments: { phase: 'contain', needs: 'disks', writes: true, isRisky: false, isOptional: true },
   acknowledgeWiped: { phase: 'contain', needs: 'cluster', writes: false, isRisky: false, isOptional: false },
   restoreAssignments: { phase: 'contain', needs: 'cluster', writes: true, isRisky: false, isOptional: false },
   stop: { phase: 'contain', needs: 'operator', writes: false, isRisky: true, isOptional: false },

@@ -8,8 +8,6 @@ export class SalvageFolderError extends Error {
   isSavedPartKept = false
 }
 
-export { folderFault }
-
 /**
  * For a run that cannot begin. One line: the folder, the cause, what to do. Other errors than the system's stay as they are.
  * @param done what is true of the run besides

@@ -26,6 +26,7 @@ import { performElect, performRestoreAssignments } from './perform-elect.js'
 import { performReplay } from './perform-produce.js'
 import { performRemedy, verifyManualFix } from './perform-remedy.js'
 import { performReplicaRepair } from './perform-replica-repair.js'
+import { performLinkSegments, performSaveSegments } from './perform-rescue.js'
 import { performRewind } from './perform-rewind.js'
 import { performSave } from './perform-save.js'
 
@@ -112,6 +113,8 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
   if (action.kind === 'fix') return verifyManualFix({ ...job, action }, local)
   if (action.kind === 'inspect') return performInspect(assessment, action, local)
   if (action.kind === 'copy') return performCopy({ ...job, action }, local)
+  if (action.kind === 'linkSegments') return performLinkSegments(assessment, local)
+  if (action.kind === 'saveSegments') return performSaveSegments(assessment, local)
   if (action.kind === 'save') return performSave({ ...job, action }, local)
   const { cluster } = local
   if (cluster === null || !assessment.reading.isLive) throw new TypeError(`step ${step.id} needs a broker`)
