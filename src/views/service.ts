@@ -41,7 +41,7 @@ function silentLeaderAdvice(assessment: Assessment, broker: number): string {
   const { host, port } = brokers.find(({ id }) => id === broker) ?? {}
   const check =
     assessment.reading.hostsVia === undefined ? ' With --host-prefix, the program checks that on its host.' : ''
-  return `If the clients of broker ${broker} fail too, check that its advertised.listeners (${host}:${port}) lead to it. If they do, it hangs or is dead: stop it, and run recover again. If its clients work, only this machine cannot reach it.${check}`
+  return `If the clients of broker ${broker} fail too, check that its advertised.listeners (${host}:${port}) lead to it. If they do, it hangs or is dead: stop it, and run recover again. If its connected clients work, leave it running: it has reached max.connections, or only this machine cannot reach it.${check}`
 }
 
 /** The brokers' own errors, what is at risk, and what could not be checked. */
