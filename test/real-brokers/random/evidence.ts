@@ -22,8 +22,8 @@ export interface PartitionEvidence extends Partition {
   readonly damagedOn: readonly number[]
   /** The disks when the operator came. */
   readonly atFirst: Replicas
-  /** The highest log start offset that a running broker or an accessible disk showed when the operator came. */
-  readonly provenStart: number
+  /** The log start offsets that the running brokers and the accessible disks showed when the operator came, by broker. */
+  readonly logStarts: ReadonlyMap<number, number>
   /** The disks at each dry run that the operator went on with. */
   readonly atDryRuns: readonly Replicas[]
   readonly atLast: Replicas

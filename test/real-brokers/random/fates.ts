@@ -15,7 +15,7 @@ export interface Fates {
   /** Acknowledged and saved, but not in the topic. */
   readonly unreplayed: number
   readonly deletedButServed: number
-  /** Of those, the ones below a log start offset that the program could read. */
+  /** Of those, the ones whose deletion a running broker or an accessible disk proved. */
   readonly provenDeleted: number
   readonly abortedButServed: number
   /** Served twice, because a replay has written a record that the leader had. */
@@ -75,8 +75,7 @@ export function fatesOf(evidence: PartitionEvidence, takenAt: number, isEnded: b
     unreplayed: absent.filter((value) => inSalvage.has(value)).length,
     goneBefore: goneBefore.map(({ timestamp = takenAt }) => timestamp),
     deletedButServed: returned.size,
-    provenDeleted: evidence.acknowledged.filter((one) => returned.has(one.value) && one.offset < evidence.provenStart)
-      .length,
+    provenDeleted: provenDeletions(evidence, leaderLog ?? []).filter((value) => returned.has(value)).length,
     duplicated: duplicates(evidence, replays, leaderLog ?? []),
     skipped: skippedRecords(evidence, leaderLog ?? []),
     needlesslySaved: isEnded && isHeldInSync(evidence, saved) ? without(saved, []).length : 0,
@@ -124,6 +123,25 @@ function replayedRecords({ seen, atFirst }: PartitionEvidence): DiskRecord[] {
     seen.filter(({ kind }) => kind === 'replayed'),
     recordsOn(atFirst),
   )
+}
+
+/**
+ * The values that lie below some replica's log start. Offsets are comparable only as far as that replica and the leader
+ * share a leader epoch. Example: both have epoch 0, the replica up to offset 55 and the leader up to 56. The replica
+ * never had the leader's record 56, so its log start of 83 proves nothing about that one.
+ */
+function provenDeletions({ logStarts, atFirst }: PartitionEvidence, leaderLog: readonly DiskRecord[]): number[] {
+  const leaderEnds = new Map(leaderLog.map(({ epoch, offset }) => [epoch, offset]))
+  const replayed = new Set(valuesOf(leaderLog.filter(({ kind }) => kind === 'replayed')))
+  const values = [...logStarts].flatMap(([broker, start]) => {
+    const log = atFirst.get(broker) ?? []
+    const shared = Math.max(-1, ...log.map(({ epoch, offset }) => Math.min(offset, leaderEnds.get(epoch) ?? -1)))
+    return valuesOf([
+      ...leaderLog.filter(({ offset }) => offset < start && offset <= shared),
+      ...log.filter(({ offset, value }) => offset < start && replayed.has(value!)),
+    ])
+  })
+  return [...new Set(values)]
 }
 
 /** In a compacted topic, a replay writes a newer value again on purpose. */

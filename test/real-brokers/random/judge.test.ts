@@ -30,7 +30,7 @@ const PARTITION: PartitionEvidence = {
   destroyedEarlier: [],
   damagedOn: [],
   atFirst: replicas(OLD, ELECTED),
-  provenStart: 0,
+  logStarts: new Map(),
   atDryRuns: [replicas(OLD, ELECTED)],
   atLast: replicas(REPLAYED, REPLAYED),
   seen: [...OLD, ...REPLAYED],
@@ -102,6 +102,10 @@ const BROKEN: Change = { clientFailure: 'no leader serves orders-0', served: nul
 test.for<[string, Change]>([
   ['a flawless recovery', {}],
   ['announced records whose deletion no replica proves', WARNED_OF_DELETED],
+  [
+    'an announced copy of a deleted record, on a branch that the deleting replica never had',
+    { ...WARNED_OF_DELETED, deleted: new Map([[6, true]]), logStarts: new Map([[1, 6]]) },
+  ],
   ['a replay by the colleague', { ...summary(ALL_SAVED, 0, '2  2  0  -'), seenByEnding: [...OLD, ...ELECTED] }],
   ['an assurance that begins after an earlier loss', { ...GONE_BEFORE, ...lostNothingSince('00:15:41') }],
   ['a precaution of which a part was needed', { saved: OLD }],
@@ -141,7 +145,12 @@ test.for<[keyof Verdict, string, Change]>([
       shown: 'BLOCKED: read_committed consumers stop in orders-0. Abort the transaction with kafka-transactions.sh.',
     },
   ],
-  ['data', 'a proven deletion was not repeated: orders-0 (1)', { ...WARNED_OF_DELETED, provenStart: 1 }],
+  ['data', 'a proven deletion was not repeated: orders-0 (1)', { ...WARNED_OF_DELETED, logStarts: new Map([[1, 1]]) }],
+  [
+    'data',
+    'a proven deletion was not repeated',
+    { ...WARNED_OF_DELETED, deleted: new Map([[4, true]]), logStarts: new Map([[1, 5]]) },
+  ],
   [
     'data',
     'a stopped group skips records: orders-0 (1)',

@@ -20,7 +20,7 @@ class Notes {
   readonly destroyedEarlier: DiskRecord[] = []
   readonly damagedOn: number[] = []
   atFirst: Replicas = new Map()
-  provenStart = 0
+  readonly logStarts = new Map<number, number>()
   readonly atDryRuns: Replicas[] = []
   readonly seen = new Set<DiskRecord>()
   seenByEnding: readonly DiskRecord[] = []
@@ -181,10 +181,10 @@ export class Witness {
     for (const [name, notes] of this.#notes) {
       notes.atFirst = await this.#readReplicas(name)
       notes.unreachableOn = [...notes.atFirst.keys()].filter((broker) => !this.#isReachable(broker, name))
-      const starts = [...notes.atFirst.keys()]
-        .filter((broker) => this.#isReachable(broker, name))
-        .flatMap((broker) => this.#dirsOf(broker, name).map((dir) => logStartIn(dir, name, this.#isAccessible(broker))))
-      notes.provenStart = Math.max(0, ...starts)
+      for (const broker of [...notes.atFirst.keys()].filter((id) => this.#isReachable(id, name))) {
+        const starts = this.#dirsOf(broker, name).map((dir) => logStartIn(dir, name, this.#isAccessible(broker)))
+        notes.logStarts.set(broker, Math.max(0, ...starts))
+      }
     }
     this.#noteInSync(view, this.machines.kafka.brokers)
   }
