@@ -29,10 +29,15 @@ export interface JavaProperties {
  */
 export function readJavaProperties(content: string, file: string): JavaProperties {
   const name = printable(file)
+  // Every setting of a file in UTF-16 would be ignored, the security protocol too.
+  if (content.includes('\0'))
+    throw new ConfigError(`${name}: has zero bytes, as a file in UTF-16 does: save it as plain text`)
   const entries = new Map<string, PropertyEntry>()
   const warnings: string[] = []
   const problems: string[] = []
-  for (const { text, line, lastLine } of logicalLines(content, name, warnings)) {
+  // Java makes an editor's byte order mark a part of the first key, and so ignores that setting.
+  const unmarked = content.replace(/^(\uFEFF|\xEF\xBB\xBF)/, '')
+  for (const { text, line, lastLine } of logicalLines(unmarked, name, warnings)) {
     const { rawKey, rawValue } = splitAtSeparator(text)
     const key = unescaped(rawKey)
     const value = unescaped(rawValue)

@@ -45,10 +45,9 @@ const OUTCOMES: Record<string, () => Promise<void>> = {
     ])
   },
   bom: async () => {
-    // Java makes the mark a part of the first key.
-    const { settings, warnings } = await connect('bom')
-    expect(settings.clientId).toBe('x')
-    expect(warnings).toEqual([expect.stringMatching(/:1: ï»¿security\.protocol: is not a setting of Kafka clients/)])
+    const { settings, ignored } = await connect('bom')
+    expect(settings).toMatchObject({ clientId: 'x', security: { protocol: 'PLAINTEXT' } })
+    expect(ignored).toEqual([])
   },
   latin1: async () => {
     const connection = await connect('latin1')
@@ -88,6 +87,9 @@ const OUTCOMES: Record<string, () => Promise<void>> = {
   secret: async () => {
     // No client config, but read as one it says nothing.
     expect((await connect('secret')).ignored).toEqual(['password'])
+  },
+  utf16: async () => {
+    expect(await problemsOf(connect('utf16'))).toEqual([expect.stringMatching(/utf16\.properties: has zero bytes/)])
   },
   'unquoted-at-in-jaas': async () => {
     const [problem, ...others] = await problemsOf(connect('unquoted-at-in-jaas'))
