@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { startFaultSchema } from '../../incident/state/start-faults.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { isoTime } from '../../lib/iso-time.js'
 import { tooLargeText } from '../../lib/limits.js'
 import { isJsonObject, pathText, readStrictJson } from '../../lib/strict-json.js'
 import { FOLDER_ROLES } from '../log-dir/folder-names.js'
@@ -100,7 +101,7 @@ const inspectionSchema = z.strictObject({
   broker: whole,
   /** The host that read the directories, and the time by its clock. */
   host: z.string().max(255),
-  inspectedAt: z.iso.datetime(),
+  inspectedAt: isoTime,
   directories: z.array(directory).min(1).max(1_000),
   /** The faults that Kafka will meet when it starts, worst first. Absent if the start checks were not run. */
   faults: z.array(startFaultSchema).exactOptional(),

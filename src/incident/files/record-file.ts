@@ -3,6 +3,7 @@ import { type ReplicaLog, UNKNOWN_LOSS_CAUSES } from '../../kafka/cluster/replic
 import type { Broker, PartitionState } from '../../kafka/cluster/snapshot.js'
 import type { Stored } from '../../lib/files/node-cluster-store.js'
 import { chunks } from '../../lib/groups.js'
+import { isoTime } from '../../lib/iso-time.js'
 import { brokerLists, orNone } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { isJsonObject } from '../../lib/strict-json.js'
@@ -36,7 +37,7 @@ const PLAIN_FORMAT = 1
 /** A schema for every field of T. Zod drops unknown keys, so a forgotten optional field has to be a type error. */
 type Fields<T> = Record<keyof T, z.ZodType>
 
-const date = z.iso.datetime().transform((at) => new Date(at))
+const date = isoTime.transform((at) => new Date(at))
 const ids = z.array(z.int())
 const flag = z.literal(true).exactOptional()
 const ranges = z.array(
@@ -263,7 +264,7 @@ const options = z.object({
 } satisfies Fields<RecoveryOptions>)
 
 const progressFields = {
-  id: z.iso.datetime().nullable(),
+  id: isoTime.nullable(),
   finishedAt: date.nullable(),
   hasUnreportedLoss: flag,
   recordsElections: flag,
