@@ -27,7 +27,7 @@ export const RISKS: Readonly<Record<StepRiskCode, { readonly word: string; reado
     text: 'Records that only an unread disk holds are lost, unless it is read before its broker starts.',
   },
   unreadLog: {
-    word: 'unchecked',
+    word: 'unseen',
     text: "The broker's disk was not read, so its start can truncate records that are not saved.",
   },
   repairDisk: { word: 'repair', text: 'You repair the disk yourself, after the stop and before the start.' },

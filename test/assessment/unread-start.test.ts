@@ -4,15 +4,15 @@ import { contentsOf } from '../cli/harness.js'
 import { logTo, onePartition } from '../cli/one-partition.js'
 import { played } from '../cli/played.js'
 
-test("after someone's unclean election, the start of an unread broker is a named risk without a code", async () => {
+test("after someone's unclean election, the start of an unread broker is a risk that --yes alone does not accept", async () => {
   const newer = logTo(40, { 0: 0, 6: 30 })
   const state = { leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] }
   const { run, text, json, auto } = await onePartition({ 1: newer, 2: newer, 3: logTo(200) }, { state })
   await run('declare', '--broker', '3', '--disks', 'intact')
   expect(await text('recover', '--dry-run')).toMatch(
-    /Start broker 3 .* unsaved .*! unsaved: Records that only an unread/,
+    /Start broker 3 .* unseen .*! unseen: The broker's disk was not read/,
   )
-  expect((await json('status')).steps.at(-1)).toMatchObject({ kind: 'start', accept: [] })
+  expect((await json('status')).steps.at(-1)).toMatchObject({ kind: 'start', accept: ['unreadLog'] })
   const asked: object[] = []
   await auto({
     async confirm(request) {

@@ -38,7 +38,7 @@ describe('the first screen of the default night', () => {
     (columns, rows) => {
       const text = shown(data, columns, rows)
       expect(text).toContain('WAITING FOR YOU DANGER: Stop broker 6 now')
-      expect(text).toContain('Recovery: 0 of 16 steps done')
+      expect(text).toContain('Recovery: 0 of 14 steps done')
       expect(text).toContain(data.steps.assessment!.steps.find(({ isUrgent }) => isUrgent)!.reason)
       expect(text).toContain('Do NOT start brokers 1 and 2 yet.')
       expect(text).toContain('enter do step 1 u auto d dry run')
@@ -66,7 +66,7 @@ describe('the first screen of the default night', () => {
   it('shows the dry run as a table below its totals, and explains the selected step', () => {
     const drawn = new DrawnConsole(data, { columns: 80, rows: 24 }, 'dry-run')
     expect(drawn.frame().body.join(' ')).toMatch(
-      /16 steps bring 16 partitions online.*not known.*STEP +ONLINE.*Stop broker 6 +-9 .*! disk: /,
+      /14 steps bring 16 partitions online.*not known.*STEP +ONLINE.*Stop broker 6 +-9 .*! disk: /,
     )
     const { body } = drawn.changeList((list) => ({ ...list, cursor: 'Step 1', index: 1 }))
     expect(body.join(' ')).toMatch(/> +1 +Stop broker 6 .*── Step 1.*Broker 6 has an emptied log/)
