@@ -7,7 +7,7 @@ export const SUSPENDED_TEXT =
   'Its process is suspended, as by SIGSTOP or a debugger. If that is a mistake, SIGCONT resumes it.'
 
 /** What a host shows of a broker that does not answer there. */
-export interface SignOfHang {
+interface SignOfHang {
   readonly text: string
   /**
    * Whether it only leaves new connections waiting in the kernel. A frozen process does that, and so does a healthy broker
