@@ -10,7 +10,7 @@ import { tear } from '../harness/torn-segment.js'
 import { until } from '../harness/until.js'
 import { untilAcknowledged } from './clients.js'
 import { type EventKind, eventText, type IncidentEvent } from './draw.js'
-import type { Machines } from './machines.js'
+import type { Leadership, Machines } from './machines.js'
 import { isCleaned, LARGE_TOPIC } from './topics.js'
 import type { Witness } from './witness.js'
 
@@ -133,12 +133,14 @@ const EVENTS: Readonly<Record<EventKind, Happening>> = {
     const { brokers } = machines.kafka
     await Promise.all(brokers.map(({ id }) => machines.crash(id)))
     for (const broker of brokers) await tearLogs(scene, broker, how)
-    for (const { id } of brokers) await machines.start(id)
-    await settle(machines)
     await atMost(async () => {
-      const partitions = [...(await machines.view()).partitions.values()]
-      return partitions.length > 0 && partitions.every(({ isr, replicas }) => isr.length === replicas.length)
+      // In ZooKeeper mode, a broker exits at its start while its previous session lasts.
+      for (const { id } of brokers) await machines.start(id)
+      const { serving, partitions } = await machines.view()
+      const isInSync = ({ leader, isr, replicas }: Leadership) => leader !== null && isr.length === replicas.length
+      return serving.size === brokers.length && [...partitions.values()].every(isInSync)
     })
+    await settle(machines)
   },
 
   sector: ({ machines, witness }, { id, logDirs }, percent) =>
