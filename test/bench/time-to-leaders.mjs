@@ -19,7 +19,7 @@ const PARTITIONS = Number(process.env.BENCH_PARTITIONS ?? 3_000)
 const PER_TOPIC = 300
 const LAST_LEADER = 3
 const ROUND_TRIP_MS = 30
-const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk'
+const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk,unreadLog'
 const RECOVER = ['recover', '--yes', '--accept', RISKS, '--time-limit-ms', '3600000']
 const LONG_STEPS = {
   'no-host': [/\] Save /, /\] Replay /, /To replay/],

@@ -34,7 +34,7 @@ const PROGRAM = process.env.BENCH_PROGRAM ?? join(inject('packageRoot'), 'bin/ka
 const PROFILING = process.env.BENCH_PROFILES ? ['--cpu-prof', `--cpu-prof-dir=${process.env.BENCH_PROFILES}`] : []
 const DISTANT_SHELL = fileURLToPath(new URL('../distant-shell.mjs', import.meta.url))
 const ROUND_TRIP_MS = 30
-const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk'
+const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk,unreadLog'
 const LIMIT_MS = 3_600_000
 /** The partitions that broker 1 leads before the incident, and the records that it alone gets of each. */
 const DIVERGING = PARTITIONS.filter((partition) => partition % 3 === 0)

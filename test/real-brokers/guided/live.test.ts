@@ -16,7 +16,7 @@ import { expectTrueSummary } from './summary.js'
 
 const ALL = [1, 2, 3]
 /** Enough for any advice to be followed, so that the ledger judges it and no refusal does. */
-const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic,unsavedDisk'
+const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic,unsavedDisk,unreadLog'
 
 /** Broker 1 leads partition 0, and broker 2 partition 1. */
 function loaded(stage: Stage, name: string, minIsr: number): Promise<LiveLoad> {

@@ -11,7 +11,7 @@ import { kindsDone, type OperatorOverSsh } from '../hosts/reached.js'
 import type { KafkaLine } from './lines.js'
 
 /** Without unsavedDisk, no disk may be given up. */
-const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic'
+const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic,unreadLog'
 
 function topic(name: string, replicas: readonly number[], minIsr: number) {
   return { name, assignment: [replicas, replicas], config: { 'min.insync.replicas': String(minIsr) } }
