@@ -29,6 +29,10 @@ export const CORRECTIONS: readonly Correction[] = [
       'A clean stop does not prove that no acknowledged record was lost in an earlier run, so that claim is gone.',
     matches: /^784faa60: .*: \$\.totals\.acknowledged[.:]/,
   },
+  {
+    reason: 'The only salvage of this story is a precaution. It stayed on disk although the in-sync replicas held it.',
+    matches: /^\w+: a remedy: \S+ incident show --json: \$\.folders\.\*:string$/,
+  },
 ]
 
 /** A released option that is gone, because users gain by that. The changelog gives the upgrade step of each. */

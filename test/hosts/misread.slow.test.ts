@@ -165,14 +165,14 @@ describe('the kind of stop', () => {
       expect(stopIn(host)).not.toMatch(/^clean/)
     })
 
-    test('is clean with the empty markers of Kafka before 3.7', async () => {
+    test('is unknown with the empty markers of Kafka before 3.7, which a failed start writes too', async () => {
       const host = await onHost(outage({ cluster: { elr: false }, roles: { isr: [1] } }))
       mark(host, '', '')
       for (const dir of [host.a, host.b]) {
         writeFileSync(join(dir, 'meta.properties'), 'version=1\nnode.id=1\ncluster.id=SIMULATED-misread\n')
       }
       await read(host, [host.a, host.b])
-      expect(stopIn(host)).toBe('clean, flushed')
+      expect(stopIn(host)).toBe('unknown')
     })
   })
 

@@ -140,10 +140,14 @@ export async function inspectAndDeclareHostDisks(
   // Directories that may not be the broker's real ones get no remedy, so that the program never changes them.
   const kept = doubt === null ? faults : faults.map(withoutRemedy)
   const { event } = examined.joined
-  const tears = await untilStopped(
-    loggedTearEvents(assessment, broker, disks, performer.cluster, areLogsUsable ? event.logs : []),
-    performer.stop,
-  )
+  // A remedy follows a look, which has searched the server log already.
+  const tears =
+    held !== undefined
+      ? []
+      : await untilStopped(
+          loggedTearEvents(assessment, broker, disks, performer.cluster, areLogsUsable ? event.logs : []),
+          performer.stop,
+        )
   const { text, notes } = describeVerdict(subject, verdict, examined, faults)
   return {
     isDone: true,
