@@ -152,16 +152,19 @@ export function manualFixBeforeStart(world: World, host: BrokerWithDisks): Propo
       )
   const action = { kind: 'fix', broker: host.id, faults, lacksHostAccess } as const
   if (faults.length === 0 || world.settled.has(stepKey(action))) return null
-  return mayBeSecuredSinceLook(world, host, faults) ? inspectionStep(host.id, null) : { action, partitions: [] }
+  if (!mayBeSecuredSinceLook(world, host, faults)) return { action, partitions: [] }
+  return world.isForecast ? null : inspectionStep(host.id, null)
 }
 
 /**
- * Whether a damaged segment may have ceased to be a fault. It is one only while the start would destroy records that
- * are neither saved nor on the leader, so after a save or an election a new look decides, and not the operator.
+ * Whether damaged segments may have ceased to be a fault. They are one only while the start would destroy records that
+ * are neither saved nor on the leader, so after a save or an election a new look decides, and not the operator. A
+ * forecast assumes that its earlier steps have secured those records.
  */
 function mayBeSecuredSinceLook(world: World, { id }: BrokerWithDisks, faults: readonly StartFault[]): boolean {
   const look = lastLook(world, id, null)
-  if (look === undefined || world.isForecast || !faults.some(({ code }) => code === 'damagedSegment')) return false
+  if (look === undefined || !faults.every(({ code }) => code === 'damagedSegment')) return false
+  if (world.isForecast) return true
   return world.incident.progress.timeline.some(
     ({ at, step }) => at > look.at && step?.result === 'done' && (step.kind === 'save' || step.kind === 'elect'),
   )
