@@ -240,7 +240,7 @@ function refuseTooMany(count: number): void {
 }
 
 /** @throws RequestFailedError for any code but 0 */
-export function refuseTopLevelError(request: string, code: number, message: string | null): void {
+function refuseTopLevelError(request: string, code: number, message: string | null): void {
   if (code === 0) return
   // KRaft's own words are its whole request, with session and principal (measured on 4.4.0).
   const notAllowed = code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED

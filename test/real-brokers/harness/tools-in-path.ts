@@ -15,7 +15,7 @@ const TOOLS = {
 }
 
 /** Writes the tools of 4.4.0 into a folder, as Kafka's download has them. Returns a PATH that begins with it. */
-export async function pathWithTools(folder: string): Promise<string> {
+async function pathWithTools(folder: string): Promise<string> {
   const { classpath } = await kafkaJars('4.4.0')
   const java = `java -Xmx200m -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off -cp '${classpath}'`
   for (const [name, main] of Object.entries(TOOLS)) {
