@@ -6,7 +6,7 @@ import { start } from './harness.js'
 import { runInProcess } from './in-process.js'
 import { played, unwrapped } from './played.js'
 
-const RECOVER = ['recover', '--profile', 'night', '--yes']
+const RECOVER = ['recover', '--profile', 'night', '--yes', '--accept', 'unreadLog']
 const recover = (...args: readonly string[]) => runInProcess(['kafka-recovery', ...RECOVER, ...args])
 
 /** The next host step starts broker 1. The profile's commands only note that they ran. */

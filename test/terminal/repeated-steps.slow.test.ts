@@ -38,7 +38,17 @@ it('a start command that has run is only run again by a confirmation that says s
   await writeFile(script, `echo "$@" >> ${log}`)
   await night.run('profiles', 'add', 'night', '--repair-start', `sh ${script} start {broker}`)
   await night.run('declare', '--broker', '1', '--disks', 'intact')
-  await runInProcess(['kafka-recovery', 'recover', '--profile', 'night', '--yes', '--time-limit-ms', '1500'])
+  await runInProcess([
+    'kafka-recovery',
+    'recover',
+    '--profile',
+    'night',
+    '--yes',
+    '--accept',
+    'unreadLog',
+    '--time-limit-ms',
+    '1500',
+  ])
   const screen = await enterOn('Start broker 1', night, ['--profile', 'night'])
   await screen.waitFor('command for this step ran at')
   await screen.waitFor('Type: start broker 1 again')

@@ -153,7 +153,7 @@ test('a node that someone else has started as a controller only is found, and re
   await night.run('declare', '--broker', '3', '--disks', 'intact')
   expect((await stepsOf(night))[0]).toMatchObject({ kind: 'wait', broker: 3 })
   vi.setSystemTime(Date.now() + 10_000)
-  expect((await stepsOf(night))[0]).toMatchObject({ id: 'start-3', restoreRoles: true, accept: [] })
+  expect((await stepsOf(night))[0]).toMatchObject({ id: 'start-3', restoreRoles: true, accept: ['unreadLog'] })
 })
 
 describe('without a quorum', () => {
