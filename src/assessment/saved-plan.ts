@@ -10,7 +10,12 @@ import {
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
 import { unknownLossesOf } from '../kafka/replication/loss.js'
-import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
+import {
+  ACCEPTABLE_CODES,
+  type AcceptableCode,
+  type PlanningContext,
+  type Strategy,
+} from '../kafka/replication/planning-context.js'
 import { RefusedError } from '../lib/refused.js'
 import { brokerList } from '../lib/text/wording.js'
 import { type Assessment, rankedEvidenceOf } from './assessment.js'
@@ -86,6 +91,12 @@ function evidenceOf(saved: PlannedPartition, assessment: Assessment): PartitionE
 
 /** That no replica can be elected was so when it was planned: what a broker holds that came up since is not read here. */
 function withPresentReason(skipped: SkippedPartition, snapshot: ClusterSnapshot): SkippedPartition {
+  // A plan has no leader for a partition that it skips, so the acknowledgement of a later command cannot add it.
+  if (ACCEPTABLE_CODES.some((code) => code === skipped.code))
+    return {
+      ...skipped,
+      next: `choose by hand (elect --leader ${partitionName(skipped)}=BROKER), or make a new plan with --accept ${skipped.code}`,
+    }
   if (skipped.code !== 'noCandidate') return skipped
   const up = brokersChangedSince({ partitions: [], skipped: [skipped] }, snapshot).filter(({ is }) => is === 'up')
   if (up.length === 0) return skipped

@@ -113,3 +113,16 @@ test('no running broker is doubted while several mounted disks await their readi
   }
   expect(await text('recover', '--yes')).toContain('needs work by hand. Start broker')
 })
+
+test('an unattended run asks for such a start by hand only once its risk is accepted', async () => {
+  const newer = logTo(40, { 0: 0, 6: 30 })
+  const state = { leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] }
+  const { run, text } = await onePartition({ 1: newer, 2: newer, 3: logTo(200) }, { state })
+  await run('declare', '--broker', '3', '--disks', 'intact')
+  const refused = await text('recover', '--yes')
+  expect(refused).toMatch(/is not confirmed.*--accept unreadLog/)
+  expect(refused).not.toContain('work by hand')
+  expect(await text('recover', '--step', 'start-3', '--yes', '--accept', 'unreadLog')).toContain(
+    'needs work by hand. Start broker 3.',
+  )
+})

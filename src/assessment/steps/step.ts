@@ -404,9 +404,9 @@ export function isPrecaution(action: Action): boolean {
   return action.kind === 'declare' ? action.isEarly === true : action.kind === 'stop' && action.cause === 'unflushed'
 }
 
-/** Whether the step stops a broker or controller process at a cost that the operator has to acknowledge first. */
-export function needsShutdownAcknowledgement({ kind, accept }: Step): boolean {
-  return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum')
+/** Whether a step on a host has a cost that the operator has to acknowledge, also if they do the work themselves. */
+export function needsAcknowledgementByHand({ kind, accept }: Step): boolean {
+  return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum') || accept.includes('unreadLog')
 }
 
 /** Whether no one has to do anything for the step. */

@@ -1,6 +1,6 @@
 import { isStartUnderWay } from '../../assessment/starts-under-way.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
-import { needsShutdownAcknowledgement, type Step } from '../../assessment/steps/step.js'
+import { needsAcknowledgementByHand, type Step } from '../../assessment/steps/step.js'
 import { stopOutageText } from '../../assessment/steps/stop-outage.js'
 import { verifyBeforeHolds } from '../../hosts/supervisors/preflight.js'
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
@@ -40,11 +40,16 @@ export async function beginOnHost<R extends AssessedCluster>(
   const outage = step.action.kind === 'stop' ? stopOutageText(step.action.broker, step.action.outage) : null
   if (outage !== null) run.note(outage)
   const awaitsRepair = followsRepair(step) && run.performed.some(({ step: done }) => isStopForRepair(step.broker, done))
-  if (!operator.isPresent && (command === null || awaitsRepair)) return 'byHand'
+  if (!operator.isPresent && (command === null || awaitsRepair)) {
+    if (!step.accept.includes('unreadLog')) return 'byHand'
+    // People and scripts do what they are asked to, so a start that can lose records is asked for only with consent.
+    const confirmed = await confirmAndRecheck(run, await previewStep(run, step, first), first, false)
+    return typeof confirmed === 'string' ? confirmed : 'byHand'
+  }
   if (!isNamed && command?.own?.change.verify !== undefined) await verifyBeforeFirstHold(run, step, first)
   const changes = command !== null || (play !== undefined && operator.takesTimeToAnswer)
   let assessed = first
-  if (changes || needsShutdownAcknowledgement(step)) {
+  if (changes || needsAcknowledgementByHand(step)) {
     const confirmed = await confirmAndRecheck(run, await previewStep(run, step, first, command), first, changes)
     if (typeof confirmed === 'string') return confirmed
     assessed = confirmed.assessed
