@@ -19,7 +19,7 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhas
 
 /** Whether Auto takes the next step without a form or a dry run: it is urgent, or no dry run leads to a quorum. */
 export function precedesDryRun({ steps }: RecoveryAdvice): boolean {
-  const next = steps.find(({ kind }) => kind !== 'save')
+  const next = steps.find(({ kind }) => kind !== 'save' && kind !== 'saveSegments')
   return next !== undefined && (next.isUrgent || leavesQuorumToOperator(next.action))
 }
 
