@@ -293,10 +293,12 @@ describe('a producer that was interrupted', () => {
     const { folder } = await madeSalvage(TWO_LOGS)
     const topics = new PlayedTopics(['ledger-0', 'ledger-1'])
     topics.forgetsProducers = true
-    let requests = 0
-    topics.step = (name) => {
-      requests += 1
-      if (name === 'produce' && requests % 3 === 0) throw new Error('connection lost')
+    // Counting other requests too could match the period of a retry, and then fail every attempt of one batch.
+    const seen = { sent: 0, stored: 0 }
+    topics.step = (name, isDone) => {
+      if (name !== 'produce') return
+      const count = isDone ? ++seen.stored : ++seen.sent
+      if (count % 3 === 1) throw new Error('connection lost')
     }
     expect(failuresOf(await produce(topics, folder))).toEqual([null, null])
     expect([valuesIn(topics), valuesIn(topics, 'ledger-1')]).toEqual([ALL, ALL])
