@@ -1,7 +1,7 @@
-import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { sameTopic } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, type LostRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { SavedRanges, WatchedPartition } from '../state/record.js'
 import { ledgerOf } from './ledger.js'
 
@@ -10,7 +10,7 @@ export function precautionsOf(watched: WatchedPartition): SavedRanges[] {
   // Epochs prove nothing where replicas may differ, and a replay that is still owed can need the records around its own.
   const isInDoubt = watched.mayDiffer === true || (watched.check?.differences.length ?? 0) > 0
   if (isInDoubt || watched.leftWrong !== undefined || ledgerOf(watched, new Set()).saved.length > 0) return []
-  const truncated = watched.cut.concat(watched.earlier?.cut ?? [])
+  const truncated = watched.cut.concat(watched.earlier?.cut ?? [], watched.ofUnknownBranch ?? [])
   return watched.saved.filter(({ ranges }) => commonRanges(ranges, truncated).length === 0)
 }
 
@@ -33,8 +33,17 @@ export function isHeldInSync(
     logs.length >= Math.min(minIsr, state.replicas.length) &&
     // An epoch that the partition had not reached at the save may have been used again since.
     ranges.every(({ epoch, to }) => epoch !== null && epoch <= leaderEpoch && to < highWatermark) &&
-    logs.every((log) => withoutRanges(ranges, rangesOf(log)).length === 0)
+    logs.every((log) => holdsOrHasDeleted(log, ranges))
   )
+}
+
+/**
+ * A precaution takes a whole log, so retention soon passes its first records. Those count as held if the log has later
+ * ones of the save, since two logs that have one offset in the same epoch are equal below it.
+ */
+function holdsOrHasDeleted(log: ReplicaLog, saved: readonly LostRange[]): boolean {
+  const kept = within(saved, log.logStartOffset, Number.POSITIVE_INFINITY)
+  return kept.length > 0 && withoutRanges(kept, rangesOf(log)).length === 0
 }
 
 export function withoutSalvage(watched: WatchedPartition, folder: string): WatchedPartition {

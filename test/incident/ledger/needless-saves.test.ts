@@ -49,13 +49,17 @@ test('the in-sync replicas prove a precaution needless, although another replica
   expect(isHeld({})).toBe(true)
 })
 
+test('retention that has passed its first records does not keep a precaution', () => {
+  expect(isHeld({ leader: { logStartOffset: 11, epochs: [{ epoch: 4, startOffset: 11 }] } })).toBe(true)
+})
+
 test.each<[string, Case]>([
   ['an in-sync replica is not read', { follower: null, state: { replicas: [1] } }],
   ['an in-sync replica ends earlier', { follower: { logEndOffset: 49 } }],
   ['a replica has another epoch there', { follower: { epochs: [{ epoch: 5, startOffset: 0 }] } }],
   [
-    'the first records are below the log start',
-    { leader: { logStartOffset: 11, epochs: [{ epoch: 4, startOffset: 11 }] } },
+    'all records are below the log start, where no epoch shows their branch',
+    { leader: { logStartOffset: 50, epochs: [{ epoch: 4, startOffset: 50 }] } },
   ],
   ['the high watermark is unknown', { leader: { highWatermark: null } }],
   ['the last record is not committed', { leader: { highWatermark: 49 } }],
@@ -76,6 +80,7 @@ test.each<[string, Partial<WatchedPartition>]>([
   ['an earlier incident has truncated one', { earlier: { cut: LAST, replayed: [], saved: [] } }],
   ['a replay of the partition is owed', { cut: LATER, saved: [SAVE, { ...SAVE, folder: '/other', ranges: LATER }] }],
   ['a replay has withheld records', { leftWrong: { withheld: 1, overwritten: 0 } }],
+  ['one of its records may be of another branch', { ofUnknownBranch: LAST }],
   ['the replicas may differ', { mayDiffer: true }],
 ])('a salvage is no precaution if %s', (_, change) => {
   expect(precautionsOf({ ...WATCHED, ...change })).toEqual([])
