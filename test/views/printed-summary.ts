@@ -144,7 +144,10 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['other', 'read_committed consumers stop in .*'],
     ['other', 'producers cannot use the transactional id .*'],
   ],
-  Transactions: [['other', 'aborted records may be visible.*']],
+  Transactions: [
+    ['other', 'aborted records may be visible.*'],
+    ['other', 'a transaction spans the outage in .*'],
+  ],
   Deleted: [
     ['other', 'consumers can read records again .*'],
     ['other', 'the leaders of .* may also serve deleted records again'],
