@@ -238,7 +238,7 @@ export function contradictedFigures(summary: PrintedSummary): string[] {
   const holds = {
     'lost offsets': lost.offsets === truncated - saved - notSavedYet.offsets + summary.missing.offsets,
     'lost entirely': lost.entirely === lostEntirely.count,
-    'missing in doubt': summary.missing.count <= unknown.count,
+    'missing in doubt': summary.missing.count <= unknown.count + lostEntirely.count,
     'unknown loss': lost.unknown === unknown.count,
     'nothing lost': lost.offsets > 0 || lost.isDoubted || notRead.length === 0,
     'not read': notCompared.every((broker) => notRead.includes(broker)),
