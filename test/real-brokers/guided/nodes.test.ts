@@ -114,7 +114,7 @@ describe('brokers under a supervisor', () => {
     expect(commands).toEqual(['stop 1'])
 
     vi.stubEnv('KAFKA_RECOVERY_HOLD_MS', '2000')
-    await robot.succeed('recover', '--yes', '--accept', 'supervised,betterMissing')
+    await robot.succeed('recover', '--yes', '--accept', 'supervised,betterMissing,unreadLog')
     expect(await load.finish()).toMatchObject(NOTHING_LOST)
     expect(commands).toEqual(['stop 1', 'stop 1', 'start 3', 'start 1'])
   })
