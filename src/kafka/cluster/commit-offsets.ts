@@ -5,7 +5,7 @@ import { coordinatingPartition, OFFSETS_TOPIC, type PartitionOffset } from './co
 import { readMetadata } from './read-metadata.js'
 import type { ClusterSession } from './session.js'
 import { groupByTopic } from './snapshot.js'
-import { answerOf, identified, write } from './write.js'
+import { answersIn, identified, write } from './write.js'
 
 /**
  * Sets offsets of a group that has no members. As with kafka-consumer-groups.sh, the commit has no leader epoch and no
@@ -27,9 +27,7 @@ export async function commitOffsets(
   }))
   const coordinator = (): Promise<BrokerLink> => coordinatorOf(session, groupId)
   const { body } = await write(session, OffsetCommit, timeoutMs, () => ({ groupId, topics }), coordinator)
-  return body.topics.flatMap(({ name, partitions }) =>
-    partitions.map(({ partitionIndex, errorCode }) => answerOf(name, partitionIndex, errorCode, null)),
-  )
+  return answersIn(body.topics)
 }
 
 async function coordinatorOf(session: ClusterSession, group: string): Promise<BrokerLink> {

@@ -5,7 +5,7 @@ import { type PartitionAnswer, RequestFailedError } from './cluster.js'
 import type { OpenInLog, PartitionOffset } from './consumers.js'
 import type { ClusterSession } from './session.js'
 import { groupByTopic } from './snapshot.js'
-import { answerOf, identified, write } from './write.js'
+import { answersIn, identified, write } from './write.js'
 
 /** Deletes the records below each offset. @throws RequestFailedError */
 export async function deleteRecords(
@@ -55,15 +55,4 @@ async function linkTo(session: ClusterSession, broker: number): Promise<BrokerLi
   const link = session.connections.link(broker)
   if (link !== null) return identified(session, broker, link)
   throw new RequestFailedError(`the address of broker ${broker} is not known`, false, 'connection', true)
-}
-
-function answersIn(
-  topics: readonly {
-    readonly name: string
-    readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[]
-  }[],
-): PartitionAnswer[] {
-  return topics.flatMap(({ name, partitions }) =>
-    partitions.map(({ partitionIndex, errorCode }) => answerOf(name, partitionIndex, errorCode, null)),
-  )
 }

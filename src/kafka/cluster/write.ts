@@ -258,6 +258,18 @@ function refuseTopLevelError(request: string, code: number, message: string | nu
   )
 }
 
-export function answerOf(topic: string, partition: number, code: number, message: string | null): PartitionAnswer {
+function answerOf(topic: string, partition: number, code: number, message: string | null): PartitionAnswer {
   return { topic, partition, code, name: errorName(code), message, retriable: isRetriable(code) }
+}
+
+/** The answers of a response that has an error code for each partition, and no message. */
+export function answersIn(
+  topics: readonly {
+    readonly name: string
+    readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[]
+  }[],
+): PartitionAnswer[] {
+  return topics.flatMap(({ name, partitions }) =>
+    partitions.map(({ partitionIndex, errorCode }) => answerOf(name, partitionIndex, errorCode, null)),
+  )
 }
