@@ -109,7 +109,7 @@ export default defineConfig({
             'test/kafka/replication/loss.test.ts',
             'test/election/apply/measured-loss.test.ts',
             'test/recovery/read/one-diagnosis.slow.test.ts',
-            'test/recovery/rehearsal/capture/captured-cluster.slow.test.ts',
+            'test/recovery/capture/captured-cluster.slow.test.ts',
             'test/assessment/repair/both-front-ends.slow.test.ts',
             'test/election/files/plan-file.test.ts',
             'test/simulator/invariants.test.ts',

@@ -4,7 +4,6 @@ import type { Leaving } from './leaving.js'
 import type { ConsoleData } from './model/console-data.js'
 import type { ConsoleServices } from './model/services.js'
 import { openSavedPlan } from './screens/plan/draft/open-saved-plan.js'
-import { waitOrStop } from './screens/plan/draft/waiting.js'
 import { openRestore } from './screens/restore/restore-state.js'
 
 /** What works on every screen of this console, beside what every console has. */
@@ -27,14 +26,6 @@ export function appActions(services: ConsoleServices, leaving: Leaving): readonl
       label: 'open plan',
       argument: 'FILE',
       run: ({ control }, argument) => openSavedPlan(control, services, argument),
-    }),
-    action({
-      id: 'wait',
-      keys: ['W'],
-      label: 'start or stop a countdown for missing brokers',
-      argument: 'TIME',
-      enabled: ({ data }) => data.outage !== null && (data.outage.partitions.length !== 0 || 'nothing is offline'),
-      run: ({ control }, time) => waitOrStop(control, time),
     }),
     action({
       id: 'restore.open',

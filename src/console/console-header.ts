@@ -14,7 +14,6 @@ import { cameTrueLines } from './screens/activity/came-true.js'
 import { dirRows, failedDirRows } from './screens/cluster/log-dirs-screen.js'
 import { countsOf, missingBrokers } from './screens/listing/counts.js'
 import { RECOVERY_SCREEN } from './screens/listing/open-recovery.js'
-import { waitingText } from './screens/plan/draft/waiting.js'
 import { dirNotices } from './screens/repair/dir-notices.js'
 import { REPAIR_SCREEN } from './screens/repair/repair-state.js'
 import { TABS, tabOf } from './screens/tabs.js'
@@ -55,7 +54,6 @@ export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: 
       ...unsure(data),
       ...(tabOf(ui) === 'log-dirs' || view.screen.startsWith('repair') ? [] : dirNotices(data)),
       ...offers(data),
-      waitingText(data, look.profile.screenReader),
       runningText(data, isRecoveryShown),
     ].filter((text) => text !== null),
   }

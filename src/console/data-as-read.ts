@@ -5,8 +5,6 @@ import type { ConsoleData, Place } from './model/console-data.js'
 import { withOffline } from './model/offline-history.js'
 import { NOTHING_READ } from './model/saved-state.js'
 import { SAVE_FIRST } from './model/saving-state.js'
-import { followPlan } from './screens/plan/draft/follow.js'
-import { followWaiting } from './screens/plan/draft/waiting.js'
 import { withAlarmsOf } from './screens/recovery/alarm-actions.js'
 
 /** Anyone who reads the cluster. */
@@ -38,10 +36,7 @@ export function firstData(place: Place, { watcher, live }: Readers, now: Date): 
     recordTimes: new Map(),
     listsTimes: false,
     consumers: null,
-    waiting: null,
     records: null,
-    rehearsal: null,
-    whatIf: null,
     plan: null,
     saving: SAVE_FIRST,
     run: null,
@@ -51,11 +46,6 @@ export function firstData(place: Place, { watcher, live }: Readers, now: Date): 
     unfinished: [],
     restore: null,
   }
-}
-
-/** The data with its plan and its countdown as they follow from the outage and the choices: part of every change of it. */
-export function followed(data: ConsoleData): ConsoleData {
-  return followWaiting(followPlan(data))
 }
 
 /** The data with what was read last. */

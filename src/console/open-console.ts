@@ -9,7 +9,7 @@ import { DirectoryWatch } from '../recovery/watch/watch-directories.js'
 import { type ConsoleEnd, runConsole } from './app/run-console.js'
 import { appActions } from './app-actions.js'
 import { headerOf } from './console-header.js'
-import { asRead, firstData, followed } from './data-as-read.js'
+import { asRead, firstData } from './data-as-read.js'
 import type { Terminal } from './engine/terminal/terminal.js'
 import { type FarewellLine, farewellLines } from './farewell.js'
 import { createLeaving, suspendRefusal } from './leaving.js'
@@ -18,6 +18,7 @@ import type { ConsoleServices } from './model/services.js'
 import { createScreens, FIRST_SCREEN } from './screens/all.js'
 import { everywhereActions } from './screens/everywhere.js'
 import { createDraftKeeper } from './screens/plan/draft/draft-keeper.js'
+import { followPlan } from './screens/plan/draft/follow.js'
 import { createRuns } from './screens/plan/run/runs.js'
 import { followRepair } from './screens/repair/repair-state.js'
 import { findLeftOrders } from './screens/restore/left-orders.js'
@@ -101,7 +102,7 @@ export async function openConsole(options: OpenOptions): Promise<ConsoleResult> 
     data: firstData(place, readers, new Date()),
     follow(data) {
       if (data.draft !== null) live.choose(data.draft)
-      return followed(data)
+      return followPlan(data)
     },
     header: headerOf,
     onQuit: leaving.quit,

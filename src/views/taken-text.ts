@@ -57,7 +57,7 @@ function nextCommands(report: SalvageReport, connection: ConnectionOptions, toRe
 }
 
 /** How to read the brokers that were left out because of a failed log directory. Empty: none was. */
-export function readAnywayLines({ failingBrokers }: Pick<SalvageReport, 'failingBrokers'>): string[] {
+function readAnywayLines({ failingBrokers }: Pick<SalvageReport, 'failingBrokers'>): string[] {
   if (failingBrokers.length === 0) return []
   return [
     `to read ${brokerList(failingBrokers)} anyway, which may take further log directories offline, add ${readAnywayWords(failingBrokers).join(' ')}`,

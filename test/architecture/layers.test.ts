@@ -25,7 +25,7 @@ const ONLY: readonly (readonly [RegExp, RegExp])[] = [
   // The simulator implements Kafka's rules independently, so that tests can compare the two.
   [/^src\/simulator\//, /^src\/(simulator|lib|kafka\/(protocol|records))\//],
   [
-    /^src\/(incident|assessment|election|hosts|disks|salvage|views|console)\/|^src\/recovery\/(?!rehearsal)/,
+    /^src\/(incident|assessment|election|hosts|disks|salvage|views|console)\/|^src\/recovery\/(?!capture)/,
     /^src\/(?!simulator)/,
   ],
 ]

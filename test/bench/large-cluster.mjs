@@ -28,9 +28,6 @@ try {
   await measure('plan', ['plan', '--all-offline-partitions', ...patient, '--output', plan], { rounds: true })
   const captured = join(folder, 'captured.json')
   await measure('capture', ['capture', captured, ...patient], { rounds: false })
-  const rehearsal = ['elect', '--plan', plan, '--accept', 'betterMissing', '--rehearse', ...patient]
-  await measure('rehearse', rehearsal, { rounds: false })
-  await measure('rehearse, then stop 5', [...rehearsal, '--then', 'stop 5'], { rounds: false })
   // It elects what is offline, so it runs once: its rounds are not counted.
   await measure('elect', ['elect', '--plan', plan, '--yes', '--accept', 'betterMissing', ...patient], { rounds: false })
   await measure('status', ['status', ...server], { rounds: false })

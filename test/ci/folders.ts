@@ -38,7 +38,7 @@ export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
     'robot/',
   ],
   'src/assessment/': [
-    ...below('cli', 'emptied-leader forbidden-starts partition-cases repair unclean-topics wait-for-better'),
+    ...below('cli', 'emptied-leader forbidden-starts partition-cases repair unclean-topics'),
     ...below('real-brokers', 'emptied-leader guided/ hosts/blackout log-dirs log-start-recover new-cluster'),
     ...below('real-brokers', 'repair rewind-consumers share-groups'),
     'robot/',
@@ -60,7 +60,7 @@ export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
     ...below('real-brokers', 'guided/applications new-cluster salvage-'),
   ],
   'src/recovery/': [
-    ...below('cli', 'capture commands/recover recovery rehearse wait-for-better'),
+    ...below('cli', 'capture commands/recover recovery'),
     ...below('real-brokers', 'automated-recovery guided/ hosts/ random/written'),
     'robot/',
     'terminal/recovery',

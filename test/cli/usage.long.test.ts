@@ -46,7 +46,7 @@ describe('wrong usage is one line on stderr, exit 2, and says what would be righ
     [['elect', 'plan.json'], /For example: kafka-recovery elect --plan plan.json/],
     [['replay', 'saved', '--dry-run'], /unknown command 'replay': .*salvage produce/],
     [['salvage', 'replay'], /unknown command 'replay': .*salvage produce/],
-    [['help', 'rehearse'], /recover --dry-run.*elect --plan FILE --rehearse/],
+    [['help', 'rehearse'], /recover --dry-run/],
     [['demo', 'save-first', '--scenario', 'blackout'], /two scenarios are named/],
     [['status'], /--bootstrap-server/],
     [['profiles'], /profiles list, profiles show/],

@@ -48,11 +48,22 @@ export const REMOVALS: readonly Removal[] = [
     option: '--output-runbook',
     reason: 'Its script elected without a save or a journal.',
   },
+  {
+    command: 'kafka-recovery elect',
+    option: '--rehearse',
+    reason: 'It was a second forecast, whose totals could differ from those of the dry run.',
+  },
+  { command: 'kafka-recovery elect', option: '--then', reason: 'It changed only the copy of --rehearse.' },
+  { command: 'kafka-recovery elect', option: '--wait-for-better', reason: 'It gave a log up when a timer ended.' },
 ]
 
 /** `words` begin with the option, as in `--output-runbook DIR`. */
 export function isRemoved(command: string, words: string): boolean {
   return REMOVALS.some((removal) => removal.command === command && removal.option === words.split(' ')[0])
+}
+
+export function usesRemoved(line: string): boolean {
+  return REMOVALS.some(({ command, option }) => line.startsWith(`${command} `) && line.split(' ').includes(option))
 }
 
 /**

@@ -57,8 +57,6 @@ const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   '--server-log': ['/var/log/kafka/server.log'],
   '--server-log-command': ["'kubectl logs kafka-{broker} --tail 5000'"],
   '--server-properties': ['/etc/kafka/{broker}.properties'],
-  '--then': ["'start 1'", "'start 1 empty'", "'start 1 killed'", "'stop 1'"],
-  '--wait-for-better': ['90s', '10m', '1h'],
 }
 
 function usesOf({ long = '', short, required, optional, argChoices }: Option, command: Command): string[] {

@@ -7,7 +7,7 @@ import { nodeDraftStorage } from '../../src/recovery/draft-store.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process.js'
 import { type Ran, runMain } from '../cli/run-main.js'
-import { CORRECTIONS, isRemoved, REMOVALS, withAcknowledgements } from './corrections.js'
+import { CORRECTIONS, isRemoved, REMOVALS, usesRemoved, withAcknowledgements } from './corrections.js'
 import { type Files, readFiles, writeFiles, writeTimes } from './files.js'
 import { timesOfServerLogs } from './host-stories.js'
 import { contentsOf, readerOf } from './readers.js'
@@ -91,6 +91,7 @@ describe.each(RELEASES)('release %s', (release) => {
           await stage.apply(step)
           continue
         }
+        if (usesRemoved(step.line)) continue
         const { exit, stdout, stderr } = await execute(stage.words(withAcknowledgements(release, step.line)))
         const document = lastDocument(stage.anonymize(stdout))
         const differences = [

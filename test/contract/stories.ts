@@ -141,7 +141,6 @@ export const STORIES: readonly Story[] = [
       run('replicas t-0 --records 1 --times'),
       PLAN,
       run(`${ELECT} --dry-run`),
-      run(`${ELECT} --rehearse --then 'start 3'`),
       run(`${ELECT} --yes`),
       run('elect --leader t-0=2 --leader unknown-0=1 --yes'),
       run('restore --yes'),

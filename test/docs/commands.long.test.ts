@@ -35,7 +35,7 @@ describe.each(pages)('$document', ({ commands }) => {
 
   it.each(commands)('%s', async (command) => {
     // Some commands want a person: a confirmation is given as scripts give it.
-    const asks = / (elect|recover|restore|salvage produce) /.test(command) && !/--dry-run|--rehearse/.test(command)
+    const asks = / (elect|recover|restore|salvage produce) /.test(command) && !command.includes('--dry-run')
     const line = `${command}${asks ? ' --yes' : ''}`
     const { exitCode, stderr } = await execa('bash', ['-c', line], {
       cwd: folder,

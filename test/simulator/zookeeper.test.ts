@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ZOOKEEPER } from '../recovery/rehearsal/zookeeper.js'
+import { ZOOKEEPER } from '../recovery/capture/zookeeper.js'
 import { start } from './client.js'
 import { elect, UNCLEAN } from './requests.js'
 

@@ -39,11 +39,6 @@ async function endedBySigterm(job: ShellJob): Promise<void> {
 const listed = press(['', '15 waiting for a broker to start'])
 const planOfB: Way = ways(listed, press(['b', 'Type "gone 1 2"'], ['gone 1 2\r', '9 to elect']))
 
-const rehearsalOfB: Way = ways(
-  planOfB,
-  press([':take out what\r', '8 to elect'], ['t', '8 partitions: leader, loss and assignment are as the plan']),
-)
-
 const failedDir = press(['', '1 disk FAILED'], ['2', /^> +3 {2}\/data\/b +FAILED/m])
 const failedDirRepair: Way = ways(failedDir, press(['\r', /Steps for broker 3.*\n> /s]))
 
@@ -84,9 +79,6 @@ describe('a bad night', () => {
     ['plan', ways(press(['4', 'Nothing is planned'], ['1', '>1 Partitions']), planOfB)],
     ['planned', ways(planOfB, press(['v', 'The whole plan']))],
     ['consumers', ways(planOfB, press(['C', /consumer groups/]))],
-    ['rehearsal', rehearsalOfB],
-    ['what-if', ways(rehearsalOfB, press(['w', /^> +1 {2}DOWN/m]))],
-    ['what-if-changed', ways(rehearsalOfB, press(['w', /^> +1 {2}DOWN/m], ['o', /partitions? found a leader/]))],
     ['activity', press(['', 'Press ! for the steps'], ['5', 'ALARM: Broker 6'])],
     ['earlier', press(['', 'Press ! for the steps'], ['E', 'Elections that were made on this machine'])],
   ]

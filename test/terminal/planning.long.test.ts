@@ -101,29 +101,6 @@ describe('the whole job', () => {
   )
 })
 
-describe('a rehearsal', () => {
-  it('t applies the plan to a copy, also read-only: nothing is written, no file is kept, and esc returns', async () => {
-    const started = await night()
-    const before = started.assignments()
-    const screen = await started.open({
-      args: ['--bootstrap-server', started.simulator.bootstrapServers, '--read-only'],
-    })
-    await planA(screen)
-    // What a refresh saw is noted whenever it comes, under `seen`: that is not the rehearsal's.
-    const files = () =>
-      readdirSync(started.home, { recursive: true }).filter((name) => !String(name).startsWith('seen'))
-    const filesBefore = files()
-    screen.send('t')
-    await screen.waitFor('13 partitions: leader, loss and assignment are as the plan predicts')
-    await screen.waitFor('DRY RUN on a simulated copy')
-    screen.send('\x1b')
-    await screen.waitFor('13 to elect')
-    expect(started.writes()).toEqual([])
-    expect(started.assignments()).toEqual(before)
-    expect(files()).toEqual(filesBefore)
-  })
-})
-
 describe('the confirmation', () => {
   it('an overruled code wants its own text over the listed set, and is planned only then', async () => {
     const started = await night()

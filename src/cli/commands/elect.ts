@@ -7,8 +7,6 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { readInputFile } from '../../lib/files/input-file.js'
 import { inputName } from '../../lib/standard-input.js'
 import { withoutLed } from '../../recovery/read/read-plan.js'
-import type { Change } from '../../recovery/rehearsal/what-if/change.js'
-import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
 import { closingLines } from '../../views/advice-text.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -24,11 +22,9 @@ import { noteProblems, noteReported } from '../process/notes.js'
 import { termsOf } from '../tasks/confirm-election.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
 import { electPlan } from '../tasks/elect.js'
-import { electWhenBetter } from '../tasks/elect-when-better.js'
 import { leadersNamed } from '../tasks/named-partitions.js'
 import { consumersOf, exitOfPlan, planFor, planningOptions, requestsFor, savedPlanFor } from '../tasks/plan.js'
 import { afterDryRun, electWords } from '../tasks/plan-commands.js'
-import { rehearseAndReport } from '../tasks/rehearse.js'
 import { noteExtraFields } from '../tasks/selection.js'
 import { noteDanger, printStepAfterElection } from '../tasks/steps-around.js'
 
@@ -42,41 +38,22 @@ export interface ElectOptions
   readonly plan?: string
   readonly leader?: readonly string[]
   readonly yes?: boolean
-  /** ms */
-  readonly waitForBetter?: number
-  readonly rehearse?: boolean
-  readonly then?: readonly Change[]
 }
 
 export const elect: CommandHandler<ElectOptions> = async (context, options) => {
-  refuseMeaningless(options)
   const file = await leadersGiven(context, options)
   return withCluster(context, options, async (connected) => {
     const planned = await plannedOf(context, connected, file, options)
-    if (options.rehearse === true) {
-      return rehearseAndReport(context, connected, planned, termsOf(planned, options), options)
-    }
     if (options.dryRun === true) return dryRun(context, connected, file, planned, options)
-    let isUnfinished = false
-    const electOnce = async (some: Planned, given: ElectOptions): Promise<number> => {
-      const consumers = await consumersOf(context, connected, some.plan, given)
-      const impact = consumers === null ? [] : impactLines(consumers.impact, given.all === true, connected.tools)
-      const { exit, report } = await electPlan(context, connected, some, given, {
-        terms: termsOf(some, given),
-        opening: [...ageLines(file, some), ...impact],
-        consumers: consumers?.read,
-      })
-      isUnfinished ||= (report.summary.notAttempted ?? 0) > 0
-      return exit
-    }
-    const { plan: path, waitForBetter } = options
-    const exit =
-      waitForBetter === undefined
-        ? await electOnce(planned, options)
-        : await electWhenBetter(context, connected, planned, options, waitForBetter, async (some, given) =>
-            // Some may have got a leader while others were waited for.
-            electOnce(await withoutLed(connected.cluster, some, planningOptions(options).durationMs), given),
-          )
+    const consumers = await consumersOf(context, connected, planned.plan, options)
+    const impact = consumers === null ? [] : impactLines(consumers.impact, options.all === true, connected.tools)
+    const { exit, report } = await electPlan(context, connected, planned, options, {
+      terms: termsOf(planned, options),
+      opening: [...ageLines(file, planned), ...impact],
+      consumers: consumers?.read,
+    })
+    const { plan: path } = options
+    const isUnfinished = (report.summary.notAttempted ?? 0) > 0
     const rest =
       isUnfinished && path !== undefined
         ? { why: 'continue with what was not attempted', words: electWords(path, options) }
@@ -84,26 +61,6 @@ export const elect: CommandHandler<ElectOptions> = async (context, options) => {
     await printStepAfterElection(context, connected, planned.assessment, rest)
     return exit
   })
-}
-
-/** A copy has no records, consumers or clients: options that are about them, or about the real election, would be ignored. */
-function refuseMeaningless(options: ElectOptions): void {
-  const { rehearse, dryRun, consumers, waitForBetter, salvage, readFailingBroker = [], timeLimitMs, then } = options
-  if (rehearse !== true) {
-    if (then === undefined) return
-    throw new CliError(EXIT.usage, '--then goes with --rehearse: it changes the copy alone')
-  }
-  const given = [
-    ...(dryRun === true ? ['--dry-run'] : []),
-    ...(waitForBetter === undefined ? [] : ['--wait-for-better']),
-    ...(consumers === true ? ['--consumers'] : []),
-    ...(salvage === undefined ? [] : ['--salvage']),
-    ...(options.noSalvage === true ? ['--no-salvage'] : []),
-    ...(readFailingBroker.length === 0 ? [] : ['--read-failing-broker']),
-    ...(options.maxBytesPerSecond === DEFAULT_MAX_BYTES_PER_SECOND ? [] : ['--max-bytes-per-second']),
-    ...(timeLimitMs === undefined ? [] : ['--time-limit-ms']),
-  ]
-  if (given.length > 0) throw new CliError(EXIT.usage, `--rehearse cannot be combined with ${given.join(', ')}`)
 }
 
 /** From a file, or named one by one: exactly one of the two. */

@@ -1,7 +1,5 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { isTopicName } from '../../kafka/cluster/topic-name.js'
-import { DURATION_FORM, durationFrom } from '../../lib/text/duration.js'
-import { type Change, parseChange } from '../../recovery/rehearsal/what-if/change.js'
 
 /** Parsers of single option values. What they throw becomes a usage error that names option and value. */
 
@@ -17,13 +15,6 @@ export function integer(min: number, max: number): (text: string) => number {
 /** Milliseconds; timers of Node end at 2^31-1. */
 export const milliseconds = integer(1, 2_147_483_647)
 
-/** `90s`, `10m`, `1h`, as ms. */
-export function duration(text: string): number {
-  const value = durationFrom(text)
-  if (value !== null) return value
-  throw new InvalidArgumentError(`Not ${DURATION_FORM}.`)
-}
-
 /** --accept: codes separated by commas; may be given again. */
 export function codesAmong<Code extends string>(
   known: readonly Code[],
@@ -36,13 +27,6 @@ export function codesAmong<Code extends string>(
     })
     return [...new Set([...(before ?? []), ...codes])]
   }
-}
-
-/** --then: a change of the copy that a plan is rehearsed on; may be given again. */
-export function changes(text: string, before: readonly Change[] | undefined): Change[] {
-  const change = parseChange(text)
-  if (change !== null) return [...(before ?? []), change]
-  throw new InvalidArgumentError('One of "start 3", "start 3 empty", "start 3 killed" and "stop 3" is expected.')
 }
 
 export function topicName(text: string): string {

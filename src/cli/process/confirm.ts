@@ -23,7 +23,7 @@ export async function confirmPart(context: CommandContext, phrase: string): Prom
 }
 
 /** Throws where no one can be asked. */
-export function refuseWithoutTerminal({ output }: CommandContext): void {
+function refuseWithoutTerminal({ output }: CommandContext): void {
   if (output.canAsk) return
   throw new CliError(
     EXIT.refused,

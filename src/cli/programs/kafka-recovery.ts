@@ -12,16 +12,7 @@ import {
   withSelection,
 } from '../options/recovery.js'
 import { replayRateOption, withSalvageBefore } from '../options/salvage.js'
-import {
-  changes,
-  duration,
-  formerName,
-  integer,
-  milliseconds,
-  option,
-  repeatable,
-  repeatableBroker,
-} from '../options/values.js'
+import { formerName, integer, milliseconds, option, repeatable, repeatableBroker } from '../options/values.js'
 import type { BuildProgram, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { handledBy } from './action.js'
@@ -109,22 +100,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
           repeatable,
         ),
       )
-      .addOption(
-        option(
-          '--wait-for-better <time>',
-          'wait this long (90s, 10m, 1h) for missing replicas that may hold more; elect the other partitions first',
-        ).argParser(duration),
-      )
       .addOption(consumersOption())
-      .addOption(
-        option('--rehearse', 'try the election on a simulated copy of the cluster; the real cluster is only read'),
-      )
-      .addOption(
-        option(
-          '--then <change>',
-          'with --rehearse: start or stop a broker of the copy after the election, as in "start 3", "start 3 empty", "start 3 killed" or "stop 3"; repeatable',
-        ).argParser(changes),
-      )
       .addOption(option('--yes', 'do not ask for confirmation')),
     async () => (await import('../commands/elect.js')).elect,
   )

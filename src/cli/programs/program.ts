@@ -51,10 +51,7 @@ export async function runProgram(
 const GUESSES: readonly (readonly [words: RegExp, advice: string])[] = [
   [/^(replay|produce)$/, 'to replay saved records, run "kafka-recovery salvage produce FOLDER"'],
   [/^(save|take|backup)$/, 'to save records, run "kafka-recovery salvage take"'],
-  [
-    /^(rehearse|dry-?run|preview)$/,
-    'run "kafka-recovery recover --dry-run" to preview the whole recovery, or "kafka-recovery elect --plan FILE --rehearse" to try an election on a simulated copy',
-  ],
+  [/^(rehearse|dry-?run|preview)$/, 'to preview the whole recovery, run "kafka-recovery recover --dry-run"'],
   [/^(compare|diff)$/, 'to compare the logs of a partition, run "kafka-recovery replicas PARTITION"'],
   [/^(list|describe|offline|health|steps)$/, 'to see what is wrong, run "kafka-recovery status"'],
   [/^(auto|fix|run|resume|start|stop|restart|copy|remedy)$/, '"kafka-recovery recover" does that, in a safe order'],

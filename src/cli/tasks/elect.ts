@@ -4,7 +4,7 @@ import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { exitCodeOf } from '../../election/apply/report.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { assertElectionAllowed, type ElectionJob, runElection } from '../../recovery/drive/perform/election.js'
+import { type ElectionJob, runElection } from '../../recovery/drive/perform/election.js'
 import { salvageFolderOf } from '../../recovery/drive/ports/performing.js'
 import { type ConsumersRead, impactAfterElection } from '../../recovery/read/read-consumer-impact.js'
 import { planFolderPath } from '../../salvage/folder/plan-folder.js'
@@ -38,20 +38,11 @@ export interface ElectionExtras extends Pick<ElectionJob, 'terms' | 'whileDown' 
   readonly consumers?: ConsumersRead | undefined
 }
 
-/** For a rehearsal or a wait, which must not begin where the election would be refused. */
-export function refuseElection(
-  planned: Planned,
-  connected: Connected,
-  { electionMethod: method }: Pick<RecoveryOptions, 'electionMethod'>,
-): Promise<void> {
-  return assertElectionAllowed(connected, { ...planned, method })
-}
-
 /**
  * Where the records that a plan truncates are saved. Null: the operator has opted out. The default folder depends only
  * on the plan, so that a second run of a plan file continues an interrupted save.
  */
-export function savingFor(
+function savingFor(
   { plan, assessment }: Pick<Planned, 'plan' | 'assessment'>,
   { salvage, noSalvage, readFailingBroker: readAnyway }: SalvageBeforeOption,
 ): ElectionJob['saving'] {
@@ -118,7 +109,7 @@ export async function electPlan(
 }
 
 /** A signal that ends work before the first write is reported with what matters most then. */
-export function beforeElection<T>(work: Promise<T>): Promise<T> {
+function beforeElection<T>(work: Promise<T>): Promise<T> {
   return work.catch((error: unknown) => {
     if (!(error instanceof InterruptedError)) throw error
     throw new CliError(error.exit, `${error.message} before the election: nothing was elected`)

@@ -22,7 +22,6 @@ import type { Program } from '../../views/program.js'
 import type { KeptNumbers } from '../../views/step-numbers.js'
 import type { OfflineSince } from './offline-history.js'
 import type { OpenedPlan } from './opened-plan.js'
-import type { RehearsalState, WhatIfState } from './rehearsal-state.js'
 import type { FinishedRun, RunUnderWay } from './run-progress.js'
 import type { SavedState } from './saved-state.js'
 import type { SavingState } from './saving-state.js'
@@ -133,14 +132,8 @@ export interface ConsoleData {
   readonly recordTimes: ReadonlyMap<string, RecordTimeRead>
   /** Lists of offline partitions show them, with the bytes of the log. */
   readonly listsTimes: boolean
-  /** A countdown for missing brokers that may hold more; null: none. */
-  readonly waiting: { readonly brokers: readonly number[]; readonly startedAt: Date; readonly until: Date } | null
   /** What electing these partitions means for consumers, as the operator asked for it last; null: never. `lines` null: it is being read. */
   readonly consumers: { readonly of: readonly PlannedPartition[]; readonly lines: readonly string[] | null } | null
-  /** The last plan that was applied to a copy of the cluster; null: none was. */
-  readonly rehearsal: RehearsalState | null
-  /** What is tried on a copy after it; null: nothing was. */
-  readonly whatIf: WhatIfState | null
   /** Records where the logs of one partition part, as the operator asked for them last; null: never. `seen` null: they are being read. */
   readonly records: { readonly name: string; readonly seen: SeenPartition | null; readonly readAt: Date } | null
 }

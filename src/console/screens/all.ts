@@ -10,13 +10,10 @@ import { recordsScreen } from './compare/records-screen.js'
 import { dryRunScreens } from './dry-run-screen.js'
 import { RECOVERY_SCREEN } from './listing/open-recovery.js'
 import { partitionScreens } from './partitions/partitions-screen.js'
-import { changedScreen } from './plan/changed-screen.js'
 import { consumersScreen } from './plan/consumers-screen.js'
 import { earlierScreen } from './plan/earlier-screen.js'
 import { planScreens } from './plan/plan-screen.js'
-import { rehearsalScreen } from './plan/rehearsal-screen.js'
 import { reportScreen } from './plan/report-screen.js'
-import { whatIfScreen } from './plan/what-if-screen.js'
 import { repairScreen } from './recovery/broker-screen.js'
 import { recoveryScreen } from './recovery/recovery-screen.js'
 import { repairScreens } from './repair/repair-screen.js'
@@ -50,9 +47,6 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     brokersScreen(),
     ...planScreens(services),
     consumersScreen(),
-    rehearsalScreen(services),
-    whatIfScreen(),
-    changedScreen(),
     reportScreen(services),
     earlierScreen(services),
     restoreScreen(services),

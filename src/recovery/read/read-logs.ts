@@ -1,5 +1,4 @@
-import type { Alarm } from '../../incident/detectors/alarm.js'
-import { alarmsAndPossiblyEmptiedLeaders, type ReadingWithAlarmFindings } from '../../incident/detectors/alarms.js'
+import type { ReadingWithAlarmFindings } from '../../incident/detectors/alarms.js'
 import { hasInternalTopic } from '../../incident/detectors/all-empty.js'
 import { hasRecordsBeforeEpoch, logOfLeader } from '../../incident/detectors/held-logs.js'
 import { type EmptiedLeaderEvidence, NO_LEADER_LOGS } from '../../incident/detectors/led-by-emptied.js'
@@ -12,9 +11,8 @@ import {
   seenEmptyPartitionsWithLeader,
   unavailableReplicasOf,
 } from '../../incident/detectors/led-to-read.js'
-import { NOTHING_REMEMBERED, type RememberedFacts, withReplacedDisks } from '../../incident/detectors/remembered.js'
+import { type RememberedFacts, withReplacedDisks } from '../../incident/detectors/remembered.js'
 import type { FactEvent } from '../../incident/state/event.js'
-import { updateFacts } from '../../incident/update.js'
 import { examining, logsOf } from '../../incident/updates/detect.js'
 import { type Cluster, type LogReadProgress, takeSnapshot } from '../../kafka/cluster/cluster.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
@@ -137,13 +135,6 @@ export async function readLogs(
     remembered = await facts.add(remembered, { type: 'detected', examined })
     return { examined, remembered, logs: [...leaders.suspects, ...checked] }
   }
-}
-
-/** The alarms of a cluster that has no incident record: a simulated copy. */
-export async function readAlarms(cluster: LogsCluster, durationMs: number): Promise<readonly Alarm[]> {
-  const facts: Facts = { before: NOTHING_REMEMBERED, add: async (last, event) => updateFacts(last, event) }
-  const { examined, remembered } = await readLogs(cluster, await takeSnapshot(cluster, false), facts, { durationMs })
-  return alarmsAndPossiblyEmptiedLeaders(examined, remembered).alarms
 }
 
 /** Whether every host shows that its broker is not even starting, so that a leader in the metadata is a dead one. */

@@ -6,9 +6,7 @@ import { commandsOf, PROGRAMS, parseOnly, requiredWords } from '../in-process.js
 /** Two valid values of an option. */
 function samples({ long, argChoices }: Option): readonly string[] {
   if (long === '--accept') return ['empty', 'unread']
-  if (long === '--then') return ['start 1', 'stop 2']
   if (long === '--replay-rate') return ['1MiB', '2MiB']
-  if (long === '--wait-for-better') return ['1m', '2m']
   return argChoices ?? ['301', '302']
 }
 

@@ -8,7 +8,7 @@ import type { ActionContext, AppView } from '../../../src/console/app/screen.js'
 import { appActions } from '../../../src/console/app-actions.js'
 import { lookFor } from '../../../src/console/components/look.js'
 import { headerOf } from '../../../src/console/console-header.js'
-import { asRead, firstData, followed } from '../../../src/console/data-as-read.js'
+import { asRead, firstData } from '../../../src/console/data-as-read.js'
 import { createKeyDecoder } from '../../../src/console/engine/keys/decode.js'
 import { createRegistry, type HintedAction } from '../../../src/console/engine/keys/registry.js'
 import type { ScreenOutput } from '../../../src/console/engine/terminal/screen-output.js'
@@ -18,6 +18,7 @@ import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { ConsoleServices, Runs } from '../../../src/console/model/services.js'
 import { createScreens } from '../../../src/console/screens/all.js'
 import { everywhereActions } from '../../../src/console/screens/everywhere.js'
+import { followPlan } from '../../../src/console/screens/plan/draft/follow.js'
 import type { ListRows } from '../../../src/console/state/rows.js'
 import { askingIn, listOf, topView } from '../../../src/console/state/ui-state.js'
 import type { Broker } from '../../../src/kafka/cluster/snapshot.js'
@@ -113,7 +114,7 @@ export class NightConsole {
       ),
       follow(data) {
         if (data.draft !== null) live.choose(data.draft)
-        return followed(data)
+        return followPlan(data)
       },
       header: headerOf,
     })

@@ -23,7 +23,6 @@ import { absolutePath, electWords, exportPlan } from './draft/export-plan.js'
 import { takeOverChanges } from './draft/follow.js'
 import { changePlan, PLAN_SCREEN } from './draft/open-plan.js'
 import type { PlanRow } from './plan-rows.js'
-import { rehearsePlan } from './rehearsal-screen.js'
 import { applyPlan, nothingToElect, saveOnly, termsIn } from './run/apply-plan.js'
 import { REPORT_SCREEN } from './run/runs.js'
 
@@ -93,17 +92,6 @@ export function planActions(services: ConsoleServices, rowsOf: (view: Context) =
       argument: 'FOLDER',
       run: (context, folder) => chooseFolder(context, folder, services),
     },
-    {
-      id: 'plan.rehearse',
-      keys: ['d', 't'],
-      label: 'dry run on a simulated copy of the cluster',
-      aliases: ['rehearse', 'rehearse on a simulated copy of the cluster'],
-      hint: 'dry run',
-      hintOrder: 15,
-      enabled: (context) =>
-        context.data.rehearsal?.result.kind === 'running' ? 'a dry run is in progress' : elects(context),
-      run: ({ control }) => rehearsePlan(control, services),
-    },
     { id: 'plan.takeOut', keys: ['-'], label: 'take out', hint: 'take out', hintOrder: 20, ...onRows(takeOut) },
     {
       id: 'plan.takeOutRisk',
@@ -152,7 +140,7 @@ export function planActions(services: ConsoleServices, rowsOf: (view: Context) =
     },
     {
       id: 'plan.whole',
-      keys: ['v'],
+      keys: ['v', 'd'],
       label: 'the whole plan, with its reasons and exact requests',
       hint: 'whole plan',
       hintOrder: 28,

@@ -15,7 +15,7 @@ import { openPlan } from './draft/open-plan.js'
 import { REPORT_SCREEN } from './run/runs.js'
 
 /** Up to so many partitions, each has its own sentences. Those of more are grouped, since a screen wraps them all at once. */
-export const EXPLAINED = 2_000
+const EXPLAINED = 2_000
 
 /** The report of the last election of this console, or of an earlier one, as `history show` prints it. */
 export function reportScreen(services: ConsoleServices): Screen<ConsoleData> {

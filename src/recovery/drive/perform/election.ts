@@ -46,7 +46,7 @@ import type { DrivePorts } from '../ports/performing.js'
 import { recordingSavedPart, recordSalvage } from './record-salvage.js'
 
 /** Default number of attempts at an election that Kafka answers with a retriable error. */
-export const ELECTION_ATTEMPTS = 3
+const ELECTION_ATTEMPTS = 3
 
 /** The facts that decide whether an election may begin at all. */
 export interface ElectionPreconditions {
@@ -232,7 +232,7 @@ function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, preconditions: Elect
 }
 
 /** Rejects if the cluster's state, the user's permissions or an unfinished journal on this machine forbid any election. */
-export async function assertElectionAllowed(
+async function assertElectionAllowed(
   ports: Pick<DrivePorts, 'cluster' | 'journals' | 'readOnly'>,
   preconditions: ElectionPreconditions,
 ): Promise<void> {

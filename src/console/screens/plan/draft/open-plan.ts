@@ -44,7 +44,7 @@ export function showPlan(
 }
 
 /** Which broker the writing requests would go to, and what the brokers offer. Never rejects; nothing that writes is sent. */
-export async function askTarget(cluster: Cluster): Promise<NonNullable<OpenedPlan['target']>> {
+async function askTarget(cluster: Cluster): Promise<NonNullable<OpenedPlan['target']>> {
   try {
     const [{ broker, address, forwards, alterVersion, electVersion }, capabilities] = await Promise.all([
       cluster.writingTarget(),

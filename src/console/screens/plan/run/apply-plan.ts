@@ -89,7 +89,7 @@ export function nothingToElect({ plan }: Pick<ConsoleData, 'plan'>): string | nu
 const ASSUMED = { mode: 'unknown', method: 'reorder', mayElect: null } as const
 
 /** The election of the plan on the screen, without what has changed since it was seen. Null: a notice says what forbids it. */
-export function electionOnScreen(
+function electionOnScreen(
   control: Control,
   services: ConsoleServices,
   readOnly = control.data.place.readOnly,

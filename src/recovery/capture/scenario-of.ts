@@ -1,6 +1,6 @@
-import type { AclOperation } from '../../../kafka/cluster/answers.js'
-import type { Capabilities, Cluster } from '../../../kafka/cluster/cluster.js'
-import type { NotReadCause, PartitionEvidence } from '../../../kafka/cluster/replica-log.js'
+import type { AclOperation } from '../../kafka/cluster/answers.js'
+import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
+import type { NotReadCause, PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
   type Broker,
   type ClusterSnapshot,
@@ -8,9 +8,9 @@ import {
   type Quorum,
   type TopicConfig,
   type TopicPartition,
-} from '../../../kafka/cluster/snapshot.js'
-import { addTo, groupBy } from '../../../lib/groups.js'
-import { checkMadeScenario, type Scenario, withPartitions } from '../../../simulator/scenario.js'
+} from '../../kafka/cluster/snapshot.js'
+import { addTo, groupBy } from '../../lib/groups.js'
+import { checkMadeScenario, type Scenario, withPartitions } from '../../simulator/scenario.js'
 import { scenarioDirectories } from './directories.js'
 import { scenarioPartitions } from './partition-of.js'
 import type { ClusterReading } from './read-cluster.js'

@@ -1,5 +1,5 @@
-import { systemTopic } from '../../../kafka/cluster/system-topics.js'
-import { type Scenario, withPartitions } from '../../../simulator/scenario.js'
+import { systemTopic } from '../../kafka/cluster/system-topics.js'
+import { type Scenario, withPartitions } from '../../simulator/scenario.js'
 import { UNKNOWN_DIRECTORY, UNKNOWN_FAILED_DIRECTORY } from './directories.js'
 
 /**

@@ -1,17 +1,17 @@
-import type { BrokerConfig, Permissions } from '../../../kafka/cluster/answers.js'
-import { reportsReassignments } from '../../../kafka/cluster/capabilities.js'
-import type { Capabilities, Cluster, LogReadProgress } from '../../../kafka/cluster/cluster.js'
-import { PartitionMap } from '../../../kafka/cluster/partition-map.js'
-import { type ReplicaDirAndSize, replicaDirsAndSizes } from '../../../kafka/cluster/replica-dirs.js'
-import type { PartitionEvidence } from '../../../kafka/cluster/replica-log.js'
+import type { BrokerConfig, Permissions } from '../../kafka/cluster/answers.js'
+import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
+import type { Capabilities, Cluster, LogReadProgress } from '../../kafka/cluster/cluster.js'
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { type ReplicaDirAndSize, replicaDirsAndSizes } from '../../kafka/cluster/replica-dirs.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
   type ClusterSnapshot,
   type PartitionState,
   partitionName,
   type TopicConfig,
   type TopicPartition,
-} from '../../../kafka/cluster/snapshot.js'
-import { configuredVoters } from '../../read/configured-voters.js'
+} from '../../kafka/cluster/snapshot.js'
+import { configuredVoters } from '../read/configured-voters.js'
 
 export interface CaptureOptions {
   /** How long the logs of all replicas may take. ms */
@@ -156,9 +156,4 @@ async function readReassigning(
 ): Promise<ReadonlySet<string>> {
   const offline = partitions.filter(({ leader }) => leader === null)
   return offline.length > 0 && reportsReassignments(snapshot, capabilities) ? cluster.reassignments(offline) : new Set()
-}
-
-/** How long to wait for a copy of so many partitions, ms: it works in this process, and a large one answers more slowly. `ms`: for a small one. */
-export function patienceWith(partitions: number, ms: number): number {
-  return Math.round(ms * (1 + partitions / 20_000))
 }

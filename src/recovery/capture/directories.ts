@@ -1,6 +1,6 @@
-import { type ReplicaRead, reportedLog } from '../../../kafka/cluster/replica-log.js'
-import type { LogDir, TopicPartition } from '../../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../../lib/groups.js'
+import { type ReplicaRead, reportedLog } from '../../kafka/cluster/replica-log.js'
+import type { LogDir, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
 import type { ClusterReading } from './read-cluster.js'
 
 /** Where a replica lies whose directory was not reported; so do all of a broker that is down. */

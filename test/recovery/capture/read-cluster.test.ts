@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { captureCluster } from '../../../../src/recovery/rehearsal/capture/scenario-of.js'
-import { openCopy } from '../../../../src/recovery/rehearsal/open-copy.js'
-import { checkScenario } from '../../../../src/simulator/scenario.js'
+import { captureCluster } from '../../../src/recovery/capture/scenario-of.js'
+import { checkScenario } from '../../../src/simulator/scenario.js'
+import { openCopy } from './open-copy.js'
 
 const log = (logDir: string) => ({ logDir, logStartOffset: 0, logEndOffset: 9, epochs: [[4, 0]], sizeBytes: 77 })
 

@@ -1,4 +1,4 @@
-import type { Scenario } from '../../../simulator/scenario.js'
+import type { Scenario } from '../../simulator/scenario.js'
 
 /**
  * The text of a scenario file in pieces, one for each topic: a line for each broker and partition, so that it can be read, compared and edited. Each time it is gone

@@ -1,6 +1,6 @@
-import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../../kafka/cluster/replica-log.js'
-import { type PartitionState, partitionName } from '../../../kafka/cluster/snapshot.js'
-import type { Scenario } from '../../../simulator/scenario.js'
+import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import type { Scenario } from '../../simulator/scenario.js'
 import type { ScenarioDirectories } from './directories.js'
 
 type Partition = NonNullable<Scenario['topics'][number]['partitions']>[number]

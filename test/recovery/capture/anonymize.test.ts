@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { anonymized } from '../../../../src/recovery/rehearsal/capture/anonymize.js'
-import { checkScenario } from '../../../../src/simulator/scenario.js'
+import { anonymized } from '../../../src/recovery/capture/anonymize.js'
+import { checkScenario } from '../../../src/simulator/scenario.js'
 
 const log = (logDir: string) => ({ logDir, logStartOffset: 3, logEndOffset: 9, epochs: [[4, 3]], sizeBytes: 77 })
 
