@@ -1,5 +1,5 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
-import { tooLargeText } from './limits.js'
+import { closeSync, fstatSync, openSync, readSync, type Stats } from 'node:fs'
+import { LIMITS, tooLargeText } from './limits.js'
 
 /** A file exceeds its limit. The message completes a sentence that begins with the file's name. */
 export class TooLargeError extends Error {
@@ -30,4 +30,17 @@ export function readLimitedSync(path: string, limitBytes: number): Buffer {
   } finally {
     closeSync(file)
   }
+}
+
+/** Reads a file, pipe or device to its end. @throws TooLargeError, or the system's error */
+export async function readLimited(stream: AsyncIterable<Buffer>, found: Stats, limitBytes: number): Promise<Buffer> {
+  const limit = found.isFile() ? limitBytes : Math.min(limitBytes, LIMITS.streamBytes)
+  const pieces: Buffer[] = []
+  let size = 0
+  for await (const piece of stream) {
+    size += piece.length
+    if (Math.max(size, found.size) > limit) throw new TooLargeError(limit, !found.isFile())
+    pieces.push(piece)
+  }
+  return Buffer.concat(pieces)
 }

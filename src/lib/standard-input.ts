@@ -1,7 +1,8 @@
 import { fstatSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { InputFileError } from './input-file-error.js'
-import { LIMITS, tooLargeText } from './limits.js'
+import { readLimited } from './read-limited.js'
+import { errorText } from './text/error-text.js'
 
 /** The file name that stands for stdin, or for stdout where a file is written. */
 export const STANDARD_STREAM = '-'
@@ -13,17 +14,9 @@ let contents: Buffer | null = null
  * @throws InputFileError beyond `limitBytes`
  */
 export async function loadStandardInput(limitBytes: number): Promise<void> {
-  const found = fstatSync(0)
-  const limit = found.isFile() ? limitBytes : Math.min(limitBytes, LIMITS.streamBytes)
-  const pieces: Buffer[] = []
-  // A file that is too large is refused at its first piece.
-  let size = found.isFile() && found.size > limit ? found.size : 0
-  for await (const piece of process.stdin as AsyncIterable<Buffer>) {
-    size += piece.length
-    if (size > limit) throw new InputFileError(`stdin: ${tooLargeText(limit, !found.isFile())}`)
-    pieces.push(piece)
-  }
-  contents = Buffer.concat(pieces)
+  contents = await readLimited(process.stdin, fstatSync(0), limitBytes).catch((error: unknown) => {
+    throw new InputFileError(`stdin: ${errorText(error)}`)
+  })
 }
 
 /** What stdin held, if `path` names it and the command line has given it this use. */

@@ -42,7 +42,6 @@ const MANY = {
 describe('a signal in a batch: it is finished and put back, no other is begun, every partition has its outcome', () => {
   test.each([
     ['kafka-unclean-recovery', 'SIGTERM', 143, '--bootstrap-server'],
-    // A profile is read by conf, which listened to signals itself and sent each on a second time.
     ['elect', 'SIGINT', 130, '--profile'],
   ] as const)(
     '%s, %s: exit %i (%s)',

@@ -1,4 +1,5 @@
 import { TooLargeError } from '../../lib/read-limited.js'
+import { codeOf } from '../../lib/text/error-text.js'
 
 /**
  * Configuration that cannot be used: raised before anything connects. One line for each problem, all problems at once.
@@ -20,7 +21,7 @@ export class ConfigError extends Error {
 /** The system's own word for why a file could not be used: `does not exist`, `permission denied`. Never the error's text. */
 export function fileFailure(error: unknown): string {
   if (error instanceof TooLargeError) return error.message
-  const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : null
+  const code = codeOf(error)
   switch (code) {
     case 'ENOENT':
       return 'does not exist'
@@ -32,6 +33,6 @@ export function fileFailure(error: unknown): string {
     case 'EISDIR':
       return 'is a directory, not a file'
     default:
-      return code === null ? 'could not be read' : `could not be read (${code})`
+      return code === undefined ? 'could not be read' : `could not be read (${code})`
   }
 }

@@ -1,14 +1,15 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type Conf from 'conf'
-import { homeFolder } from '../../lib/files/home-folder.js'
+import { replaceFile } from '../../lib/files/cluster-file.js'
+import { realPathOf } from '../../lib/files/log-directories.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readStrictJson } from '../../lib/strict-json.js'
+import { codeOf } from '../../lib/text/error-text.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { printable } from './printable.js'
 import { problemsOfProfile, readStoredProfiles, type StoredProfile } from './profile-schema.js'
 import { maskedCommand } from './repair-command.js'
-import { ensureFolder, FILE_MODE } from './state-folder.js'
+import { ensureFolder } from './state-folder.js'
 
 /** A saved cluster. Never holds a secret: those stay in the properties file that `commandConfig` names. */
 export type Profile = StoredProfile & { readonly name: string }
@@ -23,7 +24,6 @@ export function maskedProfile(stored: Profile): Profile {
   return { ...profile, repair: { ...profile.repair, commands: Object.fromEntries(masked) } }
 }
 
-const FILE_NAME = 'profiles'
 const PROFILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/
 
 /** Saved clusters, in `profiles.json` (mode 0600) of a folder. */
@@ -35,7 +35,7 @@ export class Profiles {
   }
 
   get file(): string {
-    return join(this.#folder, `${FILE_NAME}.json`)
+    return join(this.#folder, 'profiles.json')
   }
 
   /** By name. @throws ConfigError if the file is damaged */
@@ -104,7 +104,7 @@ export class Profiles {
     try {
       raw = readFileSync(this.file)
     } catch (error) {
-      if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {}
+      if (codeOf(error) === 'ENOENT') return {}
       throw new ConfigError(`${file} ${fileFailure(error)}`)
     }
     let parsed: unknown
@@ -122,18 +122,9 @@ export class Profiles {
 
   async #write(profiles: Readonly<Record<string, StoredProfile>>): Promise<void> {
     ensureFolder(this.#folder)
-    const Conf = await loadConf()
     try {
-      const conf = new Conf<{ profiles: Readonly<Record<string, StoredProfile>> }>({
-        cwd: this.#folder,
-        configName: FILE_NAME,
-        configFileMode: FILE_MODE,
-        accessPropertiesByDotNotation: false,
-        clearInvalidConfig: false,
-        // An editor may have added a byte order mark.
-        deserialize: (text) => JSON.parse(text.replace(/^\uFEFF/, '')),
-      })
-      conf.set('profiles', profiles)
+      // The file may be a link into a user's dotfiles, which must stay one.
+      await replaceFile(realPathOf(this.file), JSON.stringify({ profiles }, null, '\t'))
     } catch (error) {
       throw new ConfigError(`${printable(this.file)} ${fileFailure(error)}`)
     }
@@ -143,55 +134,4 @@ export class Profiles {
 /** As `--broker-endpoint` has them. */
 export function endpointOptions(brokerEndpoints: Readonly<Record<string, string>>): string[] {
   return Object.entries(brokerEndpoints).map(([broker, endpoint]) => `${broker}=${endpoint}`)
-}
-
-/** All that one process can be sent and listen to, and that conf's dependency listens to: a name that the system lacks has no listeners. */
-const SIGNALS = [
-  ...['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGALRM', 'SIGABRT', 'SIGVTALRM', 'SIGXCPU', 'SIGXFSZ', 'SIGUSR2', 'SIGTRAP'],
-  ...['SIGSYS', 'SIGQUIT', 'SIGIOT', 'SIGIO', 'SIGPOLL', 'SIGPWR', 'SIGSTKFLT'],
-]
-
-let loading: Promise<typeof Conf> | null = null
-
-/**
- * conf, loaded at the first use (it is slow), without the signal listeners that come with it: the module when-exit, which writes
- * files for it, listens from its import on to every signal and sends the process each one it hears a second time. A second SIGINT
- * means "at once" here, so a run that is to be ended in order would be cut short. Anyone who started this program decides
- * what a signal does; on `exit` that module still removes its temporary files.
- */
-function loadConf(): Promise<typeof Conf> {
-  loading ??= importWithoutSignals()
-  return loading
-}
-
-async function importWithoutSignals(): Promise<typeof Conf> {
-  const before = new Map(SIGNALS.map((signal) => [signal, new Set(process.rawListeners(signal))]))
-  const { default: loaded } = await withHome(() => import('conf'))
-  for (const [signal, ours] of before) {
-    for (const listener of process.rawListeners(signal)) {
-      if (!ours.has(listener) && isFromWhenExit(listener)) process.off(signal, listener as () => void)
-    }
-  }
-  return loaded
-}
-
-/**
- * conf's dependency env-paths asks for the home directory while it is loaded, and throws where there is none, although conf is always given its folder here. So
- * HOME is set for that moment, to a folder that is never used.
- */
-async function withHome<T>(load: () => Promise<T>): Promise<T> {
-  if (homeFolder() !== null) return load()
-  const { HOME } = process.env
-  process.env.HOME = '/'
-  try {
-    return await load()
-  } finally {
-    if (HOME === undefined) delete process.env.HOME
-    else process.env.HOME = HOME
-  }
-}
-
-/** Beside it others may have begun to listen while it was loaded: what removes itself after the first time is when-exit's. */
-function isFromWhenExit(listener: object): boolean {
-  return 'listener' in listener
 }

@@ -3,6 +3,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { homeFolder } from '../../lib/files/home-folder.js'
 import { InLogDirError } from '../../lib/files/log-directories.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
+import { codeOf } from '../../lib/text/error-text.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { printable } from './printable.js'
 
@@ -101,7 +102,7 @@ export function ensureFolder(folder: string): void {
     makeFolder(folder)
   } catch (error) {
     if (error instanceof InLogDirError) throw new ConfigError(`${error.message} in KAFKA_RECOVERY_HOME`)
-    const exists = error instanceof Error && 'code' in error && error.code === 'ENOTDIR' && existsSync(folder)
+    const exists = codeOf(error) === 'EEXIST' && existsSync(folder)
     throw new ConfigError(
       `${printable(folder)}: ${exists ? 'is a file, a folder is needed' : `cannot be made: ${fileFailure(error)}`}; set KAFKA_RECOVERY_HOME to a folder that can be written`,
     )

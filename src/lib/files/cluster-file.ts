@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { open, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { codeOf } from '../text/error-text.js'
 import { syncFolder } from './sync-folder.js'
 
 /** Files of which there is one for each cluster: drafts, what was seen of a cluster before. */
@@ -13,15 +14,19 @@ export function clusterFileName(clusterId: string): string {
 /** The bytes of a file; null: there is none. */
 export async function readIfThere(path: string): Promise<Buffer | null> {
   return readFile(path).catch((error: unknown) => {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null
+    if (codeOf(error) === 'ENOENT') return null
     throw error
   })
 }
 
-/** Replaces a file whole or not at all, for its owner alone. Resolves once the new file would survive a power loss. */
+/**
+ * Replaces a file whole or not at all, for its owner alone. Resolves once the new file would survive a power loss.
+ * @param flag `wx` rejects with EEXIST, instead of replacing a file
+ */
 export async function replaceFile(
   path: string,
-  text: string | Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  text: string | Iterable<string | Uint8Array> | AsyncIterable<Uint8Array>,
+  flag: 'w' | 'wx' = 'w',
 ): Promise<void> {
   const written = `${path}.${randomBytes(6).toString('hex')}`
   try {
@@ -32,6 +37,8 @@ export async function replaceFile(
     } finally {
       await file.close()
     }
+    // An empty file takes the name first. A hard link would do both at once, but FAT and some network disks have none.
+    if (flag === 'wx') await writeFile(path, '', { flag, mode: 0o600 })
     await rename(written, path)
     await syncFolder(dirname(path))
   } catch (error) {

@@ -1,4 +1,5 @@
 import { createReadStream } from 'node:fs'
+import { codeOf } from '../text/error-text.js'
 
 const NEWLINE = 10
 
@@ -15,7 +16,7 @@ export async function* linesIfThere(path: string): AsyncGenerator<Buffer, void, 
       if (start < chunk.length) begun.push(chunk.subarray(start))
     }
   } catch (error) {
-    if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) throw error
+    if (codeOf(error) !== 'ENOENT') throw error
   }
   if (begun.length > 0) yield Buffer.concat(begun)
 }

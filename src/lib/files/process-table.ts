@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync, readlinkSync } from 'node:fs'
 import { hostname } from 'node:os'
+import { codeOf } from '../text/error-text.js'
 
 /** running: that very process lives. elsewhere: another machine (or container), which cannot be asked from here. */
 export type HolderState = 'running' | 'gone' | 'elsewhere'
@@ -40,7 +41,7 @@ function isAlive(pid: number): boolean {
     return true
   } catch (error) {
     // EPERM: it lives, and belongs to someone else.
-    return !(error instanceof Error && 'code' in error && error.code === 'ESRCH')
+    return codeOf(error) !== 'ESRCH'
   }
 }
 

@@ -20,6 +20,11 @@ export function errorText(error: unknown): string {
   return isInternalError(error) ? describeInternalError(error) : error.message
 }
 
+/** The code of an error of the system or of Node.js, such as ENOENT. */
+export function codeOf(error: unknown): string | undefined {
+  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined
+}
+
 /** Sets the function that records an internal error, and returns the text to show in place of its message. */
 export function onInternalError(describe: (error: Error) => string): void {
   describeInternalError = describe
