@@ -1,4 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
+import { ByteReader, MalformedMessageError } from '../../protocol/schema/bytes.js'
 import { type StoreContent, StoreError } from './store-error.js'
 
 const MAGIC = 0xfeedfeed
@@ -16,8 +17,8 @@ export function isJks(bytes: Buffer): boolean {
 }
 
 /**
- * Reads a JKS store, Java's own format before PKCS12, as sun.security.provider.JavaKeyStore does. Own reader: the format is
- * small and frozen, and the packages for it tell a wrong password not apart from a damaged file.
+ * Reads a JKS store, Java's own format before PKCS12, as sun.security.provider.JavaKeyStore does. The package jks-js
+ * cannot return an Ed25519 or RSA-PSS key, and would load node-forge at each start.
  *
  * @param password null: the store's integrity is not checked, as in Java (trust stores only)
  * @param keyPassword of the private keys; null: keys are left out
@@ -25,26 +26,35 @@ export function isJks(bytes: Buffer): boolean {
  */
 export function readJks(bytes: Buffer, password: string | null, keyPassword: string | null): StoreContent {
   if (password !== null) checkDigest(bytes, password)
-  const cursor = new Cursor(bytes.subarray(0, Math.max(0, bytes.length - DIGEST_BYTES)))
-  cursor.uint32()
-  const version = cursor.uint32()
+  try {
+    return entriesOf(new ByteReader(bytes.subarray(0, -DIGEST_BYTES)), keyPassword)
+  } catch (error) {
+    throw error instanceof MalformedMessageError
+      ? new StoreError('store', 'the store is damaged (it is truncated)')
+      : error
+  }
+}
+
+function entriesOf(reader: ByteReader, keyPassword: string | null): StoreContent {
+  reader.int32()
+  const version = reader.int32()
   if (version !== 1 && version !== 2) throw new StoreError('store', `JKS version ${version} is not known`)
-  const count = cursor.uint32()
+  const count = reader.int32()
   const trustedCertificates: Uint8Array[] = []
   const keys: { privateKey: Uint8Array; chain: Uint8Array[] }[] = []
   const certificate = () => {
-    if (version === 2 && cursor.text() !== 'X.509')
+    if (version === 2 && reader.utf8(reader.uint16()) !== 'X.509')
       throw new StoreError('store', 'it holds certificates other than X.509')
-    return cursor.bytes(cursor.uint32())
+    return reader.view(reader.int32())
   }
   for (let entry = 0; entry < count; entry++) {
-    const tag = cursor.uint32()
-    cursor.text()
-    cursor.bytes(8)
+    const tag = reader.int32()
+    reader.utf8(reader.uint16())
+    reader.view(8)
     if (tag === TRUSTED_CERTIFICATE_ENTRY) trustedCertificates.push(certificate())
     else if (tag === PRIVATE_KEY_ENTRY) {
-      const protectedKey = cursor.bytes(cursor.uint32())
-      const chainLength = cursor.uint32()
+      const protectedKey = reader.view(reader.int32())
+      const chainLength = reader.int32()
       const chain: Uint8Array[] = []
       for (let index = 0; index < chainLength; index++) chain.push(certificate())
       // A trust manager trusts the first certificate of a key entry, too (sun.security.validator.TrustStoreUtil).
@@ -95,28 +105,4 @@ function recoverKey(encryptedKeyInfo: Buffer, password: string): Buffer {
 
 function utf16(text: string): Buffer {
   return Buffer.from(text, 'utf16le').swap16()
-}
-
-/** Reads big-endian fields; running over the end is a damaged store. */
-class Cursor {
-  readonly #buffer: Buffer
-  #at = 0
-
-  constructor(buffer: Buffer) {
-    this.#buffer = buffer
-  }
-
-  uint32(): number {
-    return this.bytes(4).readUInt32BE(0)
-  }
-
-  text(): string {
-    return this.bytes(this.bytes(2).readUInt16BE(0)).toString('utf8')
-  }
-
-  bytes(length: number): Buffer {
-    if (this.#at + length > this.#buffer.length) throw new StoreError('store', 'the store is damaged (it is truncated)')
-    this.#at += length
-    return this.#buffer.subarray(this.#at - length, this.#at)
-  }
 }
