@@ -151,7 +151,6 @@ function inside(document: JsonDocument, value: unknown): JsonDocument {
   return {
     file: document.file,
     value,
-    isWrittenAsFraction: (path) => document.isWrittenAsFraction(['plan', ...path]),
     errorAt: (path, what) => document.errorAt(['plan', ...path], what),
     place: (path) => document.place(['plan', ...path]),
   }

@@ -18,7 +18,7 @@ const folder = ownFolder()
 const simulated = simulators()
 const file = (name: string) => caseFile(`partitions/${name}.json`)
 
-const TAKEN = ['kip-1275', 'leader-election-form', 'bom', 'reassign-form', 'designated']
+const TAKEN = ['kip-1275', 'leader-election-form', 'bom', 'utf16', 'reassign-form', 'designated']
 const REFUSED: Record<string, RegExp> = {
   duplicate: /orders-1 .*\(partitions\[0\]\.partitions\[1\]\)/,
   'string-number': /the string "0"/,
@@ -28,7 +28,6 @@ const REFUSED: Record<string, RegExp> = {
   'empty-list': /the list is empty/,
   'empty-file': /the file is empty/,
   'trailing-comma': /line 3,/,
-  utf16: /UTF-16/,
 }
 const BY_NAME = ['unknown-topic', 'leader-outside-replicas', 'kip-1275-example']
 

@@ -8,7 +8,7 @@ import { parsePartitionList } from '../../src/election/files/partition-list.js'
 import { readInputFile } from '../../src/lib/files/input-file.js'
 import { LIMITS } from '../../src/lib/limits.js'
 import { readLimitedSync } from '../../src/lib/read-limited.js'
-import { checkJsonLimits } from '../../src/lib/strict-json.js'
+import { readStrictJson } from '../../src/lib/strict-json.js'
 import { bytesText } from '../../src/lib/text/bytes.js'
 import { count } from '../../src/lib/text/wording.js'
 import { connectionOf, problemsOf, temporaryFolder } from '../kafka/config/command-configs.js'
@@ -52,10 +52,10 @@ describe('size', () => {
   })
 })
 
-// Each input begins with a fault that parsing would report first: the limit is checked before the work.
+// Each JSON input ends with a fault that parsing would report instead: the limit is checked before a value is built.
 describe('count and nesting are checked before parsing', () => {
   const entry = (partitions: number): string => `{"topic":"a","partitions":[${'0,'.repeat(partitions - 1)}0]}`
-  const document = (...entries: string[]): Buffer => Buffer.from(`{oops "partitions": [${entries.join(',')}]}`)
+  const document = (...entries: string[]): Buffer => Buffer.from(`{"partitions": [${entries.join(',')}] oops}`)
   const half = LIMITS.partitions / 2
 
   test('partitions are summed over topics, and the limit itself is allowed', () => {
@@ -70,20 +70,22 @@ describe('count and nesting are checked before parsing', () => {
   })
 
   test.each([
-    ['lines', '!\n', `line ${LIMITS.partitions + 1}`],
-    ['words', '!,', 'line 1'],
-    ['describe output', 'Topic: ! Partition: x\n', `line ${LIMITS.partitions + 1}`],
+    ['lines', 'a-0\n', `line ${LIMITS.partitions + 1}`],
+    ['words', 'a-0,', 'line 1'],
+    ['describe output', 'Topic: a Partition: 0 Leader: 1\n', `line ${LIMITS.partitions + 1}`],
   ])('a text list: %s', (_name, piece, line) => {
     const list = Buffer.from(piece.repeat(LIMITS.partitions + 1))
     expect(() => parsePartitionList(list, 'f')).toThrow(`f: ${line}: ${TOO_MANY}`)
   })
 
   test('values', () => {
-    expect(() => checkJsonLimits(Buffer.alloc(LIMITS.values, ','), 'f', false)).toThrow('more than 50,000,000 values')
+    expect(() => readStrictJson(Buffer.from(`[${'0,'.repeat(LIMITS.values)}`), 'f')).toThrow(
+      'more than 50,000,000 values',
+    )
   })
 
   test('nesting', () => {
-    const nested = (levels: number): Buffer => Buffer.from(`oops\n${'['.repeat(levels)}`)
+    const nested = (levels: number): Buffer => Buffer.from(`\n${'['.repeat(levels)}oops`)
     expect(() => parsePartitionFile(nested(LIMITS.nesting), 'f')).toThrow('not JSON')
     expect(() => parsePartitionFile(nested(LIMITS.nesting + 1), 'f')).toThrow('f: line 2, column 65: nested deeper')
   })

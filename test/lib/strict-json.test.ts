@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { readStrictJson } from '../../src/lib/strict-json.js'
+import { SAVED_AS } from './saved-as.js'
 
 const read = (text: string) => readStrictJson(Buffer.from(text), 'f.json')
 
@@ -14,9 +15,13 @@ describe('strict JSON', () => {
     expect(() => read(text)).toThrow(/was already given at line 1/)
   })
 
-  it.each(['1.0', '1e2', '1E2', '-0.5', '9e-1', '0e0'])('knows that %s is no plain integer', (number) => {
-    const document = read(`{"a":[true,${number},3]}`)
-    expect([1, 2].map((index) => document.isWrittenAsFraction(['a', index]))).toEqual([true, false])
+  it.each(Object.entries(SAVED_AS))('reads a file in %s as a clean one, with the same places', (_name, save) => {
+    const document = readStrictJson(save('{\n"a":["é€"]}'), 'f.json')
+    expect([document.value, document.place(['a', 0])]).toEqual([{ a: ['é€'] }, 'line 2, column 6'])
+  })
+
+  it.each(['{"a":hunter2}', '{"a":"hunter2\\x"}', '{"a":1}hunter2', '\u00a0"hunter2"'])('does not quote %s', (text) => {
+    expect(() => read(text)).toThrow(/^f\.json: (?!.*hunter2).*not JSON/)
   })
 
   it('takes colons, points and quotes in strings as text', () => {

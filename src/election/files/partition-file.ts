@@ -121,7 +121,7 @@ function entryPartitions(document: JsonDocument, entry: unknown, at: JSONPath): 
 }
 
 function idAt(document: JsonDocument, path: JSONPath, value: unknown, what: string): number {
-  if (typeof value !== 'number' || document.isWrittenAsFraction(path) || value < 0 || Object.is(value, -0)) {
+  if (typeof value !== 'number' || !Number.isInteger(value) || value < 0 || Object.is(value, -0)) {
     throw document.errorAt(path, `${what} is expected (an integer from 0 to ${MAX_ID}), found ${valueText(value)}`)
   }
   if (value > MAX_ID) throw document.errorAt(path, `${what} is at most ${MAX_ID}, found ${value}`)

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { LIMITS, tooManyPartitionsText } from '../../lib/limits.js'
-import { checkUtf8 } from '../../lib/strict-json.js'
+import { decodeText } from '../../lib/text/decode.js'
 import { isPartition, type PartitionName, parseNames, partitionOf } from './partition-names.js'
 
 /** Partitions that were saved as text. */
@@ -17,7 +17,6 @@ type LineReader = (line: string) => PartitionName[] | string | null
 
 /** The start of a file shows its form. Bytes. */
 const HEAD_BYTES = 64 * 1024
-const LINE_FEED = 0x0a
 
 /** `Leader:` shows that the number is whole: a terminal may have broken the line inside it. */
 const DESCRIBED_PARTITION = /\bTopic:\s*(\S+)\s+Partition:\s*(\S+)\s+Leader:/g
@@ -39,16 +38,13 @@ const EMPTY_LINE = /^\s*(?:#|```|$)|^[\s,;]*$/
  * @throws InputFileError with the line; it never quotes the file, which may be the wrong one and hold a secret
  */
 export function parsePartitionList(bytes: Uint8Array, file: string): PartitionList | null {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const read = readerFor(withoutColours(buffer.toString('utf8', 0, HEAD_BYTES)), file)
+  const read = readerFor(withoutColours(decodeText(bytes.subarray(0, HEAD_BYTES))), file)
   if (read === null) return null
-  checkUtf8(bytes, file)
-  refuseTooMany(buffer, file, read !== namedIn)
   const names: PartitionName[] = []
   const ignoredLines: number[] = []
   let number = 0
   const refusal = (what: string): InputFileError => new InputFileError(`${file}: line ${number}: ${what}`)
-  for (const [, text = ''] of buffer.toString().matchAll(/([^\r\n]*)(?:\r\n?|\n|$)/g)) {
+  for (const [, text = ''] of decodeText(bytes).matchAll(/([^\r\n]*)(?:\r\n?|\n|$)/g)) {
     number += 1
     const line = withoutColours(text)
     const found = EMPTY_LINE.test(line) ? [] : read(line)
@@ -149,26 +145,4 @@ function namedIn(line: string): ReturnType<LineReader> {
   if (inColumns !== null) return [inColumns]
   const names = parseNames(text.replaceAll(';', ','))
   return Array.isArray(names) ? names : `a word ${names.problem}`
-}
-
-/** A quick count in the bytes, because parsing that many names takes seconds. */
-function refuseTooMany(buffer: Buffer, file: string, isOnePerLine: boolean): void {
-  const limit = LIMITS.partitions
-  let lines = 1
-  let named = 0
-  let words = 0
-  let isInWord = false
-  for (let at = 0; at < buffer.length; at += 1) {
-    const byte = buffer[at] ?? 0
-    const isSeparator = byte <= 0x20 || byte === 0x2c || byte === 0x3b
-    if (!isSeparator && !isInWord) {
-      words += 1
-      // Two words may be the two columns of one partition, so the second counts only with the third.
-      if (words === 1 || (!isOnePerLine && words > 2)) named += words === 3 ? 2 : 1
-      if (named > limit) throw new InputFileError(`${file}: line ${lines}: ${tooManyPartitionsText()}`)
-    }
-    isInWord = !isSeparator
-    if (byte === LINE_FEED) lines += 1
-    if (byte === LINE_FEED || byte === 0x0d) words = 0
-  }
 }

@@ -2,6 +2,7 @@ import { readdirSync, statSync } from 'node:fs'
 import { isAbsolute, join, normalize, resolve, sep } from 'node:path'
 import { LIMITS } from '../../lib/limits.js'
 import { readLimitedSync } from '../../lib/read-limited.js'
+import { decodeText } from '../../lib/text/decode.js'
 import { ConfigError, fileFailure } from './config-error.js'
 import { type JavaProperties, javaTrim, type PropertyEntry, readJavaProperties } from './java-properties.js'
 import { printable } from './printable.js'
@@ -192,7 +193,7 @@ function fromFile(locate: (path: string) => string): Lookup {
     if (path === '') throw new ProviderFailure('the placeholder has to name a file and a key (provider:FILE:KEY)')
     const located = locate(path)
     // Unlike a command config, Kafka reads this file as UTF-8 (measured on 4.4.0).
-    const content = readJavaProperties(readBytes(located, path).toString('utf8'), path)
+    const content = readJavaProperties(decodeText(readBytes(located, path)), path)
     for (const warning of content.warnings) warn(warning)
     const value = content.entries.get(key)?.value
     if (value === undefined) throw new ProviderFailure(`${printable(path)} has no key ${printable(key)}`)

@@ -1,3 +1,4 @@
+import { Properties, type PropertyNode } from 'properties-file/parser'
 import { ConfigError } from './config-error.js'
 import { printable } from './printable.js'
 
@@ -18,11 +19,11 @@ export interface JavaProperties {
   readonly warnings: readonly string[]
 }
 
+const BLANKS_AFTER_BACKSLASH = /(?<!\\)(?:\\\\)*\\[ \t\f]+$/
+const MALFORMED_ESCAPE = /^(?!\s*[#!])(?:[^\\]|\\.)*?\\u(?![\dA-Fa-f]{4})/
+
 /**
  * Reads the text of a .properties file as java.util.Properties does (measured against Java 17, see test/kafka/config/fixtures).
- *
- * Written here because `properties-file` 5.0.7 differs from Java where a line holds nothing but a backslash (Java then
- * starts again: a comment after it is a comment), and because its error on a malformed \u escape quotes the value.
  *
  * @param file name for messages
  * @throws ConfigError if a \u escape is malformed; never quotes a value
@@ -34,16 +35,15 @@ export function readJavaProperties(content: string, file: string): JavaPropertie
     throw new ConfigError(`${name}: has zero bytes, as a file in UTF-16 does: save it as plain text`)
   const entries = new Map<string, PropertyEntry>()
   const warnings: string[] = []
-  const problems: string[] = []
   // Java makes an editor's byte order mark a part of the first key, and so ignores that setting.
-  const unmarked = content.replace(/^(\uFEFF|\xEF\xBB\xBF)/, '')
-  for (const { text, line, lastLine } of logicalLines(unmarked, name, warnings)) {
-    const { rawKey, rawValue } = splitAtSeparator(text)
-    const key = unescaped(rawKey)
-    const value = unescaped(rawValue)
-    if (key === null || value === null) {
-      problems.push(`${name}:${line}: malformed \\u escape: four hexadecimal digits must follow, as in \\u00e9`)
-      continue
+  for (const node of propertiesIn(content.replace(/^\xEF\xBB\xBF/, ''), name)) {
+    const { key, value, startingLineNumber: line, endingLineNumber: lastLine } = node
+    // Java skips a first line that has only a backslash. The library makes a key of the comment or blank line after it.
+    if (node.rawLines[0]?.trim() === '\\' && /^[#!]|^$/.test(node.escapedKey + (node.separatorChar ?? ''))) continue
+    if (BLANKS_AFTER_BACKSLASH.test(node.rawLines.at(-1) ?? '')) {
+      warnings.push(
+        `${name}:${lastLine}: the backslash before the blanks at the end of this line does not continue it: remove the blanks`,
+      )
     }
     const earlier = entries.get(key)
     if (earlier !== undefined) {
@@ -53,7 +53,6 @@ export function readJavaProperties(content: string, file: string): JavaPropertie
     }
     entries.set(key, { key, value, line, lastLine })
   }
-  if (problems.length > 0) throw new ConfigError(problems)
   return { entries, warnings }
 }
 
@@ -66,75 +65,12 @@ export function javaTrim(value: string): string {
   return value.slice(start, end)
 }
 
-interface LogicalLine {
-  /** Continuations joined, leading blanks taken away, escapes as they are. */
-  readonly text: string
-  readonly line: number
-  readonly lastLine: number
-}
-
-/** Joins continued lines, drops blank ones and comments. Adds hints to `warnings`. */
-function* logicalLines(content: string, name: string, warnings: string[]): Generator<LogicalLine> {
-  const lines = content.split(/\r\n|\r|\n/)
-  let index = 0
-  while (index < lines.length) {
-    const line = index + 1
-    let text = withoutLeadingBlanks(lines[index] ?? '')
-    index++
-    if (text === '' || text.startsWith('#') || text.startsWith('!')) continue
-    let joined = ''
-    for (;;) {
-      if (/(?<!\\)(?:\\\\)*\\[ \t\f]+$/.test(text)) {
-        warnings.push(
-          `${name}:${index}: the backslash before the blanks at the end of this line does not continue it: remove the blanks`,
-        )
-      }
-      if (!endsInContinuation(text)) {
-        joined += text
-        break
-      }
-      joined += text.slice(0, -1)
-      // Nothing gathered yet: Java starts again with the next line, which may be a comment.
-      if (joined === '' || index === lines.length) break
-      text = withoutLeadingBlanks(lines[index] ?? '')
-      index++
-    }
-    // Of a last line that is a backslash alone Java makes an entry with an empty key: no setting, left out.
-    if (joined !== '') yield { text: joined, line, lastLine: index }
+function propertiesIn(content: string, name: string): PropertyNode[] {
+  try {
+    return new Properties(content).getProperties()
+  } catch {
+    // The library's message has no line, and quotes the value.
+    const line = content.split(/\r\n|\r|\n/).findIndex((text) => MALFORMED_ESCAPE.test(text)) + 1
+    throw new ConfigError(`${name}:${line}: malformed \\u escape: four hexadecimal digits must follow, as in \\u00e9`)
   }
-}
-
-function withoutLeadingBlanks(line: string): string {
-  return line.replace(/^[ \t\f]+/, '')
-}
-
-/** An odd number of backslashes at the end: the last one is not itself escaped. */
-function endsInContinuation(text: string): boolean {
-  let backslashes = 0
-  while (text.charAt(text.length - 1 - backslashes) === '\\') backslashes++
-  return backslashes % 2 === 1
-}
-
-/** The key ends at the first `=`, `:` or blank that is not escaped; blanks and at most one `=` or `:` come before the value. */
-function splitAtSeparator(text: string): { rawKey: string; rawValue: string } {
-  const rawKey = /^(?:\\[\s\S]|[^\\=: \t\f])*/.exec(text)?.[0] ?? ''
-  const rest = text.slice(rawKey.length)
-  const separator = /^[ \t\f]*(?:[=:][ \t\f]*)?/.exec(rest)?.[0] ?? ''
-  return { rawKey, rawValue: rest.slice(separator.length) }
-}
-
-const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }
-
-/** Null: a malformed \u escape. */
-function unescaped(text: string): string | null {
-  let malformed = false
-  const result = text.replace(
-    /\\(?:u([\s\S]{0,4})|([\s\S]))/g,
-    (_all, hex: string | undefined, other: string | undefined) => {
-      if (hex === undefined) return ESCAPES[other ?? ''] ?? other ?? ''
-      if (!/^[0-9A-Fa-f]{4}$/.test(hex)) malformed = true
-      return String.fromCharCode(Number.parseInt(hex, 16))
-    },
-  )
-  return malformed ? null : result
 }

@@ -1,5 +1,6 @@
 import { LIMITS } from '../../lib/limits.js'
 import { readLimitedSync } from '../../lib/read-limited.js'
+import { decodeText } from '../../lib/text/decode.js'
 import type { ClientProperties } from './client-properties.js'
 import { fileFailure } from './config-error.js'
 import type { ProviderEnvironment } from './config-providers.js'
@@ -61,7 +62,7 @@ function readJaasFile(environment: ProviderEnvironment): JaasResult | null {
   const origin = fileOrigin(path)
   let text: string
   try {
-    text = readLimitedSync(path, LIMITS.propertiesBytes).toString('utf8')
+    text = decodeText(readLimitedSync(path, LIMITS.propertiesBytes))
   } catch (error) {
     return { ok: false, cause: `${origin} ${fileFailure(error)}` }
   }
@@ -94,7 +95,7 @@ const LOGIN_MODULE = /\w\s+(?:required|requisite|sufficient|optional)\b/i
 
 /** Whether the bytes are a file for java.security.auth.login.config. As properties it parses, and sets nothing. */
 export function isJaasFile(bytes: Uint8Array): boolean {
-  const text = new TextDecoder().decode(bytes)
+  const text = decodeText(bytes)
   return SECTION.test(text) && LOGIN_MODULE.test(text) && !/^[ \t]*sasl\.jaas\.config\b/m.test(text)
 }
 

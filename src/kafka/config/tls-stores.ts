@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { resolve } from 'node:path'
 import { LIMITS } from '../../lib/limits.js'
 import { readLimitedSync } from '../../lib/read-limited.js'
+import { decodeText } from '../../lib/text/decode.js'
 import type { ClientProperties } from './client-properties.js'
 import { fileFailure } from './config-error.js'
 import { Secret } from './secret.js'
@@ -64,7 +65,7 @@ export async function readTrust(properties: ClientProperties, workingDirectory: 
     properties,
     { store: TRUST_STORE.location, storePassword: TRUST_STORE.password },
     async (): Promise<string[]> => {
-      if (type === 'PEM') return pemCertificates(bytes.toString('utf8'))
+      if (type === 'PEM') return pemCertificates(decodeText(bytes))
       const { trustedCertificates } = await readStore(bytes, password, null)
       if (trustedCertificates.length === 0) {
         throw new StoreError(
@@ -121,7 +122,7 @@ export async function readIdentity(
   if (bytes === null || (type !== 'PEM' && password === null)) return null
   return guarded(properties, { store: KEY_STORE.location, storePassword: KEY_STORE.password }, async () => {
     if (type === 'PEM') {
-      const text = bytes.toString('utf8')
+      const text = decodeText(bytes)
       return pemIdentity(text, pemCertificates(text), keyPassword)
     }
     const { keys } = await readStore(bytes, password, keyPassword ?? password)

@@ -10,7 +10,7 @@ const caseFile = (name: string) =>
 const names = (file: ReturnType<typeof read>) => file.partitions.map(({ topic, partition }) => `${topic}-${partition}`)
 
 describe('the forms that are taken', () => {
-  test.each(['kip-1275', 'leader-election-form', 'bom', 'reassign-form'])('%s', (name) => {
+  test.each(['kip-1275', 'leader-election-form', 'bom', 'utf16', 'reassign-form'])('%s', (name) => {
     const file = caseFile(name)
     expect(names(file)).toEqual(['orders-0'])
     expect(file.extraFields).toEqual([])
@@ -60,6 +60,10 @@ describe('the forms that are taken', () => {
     )
   })
 
+  test.each(['1.0', '1e0'])('%s, as a spreadsheet writes a whole number', (number) => {
+    expect(names(entry(`"partition":${number}`))).toEqual(['orders-1'])
+  })
+
   test('a designated leader is told', () => {
     expect(caseFile('designated').partitions).toEqual([
       { topic: 'orders', partition: 0, designatedLeader: 2, path: 'partitions[0].partition' },
@@ -104,7 +108,6 @@ describe('what is malformed is refused with its place', () => {
     ['empty-list', /\(partitions\): the list is empty/],
     ['empty-file', /the file is empty/],
     ['trailing-comma', /line 3, column 1: not JSON/],
-    ['utf16', /UTF-16/],
   ])('%s', (name, message) => {
     expect(() => caseFile(name)).toThrow(message)
     expect(() => caseFile(name)).toThrow(/^[^\n]+$/)
@@ -115,9 +118,6 @@ describe('what is malformed is refused with its place', () => {
     ['"partition":0,"partitions":[1]', 'both "partition" and "partitions"'],
     ['"partition":2147483648', 'at most 2147483647'],
     ['"partition":-0', 'found -0'],
-    ['"partition":1.0', 'a partition number is expected'],
-    ['"partition":1e0', 'a partition number is expected'],
-    ['"partition":0.99999999999999999999', 'a partition number is expected'],
     ['"partition":null', 'found null'],
     ['"partition":0,"designatedLeader":"2"', 'a broker id is expected'],
     ['"partition":0,"designatedLeader":-1', 'a broker id is expected'],
@@ -159,7 +159,7 @@ describe('what is malformed is refused with its place', () => {
   })
 
   test('bytes that are not UTF-8', () => {
-    expect(() => parsePartitionFile(Uint8Array.of(0x7b, 0xff, 0x7d), 'f.json')).toThrow('not UTF-8')
+    expect(() => parsePartitionFile(Uint8Array.of(0x7b, 0xff, 0x7d), 'f.json')).toThrow('line 1, column 2: not JSON')
   })
 
   test('lines are counted with every kind of line end', () => {

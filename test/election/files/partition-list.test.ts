@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { parsePartitionList } from '../../../src/election/files/partition-list.js'
+import { SAVED_AS } from '../../lib/saved-as.js'
 
 const KCAT = `Metadata for all topics (from broker 1: kafka-1:9092/1):
  1 brokers:
@@ -35,4 +36,10 @@ test.each([
   ['joined lines', KCAT.replace('available\n    partition 0', 'available partition 0'), 6],
 ])('kcat output with %s is refused with its line', (_, text, line) => {
   expect(() => read(text)).toThrow(`list.txt: line ${line}: expected "partition NUMBER, leader ..." below`)
+})
+
+test.each(Object.entries(SAVED_AS))('each form of list in %s gives what a clean file gives', (_, save) => {
+  for (const text of [KCAT, 'orders-0\naudit:1,2\n', 'topic;partition\norders;0\n', '{"partitions":[]}\n']) {
+    expect(parsePartitionList(save(text), 'list.txt')).toEqual(read(text))
+  }
 })
