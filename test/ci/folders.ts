@@ -21,7 +21,7 @@ export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
     ...below('real-brokers', 'cluster-reading controllers/ error-codes log-start logins/ permissions/ reading record-'),
     ...below(
       'real-brokers',
-      'kept-logs schema-drift stale-view throttled tiered-storage unclean-controller unreachable versions',
+      'schema-drift stale-view throttled tiered-storage unclean-controller unreachable versions',
     ),
     'system/packages/kerberos',
   ],

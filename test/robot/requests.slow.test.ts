@@ -48,9 +48,9 @@ async function usualIncident() {
     leftByElections: async () => ({ ordersLeft: [], hasUnfinishedJournal: false }),
     hasSalvage: async () => false,
   }
-  return async (reusesLogs = false) => {
+  return async () => {
     requests = []
-    const { reading, steps } = await readAssessment(cluster, ports, { durationMs: 60_000, reusesLogs })
+    const { reading, steps } = await readAssessment(cluster, ports, { durationMs: 60_000 })
     const logs: PartitionEvidence['replicas'][] = [...reading.logs.values()].map(({ replicas }) => replicas)
     const ofFirst = requests.filter((request) => request.broker === 1).map(({ api }) => api)
     return { logs, steps, ofFirst, count: (api: string) => requests.filter((request) => request.api === api).length }
@@ -76,14 +76,4 @@ it('asks each broker once for its directories and logs, and again only for the n
   expect(second.count('Fetch')).toBe(REQUESTS_IN_A_ROUND)
   expect(isDeepStrictEqual(second.logs, first.logs)).toBe(true)
   expect(isDeepStrictEqual(second.steps, first.steps)).toBe(true)
-})
-
-it('asks for no log that is proven unchanged, unless the reading is a check', async () => {
-  const read = await usualIncident()
-  const first = await read()
-  const reused = await read(true)
-  expect(['DescribeLogDirs', 'ListOffsets', 'Fetch'].map(reused.count)).toEqual([LIVE_BROKERS, 0, 0])
-  expect(isDeepStrictEqual(reused.logs, first.logs)).toBe(true)
-  expect(isDeepStrictEqual(reused.steps, first.steps)).toBe(true)
-  expect((await read()).count('ListOffsets')).toBe(2 * REQUESTS_IN_A_ROUND)
 })

@@ -30,7 +30,7 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
       statement,
       session.ports,
     )
-    const { assessment, connection } = await session.read({ reusesLogs: true })
+    const { assessment, connection } = await session.read()
     // An answer that only says where the disk can be read makes no claim about the broker's logs.
     const dispute =
       declared.length === 0 || declared.some(({ mounts }) => mounts.length > 0)

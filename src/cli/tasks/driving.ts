@@ -36,7 +36,7 @@ export function driveSession(session: Session, options: DriveOptions): DriveSess
     supervisor: hosts.supervisor,
     timeLimitMs,
     pollMs,
-    read: (reread) => session.read(reread),
+    read: () => session.read(),
     portsAt: ({ connected, connection }) => ({
       ...local,
       commandOf: (...words) => [...startedAs('kafka-recovery'), ...words, ...connectionWords(connection)],

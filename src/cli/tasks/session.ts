@@ -16,12 +16,7 @@ import type { DiskDeclarationPorts } from '../../recovery/drive/declarations/sta
 import type { HostCommand } from '../../recovery/drive/ports/operator.js'
 import { localPorts } from '../../recovery/local-ports.js'
 import { assessFromRecord } from '../../recovery/read/from-record.js'
-import {
-  type ReadOptions,
-  type RecordPorts,
-  type RereadOptions,
-  readAssessment,
-} from '../../recovery/read/read-assessment.js'
+import { type ReadOptions, type RecordPorts, readAssessment } from '../../recovery/read/read-assessment.js'
 import { ServiceReader } from '../../recovery/service/service-reader.js'
 import { SupervisionReader } from '../../recovery/supervision/supervision-reader.js'
 import { roomForSave } from '../../salvage/folder/room.js'
@@ -62,7 +57,7 @@ export interface Session {
   /** The folder of the incident record. */
   readonly folder: string
   /** @throws NoBrokerReachableError if no broker answers and no incident is open */
-  read(options?: RereadOptions): Promise<SessionRead>
+  read(): Promise<SessionRead>
 }
 
 /** The steps, for a command that is connected and has read some of the cluster already. */
@@ -111,9 +106,9 @@ export async function withSession<T>(
   }
   const folder = target.recordFolder
   let connected: Connected | null = null
-  const readLive = async (reread: RereadOptions, remembered?: RememberedBrokers): Promise<SessionRead> => {
+  const readLive = async (remembered?: RememberedBrokers): Promise<SessionRead> => {
     connected ??= await target.connect(remembered)
-    const options = { durationMs: connected.requestTimeoutMs, ...reread }
+    const options = { durationMs: connected.requestTimeoutMs }
     const assessment = await context.interruption.whileReading(readAssessment(connected.forWholeRead(), ports, options))
     return { assessment, connected, connection: connected.connection }
   }
@@ -121,8 +116,8 @@ export async function withSession<T>(
     await connected?.cluster.close()
     connected = null
   }
-  const read = async (reread: RereadOptions = {}): Promise<SessionRead> => {
-    const first = await readLive(reread).catch(onlyIfAllDown)
+  const read = async (): Promise<SessionRead> => {
+    const first = await readLive().catch(onlyIfAllDown)
     if (!(first instanceof NoBrokerReachableError)) return first
     await disconnect()
     const known = await target.guard.openIncident()
@@ -131,7 +126,7 @@ export async function withSession<T>(
     const second =
       known === null || addresses.length === 0
         ? first
-        : await readLive(reread, { clusterId: known.clusterId, addresses }).catch(onlyIfAllDown)
+        : await readLive({ clusterId: known.clusterId, addresses }).catch(onlyIfAllDown)
     if (!(second instanceof NoBrokerReachableError)) return second
     await disconnect()
     const assessment = known && (await assessFromRecord(ports, known.clusterId, new Date()))

@@ -39,8 +39,8 @@ export function sessionOf(
   return {
     ...data.place,
     pollMs: POLL_MS,
-    async read(options) {
-      const fresh = await services.live.assessNow(options)
+    async read() {
+      const fresh = await services.live.assessNow()
       return { assessment: (await readvise?.(fresh)) ?? fresh }
     },
     portsAt: ({ assessment }) => (assessment.reading.isLive ? ports : { ...ports, cluster: null }),

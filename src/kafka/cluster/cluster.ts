@@ -122,8 +122,6 @@ export interface ReplicaLogOptions {
   readonly placements?: boolean
   /** The `offlinePlacements` of the snapshot that the partitions come from: what they give is not asked again. */
   readonly offlinePlacements?: ClusterSnapshot['offlinePlacements']
-  /** With `offlinePlacements`: leaves out the logs that are proven unchanged since the last such read (kept-logs.ts). */
-  readonly reusesLogs?: boolean
   /** What was read before (a plan's evidence): the epochs are looked for there first, which saves rounds. Never believed. */
   readonly expected?: readonly PartitionEvidence[]
   /** A broker has answered, or will not. */

@@ -2,11 +2,10 @@ import { DeadlineError, withDeadline } from '../../lib/deadline.js'
 import { addTo, chunks } from '../../lib/groups.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { errorText } from '../../lib/text/error-text.js'
-import type { BrokerConnection } from '../protocol/transport/connection.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import type { ReplicaLogOptions } from './cluster.js'
-import { type BrokerReadOptions, type OwnRead, type ReplicaLogResults, remainingTime } from './log-reading.js'
+import type { BrokerReadOptions, OwnRead, ReplicaLogResults } from './log-reading.js'
 import { byPartitionInSlices, PartitionMap } from './partition-map.js'
 import { readLogDirs } from './read-log-dirs.js'
 import { readBrokerLogs } from './read-replica-logs.js'
@@ -54,11 +53,10 @@ export async function readEvidence(
   const answers = new Map<number, BrokerAnswer>()
   const asked = [...byBroker.keys()].filter((broker) => !isDown(session, broker)).length
   const turns = { answered: 0, failed: 0, notAsked: 0 }
-  const connections = new Map<number, BrokerConnection>()
   const atOnce = Math.max(LOGS_OF_ONE_BROKER, Math.floor(LOGS_AT_ONCE / Math.max(1, asked)))
   await Promise.all(
     [...byBroker].map(async ([broker, group]) => {
-      const answer = await readBroker(session, broker, group, options, { expected, deadline, atOnce, connections })
+      const answer = await readBroker(session, broker, group, options, { expected, deadline, atOnce })
       answers.set(broker, answer)
       turns[answer.turn] += 1
       const { answered, failed } = turns
@@ -76,7 +74,6 @@ export async function readEvidence(
     )
     evidences.push({ state, readAt, replicas: shareReads(replicas, expected.get(state)?.replicas) })
   })
-  if (options.offlinePlacements !== undefined) session.keptLogs.keep(evidences, connections)
   return evidences
 }
 
@@ -135,8 +132,6 @@ interface Shared {
   readonly deadline: number
   /** Logs of one broker that are searched at once. */
   readonly atOnce: number
-  /** Filled for `KeptLogs`, with each broker whose logs were all read after it had reported their sizes. */
-  readonly connections: Map<number, BrokerConnection>
 }
 
 async function readBroker(
@@ -144,7 +139,7 @@ async function readBroker(
   broker: number,
   partitions: readonly PartitionState[],
   options: ReplicaLogOptions,
-  { expected, deadline, atOnce, connections }: Shared,
+  { expected, deadline, atOnce }: Shared,
 ): Promise<BrokerAnswer> {
   const state = session.brokerState(broker)
   const fenced = state === 'fenced'
@@ -165,7 +160,7 @@ async function readBroker(
   if (isDown(session, broker) || link === null) {
     return nothing('down', `broker ${broker} is down: it is not in the metadata and does not answer`, 'notAsked')
   }
-  let results: ReplicaLogResults = new PartitionMap()
+  const results: ReplicaLogResults = new PartitionMap()
   const startedAt = performance.now()
   const late = () =>
     link.throttledSince(startedAt)
@@ -186,13 +181,7 @@ async function readBroker(
         before: (partition) => logBefore(expected.get(partition), partition, broker),
       }
       const known = options.offlinePlacements?.filter((dir) => dir.broker === broker) ?? []
-      const connection = await link.connection(remainingTime(readOptions))
-      let unread = partitions
-      if (options.reusesLogs) {
-        results = await session.keptLogs.unchangedOn(broker, connection, partitions, known)
-        unread = partitions.filter((partition) => results.get(partition) === undefined)
-      }
-      for (const some of chunks(unread, atOnce)) {
+      for (const some of chunks(partitions, atOnce)) {
         const unplaced = known.length === 0 ? some : some.filter(({ leader }) => leader !== null)
         const isAsked = (options.placements ?? options.history) && unplaced.length > 0
         const [logDirs] = await Promise.all([
@@ -202,7 +191,6 @@ async function readBroker(
         notePlacements(results, [...known, ...logDirs])
       }
       await session.forgottenEpochs.complete(link, shortHistories, readOptions, results)
-      if (known.length > 0) connections.set(broker, connection)
     })
     const otherwise = nothing('error', `broker ${broker} left this partition out of its answer`, 'answered')
     return { ...otherwise, results }

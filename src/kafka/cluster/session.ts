@@ -7,7 +7,6 @@ import { ClusterQuorum, QUORUM_SOON_MS } from './cluster-quorum.js'
 import { BrokerConnections, type NoBrokerReachableError } from './connections.js'
 import { ForgottenEpochs } from './forgotten-epochs.js'
 import { type Identity, identify } from './identity.js'
-import { KeptLogs } from './kept-logs.js'
 import { isInSync, withoutFenced } from './migration.js'
 import { type MetadataRead, readMetadata } from './read-metadata.js'
 import type { QuorumRead } from './read-quorum.js'
@@ -56,7 +55,6 @@ interface SessionState {
   readonly connections: BrokerConnections
   readonly replicaLogInfo: ReplicaLogInfo
   readonly forgottenEpochs: ForgottenEpochs
-  readonly keptLogs: KeptLogs
   readonly brokers: Map<number, BrokerState>
   /** Brokers that serve, and have no address on the listener that is asked. */
   notOnListener: ReadonlySet<number>
@@ -115,10 +113,6 @@ export class ClusterSession {
 
   get forgottenEpochs(): ForgottenEpochs {
     return this.#state.forgottenEpochs
-  }
-
-  get keptLogs(): KeptLogs {
-    return this.#state.keptLogs
   }
 
   get replicaLogInfo(): ReplicaLogInfo {
@@ -420,7 +414,7 @@ export class ClusterSession {
 
 function connectionsOf(
   options: SessionOptions,
-): Pick<SessionState, 'connections' | 'replicaLogInfo' | 'forgottenEpochs' | 'keptLogs' | 'quorum'> {
+): Pick<SessionState, 'connections' | 'replicaLogInfo' | 'forgottenEpochs' | 'quorum'> {
   const connections = new BrokerConnections(
     options.transport,
     options.bootstrapServers,
@@ -432,7 +426,6 @@ function connectionsOf(
     connections,
     replicaLogInfo,
     forgottenEpochs: new ForgottenEpochs(),
-    keptLogs: new KeptLogs(),
     quorum: new ClusterQuorum(connections),
   }
 }

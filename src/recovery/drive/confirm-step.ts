@@ -40,8 +40,8 @@ export async function previewStep<R extends AssessedCluster>(
 /**
  * Asks the operator to confirm a previewed step. If Auto's approval covers the step, it asks only if manual work must
  * be confirmed. If `changes` is set or the operator is interactive (`takesTimeToAnswer`), the cluster is then read
- * again, and the step must not exceed what its preview showed. Returns the step to perform, or a `StepAttemptResult`
- * if the step must not run.
+ * again, and the step must not exceed what its preview showed. The step's own reading is that check if it is still
+ * fresh and no person was asked. Returns the step to perform, or a `StepAttemptResult` if the step must not run.
  */
 export async function confirmAndRecheck<R extends AssessedCluster>(
   run: DriveRun<R>,
@@ -55,17 +55,12 @@ export async function confirmAndRecheck<R extends AssessedCluster>(
   // Auto's approval accepts the risks, but only the operator can confirm that manual work on a host is finished.
   const followsManualWork =
     step.kind === 'fix' || (command !== null && (step.accept.includes('supervised') || followsRepair(step)))
-  const answer =
-    isApproved && !followsManualWork
-      ? 'yes'
-      : await operator.confirm({
-          kind: 'step',
-          step,
-          phrase: isApproved ? null : stepConfirmationPhrase(preview, session.savedAs),
-          changes,
-        })
+  const isAsked = !isApproved || followsManualWork
+  const phrase = isApproved ? null : stepConfirmationPhrase(preview, session.savedAs)
+  const answer = isAsked ? await operator.confirm({ kind: 'step', step, phrase, changes }) : 'yes'
   if (answer !== 'yes') return answer === 'skip' ? run.skip(step, assessed) : 'decision'
-  if (!changes && !operator.takesTimeToAnswer) return { step, assessed }
+  const isOutdated = operator.takesTimeToAnswer ? isAsked || !run.isFresh(assessed) : changes && !run.isFresh(assessed)
+  if (!isOutdated) return { step, assessed }
   const fresh = await run.read()
   // The step must still be ready. Reading or remedying a stopped broker's disk affects no other step, so it may run out of
   // turn, unless the broker has to be held first.

@@ -1,6 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { inspectsHost, type Step } from '../../assessment/steps/step.js'
-import type { RereadOptions } from '../read/read-assessment.js'
 import { AutoApproval } from './approval/auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
 import type { AssessedCluster, DriveSession, PerformedStep, StepAttemptResult } from './drive-session.js'
@@ -12,6 +11,9 @@ import { InspectedLogCache } from './ports/inspected-logs.js'
 import type { DriveEvent } from './ports/operator.js'
 import { type Operator, untilStopped } from './ports/operator.js'
 import type { StepPortsWithOptionalCluster } from './ports/performing.js'
+
+/** A reading of a small cluster takes a few milliseconds, and still counts as fresh for this long. */
+const MIN_FRESH_MS = 1_000
 
 /** What the driver remembers from one step to the next, with its session and its operator. */
 export class DriveRun<R extends AssessedCluster> {
@@ -27,6 +29,7 @@ export class DriveRun<R extends AssessedCluster> {
   /** Null until this run has read the cluster itself. */
   lastAssessed: R | null = null
   lastReadMs = 0
+  #freshUntilMs = 0
 
   constructor(
     readonly session: DriveSession<R>,
@@ -35,13 +38,22 @@ export class DriveRun<R extends AssessedCluster> {
     this.awaited = new AwaitedHostSteps(operator, this.performed)
   }
 
-  async read(options?: RereadOptions): Promise<R> {
+  async read(): Promise<R> {
     this.operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
     const begunMs = performance.now()
-    const assessed = await untilStopped(this.session.read(options), this.operator.stop)
+    const assessed = await untilStopped(this.session.read(), this.operator.stop)
     this.lastReadMs = performance.now() - begunMs
+    this.#freshUntilMs = performance.now() + Math.max(MIN_FRESH_MS, this.lastReadMs)
     this.lastAssessed = assessed
     return assessed
+  }
+
+  /**
+   * Whether this run has just made the reading, so that a second one would only prolong the outage. That holds for as
+   * long as the reading took. A front end's own reading may have any age, and is never fresh.
+   */
+  isFresh(assessed: R): boolean {
+    return assessed === this.lastAssessed && performance.now() < this.#freshUntilMs
   }
 
   stepPortsAt(assessed: R): StepPortsWithOptionalCluster {

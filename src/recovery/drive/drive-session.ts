@@ -1,6 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
-import type { RereadOptions } from '../read/read-assessment.js'
 import type { DiskDeclarationPorts } from './declarations/statement.js'
 import type { HostCommandSettings } from './nodes/host-command.js'
 import type { StepOutcome } from './ports/operator.js'
@@ -23,7 +22,7 @@ export interface DriveSession<R extends AssessedCluster> extends HostCommandSett
   readonly timeLimitMs?: number | undefined
   /** The shortest pause between two readings of the cluster while the driver waits. */
   readonly pollMs: number
-  read(options?: RereadOptions): Promise<R>
+  read(): Promise<R>
   /**
    * Returns the cluster client and the other dependencies that steps use (see `DrivePorts`). They belong to one
    * reading, because each reading may have opened a new connection.

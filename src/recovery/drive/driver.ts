@@ -24,7 +24,7 @@ export type { DriverResult, DriverStopReason } from './drive-session.js'
 type Turn<R> = (step: Step, assessed: R) => Promise<StepAttemptResult>
 
 /**
- * Runs steps for every front end: previews one, has it confirmed, reads the cluster again, performs it and records it.
+ * Runs steps for every front end: previews one, has it confirmed, checks it against a fresh reading, performs it and records it.
  * No method leaves work in the background, so there is nothing to close.
  */
 export class Driver<R extends AssessedCluster> {
@@ -91,9 +91,7 @@ export class Driver<R extends AssessedCluster> {
   }
 
   async #loop(first: R, turnAt: Turn<R>): Promise<DriverResult<R>> {
-    let before = 0
-    for (let assessed = first; ; assessed = await this.#readAfter(this.performed.slice(before))) {
-      before = this.performed.length
+    for (let assessed = first; ; assessed = await this.#run.read()) {
       const [step] = assessed.assessment.steps
       if (await this.#run.saves.settleBefore(step)) continue
       if (step === undefined && (await deleteNeedlessSaves(assessed.assessment, this.#run.stepPortsAt(assessed))))
@@ -108,14 +106,6 @@ export class Driver<R extends AssessedCluster> {
       if (turn === 'failed' && startsNode(step)) return this.#endAfterFailedStart(step, assessed)
       if (turn !== 'next') return { lastAssessed: assessed, turn }
     }
-  }
-
-  /**
-   * Reuses logs only after a turn that has done a step. After a failure or a wait all logs are read, since a broker may
-   * have stopped answering for logs that have not changed.
-   */
-  #readAfter(ofTurn: readonly PerformedStep[]): Promise<R> {
-    return this.#run.read({ reusesLogs: ofTurn.at(-1)?.outcome.isDone === true })
   }
 
   async #endAfterFailedStart(step: Step, first: R): Promise<DriverResult<R>> {

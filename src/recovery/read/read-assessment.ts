@@ -116,9 +116,6 @@ export interface ReadOptions extends LogOptions {
   readonly directories?: DirectoryQuery
 }
 
-/** What a caller may choose for one more reading of a cluster that it follows. */
-export type RereadOptions = Pick<ReadOptions, 'reusesLogs'>
-
 /** Reads the cluster, notes what it shows in the incident record, and gives the steps. Sends nothing that writes. */
 export async function readAssessment(
   cluster: ClusterToRead,

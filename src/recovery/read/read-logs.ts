@@ -37,8 +37,6 @@ export interface LogOptions {
   readonly durationMs: number
   /** Logs that were read for this snapshot already. Those of offline partitions are not read again. */
   readonly known?: readonly PartitionEvidence[]
-  /** Leaves out the logs that are proven unchanged since the last reading. The check before a write never does. */
-  readonly reusesLogs?: boolean
   /** Logs as they were at some earlier time: they save round trips (ReplicaLogOptions.expected). */
   readonly expected?: readonly PartitionEvidence[]
   /** Partitions whose leaders need not be asked again for the start of their logs. */
@@ -75,7 +73,7 @@ export async function readLogs(
   cluster: LogsCluster,
   first: ClusterSnapshot,
   facts: Facts,
-  { durationMs, expected = [], reusesLogs = false, wellLed, alsoRead, onProgress, ...options }: LogOptions,
+  { durationMs, expected = [], wellLed, alsoRead, onProgress, ...options }: LogOptions,
 ): Promise<LogsRead> {
   let snapshot = first
   let known = options.known ?? []
@@ -87,14 +85,7 @@ export async function readLogs(
       (state) => (state.leader === null || led.has(state)) && have.get(state) === undefined,
     )
     const { offlinePlacements } = snapshot
-    const logOptions = {
-      durationMs,
-      history: true,
-      expected,
-      offlinePlacements,
-      reusesLogs,
-      ...(onProgress && { onProgress }),
-    }
+    const logOptions = { durationMs, history: true, expected, offlinePlacements, ...(onProgress && { onProgress }) }
     const [read, leaders] = await Promise.all([
       missing.length === 0 ? [] : cluster.readReplicaLogs(missing, logOptions),
       readLedLogs(

@@ -11,13 +11,7 @@ import { NONE } from '../../lib/shared-lists.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { pendingStopOrStartCommand } from '../drive/nodes/host-command.js'
 import { assessFromRecord } from '../read/from-record.js'
-import {
-  type ClusterToRead,
-  type ReadOptions,
-  type RecordPorts,
-  type RereadOptions,
-  readAssessment,
-} from '../read/read-assessment.js'
+import { type ClusterToRead, type ReadOptions, type RecordPorts, readAssessment } from '../read/read-assessment.js'
 import type { DirectoryQuery } from '../read/read-directories.js'
 import type { LagCluster } from '../wait/follower-lag.js'
 import type { WaitProgress } from '../wait/wait-meter.js'
@@ -192,12 +186,12 @@ export class Watch {
   }
 
   /**
-   * An assessment from a new reading. Without options it rests on nothing read earlier, as the check before a write needs.
+   * An assessment from a new reading. It rests on nothing read earlier, as the check before a write needs.
    * Rejects if the cluster cannot be read.
    */
-  assessNow(options: RereadOptions = {}): Promise<Assessment> {
+  assessNow(): Promise<Assessment> {
     return this.#inTurn(async () => {
-      const assessment = await this.#read(options)
+      const assessment = await this.#read({})
       // An automated recovery is busy from its first step to its last, and only these readings show how far it is.
       if (this.#isBusy()) {
         this.#advised = assessment
