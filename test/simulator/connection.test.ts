@@ -5,7 +5,6 @@ import { ApiVersions } from '../../src/kafka/protocol/rpc/api-versions.js'
 import { GetReplicaLogInfo } from '../../src/kafka/protocol/rpc/get-replica-log-info.js'
 import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
 import { decodeResponse } from '../../src/kafka/protocol/schema/rpc.js'
-import { FrameReader } from '../../src/simulator/server/frames.js'
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
 import { requestFrame, scenarioOf, start, TestClient } from './client.js'
 
@@ -111,23 +110,6 @@ test('ports can be chosen; nothing listens any more after it was stopped', async
   await expect(
     new Promise((resolve, reject) => connect(port, '127.0.0.1').once('connect', resolve).once('error', reject)),
   ).rejects.toThrow('ECONNREFUSED')
-})
-
-test('frames are put together from pieces of any size, each byte touched once', () => {
-  const reader = new FrameReader()
-  const bodies = [Buffer.alloc(0), Buffer.from('one'), Buffer.alloc(100_000, 7), Buffer.from('last')]
-  const stream = Buffer.concat(
-    bodies.flatMap((body) => {
-      const head = Buffer.alloc(4)
-      head.writeInt32BE(body.length)
-      return [head, body]
-    }),
-  )
-  for (const size of [1, 3, 5, 1000, stream.length]) {
-    const frames: Buffer[] = []
-    for (let at = 0; at < stream.length; at += size) frames.push(...reader.push(stream.subarray(at, at + size)))
-    expect(frames.map((frame) => frame.equals(bodies[frames.indexOf(frame)]!))).toEqual([true, true, true, true])
-  }
 })
 
 test.runIf(process.platform === 'linux')(

@@ -1,3 +1,4 @@
+import { MalformedMessageError } from '../protocol/schema/bytes.js'
 import type { RecordBatch } from '../records/batch.js'
 import { internalRecord, loggedTransaction } from '../records/internal-record.js'
 import { recordsOf } from '../records/read-records.js'
@@ -40,7 +41,7 @@ export async function readLoggedTransactions(
       value === null ? [] : { transactionalId, ...loggedTransaction(value) },
     )
   } catch (error) {
-    if (error instanceof RangeError) return null
+    if (error instanceof MalformedMessageError) return null
     throw error
   }
 }

@@ -1,3 +1,5 @@
+import { ByteReader, MalformedMessageError } from '../protocol/schema/bytes.js'
+
 /** What a record of an internal topic says. Schemas: Kafka's OffsetCommitKey, OffsetCommitValue, TransactionLogKey, TransactionLogValue. */
 export type InternalRecord =
   | {
@@ -60,43 +62,42 @@ export function internalRecord(topic: string, key: Buffer | null, value: Buffer 
     if (topic === '__consumer_offsets') return coordinatorRecord(key, value)
     return topic === '__transaction_state' ? transactionRecord(key, value) : null
   } catch (error) {
-    // Reading behind the end of a Buffer.
-    if (error instanceof RangeError) return null
+    if (error instanceof MalformedMessageError) return null
     throw error
   }
 }
 
 function coordinatorRecord(key: Buffer, value: Buffer | null): InternalRecord | null {
-  const fields = new Fields(key)
+  const fields = new ByteReader(key)
   const version = fields.int16()
   const type = GROUP_RECORDS[version]
-  if (type !== undefined) return { kind: 'group', type, group: fields.string() }
+  if (type !== undefined) return { kind: 'group', type, group: stringIn(fields) }
   if (version !== 0 && version !== 1) return null
-  const [group, topic, partition] = [fields.string(), fields.string(), fields.int32()]
+  const [group, topic, partition] = [stringIn(fields), stringIn(fields), fields.int32()]
   return { kind: 'offsetCommit', group, topic, partition, committed: value === null ? null : committedOffset(value) }
 }
 
 function committedOffset(value: Buffer): { readonly offset: number; readonly metadata: string } {
-  const fields = new Fields(value)
+  const fields = new ByteReader(value)
   const version = fields.int16()
-  if (version > 4) throw new RangeError(`version ${version} is not known`)
+  if (version > 4) throw new MalformedMessageError(`version ${version} is not known`)
   const offset = Number(fields.int64())
   if (version >= 3) fields.int32() // leader epoch
-  return { offset, metadata: version >= 4 ? fields.compactString() : fields.string() }
+  return { offset, metadata: version >= 4 ? fields.utf8(fields.unsignedVarint() - 1) : stringIn(fields) }
 }
 
 function transactionRecord(key: Buffer, value: Buffer | null): InternalRecord | null {
-  const fields = new Fields(key)
+  const fields = new ByteReader(key)
   if (fields.int16() !== 0) return null
-  return { kind: 'transaction', transactionalId: fields.string(), state: value === null ? null : stateIn(value) }
+  return { kind: 'transaction', transactionalId: stringIn(fields), state: value === null ? null : stateIn(value) }
 }
 
 function stateIn(value: Buffer): string | null {
-  const fields = new Fields(value)
+  const fields = new ByteReader(value)
   return fields.int16() > 1 ? null : producerAndState(fields).state
 }
 
-function producerAndState(fields: Fields): { producerId: number; producerEpoch: number; state: string | null } {
+function producerAndState(fields: ByteReader): { producerId: number; producerEpoch: number; state: string | null } {
   const [producerId, producerEpoch] = [Number(fields.int64()), fields.int16()]
   fields.int32() // timeout
   return { producerId, producerEpoch, state: TRANSACTION_STATES[fields.int8()] ?? null }
@@ -111,72 +112,28 @@ interface LoggedTransaction {
 
 /**
  * The transaction in a value of `__transaction_state`, with its partitions.
- * @throws RangeError unless the value is whole and of version 0, which is the only one before Kafka 3.5
+ * @throws MalformedMessageError unless the value is whole and of version 0, which is the only one before Kafka 3.5
  */
 export function loggedTransaction(value: Buffer): LoggedTransaction {
-  const fields = new Fields(value)
+  const fields = new ByteReader(value)
   const version = fields.int16()
   const { state, ...producer } = producerAndState(fields)
-  if (version !== 0 || state === null) throw new RangeError('the transaction is of an unknown version or state')
-  const partitions = fields.array(() => {
-    const topic = fields.string()
-    return fields.array(() => ({ topic, partition: fields.int32() }))
+  if (version !== 0 || state === null)
+    throw new MalformedMessageError('the transaction is of an unknown version or state')
+  const partitions = arrayIn(fields, () => {
+    const topic = stringIn(fields)
+    return arrayIn(fields, () => ({ topic, partition: fields.int32() }))
   })
   return { ...producer, state, partitions: partitions.flat() }
 }
 
-/** Kafka's message fields, one after the other. @throws RangeError behind the end */
-class Fields {
-  private at = 0
+function stringIn(fields: ByteReader): string {
+  return fields.utf8(fields.int16())
+}
 
-  constructor(private readonly bytes: Buffer) {}
-
-  int8(): number {
-    return this.bytes.readInt8(this.moved(1))
-  }
-
-  int16(): number {
-    return this.bytes.readInt16BE(this.moved(2))
-  }
-
-  int32(): number {
-    return this.bytes.readInt32BE(this.moved(4))
-  }
-
-  int64(): bigint {
-    return this.bytes.readBigInt64BE(this.moved(8))
-  }
-
-  string(): string {
-    return this.text(this.int16())
-  }
-
-  /** A null array is empty. */
-  array<Item>(item: () => Item): Item[] {
-    const items: Item[] = []
-    for (let left = this.int32(); left > 0; left -= 1) items.push(item())
-    return items
-  }
-
-  /** Its length plus 1 comes first, as an unsigned varint. */
-  compactString(): string {
-    let length = 0
-    for (let shift = 0; shift < 28; shift += 7) {
-      const byte = this.bytes.readUInt8(this.moved(1))
-      length |= (byte & 0x7f) << shift
-      if (byte < 0x80) break
-    }
-    return this.text(length - 1)
-  }
-
-  private text(length: number): string {
-    if (length < 0 || this.at + length > this.bytes.length) throw new RangeError('a string ends behind its record')
-    return this.bytes.toString('utf8', this.moved(length), this.at)
-  }
-
-  private moved(length: number): number {
-    const before = this.at
-    this.at += length
-    return before
-  }
+/** A null array is empty. */
+function arrayIn<Item>(fields: ByteReader, item: () => Item): Item[] {
+  const items: Item[] = []
+  for (let left = fields.int32(); left > 0; left -= 1) items.push(item())
+  return items
 }

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
 import { ErrorCode } from '../../kafka/protocol/error-codes.js'
 import { API_VERSIONS_FALLBACK_VERSION, ApiVersions } from '../../kafka/protocol/rpc/api-versions.js'
@@ -54,13 +55,7 @@ export class BrokerServer {
       socket.on('close', () => this.#connections.delete(socket))
     })
     this.#server = server
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject)
-      server.listen(this.#options.broker.port, HOST, () => {
-        server.off('error', reject)
-        resolve()
-      })
-    })
+    await once(server.listen(this.#options.broker.port, HOST), 'listening')
     const address = server.address()
     if (address !== null && typeof address === 'object') this.#options.broker.port = address.port
   }

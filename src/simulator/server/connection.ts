@@ -1,5 +1,8 @@
 import type { Socket } from 'node:net'
-import { FrameReader } from './frames.js'
+import { FrameSplitter } from '../../kafka/protocol/transport/frames.js'
+
+/** Kafka's default socket.request.max.bytes: a broker closes the connection on a longer request. */
+const MAX_REQUEST_BYTES = 104_857_600
 
 /** What becomes of one request. */
 export type Reply =
@@ -14,7 +17,7 @@ export class Connection {
   readonly #socket: Socket
   readonly #answer: (frame: Buffer) => Promise<Reply>
   readonly #pause: (ms: number) => Promise<void>
-  readonly #reader = new FrameReader()
+  readonly #frames = new FrameSplitter(MAX_REQUEST_BYTES)
   readonly #waiting: Buffer[] = []
   #busy = false
   #closed = false
@@ -41,7 +44,7 @@ export class Connection {
 
   #receive(piece: Buffer): void {
     try {
-      this.#waiting.push(...this.#reader.push(piece))
+      this.#frames.push(piece, (frame) => this.#waiting.push(frame))
     } catch {
       // A length that no broker takes: it closes the connection.
       this.close()

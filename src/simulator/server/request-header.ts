@@ -24,13 +24,7 @@ export function readRequestHeader(
   const correlationId = reader.int32()
   const length = reader.int16()
   const clientId = length < 0 ? null : reader.utf8(length)
-  if (isFlexible(apiKey, version)) {
-    const tags = reader.unsignedVarint()
-    for (let tag = 0; tag < tags; tag++) {
-      reader.unsignedVarint()
-      reader.view(reader.unsignedVarint())
-    }
-  }
+  if (isFlexible(apiKey, version)) reader.skipTags()
   return { apiKey, version, correlationId, clientId, body: reader.view(reader.remaining) }
 }
 

@@ -11,7 +11,6 @@ import {
   encodeResponse,
 } from '../../../src/kafka/protocol/schema/rpc.js'
 import { FrameSplitter, MAX_FRAME_BYTES } from '../../../src/kafka/protocol/transport/frames.js'
-import { FrameReader, OversizedFrameError } from '../../../src/simulator/server/frames.js'
 import { readRequestHeader } from '../../../src/simulator/server/request-header.js'
 import { allocatedBy, damaged } from './damage.js'
 
@@ -155,10 +154,7 @@ describe('the frames of a stream', () => {
     expect(allocated).toBeLessThan(30 * MB)
   })
 
-  it('the simulated broker refuses a request that is too long, and a header that is cut', () => {
-    const long = Buffer.alloc(4)
-    long.writeInt32BE(0x7fffffff, 0)
-    expect(() => new FrameReader().push(long)).toThrow(OversizedFrameError)
+  it('the simulated broker refuses a header that is cut', () => {
     const whole = Buffer.from('001200030000000100026162000000', 'hex')
     for (const bytes of damaged(whole)) {
       try {

@@ -1,5 +1,6 @@
+import { memoize } from 'es-toolkit/function'
 import { ByteReader, ByteWriter } from '../schema/bytes.js'
-import { type Codec, compileStruct } from '../schema/codec.js'
+import { compileStruct } from '../schema/codec.js'
 import { arrayOf, int16, int32, type OutputOf, string, struct, uint16, uuid } from '../schema/types.js'
 import {
   type MetadataRecord,
@@ -20,17 +21,10 @@ export class UnknownRecordError extends Error {
 const TYPES: ReadonlyMap<number, RecordType> = new Map(
   (Object.keys(RECORD_SCHEMAS) as RecordType[]).map((type) => [RECORD_SCHEMAS[type].apiKey, type]),
 )
-const codecs = new Map<RecordType, Codec[]>()
 
-function codecOf(type: RecordType, version: number): Codec {
-  let versions = codecs.get(type)
-  if (versions === undefined) {
-    versions = []
-    codecs.set(type, versions)
-  }
-  versions[version] ??= compileStruct(RECORD_SCHEMAS[type].fields, version, true, 'ignore')
-  return versions[version]
-}
+const codecOf = memoize((type: RecordType) =>
+  memoize((version: number) => compileStruct(RECORD_SCHEMAS[type].fields, version, true, 'ignore')),
+)
 
 /**
  * Decodes a record's value. Null: its type is one of SKIPPED_RECORDS, in whatever version.
@@ -46,7 +40,7 @@ export function decodeMetadataRecord(value: Buffer): MetadataRecord | null {
   if (type === undefined) throw new UnknownRecordError(`a record of type ${apiKey}`)
   const version = reader.unsignedVarint()
   if (version > RECORD_SCHEMAS[type].newest) throw new UnknownRecordError(`a ${type}Record of version ${version}`)
-  return { type, data: codecOf(type, version).decode(reader.view(reader.remaining)) } as MetadataRecord
+  return { type, data: codecOf(type)(version).decode(reader.view(reader.remaining)) } as MetadataRecord
 }
 
 /** A record's value, in the newest version of its type. */
@@ -54,7 +48,7 @@ export function encodeMetadataRecord({ type, data }: MetadataRecord): Buffer {
   const { apiKey, newest } = RECORD_SCHEMAS[type]
   const writer = new ByteWriter()
   for (const part of [FRAME_VERSION, apiKey, newest]) writer.unsignedVarint(part)
-  writer.bytes(codecOf(type, newest).encode(data))
+  writer.bytes(codecOf(type)(newest).encode(data))
   return writer.toBuffer()
 }
 

@@ -86,6 +86,14 @@ export class ByteReader {
     throw new MalformedMessageError(`unsigned varint longer than 32 bits at byte ${this.#offset}`)
   }
 
+  /** Passes over the tagged fields of a header (KIP-482). */
+  skipTags(): void {
+    for (let left = this.unsignedVarint(); left > 0; left -= 1) {
+      this.unsignedVarint()
+      this.#advance(this.unsignedVarint())
+    }
+  }
+
   utf8(length: number): string {
     const at = this.#advance(length)
     return this.#buffer.toString('utf8', at, at + length)

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { brokerLists } from '../../../lib/shared-lists.js'
 import type { Slices } from '../../../lib/slices.js'
 import { ByteReader, ByteWriter, MalformedMessageError } from './bytes.js'
@@ -205,7 +206,7 @@ function structCodec(fields: Fields, context: Context): TypeCodec {
       const value = v as Record<string, unknown>
       for (const { name, fallback } of absent) {
         const given = value[name]
-        if (onUnsupported === 'refuse' && given !== undefined && !sameValue(given, fallback)) {
+        if (onUnsupported === 'refuse' && given !== undefined && !isDeepStrictEqual(given, fallback)) {
           throw new RangeError(`field ${name} does not exist in version ${version}`)
         }
       }
@@ -259,7 +260,7 @@ function writeTaggedFields(
   const present: { tag: number; content: Buffer }[] = []
   for (const [tag, field] of [...known].sort(([a], [b]) => a - b)) {
     const given = value[field.name]
-    if (given === undefined || sameValue(given, field.fallback)) continue
+    if (given === undefined || isDeepStrictEqual(given, field.fallback)) continue
     const inner = new ByteWriter()
     field.codec.write(inner, given)
     present.push({ tag, content: inner.toBuffer() })
@@ -270,21 +271,4 @@ function writeTaggedFields(
     w.unsignedVarint(content.length)
     w.bytes(content)
   }
-}
-
-function sameValue(a: unknown, b: unknown): boolean {
-  if (a === b) return true
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
-  if (Array.isArray(a) || Array.isArray(b)) {
-    return (
-      Array.isArray(a) &&
-      Array.isArray(b) &&
-      a.length === b.length &&
-      a.every((item, index) => sameValue(item, b[index]))
-    )
-  }
-  const left = a as Record<string, unknown>
-  const right = b as Record<string, unknown>
-  const keys = new Set([...Object.keys(left), ...Object.keys(right)])
-  return [...keys].every((key) => sameValue(left[key], right[key]))
 }

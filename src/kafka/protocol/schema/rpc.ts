@@ -1,5 +1,6 @@
+import { memoize } from 'es-toolkit/function'
 import { sharedSlices } from '../../../lib/slices.js'
-import { type Codec, compileStruct } from './codec.js'
+import { compileStruct } from './codec.js'
 import type { Fields, InputOf, OutputOf } from './types.js'
 
 /** One RPC: its key, the versions that this program speaks, and its two messages, each described once for all versions. */
@@ -30,34 +31,19 @@ export function rpc<const Req extends Fields, const Res extends Fields>(definiti
 /** Takes some milliseconds to decode. */
 const LARGE_BYTES = 32 * 1024
 
-interface MessageCodecs {
-  readonly request: Codec
-  readonly response: Codec
-}
-
-const compiled = new WeakMap<AnyRpc, Map<number, MessageCodecs>>()
-
-function codecsOf(definition: AnyRpc, version: number): MessageCodecs {
-  let versions = compiled.get(definition)
-  if (versions === undefined) {
-    versions = new Map()
-    compiled.set(definition, versions)
-  }
-  let codecs = versions.get(version)
-  if (codecs === undefined) {
+const codecsOf = memoize((definition: AnyRpc) =>
+  memoize((version: number) => {
     const [min, max] = definition.versions
     if (version < min || version > max) {
       throw new RangeError(`${definition.name} ${version} is outside of the versions spoken here, ${min} to ${max}`)
     }
-    const flexible = version >= definition.flexibleFrom
-    codecs = {
+    const flexible = isFlexible(definition, version)
+    return {
       request: compileStruct(definition.request, version, flexible, 'refuse'),
       response: compileStruct(definition.response, version, flexible, 'ignore'),
     }
-    versions.set(version, codecs)
-  }
-  return codecs
-}
+  }),
+)
 
 export function isFlexible(definition: AnyRpc, version: number): boolean {
   return version >= definition.flexibleFrom
@@ -65,21 +51,21 @@ export function isFlexible(definition: AnyRpc, version: number): boolean {
 
 /** The body of a request, without header. A value for a field that the version lacks is an error, not lost silently. */
 export function encodeRequest<R extends AnyRpc>(definition: R, version: number, body: RequestInput<R>): Buffer {
-  return codecsOf(definition, version).request.encode(body)
+  return codecsOf(definition)(version).request.encode(body)
 }
 
 export function decodeRequest<R extends AnyRpc>(definition: R, version: number, body: Buffer): RequestOf<R> {
-  return codecsOf(definition, version).request.decode(body) as RequestOf<R>
+  return codecsOf(definition)(version).request.decode(body) as RequestOf<R>
 }
 
 /** The body of a response, without header. Values for fields that the version lacks are left out, as a broker does. */
 export function encodeResponse<R extends AnyRpc>(definition: R, version: number, body: ResponseInput<R>): Buffer {
-  return codecsOf(definition, version).response.encode(body)
+  return codecsOf(definition)(version).response.encode(body)
 }
 
 /** @throws MalformedMessageError when the bytes are not such a message, whole */
 export function decodeResponse<R extends AnyRpc>(definition: R, version: number, body: Buffer): ResponseOf<R> {
-  return codecsOf(definition, version).response.decode(body) as ResponseOf<R>
+  return codecsOf(definition)(version).response.decode(body) as ResponseOf<R>
 }
 
 /** The same, with others having their turn in between where the answer is large. @throws MalformedMessageError */
@@ -89,5 +75,5 @@ export async function decodeResponseInSlices<R extends AnyRpc>(
   body: Buffer,
 ): Promise<ResponseOf<R>> {
   if (body.length < LARGE_BYTES) return decodeResponse(definition, version, body)
-  return (await codecsOf(definition, version).response.decodeInSlices(body, sharedSlices)) as ResponseOf<R>
+  return (await codecsOf(definition)(version).response.decodeInSlices(body, sharedSlices)) as ResponseOf<R>
 }

@@ -1,4 +1,5 @@
 import { DeadlineError } from '../../../lib/deadline.js'
+import { codeOf } from '../../../lib/text/error-text.js'
 import { ErrorCode } from '../error-codes.js'
 import { CredentialsError, isRefusedLogin } from './login.js'
 import type { SaslLogin, TransportSettings } from './settings.js'
@@ -46,8 +47,8 @@ export function describeConnectFailure(
   const cause = error instanceof Error ? error : new Error(String(error))
   if (cause instanceof DeadlineError) return new TransportError('timeout', cause.message, false)
   const code = codeOf(closedReason) ?? codeOf(cause)
-  if (code !== null && code in CERTIFICATE_CAUSES) return failed('tls', CERTIFICATE_CAUSES[code] ?? code)
-  if (code !== null && code in NETWORK_CAUSES) return failed('connection', NETWORK_CAUSES[code] ?? code)
+  if (code !== undefined && code in CERTIFICATE_CAUSES) return failed('tls', CERTIFICATE_CAUSES[code] ?? code)
+  if (code !== undefined && code in NETWORK_CAUSES) return failed('connection', NETWORK_CAUSES[code] ?? code)
   if (code?.startsWith('ERR_SSL_') || code === 'EPROTO') {
     return failed('tls', tlsCause(`${code} ${closedReason?.message ?? cause.message}`, settings))
   }
@@ -67,10 +68,6 @@ export function describeConnectFailure(
   }
   // A failed ApiVersions request has been described already.
   return error instanceof TransportError ? error : failed('connection', firstLine(cause.message))
-}
-
-function codeOf(error: Error | null): string | null {
-  return error !== null && 'code' in error && typeof error.code === 'string' ? error.code : null
 }
 
 /**

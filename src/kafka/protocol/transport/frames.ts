@@ -15,6 +15,8 @@ export class FrameSplitter {
   /** Bytes wanted before there is something to do: 4 for a length, then the frame with its length. */
   #wanted = 4
 
+  constructor(private readonly maxBytes = MAX_FRAME_BYTES) {}
+
   /** @throws FrameError */
   push(chunk: Buffer, onFrame: (frame: Buffer) => void): void {
     this.#pieces.push(chunk)
@@ -23,8 +25,8 @@ export class FrameSplitter {
       const joined =
         this.#pieces.length === 1 ? (this.#pieces[0] ?? chunk) : Buffer.concat(this.#pieces, this.#buffered)
       const length = joined.readInt32BE(0)
-      if (length < 4 || length > MAX_FRAME_BYTES) {
-        throw new FrameError(`an answer claims a length of ${length} bytes (allowed: 4 to ${MAX_FRAME_BYTES})`)
+      if (length < 4 || length > this.maxBytes) {
+        throw new FrameError(`an answer claims a length of ${length} bytes (allowed: 4 to ${this.maxBytes})`)
       }
       if (joined.length < 4 + length) {
         this.#pieces = [joined]

@@ -17,10 +17,6 @@ export function requestPayload(body: Buffer, flexible: boolean): KafkaJsEncoder 
 export function withoutHeader(payload: Buffer, rpc: AnyRpc, version: number): Buffer {
   if (!isFlexible(rpc, version) || rpc.apiKey === ApiVersions.apiKey) return payload
   const reader = new ByteReader(payload)
-  const tags = reader.unsignedVarint()
-  for (let i = 0; i < tags; i++) {
-    reader.unsignedVarint()
-    reader.view(reader.unsignedVarint())
-  }
-  return payload.subarray(payload.length - reader.remaining)
+  reader.skipTags()
+  return reader.view(reader.remaining)
 }

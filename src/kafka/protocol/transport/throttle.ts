@@ -1,3 +1,4 @@
+import { delay } from 'es-toolkit/promise'
 import { TransportError } from './transport-error.js'
 
 /** No quota of a broker asks for more: by default at most 1 s for requests, 11 s for bytes and changes. A longer time is not obeyed. ms */
@@ -45,7 +46,7 @@ export class Throttle {
           true,
         )
       }
-      await pauseUnlessAborted(waitMs, this.ended)
+      await delay(waitMs, { signal: this.ended }).catch(() => {})
     }
   }
 }
@@ -53,18 +54,4 @@ export class Throttle {
 export function throttleTimeOf(response: object): number {
   const time = 'throttleTimeMs' in response ? response.throttleTimeMs : 0
   return typeof time === 'number' ? time : 0
-}
-
-/** Returns early when aborted, without a timer left. No reason to keep the process running: the open socket is one. */
-async function pauseUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return
-  await new Promise<void>((resolve) => {
-    const done = () => {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', done)
-      resolve()
-    }
-    const timer = setTimeout(done, ms).unref()
-    signal.addEventListener('abort', done)
-  })
 }
