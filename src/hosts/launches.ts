@@ -1,5 +1,7 @@
 import { posix } from 'node:path'
+import { memoize } from 'es-toolkit/function'
 import { z } from 'zod'
+import { parseJson } from '../lib/json.js'
 import { quoted, type Shell } from './shell.js'
 
 /** How a program that may be Kafka is started. The paths are absolute, as its host spells them. */
@@ -52,12 +54,7 @@ export async function runningLaunches(shell: Shell): Promise<Launch[]> {
 export async function serviceLaunches(shell: Shell): Promise<Launch[]> {
   const units = (await scriptOutput(shell, 'show_units')).split('\0').slice(0, -1)
   // The units of one host mostly share their user and their environment files.
-  const answers = new Map<string, Promise<string>>()
-  const ask = (script: string): Promise<string> => {
-    const answer = answers.get(script) ?? scriptOutput(shell, script)
-    answers.set(script, answer)
-    return answer
-  }
+  const ask = memoize((script: string) => scriptOutput(shell, script))
   return (await Promise.all(units.map((text) => launchesOfUnit(ask, text)))).flat()
 }
 
@@ -95,16 +92,8 @@ async function launchesOfUnit(ask: (script: string) => Promise<string>, text: st
     return found.map((one): Launch => (isMain ? { ...one, isMain } : one))
   })
   if (declared.some(({ isMain }) => isMain)) return declared
-  const held = heldLaunchIn(all(HELD_LAUNCH_KEY).at(-1))
+  const held = launch.safeParse(parseJson(all(HELD_LAUNCH_KEY).at(-1) ?? '')).data
   return held?.unit === unit ? [held] : declared
-}
-
-function heldLaunchIn(json = ''): Launch | null {
-  try {
-    return launch.parse(JSON.parse(json))
-  } catch {
-    return null
-  }
 }
 
 function assignmentsIn(text: string): (readonly [key: string, value: string])[] {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import type { HostSettings } from '../kafka/config/host-settings.js'
-import { readJavaProperties } from '../kafka/config/java-properties.js'
+import { listOf, readJavaProperties } from '../kafka/config/java-properties.js'
 import { hostPath, pathOnHost } from '../lib/files/host-path.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import { errorCode, type Files, readEnd, unreadable } from './files.js'
@@ -190,10 +190,7 @@ export function logDirsIn(values: NodeSettings['values'], workingDir: string): s
   return lists.flatMap((list) => listOf(list)).map((dir) => resolve(workingDir, dir))
 }
 
-/** The items of a setting that is a comma-separated list. */
-export function listOf(text = ''): string[] {
-  return text.split(',').flatMap((item) => item.trim() || [])
-}
+export { listOf }
 
 /** Whether these settings make a node a broker. Without process.roles it is one, as in ZooKeeper mode. */
 export function hasBrokerRole(values: NodeSettings['values']): boolean {

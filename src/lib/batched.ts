@@ -1,3 +1,5 @@
+import { memoize } from 'es-toolkit/function'
+
 export interface Batching<Request> {
   /** Whether one more request may join these. The first one always does. */
   readonly fits?: (batch: readonly Request[], next: Request) => boolean
@@ -38,10 +40,8 @@ export function batchedBy<Peer, Request, Answer>(
   answer: (peer: Peer, requests: readonly Request[]) => Promise<readonly Answer[]>,
   batching: Pick<Batching<Request>, 'fits'> = {},
 ): (peer: Peer, request: Request) => Promise<Answer | undefined> {
-  const queues = new Map<Peer, (request: Request) => Promise<Answer | undefined>>()
-  return (peer, request) => {
-    const queue = queues.get(peer) ?? batched((all) => answer(peer, all), { ...batching, isSerial: true })
-    queues.set(peer, queue)
-    return queue(request)
-  }
+  const queueOf = memoize((peer: Peer) =>
+    batched<Request, Answer>((all) => answer(peer, all), { ...batching, isSerial: true }),
+  )
+  return (peer, request) => queueOf(peer)(request)
 }

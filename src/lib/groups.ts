@@ -47,3 +47,15 @@ export function unionBy<K, T>(
   })
   return [...combined, ...second.filter((item) => !known.has(keyOf(item)))]
 }
+
+/** Binary search: the number of leading items that satisfy `isBefore`. */
+export function countBefore<T>(sorted: readonly T[], isBefore: (item: T) => boolean): number {
+  let low = 0
+  for (let high = sorted.length; low < high; ) {
+    const middle = (low + high) >> 1
+    const item = sorted[middle]
+    if (item !== undefined && isBefore(item)) low = middle + 1
+    else high = middle
+  }
+  return low
+}

@@ -6,8 +6,10 @@ import { isTopicName } from '../../kafka/cluster/topic-name.js'
 import { endpointText } from '../../kafka/config/endpoint.js'
 import { resolveConnection } from '../../kafka/config/resolve-connection.js'
 import { inStateFolder } from '../../kafka/config/state-folder.js'
+import { answeredWithin } from '../../lib/deadline.js'
 import { readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
+import { parseJson } from '../../lib/json.js'
 
 /** Names of a cluster that a shell can offer. Kept in a file from one press of the tab key to the next. */
 export interface ClusterNames {
@@ -52,10 +54,7 @@ export async function clusterNames(given: ReadonlyMap<string, readonly string[]>
     // Metadata alone: one request.
     cluster.within(TIME_LIMIT_MS).snapshot({ logDirs: false, elr: false, configs: false, quorum: false }),
   )
-  const tooLate = new Promise<null>((resolve) => {
-    setTimeout(resolve, TIME_LIMIT_MS, null)
-  })
-  const snapshot = await Promise.race([reading.catch(() => null), tooLate])
+  const snapshot = await answeredWithin(TIME_LIMIT_MS, reading)
   if (snapshot === null) return known
   const names = namesOf(servers, snapshot)
   makeFolder(dirname(file))
@@ -84,11 +83,7 @@ function namesOf(servers: string, { brokers, partitions, readAt }: ClusterSnapsh
 /** This program alone writes it: what cannot be read counts as nothing. */
 async function readNames(file: string): Promise<ClusterNames | null> {
   const bytes = await readIfThere(file).catch(() => null)
-  try {
-    return bytes === null ? null : (JSON.parse(bytes.toString()) as ClusterNames)
-  } catch {
-    return null
-  }
+  return (parseJson(String(bytes)) as ClusterNames | undefined) ?? null
 }
 
 /** More of them are not offered one by one, but as their topics. */

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
+import { parseJson } from '../../lib/json.js'
 
 /** One logged event in a broker's server.log. */
 export interface ServerLogEntry {
@@ -86,22 +87,14 @@ export function hasPhrase(phrase: RegExp): (entry: ServerLogEntry) => boolean {
 /** Strips a collector's prefix or JSON wrapper from a line, and returns the lines as Kafka would write them. */
 function unwrapped(raw: string): string[] {
   const line = PREFIXES.reduce((rest, prefix) => rest.replace(prefix, ''), stripVTControlCharacters(raw))
-  const event = line.startsWith('{') ? parsed(line) : null
-  if (event === null) return [line]
+  const event = line.startsWith('{') ? parseJson(line) : undefined
+  if (event === undefined) return [line]
   const field = (...names: string[]) => names.map((name) => textAt(event, name)).find((text) => text !== undefined)
   const level = field('log.level', 'level')
   // Docker's json-file and the journal's JSON wrap one line of any format.
   if (level === undefined) return field('log', 'MESSAGE')?.trimEnd().split('\n').flatMap(unwrapped) ?? []
   const trace = field('error.stack_trace', 'exception.stacktrace', 'stack_trace') ?? ''
   return `${level.toUpperCase()} ${field('message') ?? ''}\n${trace}`.split('\n')
-}
-
-function parsed(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return null
-  }
 }
 
 /** Reads a string field of a JSON event. A dotted name may be either one key or a path of nested keys. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { isOfOtherHistory } from '../../kafka/cluster/controllers/quorum-epochs.js'
 import { isUnreachedEpoch } from '../../kafka/cluster/snapshot.js'
+import { parseJson } from '../../lib/json.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import {
@@ -210,9 +211,5 @@ function hasNewerEpoch(facts: BrokerFacts): boolean {
 }
 
 function isJson(text: string): boolean {
-  try {
-    return typeof JSON.parse(text) === 'object'
-  } catch {
-    return false
-  }
+  return typeof parseJson(text) === 'object'
 }

@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { z } from 'zod'
+import { parseJson } from '../../lib/json.js'
 import type { JournalEntry } from './entry.js'
 
 // A line is JSON, and its checksum is taken over its very bytes: {"crc":"1a2b3c4d",<checked bytes>. Reading it needs no second
@@ -122,12 +123,8 @@ export function beginningOfLine(bytes: Uint8Array): LineBeginning | null {
 export function decodeLine(bytes: Uint8Array): DecodedLine {
   const text = intactText(bytes)
   if (text === null) return { kind: 'unreadable', intact: false }
-  try {
-    const parsed = lineSchema.safeParse(JSON.parse(text))
-    if (!parsed.success) return { kind: 'unreadable', intact: true }
-    const { seq, at, entry } = parsed.data
-    return { kind: 'line', line: { seq, at, entry } }
-  } catch {
-    return { kind: 'unreadable', intact: true }
-  }
+  const parsed = lineSchema.safeParse(parseJson(text))
+  if (!parsed.success) return { kind: 'unreadable', intact: true }
+  const { seq, at, entry } = parsed.data
+  return { kind: 'line', line: { seq, at, entry } }
 }

@@ -3,6 +3,7 @@ import { type FileHandle, open, readdir, rename, unlink } from 'node:fs/promises
 import { join } from 'node:path'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { syncFolder } from '../../lib/files/sync-folder.js'
+import { codeOf } from '../../lib/text/error-text.js'
 import type { JournalFile, JournalStorage } from './storage.js'
 
 const NEWLINE = 10
@@ -19,7 +20,7 @@ export function nodeJournalStorage(folder: string): JournalStorage {
       try {
         return await readdir(folder)
       } catch (error) {
-        if (isCode(error, 'ENOENT')) return []
+        if (codeOf(error) === 'ENOENT') return []
         throw error
       }
     },
@@ -46,7 +47,7 @@ export function nodeJournalStorage(folder: string): JournalStorage {
         // Before it is written: it takes up room until it is closed, and a crash leaves nothing of that behind.
         await unlink(probe).catch((error: unknown) => {
           // Another process was a moment faster: the file is open here anyway.
-          if (!isCode(error, 'ENOENT')) throw error
+          if (codeOf(error) !== 'ENOENT') throw error
         })
         await handle.writeFile(Buffer.alloc(bytes, 32))
         await handle.sync()
@@ -123,8 +124,4 @@ async function refuseNoFile(handle: FileHandle): Promise<void> {
   const found = await handle.stat()
   if (found.isFile()) return
   throw new Error(found.isDirectory() ? 'it is a folder, not a file' : 'it is no regular file')
-}
-
-function isCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code
 }

@@ -1,3 +1,4 @@
+import { countBefore } from '../../lib/groups.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import type { TopicPartition } from './snapshot.js'
 import { byTopicPartition, type PartitionLeader } from './snapshot.js'
@@ -61,15 +62,7 @@ export async function byPartitionInSlices<Entry extends { readonly state: TopicP
 
 /** Finds a partition in a list that is ordered by topic, then partition. */
 export function findPartition<T extends TopicPartition>(ordered: readonly T[], wanted: TopicPartition): T | undefined {
-  let low = 0
-  let high = ordered.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    const candidate = ordered[middle]
-    if (candidate !== undefined && byTopicPartition(candidate, wanted) < 0) low = middle + 1
-    else high = middle
-  }
-  const found = ordered[low]
+  const found = ordered[countBefore(ordered, (one) => byTopicPartition(one, wanted) < 0)]
   return found !== undefined && byTopicPartition(found, wanted) === 0 ? found : undefined
 }
 

@@ -1,3 +1,4 @@
+import { listOf } from '../config/java-properties.js'
 import { errorName } from '../protocol/error-codes.js'
 import { BROKER_RESOURCE, DescribeConfigs } from '../protocol/rpc/describe-configs.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
@@ -40,19 +41,16 @@ export async function readBrokerConfig(session: ClusterSession, broker: number):
         `the configuration of broker ${broker} is not known: ${why} (needs DescribeConfigs on the cluster)`,
       )
     }
-    const listOf = (key: (typeof KEYS)[number]) =>
-      (result.configs.find(({ name }) => name === key)?.value ?? '')
-        .split(',')
-        .map((part) => part.trim())
-        .filter((part) => part !== '')
-    const logDirs = listOf('log.dirs').length > 0 ? listOf('log.dirs') : listOf('log.dir')
-    const processRoles = listOf('process.roles')
-    const [named] = listOf('metadata.log.dir')
+    const entriesOf = (key: (typeof KEYS)[number]) =>
+      listOf(result.configs.find(({ name }) => name === key)?.value ?? '')
+    const logDirs = entriesOf('log.dirs').length > 0 ? entriesOf('log.dirs') : entriesOf('log.dir')
+    const processRoles = entriesOf('process.roles')
+    const [named] = entriesOf('metadata.log.dir')
     const metadataLogDir = processRoles.length === 0 ? null : (named ?? logDirs[0] ?? null)
-    const voters = listOf('controller.quorum.voters').flatMap((voter) => /^\d+(?=@)/.exec(voter)?.map(Number) ?? [])
+    const voters = entriesOf('controller.quorum.voters').flatMap((voter) => /^\d+(?=@)/.exec(voter)?.map(Number) ?? [])
     const zookeeper =
-      processRoles.length > 0 ? [] : listOf('zookeeper.connect').map((server) => server.replace(/\/.*/, ''))
-    const [minIsr] = listOf('min.insync.replicas')
+      processRoles.length > 0 ? [] : entriesOf('zookeeper.connect').map((server) => server.replace(/\/.*/, ''))
+    const [minIsr] = entriesOf('min.insync.replicas')
     const { apis } = (await link.connection(session.requestTimeoutMs)).versions
     const isStrict = (apis.get(FETCH.apiKey)?.max ?? 0) < FETCH.versionOfKafka37
     return {
@@ -60,7 +58,7 @@ export async function readBrokerConfig(session: ClusterSession, broker: number):
       config: { logDirs, metadataLogDir, processRoles },
       ...(voters.length === 0 ? {} : { voters }),
       ...(zookeeper.length > 0 && { zookeeper }),
-      ...(listOf('zookeeper.metadata.migration.enable').includes('true') && { isMigrating: true }),
+      ...(entriesOf('zookeeper.metadata.migration.enable').includes('true') && { isMigrating: true }),
       ...(isStrict && minIsr !== undefined && { strictMinIsr: Number(minIsr) }),
     }
   } catch (error) {

@@ -65,6 +65,11 @@ export function javaTrim(value: string): string {
   return value.slice(start, end)
 }
 
+/** The entries of a list in one of Kafka's settings. */
+export function listOf(text = ''): string[] {
+  return text.split(',').flatMap((item) => item.trim() || [])
+}
+
 function propertiesIn(content: string, name: string): PropertyNode[] {
   try {
     return new Properties(content).getProperties()

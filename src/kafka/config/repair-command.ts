@@ -1,3 +1,4 @@
+import { parseJson } from '../../lib/json.js'
 import { ConfigError } from './config-error.js'
 import { printable } from './printable.js'
 
@@ -24,12 +25,9 @@ export function parseRepairCommand(text: string, option: string): string[] {
 }
 
 function wordsOfList(text: string, option: string): string[] {
-  let words: unknown
-  try {
-    words = JSON.parse(text)
-  } catch {
+  const words = parseJson(text)
+  if (words === undefined)
     throw new ConfigError(`${option}: not a JSON list of words: ["ssh","{host}","..."] is expected`)
-  }
   if (isWords(words) && words.length > 0 && words[0] !== '') return words
   throw new ConfigError(`${option}: a list of one or more words is expected, all of them strings, the program first`)
 }

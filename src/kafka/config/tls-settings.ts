@@ -1,6 +1,7 @@
 import type { ConnectionOptions } from 'node:tls'
 import { getCiphers } from 'node:tls'
 import type { ClientProperties } from './client-properties.js'
+import { listOf } from './java-properties.js'
 import { readIdentity, readTrust, type TlsIdentity } from './tls-stores.js'
 
 type TlsVersion = 'TLSv1.2' | 'TLSv1.3'
@@ -70,7 +71,7 @@ function readVersions(properties: ClientProperties): Pick<TlsSettings, 'minVersi
     properties.problem('ssl.protocol', `${protocol.shown} is not supported; supported: TLSv1.3, TLSv1.2, TLS`)
   }
   const enabled = properties.get('ssl.enabled.protocols')
-  const list: string[] = enabled === null ? ['TLSv1.2', 'TLSv1.3'] : commaList(enabled.value)
+  const list: string[] = enabled === null ? ['TLSv1.2', 'TLSv1.3'] : listOf(enabled.value)
   if (list.length === 0) list.push('TLSv1.2', ...(protocol?.value === 'TLSv1.2' ? [] : ['TLSv1.3']))
   const usable = list.filter((name): name is TlsVersion => name === 'TLSv1.2' || name === 'TLSv1.3')
   const old = list.filter((name) => name !== 'TLSv1.2' && name !== 'TLSv1.3')
@@ -91,7 +92,7 @@ function readVersions(properties: ClientProperties): Pick<TlsSettings, 'minVersi
 }
 
 function readCiphers(properties: ClientProperties): string | null {
-  const names = commaList(properties.text('ssl.cipher.suites') ?? '')
+  const names = listOf(properties.text('ssl.cipher.suites') ?? '')
   if (names.length === 0) return null
   const known: string[] = []
   const unknown: string[] = []
@@ -106,13 +107,6 @@ function readCiphers(properties: ClientProperties): string | null {
     else properties.warn('ssl.cipher.suites', `not offered by this Node, the others are used: ${shown}`)
   }
   return known.join(':')
-}
-
-function commaList(value: string): string[] {
-  return value
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')
 }
 
 const KEY_EXCHANGES: Readonly<Record<string, string>> = {

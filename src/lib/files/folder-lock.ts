@@ -3,6 +3,7 @@ import { readdir, readFile, stat, unlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
+import { parseJson } from '../json.js'
 import { RefusedError } from '../refused.js'
 import type { ProcessTable } from './process-table.js'
 
@@ -88,9 +89,9 @@ async function passOrRefuse(
   processes: ProcessTable,
   abandoned?: () => Promise<boolean>,
 ): Promise<void> {
-  const owner = holderIn(await readFile(path, 'utf8').catch(() => ''))
+  const owner = holder.safeParse(parseJson(await readFile(path, 'utf8').catch(() => ''))).data
   // Half written: if its process lives, it is about to see our file and gives way.
-  if (owner === null) return
+  if (owner === undefined) return
   const state = processes.stateOf(owner)
   if (state === 'running') {
     throw new RefusedError(
@@ -105,12 +106,4 @@ async function passOrRefuse(
     )
   }
   await unlink(path).catch(() => {})
-}
-
-function holderIn(text: string): z.output<typeof holder> | null {
-  try {
-    return holder.parse(JSON.parse(text))
-  } catch {
-    return null
-  }
 }

@@ -1,5 +1,6 @@
 import { open, readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { parseJson } from '../json.js'
 import { isJsonObject } from '../strict-json.js'
 import { errorText } from '../text/error-text.js'
 import { clusterFileName, readIfThere, replaceFile } from './cluster-file.js'
@@ -177,10 +178,6 @@ function whyUnreadable(bytes: Buffer, { key, newest }: StoredFormat<unknown>['ve
 }
 
 function valueAt(bytes: Buffer, key: string): unknown {
-  try {
-    const value: unknown = JSON.parse(bytes.toString())
-    return isJsonObject(value) ? value[key] : undefined
-  } catch {
-    return undefined
-  }
+  const value = parseJson(bytes.toString())
+  return isJsonObject(value) ? value[key] : undefined
 }

@@ -21,25 +21,20 @@ export function graphemes(text: string): string[] {
 /** The longest start of `text` that fits into `columns`. */
 export function headWithin(text: string, columns: number): string {
   if (PRINTABLE_ASCII.test(text)) return text.slice(0, Math.max(0, columns))
-  let used = 0
-  let head = ''
-  for (const character of graphemes(text)) {
-    used += displayWidth(character)
-    if (used > columns) break
-    head += character
-  }
-  return head
+  return fitting(graphemes(text), columns).join('')
 }
 
 /** The longest end of `text` that fits into `columns`. */
 export function tailWithin(text: string, columns: number): string {
   if (PRINTABLE_ASCII.test(text)) return columns <= 0 ? '' : text.slice(-columns)
+  return fitting(graphemes(text).reverse(), columns).reverse().join('')
+}
+
+function fitting(characters: readonly string[], columns: number): string[] {
   let used = 0
-  let tail = ''
-  for (const character of graphemes(text).reverse()) {
+  const end = characters.findIndex((character) => {
     used += displayWidth(character)
-    if (used > columns) break
-    tail = character + tail
-  }
-  return tail
+    return used > columns
+  })
+  return characters.slice(0, end === -1 ? undefined : end)
 }

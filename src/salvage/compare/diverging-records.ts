@@ -1,3 +1,4 @@
+import { memoize } from 'es-toolkit/function'
 import { partingOf } from '../../assessment/comparison/ruler.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
@@ -56,12 +57,7 @@ export async function compareRecords(
   evidences: readonly PartitionEvidence[],
   options: CompareRecordsOptions,
 ): Promise<SeenPartition[]> {
-  const dangers = new Map<number, Promise<string | null>>()
-  const dangerOf = (broker: number) => {
-    const known = dangers.get(broker) ?? readReadingDanger(cluster, broker)
-    dangers.set(broker, known)
-    return known
-  }
+  const dangerOf = memoize((broker: number) => readReadingDanger(cluster, broker))
   const seen: SeenPartition[] = []
   const waiting = evidences.entries()
   await Promise.all(

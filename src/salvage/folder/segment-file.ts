@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { makeAnyFolder, makeFolder } from '../../lib/files/make-folder.js'
+import { codeOf } from '../../lib/text/error-text.js'
 
 /** A new file of record batches, being written. */
 export class SegmentFile {
@@ -20,7 +21,7 @@ export class SegmentFile {
     try {
       return new SegmentFile(await open(join(folder, path), 'wx', 0o600))
     } catch (error) {
-      if (error instanceof Error && 'code' in error && error.code === 'EEXIST') return null
+      if (codeOf(error) === 'EEXIST') return null
       throw error
     }
   }

@@ -1,4 +1,5 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
+import { countBefore } from '../../lib/groups.js'
 
 /** The identity of a record in a partition's history. An epoch has one leader, so no two records share it (KIP-101). */
 export interface Place {
@@ -55,17 +56,7 @@ export function sizeOf(spans: Iterable<Span>): number {
   return size
 }
 
-/** Binary search: the number of leading items that satisfy `isBefore`. */
-export function countBefore<T>(sorted: readonly T[], isBefore: (item: T) => boolean): number {
-  let [low, high] = [0, sorted.length]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    const item = sorted[middle]
-    if (item !== undefined && isBefore(item)) low = middle + 1
-    else high = middle
-  }
-  return low
-}
+export { countBefore }
 
 /** A set of places. Its memory grows with the number of gaps, not with the number of records. */
 export class PlaceSet {

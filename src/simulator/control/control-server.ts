@@ -1,4 +1,6 @@
-import { createServer, type Server, type Socket } from 'node:net'
+import { once } from 'node:events'
+import { createServer, type Socket } from 'node:net'
+import { parseJson } from '../../lib/json.js'
 import { HOST } from '../model/broker.js'
 import type { RunningSimulator } from '../simulator.js'
 import { type ControlAnswer, controlRequest, MAX_LINE_BYTES } from './control-protocol.js'
@@ -24,28 +26,16 @@ export async function startControl(simulator: RunningSimulator, port: number): P
     socket.on('error', () => socket.destroy())
     serve(socket, simulator)
   })
-  await listen(server, port)
+  await once(server.listen(port, HOST), 'listening')
   const bound = server.address()
   if (bound === null || typeof bound === 'string') throw new Error('the system reported no control port')
   return {
     address: `${HOST}:${bound.port}`,
     async close() {
       for (const socket of sockets) socket.destroy()
-      await new Promise<void>((resolve) => {
-        server.close(() => resolve())
-      })
+      await once(server.close(), 'close')
     },
   }
-}
-
-function listen(server: Server, port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject)
-    server.listen(port, HOST, () => {
-      server.off('error', reject)
-      resolve()
-    })
-  })
 }
 
 function serve(socket: Socket, simulator: RunningSimulator): void {
@@ -74,7 +64,7 @@ function serve(socket: Socket, simulator: RunningSimulator): void {
 
 async function happen(simulator: RunningSimulator, line: string): Promise<ControlAnswer> {
   try {
-    const request = controlRequest.safeParse(JSON.parse(line))
+    const request = controlRequest.safeParse(parseJson(line))
     if (!request.success) return { error: 'a request is a JSON list of words, as in ["fail-dir","1","/data/a"]' }
     const event = eventOfWords(request.data)
     if ('mountLogDir' in event) {
@@ -83,7 +73,6 @@ async function happen(simulator: RunningSimulator, line: string): Promise<Contro
     } else await simulator.apply(event)
     return { done: true }
   } catch (error) {
-    if (error instanceof SyntaxError) return { error: 'a request is one line of JSON' }
     return { error: error instanceof Error ? error.message : String(error) }
   }
 }

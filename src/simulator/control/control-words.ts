@@ -1,4 +1,6 @@
 import { isAbsolute } from 'node:path'
+import { parseJson } from '../../lib/json.js'
+import { isJsonObject } from '../../lib/strict-json.js'
 import { eventSchema, type ScenarioEvent } from '../scenario/scenario-schema.js'
 import { describeIssue } from '../scenario.js'
 import { CONTROL_ACTIONS, type ControlActionName } from './control-actions.js'
@@ -72,14 +74,8 @@ function number(text: string, what: string): number {
 }
 
 function json(text: string): Unchecked {
-  let value: unknown
-  try {
-    value = JSON.parse(text)
-  } catch {
-    throw new ControlWordsError(`event: not JSON: ${JSON.stringify(text.slice(0, 80))}`)
-  }
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new ControlWordsError('event: a JSON object is expected, as in {"brokerUp":1}')
-  }
-  return { ...value }
+  const value = parseJson(text)
+  if (value === undefined) throw new ControlWordsError(`event: not JSON: ${JSON.stringify(text.slice(0, 80))}`)
+  if (!isJsonObject(value)) throw new ControlWordsError('event: a JSON object is expected, as in {"brokerUp":1}')
+  return value
 }

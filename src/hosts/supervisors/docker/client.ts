@@ -1,4 +1,5 @@
 import { execa } from 'execa'
+import { parseTar } from 'nanotar'
 import { z } from 'zod'
 import { LAUNCH_MS } from '../../../kafka/cluster/supervision.js'
 import { HostError } from '../../files.js'
@@ -6,7 +7,6 @@ import { type Container, containerSchema } from './container.js'
 
 /** A daemon whose machine is busy with crash loops can take a minute to start a container. */
 export const ANSWER_MS = 120_000
-const TAR_HEADER_BYTES = 512
 /** The docker command exits with 1 for every error, so only its message shows that something does not exist. */
 const NOT_FOUND = /no such (container|object|file)|could not find the file/i
 
@@ -74,14 +74,9 @@ export async function fileIn({ id }: Container, path: string): Promise<string | 
 }
 
 function firstFileOf(archive: Buffer): string | null {
-  let tar = archive.toString('latin1')
-  // Entries with extended attributes may precede that of the file, whose type is 0.
-  while (tar.length >= TAR_HEADER_BYTES) {
-    const [size, type] = [Number.parseInt(tar.slice(124, 136), 8) || 0, tar[156]]
-    if (type === '0') return tar.slice(TAR_HEADER_BYTES, TAR_HEADER_BYTES + size)
-    tar = tar.slice(TAR_HEADER_BYTES * (1 + Math.ceil(size / TAR_HEADER_BYTES)))
-  }
-  return null
+  // The library reads the whole memory behind a view, so it gets a copy.
+  const file = parseTar(new Uint8Array(archive)).find(({ type }) => type === 'file')
+  return file === undefined ? null : Buffer.from(file.data ?? []).toString('latin1')
 }
 
 /** The daemon that the operator's context names. */

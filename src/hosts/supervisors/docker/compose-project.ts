@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, delimiter, dirname, join, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
+import { decodeText } from '../../../lib/text/decode.js'
 import type { Container } from './container.js'
 import { PROJECT_LABEL } from './own-containers.js'
 
@@ -90,7 +91,7 @@ function normalized(name: string): string {
 /** Empty if the file is missing or unreadable. */
 function textOf(file: string): string {
   try {
-    return readFileSync(file, 'utf8')
+    return decodeText(readFileSync(file))
   } catch {
     return ''
   }

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { failedExitText } from '../../../kafka/cluster/node-exit.js'
 import type { NodeExit } from '../../../kafka/cluster/supervision.js'
+import { parseJson } from '../../../lib/json.js'
 
 const entrySchema = z.object({
   __REALTIME_TIMESTAMP: z.string(),
@@ -30,7 +31,7 @@ export interface UnitRun {
 
 /** The runs in systemd's journal entries about a unit, oldest first. `systemctl show` forgets an exit at each restart. */
 export function runsIn(lines: readonly string[]): UnitRun[] {
-  const entries = lines.flatMap(entryIn)
+  const entries = lines.flatMap((line) => entrySchema.safeParse(parseJson(line)).data ?? [])
   const ids = [...new Set(entries.map((entry) => entry.INVOCATION_ID))]
   return ids.map((id) => ({ id, exit: exitIn(entries.filter((entry) => entry.INVOCATION_ID === id)) }))
 }
@@ -40,14 +41,6 @@ export function exitBeforeHold(runs: readonly UnitRun[]): NodeExit | null {
   const [last = null, second = null, third = null] = runs.map(({ exit }) => exit).reverse()
   const isLoop = [second, third].every((exit) => failedExitText(exit) !== null)
   return isLoop && failedExitText(last) === null && Number(last?.at) - Number(third?.at) < LOOP_MS ? second : null
-}
-
-function entryIn(line: string): Entry | [] {
-  try {
-    return entrySchema.parse(JSON.parse(line))
-  } catch {
-    return []
-  }
 }
 
 function exitIn(entries: readonly Entry[]): NodeExit | null {

@@ -2,8 +2,10 @@ import { once } from 'node:events'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { ageFromNow } from '../../../lib/clock.js'
+import { parseJson } from '../../../lib/json.js'
 import { LIMITS } from '../../../lib/limits.js'
 import { readLimitedSync } from '../../../lib/read-limited.js'
+import { decodeText } from '../../../lib/text/decode.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { fileFailure } from '../../config/config-error.js'
 import type { OauthSettings, TokenEndpoint, TokenFile } from '../../config/oauth-settings.js'
@@ -43,7 +45,7 @@ function reveal(value: string | Secret | TokenFile): string {
   const failed = (cause: string): TokenError => new TokenError(`the file of ${value.setting} ${cause}`)
   let text: string
   try {
-    text = readLimitedSync(value.path, LIMITS.propertiesBytes).toString('utf8').trim()
+    text = decodeText(readLimitedSync(value.path, LIMITS.propertiesBytes)).trim()
   } catch (error) {
     throw failed(fileFailure(error))
   }
@@ -117,7 +119,7 @@ async function requestToken(endpoint: TokenEndpoint): Promise<FetchedToken> {
   return { value, lifeMs: seconds > 0 && seconds < 2 ** 31 ? seconds * 1000 : claimedLifeMs(value) }
 }
 
-/** Not by fetch, which takes no certificate authority for one request. Follows no redirect. `body` is null unless it is JSON. */
+/** Not by fetch, which takes no certificate authority for one request. Follows no redirect. `body` is undefined unless it is JSON. */
 async function post(
   endpoint: TokenEndpoint,
   url: URL,
@@ -145,7 +147,7 @@ async function post(
     text += piece
     if (text.length > LIMITS.propertiesBytes) break
   }
-  return { status: response.statusCode ?? 0, body: parsed(text) }
+  return { status: response.statusCode ?? 0, body: parseJson(text) }
 }
 
 /** A URL may carry a login or a key: neither is shown, and the login is not sent (nor does Java's client send it). */
@@ -161,17 +163,9 @@ function addressOf(endpoint: TokenEndpoint): { readonly url: URL; readonly shown
  * looks at. Their difference does not depend on this machine's clock. 0: not reported.
  */
 function claimedLifeMs(token: string): number {
-  const claims = parsed(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString('utf8'))
+  const claims = parseJson(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString('utf8'))
   const life = Number(field(claims, 'exp')) - Number(field(claims, 'iat'))
   return life > 0 && life < 2 ** 31 ? life * 1000 : 0
-}
-
-function parsed(json: string): unknown {
-  try {
-    return JSON.parse(json)
-  } catch {
-    return null
-  }
 }
 
 function field(body: unknown, name: string): unknown {

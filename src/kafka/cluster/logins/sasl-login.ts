@@ -1,3 +1,4 @@
+import { once } from 'es-toolkit/function'
 import type { SaslSettings } from '../../config/sasl-settings.js'
 import type { SaslLogin } from '../../protocol/transport/settings.js'
 
@@ -5,28 +6,20 @@ import type { SaslLogin } from '../../protocol/transport/settings.js'
 export function saslLogin(settings: SaslSettings): SaslLogin {
   switch (settings.mechanism) {
     case 'OAUTHBEARER': {
-      const tokens = lazy(async () => (await import('./oauth-token.js')).oauthTokens(settings))
+      const tokens = once(async () => (await import('./oauth-token.js')).oauthTokens(settings))
       return { mechanism: 'OAUTHBEARER', handler: settings.handler, token: async () => (await tokens())() }
     }
     case 'GSSAPI': {
-      const kerberos = lazy(async () => (await import('./kerberos.js')).kerberosLogins(settings))
+      const kerberos = once(async () => (await import('./kerberos.js')).kerberosLogins(settings))
       return { mechanism: 'GSSAPI', begin: async (host) => (await kerberos())(host) }
     }
     case 'AWS_MSK_IAM': {
-      const signer = lazy(async () => (await import('./aws-iam.js')).iamSigner(settings))
+      const signer = once(async () => (await import('./aws-iam.js')).iamSigner(settings))
       return settings.asBearerToken
         ? { mechanism: 'OAUTHBEARER', handler: 'aws', token: async (host) => (await signer()).token(host) }
         : { mechanism: 'AWS_MSK_IAM', payload: async (host) => (await signer()).payload(host) }
     }
     default:
       return { mechanism: settings.mechanism, username: settings.username, password: settings.password.reveal() }
-  }
-}
-
-function lazy<T>(load: () => Promise<T>): () => Promise<T> {
-  let loading: Promise<T> | null = null
-  return () => {
-    loading ??= load()
-    return loading
   }
 }
