@@ -1,14 +1,11 @@
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
-import { z } from 'zod'
 import { verifiedContents } from '../disks/sealed-file.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
-import { isTopicName } from '../kafka/cluster/topic-name.js'
 import { replaceFile } from '../lib/files/cluster-file.js'
 import { readRegularFile } from '../lib/files/input-file.js'
-import { isoTime } from '../lib/iso-time.js'
 import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
-import type { SalvagedFile, SalvageManifest } from './manifest.js'
+import { manifestSchema, type SalvagedFile, type SalvageManifest } from './manifest.js'
 
 /**
  * manifest.json of a salvage folder. Its last key, `checksum`, is the SHA-256 of all that stands before it: what was edited or damaged is refused,
@@ -16,44 +13,6 @@ import type { SalvagedFile, SalvageManifest } from './manifest.js'
  */
 
 export const MANIFEST_NAME = 'manifest.json'
-
-const id = z.int().min(0).max(2_147_483_647)
-const offset = z.int().min(0)
-/** Producers may send any number, also above 2^53. */
-const timestamp = z.number().nullable()
-
-const replica = {
-  // Nothing that leads out of the folder.
-  topic: z.string().refine(isTopicName, 'is not the name of a topic'),
-  topicId: z.string().nullable(),
-  partition: id,
-  broker: id,
-  ranges: z.array(z.strictObject({ from: offset, to: offset, epoch: id.nullable() })),
-}
-
-const file = z.strictObject({
-  ...replica,
-  alsoOn: z.array(id),
-  path: z.string(),
-  batches: offset,
-  records: offset,
-  bytes: offset,
-  firstTimestamp: timestamp,
-  lastTimestamp: timestamp,
-  sha256: z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in hexadecimal digits'),
-  complete: z.boolean(),
-  reason: z.string().nullable(),
-})
-
-const manifest = z.strictObject({
-  format: z.literal(1, 'is another format: use the version of this program that took the salvage'),
-  clusterId: z.string().min(1),
-  planId: z.string().nullable(),
-  takenAt: isoTime,
-  version: z.string(),
-  files: z.array(file),
-  missing: z.array(z.strictObject({ ...replica, reason: z.string() })),
-})
 
 /** Where the file of a replica that begins with the batch at `baseOffset` lies, relative to the folder. */
 export function salvagedPath(
@@ -80,7 +39,7 @@ export function manifestText({ files, takenAt, ...head }: SalvageManifest): stri
 /** @throws InputFileError in one line: what is damaged, edited or of another format */
 export function manifestOf(bytes: Uint8Array, name: string): SalvageManifest {
   const document = readStrictJson(bytes, name)
-  const read = verifiedContents(document, manifest, 'salvage', checksumOf)
+  const read = verifiedContents(document, manifestSchema, 'salvage', checksumOf)
   refuseStrangePaths(document, read.files)
   return { ...read, takenAt: new Date(read.takenAt) }
 }

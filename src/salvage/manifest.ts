@@ -1,61 +1,72 @@
+import type { ReadonlyDeep } from 'type-fest'
+import { z } from 'zod'
 import { partitionName, sameTopic } from '../kafka/cluster/snapshot.js'
-import { type LostRange, withoutRanges } from '../kafka/replication/ranges.js'
+import { isTopicName } from '../kafka/cluster/topic-name.js'
+import { withoutRanges } from '../kafka/replication/ranges.js'
 import { groupBy } from '../lib/groups.js'
+import { isoTime } from '../lib/iso-time.js'
+
+const id = z.int().min(0).max(2_147_483_647)
+const offset = z.int().min(0)
+/** Producers may send any number, also above 2^53. */
+const timestamp = z.number().nullable()
+
+const replica = {
+  // Nothing that leads out of the folder.
+  topic: z.string().refine(isTopicName, 'is not the name of a topic'),
+  /** Null: the cluster reports none (before Kafka 2.8). */
+  topicId: z.string().nullable(),
+  partition: id,
+  broker: id,
+  /** What the election truncates on this replica. A file's first and last batch may reach beyond. */
+  ranges: z.array(z.strictObject({ from: offset, to: offset, epoch: id.nullable() })),
+}
+
+/** One file of record batches, byte for byte as the replica holds them: a Kafka segment. */
+const file = z.strictObject({
+  ...replica,
+  /** Other replicas that hold exactly the same records of these ranges (equal epochs and offsets): saved once. */
+  alsoOn: z.array(id),
+  /** Relative to the folder: `<topic>-<partition>/broker-<id>/<20-digit base offset>.log`. */
+  path: z.string(),
+  batches: offset,
+  /** Those in `ranges`, control records not counted. Fewer than offsets after compaction. */
+  records: offset,
+  bytes: offset,
+  /** Of the records in `ranges`, ms since 1970; null: none, or they have no time. */
+  firstTimestamp: timestamp,
+  lastTimestamp: timestamp,
+  sha256: z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in hexadecimal digits'),
+  complete: z.boolean(),
+  /** One line: why it is not complete; null: it is. */
+  reason: z.string().nullable(),
+})
+
+/** `broker` holds them, or held them. `reason` is one line. */
+const missingRecords = z.strictObject({ ...replica, reason: z.string() })
 
 /** manifest.json of a salvage folder: what was saved of which replica. */
-export interface SalvageManifest {
-  readonly format: 1
-  readonly clusterId: string
+export const manifestSchema = z.strictObject({
+  format: z.literal(1, 'is another format: use the version of this program that took the salvage'),
+  clusterId: z.string().min(1),
   /** Null: taken from a mounted disk, with a report instead of a plan. */
-  readonly planId: string | null
-  readonly takenAt: Date
+  planId: z.string().nullable(),
+  takenAt: isoTime,
   /** Of this program. */
-  readonly version: string
-  readonly files: readonly SalvagedFile[]
-  /** What the election cuts and no file holds. While a salvage is taken, what is still to be read. Empty: all is saved. */
-  readonly missing: readonly MissingRecords[]
+  version: z.string(),
+  files: z.array(file),
+  /** What the election truncates and no file holds. While a salvage is taken, what is still to be read. Empty: all is saved. */
+  missing: z.array(missingRecords),
+})
+
+export type SalvagedFile = ReadonlyDeep<z.output<typeof file>>
+export type MissingRecords = ReadonlyDeep<z.output<typeof missingRecords>>
+export type SalvageManifest = ReadonlyDeep<Omit<z.output<typeof manifestSchema>, 'takenAt'>> & {
+  readonly takenAt: Date
 }
 
 /** Why records are missing that no take has come to yet. */
 export const NOT_READ_YET = 'interrupted, or still running: run the same salvage again, it goes on where it stopped'
-
-export interface MissingRecords {
-  readonly topic: string
-  readonly topicId: string | null
-  readonly partition: number
-  /** The replica that holds them, or held them. */
-  readonly broker: number
-  readonly ranges: readonly LostRange[]
-  /** One line: why they are missing. */
-  readonly reason: string
-}
-
-/** One file of record batches, byte for byte as the replica holds them: a Kafka segment. */
-export interface SalvagedFile {
-  readonly topic: string
-  /** Null: the cluster reports none (before Kafka 2.8). */
-  readonly topicId: string | null
-  readonly partition: number
-  readonly broker: number
-  /** Other replicas that hold exactly the same records of these ranges (equal epochs and offsets): saved once. */
-  readonly alsoOn: readonly number[]
-  /** Relative to the folder: `<topic>-<partition>/broker-<id>/<20-digit base offset>.log`. */
-  readonly path: string
-  /** What the election cuts from this replica and this file holds; its first and last batch may reach beyond. */
-  readonly ranges: readonly LostRange[]
-  readonly batches: number
-  /** Those in `ranges`, control records not counted. Fewer than offsets after compaction. */
-  readonly records: number
-  readonly bytes: number
-  /** Of the records in `ranges`, ms since 1970; null: none, or they have no time. */
-  readonly firstTimestamp: number | null
-  readonly lastTimestamp: number | null
-  /** Hex, of the whole file. */
-  readonly sha256: string
-  readonly complete: boolean
-  /** One line: why it is not complete; null: it is. */
-  readonly reason: string | null
-}
 
 /** Leaves out the offsets that these files have supplied, from another replica or by another save. */
 export function notInFiles(earlier: readonly MissingRecords[], files: readonly SalvagedFile[]): MissingRecords[] {

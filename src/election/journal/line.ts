@@ -1,65 +1,12 @@
 import { crc32 } from 'node:zlib'
 import { z } from 'zod'
 import { parseJson } from '../../lib/json.js'
-import type { JournalEntry } from './entry.js'
+import { entrySchema, type JournalEntry } from './entry.js'
 
 // A line is JSON, and its checksum is taken over its very bytes: {"crc":"1a2b3c4d",<checked bytes>. Reading it needs no second
 // writing of the same object.
 const PREFIX = /^\{"crc":"([0-9a-f]{8})",/
 const PREFIX_LENGTH = '{"crc":"00000000",'.length
-
-const partition = { topic: z.string(), partition: z.int().nonnegative() }
-const partitions = z.array(z.object(partition))
-const brokers = z.array(z.int().nonnegative())
-
-const entrySchema = z.discriminatedUnion('type', [
-  z.object({
-    type: z.literal('opened'),
-    format: z.int(),
-    purpose: z.enum(['apply', 'restore']),
-    planId: z.string().nullable(),
-    clusterId: z.string(),
-    startedAt: z.string(),
-    owner: z.object({
-      pid: z.int().positive(),
-      host: z.string(),
-      bootId: z.string().nullable(),
-      startTicks: z.string().nullable(),
-      // Journals of the first version do not have it.
-      pidNamespace: z.string().nullable().default(null),
-    }),
-    salvage: z.string().exactOptional(),
-  }),
-  z.object({
-    type: z.literal('about-to-reorder'),
-    clusterId: z.string(),
-    batch: z.int(),
-    orders: z.array(z.object({ ...partition, topicId: z.string().nullable(), original: brokers, election: brokers })),
-  }),
-  z.object({ type: z.literal('reordered'), batch: z.int(), partitions }),
-  z.object({
-    type: z.literal('about-to-elect'),
-    batch: z.int(),
-    attempt: z.int(),
-    kind: z.enum(['unclean', 'designated']),
-    partitions,
-  }),
-  z.object({
-    type: z.literal('elected'),
-    batch: z.int(),
-    partitions: z.array(z.object({ ...partition, leader: z.int().nonnegative() })),
-  }),
-  z.object({ type: z.literal('about-to-put-back'), partitions }),
-  z.object({ type: z.literal('put-back'), partitions }),
-  z.object({
-    type: z.literal('left'),
-    // Journals of the first versions do not say whether it stands: there it was reported, and nothing more.
-    partitions: z.array(z.object({ ...partition, reason: z.string(), stands: z.boolean().default(false) })),
-  }),
-  z.object({ type: z.literal('suspended'), reason: z.string() }),
-  z.object({ type: z.literal('taken-over') }),
-  z.object({ type: z.literal('closed') }),
-])
 
 const lineSchema = z.object({ crc: z.string(), seq: z.int().nonnegative(), at: z.string(), entry: entrySchema })
 

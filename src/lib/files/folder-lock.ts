@@ -2,10 +2,9 @@ import { randomBytes } from 'node:crypto'
 import { readdir, readFile, stat, unlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { z } from 'zod'
 import { parseJson } from '../json.js'
 import { RefusedError } from '../refused.js'
-import type { ProcessTable } from './process-table.js'
+import { type ProcessTable, processIdentity } from './process-table.js'
 
 const PREFIX = '.taking-'
 
@@ -15,14 +14,6 @@ const WAIT_MS = 5_000
 const ABANDONED_MS = 30_000
 
 type Release = () => Promise<void>
-
-const holder = z.object({
-  pid: z.int(),
-  host: z.string(),
-  bootId: z.string().nullable(),
-  startTicks: z.string().nullable(),
-  pidNamespace: z.string().nullable(),
-})
 
 /**
  * Makes this process the only one that saves into a folder, or produces from it. Each first writes its own file and then looks for others, as journals do: of two that
@@ -89,7 +80,7 @@ async function passOrRefuse(
   processes: ProcessTable,
   abandoned?: () => Promise<boolean>,
 ): Promise<void> {
-  const owner = holder.safeParse(parseJson(await readFile(path, 'utf8').catch(() => ''))).data
+  const owner = processIdentity.safeParse(parseJson(await readFile(path, 'utf8').catch(() => ''))).data
   // Half written: if its process lives, it is about to see our file and gives way.
   if (owner === undefined) return
   const state = processes.stateOf(owner)

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync, readlinkSync } from 'node:fs'
 import { hostname } from 'node:os'
+import { z } from 'zod'
 import { codeOf } from '../text/error-text.js'
 
 /** running: that very process lives. elsewhere: another machine (or container), which cannot be asked from here. */
@@ -97,13 +98,14 @@ function readOrNull(path: string): string | null {
 }
 
 /** Enough to tell whether the process that wrote a journal still runs: a pid alone is used again, also after a restart. */
-export interface ProcessIdentity {
-  readonly pid: number
-  readonly host: string
+export const processIdentity = z.object({
+  pid: z.int().positive(),
+  host: z.string(),
   /** Linux: /proc/sys/kernel/random/boot_id. Null: not reported here. */
-  readonly bootId: string | null
+  bootId: z.string().nullable(),
   /** Linux: start time in clock ticks since boot (/proc/PID/stat, field 22); elsewhere as ps shows it. Null: not reported here. */
-  readonly startTicks: string | null
-  /** Linux: the namespace that the pid counts in (/proc/self/ns/pid): a container has its own. Null: not reported here. */
-  readonly pidNamespace: string | null
-}
+  startTicks: z.string().nullable(),
+  /** Linux: the namespace that the pid counts in: a container has its own. Null: not reported here, or by the first release. */
+  pidNamespace: z.string().nullable().default(null),
+})
+export type ProcessIdentity = Readonly<z.output<typeof processIdentity>>
