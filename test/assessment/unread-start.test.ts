@@ -2,7 +2,6 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { contentsOf } from '../cli/harness.js'
 import { logTo, onePartition } from '../cli/one-partition.js'
-import { played } from '../cli/played.js'
 
 test("after someone's unclean election, the start of an unread broker is a risk that --yes alone does not accept", async () => {
   const newer = logTo(40, { 0: 0, 6: 30 })
@@ -83,21 +82,6 @@ test('the first form about an unwritten partition has only the question about th
     },
   })
   expect(forms).toEqual([[3]])
-})
-
-test('the key "start" lists no broker while the question about a running one is deferred', async () => {
-  const logs = { 1: logTo(0, {}), 2: logTo(5) }
-  const partitions = [
-    { partition: 0, assignment: [1, 2], leader: 1, leaderEpoch: 3, isr: [1], logs },
-    { partition: 1, assignment: [1, 2], leader: -1, leaderEpoch: 1, elr: [2], logs: { ...logs, 1: logTo(5) } },
-  ]
-  const brokers = [1, 2].map((id) => ({ id, logDirs: ['/d'], ...(id === 2 && { state: 'down' }) }))
-  const { run } = await played({ clusterId: 'SIMULATED-lone', brokers, topics: [{ name: 't', partitions }] })
-  const starts = async () => JSON.parse((await run('status', '--json')).stdout).start
-  await run('recover', '--yes', '--step', 'save')
-  expect(await starts()).toEqual([])
-  await run('declare', '--broker', '1', '--disks', 'intact')
-  expect(await starts()).toMatchObject([{ broker: 2 }])
 })
 
 test('no running broker is doubted while several mounted disks await their reading', async () => {

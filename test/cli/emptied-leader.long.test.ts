@@ -75,7 +75,7 @@ describe.each([
     const after = documentOf(await recovery('status', '--json', ...server))
     expect(after.seenEmpty).toEqual([])
     expect(after.refills).toMatchObject([{ broker: 1, partitions: { length: 3 } }])
-    expect(after.start).toMatchObject([{ broker: 1, bringsBack: 2 }])
+    expect(after.steps).toContainEqual(expect.objectContaining({ kind: 'start', broker: 1 }))
     await simulator.apply({ brokerUp: 1 })
     for (const { topic, partition, leader, logs } of contentsOf(simulator)) {
       const end = topic === 'p' && partition % 2 === 1 ? 15 : 13

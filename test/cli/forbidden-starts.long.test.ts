@@ -8,6 +8,7 @@ import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
 import { memoryStore } from '../memory-store.js'
 import { planRecovery, readStatus } from '../read-status.js'
+import { electedBeforeStart, openSteps } from '../real-brokers/harness/open-steps.js'
 import { OPTIONS } from '../recovery/watch/watched-night.js'
 import { connectTo, documentOf, ownFolder, recovery, simulators } from './harness.js'
 
@@ -28,15 +29,12 @@ function advisedStarts(text: string): number[] {
 test('no command advises the start of a broker that was seen empty, until that is safe', async () => {
   const { simulator, server } = await simulated(night)
   const run = (...args: readonly string[]) => recovery(...args, ...server)
-  const starts = async () => documentOf(await run('status', '--json')).start
+  const electedFirst = async () => electedBeforeStart(await openSteps(server), 6)
   // Also records which partitions each directory holds.
   await run('log-dirs')
   await simulator.apply({ brokerDown: 6 })
 
-  expect(await starts()).toMatchObject([
-    { broker: 2, order: 1 },
-    { broker: 1, order: 2 },
-  ])
+  expect(await electedFirst()).toContain('ledger-0')
   const plan = folder.path('plan.json')
   for (const args of [
     ['plan', '--all-offline-partitions', '--all', '--output', plan],
@@ -61,7 +59,7 @@ test('no command advises the start of a broker that was seen empty, until that i
   }
 
   expect((await run('elect', '--leader', 'ledger-0=4', '--yes')).exit).toBe(0)
-  expect(await starts()).toContainEqual(expect.objectContaining({ broker: 6 }))
+  expect(await electedFirst()).not.toContain('ledger-0')
 })
 
 test('no screen advises the start of a broker that was seen empty', async () => {
@@ -98,8 +96,8 @@ test('status --json says to save an unread disk before its broker starts, and a 
   })
 
   const status = await readStatus(cluster, 10_000, memory)
-  const { start } = statusToJson(status.assessment, null, [])
-  expect(start.filter(({ saveFirst }) => saveFirst)).toMatchObject([{ broker: 2 }])
+  const { unreadDisks } = statusToJson(status.assessment, null, [])
+  expect(unreadDisks).toMatchObject([{ broker: 2 }])
   const { plan } = await planRecovery(cluster, { kind: 'allOffline' }, { ...OPTIONS, memory })
   expect(plan.skipped).not.toEqual([])
   expect(plan.skipped.flatMap((skipped) => advisedStarts(reasonWithNextStep(skipped)))).toEqual([])

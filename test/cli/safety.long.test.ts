@@ -199,7 +199,7 @@ describe('nothing is elected unseen', () => {
       expect(stdout).toMatch(/AlterPartitionReassignments v1 to broker [12] .*\(re-order\).*\n +orders: 0 to \[2, /)
       expect(stdout).toMatch(/ElectLeaders v2 to broker [12] .*UNCLEAN \(1\).*\n +orders: partitions 0\n/)
       const { requests: told } = documentOf(await recovery(...args, '--json', ...server))
-      expect(told.map(({ purpose }: { purpose: string }) => purpose)).toEqual(['re-order', 'elect', 'put back'])
+      expect(told.map(({ purpose }: { purpose: string }) => purpose)).toEqual(['re-order', 'elect', 'restore'])
     }
     expect(requests.filter((api) => WRITES.includes(api))).toEqual([])
   })

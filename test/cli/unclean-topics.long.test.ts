@@ -30,19 +30,19 @@ describe('a topic with unclean elections on, whose last leader is down', () => {
 
   test('as JSON: an alarm for each partition with its commands, and no start', async () => {
     const { server } = await simulated(uncleanNight({ topics: ['orders'] }))
-    const { alarms, start } = documentOf(await recovery('status', '--json', ...server))
+    const { alarms, steps } = documentOf(await recovery('status', '--json', ...server))
     expect(alarms).toMatchObject(
       [0, 1].map((partition) => ({ code: 'uncleanElection', topic: 'orders', partition, broker: null })),
     )
     expect(alarms[0].commands).toHaveLength(1)
-    expect(start).toEqual([])
+    expect(steps).not.toContainEqual(expect.objectContaining({ kind: 'start', state: 'ready' }))
   })
 
   test('once it is off: the last leader is started, and no election is needed', async () => {
     const { server } = await simulated(uncleanNight({ topics: [] }))
-    const { alarms, start, steps } = documentOf(await recovery('status', '--json', ...server))
+    const { alarms, steps } = documentOf(await recovery('status', '--json', ...server))
     expect(alarms).toEqual([])
-    expect(start).toContainEqual(expect.objectContaining({ broker: 1, bringsBack: 6 }))
+    expect(steps).toContainEqual(expect.objectContaining({ kind: 'start', broker: 1 }))
     expect(steps).not.toContainEqual(expect.objectContaining({ kind: 'elect' }))
   })
 

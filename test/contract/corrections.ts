@@ -11,8 +11,8 @@ export const CORRECTIONS: readonly Correction[] = [
     matches: /^22750e41: (planning and electing|the tool of KIP-1275): .*\.partitions\.\*\.method=unclean$/,
   },
   {
-    reason: '`start` listed a broker whose start wipes a partition.',
-    matches: /^\w+: remembered emptied logs.*: \$\.start\.\*/,
+    reason: '`start` and `electBeforeStart` came from a second adviser, which could contradict `steps`.',
+    matches: /: \$(\.status|\.statusAfter)?\.(start|electBeforeStart)\b/,
   },
   {
     reason: 'A broker exits when its only log directory goes offline.',
@@ -32,6 +32,10 @@ export const CORRECTIONS: readonly Correction[] = [
   {
     reason: 'The only salvage of this story is a precaution. It stayed on disk although the in-sync replicas held it.',
     matches: /^\w+: a remedy: \S+ incident show --json: \$\.folders\.\*:string$/,
+  },
+  {
+    reason: 'The demo printed all its elections as one, which had never been planned or run.',
+    matches: /: \S+ demo --scenario .*: \$\.(?!status|steps|totals)/,
   },
 ]
 
@@ -55,6 +59,9 @@ export const REMOVALS: readonly Removal[] = [
   },
   { command: 'kafka-recovery elect', option: '--then', reason: 'It changed only the copy of --rehearse.' },
   { command: 'kafka-recovery elect', option: '--wait-for-better', reason: 'It gave a log up when a timer ended.' },
+  { command: 'kafka-recovery repair', option: '--way', reason: 'It was a second name for --method.' },
+  { command: 'kafka-recovery plan', option: '--time-limit-ms', reason: 'It had no effect on a plan.' },
+  { command: 'kafka-recovery plan', option: '--recovery-election-attempts', reason: 'It had no effect on a plan.' },
 ]
 
 /** `words` begin with the option, as in `--output-runbook DIR`. */

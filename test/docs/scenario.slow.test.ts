@@ -10,7 +10,13 @@ it('the scenario file of the manual loads, and is recovered as its page says', a
   const ran = await recovery('demo', '--scenario', folder.path('night.json'), '--json')
   expect(ran.exit, ran.stderr).toBe(0)
   expect(documentOf(ran)).toMatchObject({
-    outcome: [{ topic: 'orders', partition: 0, result: 'elected', leader: 2 }],
+    steps: expect.arrayContaining([
+      expect.objectContaining({
+        kind: 'elect',
+        state: 'done',
+        title: expect.stringContaining('broker 2 for orders-0'),
+      }),
+    ]),
     totals: { cut: 200, saved: 200, produced: 200 },
   })
 })

@@ -53,11 +53,10 @@ async function expectSameDiagnosisOfCopy(): Promise<void> {
   const [before, after] = await Promise.all([diagnosisOf(real, durationMs), diagnosisOf(copy.cluster, durationMs)])
   expect(before.plan.partitions.length + before.plan.skipped.length).toBeGreaterThan(0)
   expect(after.plan).toEqual({ ...before.plan, clusterId: `SIMULATED-${before.plan.clusterId}` })
-  const essence = ({ offlinePartitions, underMinIsr, alarms, start }: typeof before.status) => ({
+  const essence = ({ offlinePartitions, underMinIsr, alarms }: typeof before.status) => ({
     offlinePartitions,
     underMinIsr,
     alarms,
-    start,
   })
   expect(essence(after.status)).toEqual(essence(before.status))
 }

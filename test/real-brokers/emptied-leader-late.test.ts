@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { type ClusterOptions, startCluster, type TestCluster } from './harness/cluster.js'
 import { untilReplicaOnline } from './harness/emptied-leader.js'
-import { openSteps, stopsAndStarts } from './harness/open-steps.js'
+import { electedBeforeStart, openSteps, stopsAndStarts } from './harness/open-steps.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 
 // Nights in which the program looks late, or where a start is the danger: 10 records on 1, 2 and 3, then 3 dies, 13 on 1 and 2, 2 dies, 15 on 1. Then
@@ -62,8 +62,7 @@ const untilInSync = (...ids: readonly number[]) =>
 
 /** Elects what status says is to be elected before a start; then that is all of them. */
 async function electAsPrinted(): Promise<void> {
-  const { electBeforeStart } = documentOf(await recovery('status', '--json', ...server))
-  expect(electBeforeStart.map(({ partition }: { partition: number }) => partition)).toEqual(PARTITIONS)
+  expect(electedBeforeStart(await openSteps(server), 1)).toEqual(PARTITIONS.map((partition) => `${TOPIC}-${partition}`))
   const file = folder.path(`plan-${randomUUID()}.json`)
   await recovery('plan', ...PARTITIONS.map((partition) => `${TOPIC}-${partition}`), '--output', file, ...server)
   const elected = await recovery('elect', '--plan', file, '--yes', '--accept', 'committedLoss', ...server)
@@ -179,8 +178,7 @@ test('an emptied leader that was written to, or whose directory was taken out, i
   await one.stop()
   await kafka.start(2, 3)
   await kafka.untilAlive([2, 3])
-  const seen = documentOf(await recovery('status', '--json', ...server))
-  expect(seen.electBeforeStart).toEqual([{ topic: TOPIC, partition: 0 }])
+  expect(electedBeforeStart(await openSteps(server), 1)).toEqual([`${TOPIC}-0`])
   const file = folder.path('note.json')
   await recovery('plan', `${TOPIC}-0`, '--output', file, ...server)
   const elected = await recovery('elect', '--plan', file, '--yes', '--accept', 'committedLoss', ...server)

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { untilReplicaOnline, untilSessionOver } from './harness/emptied-leader.js'
-import { expectInOrder, openSteps, stopsAndStarts } from './harness/open-steps.js'
+import { electedBeforeStart, openSteps, stopsAndStarts } from './harness/open-steps.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 
 // One of two directories of broker 1 is emptied while 2 and 3 are down with their data (13 and 10 records of 15). Its empty
@@ -89,10 +89,8 @@ test.each<Case>([
   await two.start()
   await kafka.untilAlive([2, 3])
 
-  const before = documentOf(await recovery('status', '--json', ...server))
-  const toElect = before.electBeforeStart.map((one: { partition: number }) => `${topic}-${one.partition}`)
+  const toElect = electedBeforeStart(await openSteps(server), 1)
   expect(toElect).toEqual(names)
-  expectInOrder(stopsAndStarts(await openSteps(server)), 'elect', 'start 1')
   const file = folder.path(`${topic}.json`)
   await recovery('plan', ...toElect, '--output', file, ...server)
   expect((await recovery('elect', '--plan', file, '--yes', ...server)).stdout).toMatch(`${names.length} elected`)

@@ -1,20 +1,14 @@
 import { join } from 'node:path'
 import type { Assessment } from '../../assessment/assessment.js'
 import { statusOf } from '../../assessment/status.js'
-import { reportOf } from '../../election/apply/report.js'
-import { planToJson } from '../../election/files/plan-json.js'
-import { reportToJson } from '../../election/files/report-json.js'
 import { totalsOf } from '../../incident/outcome/totals.js'
-import type { PerformedStep } from '../../recovery/drive/drive-session.js'
 import { Driver } from '../../recovery/drive/driver.js'
-import { electionPlanOfStep } from '../../recovery/drive/perform/perform-elect.js'
 import type { Operator } from '../../recovery/drive/ports/operator.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
 import { endLines, offlineIn } from '../../views/recover-text.js'
 import { factLines } from '../../views/status-screen.js'
 import { labelled, screenWidth } from '../../views/steps-text.js'
-import { comparedIn, replicasToJson } from '../json/replicas-json.js'
 import { statusToJson } from '../json/status-json.js'
 import { stepsToJson } from '../json/steps-json.js'
 import type { CommandContext } from '../process/context.js'
@@ -62,35 +56,13 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
   if (turn === 'next') say(output, ...endLines(after, summary, width))
   else tell('The demo cannot do this step, and stops here.')
   if (scenario.teaches !== undefined) tell(`Lesson: ${scenario.teaches}.`)
-  if (output.json) output.document(demoToJson(before, after, driver.performed))
+  if (output.json) output.document(demoToJson(before, after))
   return turn === 'next' && offlineIn(after) === 0 ? EXIT.done : EXIT.failed
 }
 
-/** The plan and the report are those of all elections together. */
-function demoToJson(before: Assessment, after: Assessment, performed: readonly PerformedStep[]): object {
-  const elections = performed.flatMap(({ outcome }) => outcome.election ?? [])
-  const plan = {
-    ...(elections[0]?.plan ?? electionPlanOfStep(before, { kind: 'elect', leaders: [] })),
-    partitions: elections.flatMap((election) => election.plan.partitions),
-  }
-  const reports = elections.map(({ report }) => report)
-  const report = reportOf(
-    reports.flatMap(({ outcome }) => outcome),
-    {
-      clusterId: plan.clusterId,
-      phases: reports.flatMap(({ phases }) => phases ?? []),
-      durationMs: reports.reduce((sum, { durationMs }) => sum + durationMs, 0),
-      requests: reports.reduce((sum, { requests }) => sum + (requests ?? 0), 0),
-      ordersLeft: reports.at(-1)?.ordersLeft ?? [],
-      ordersReplaced: reports.flatMap(({ ordersReplaced }) => ordersReplaced),
-      openJournal: reports.at(-1)?.openJournal ?? null,
-    },
-  )
+function demoToJson(before: Assessment, after: Assessment): object {
   return {
     status: statusToJson(before, null, []),
-    replicas: replicasToJson(comparedIn(plan)),
-    plan: planToJson(plan),
-    ...reportToJson(report),
     statusAfter: statusToJson(after, null, []),
     steps: stepsToJson(after),
     totals: totalsOf(after.incident.progress, after.reading.missingFolders),

@@ -18,7 +18,6 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
-import { electableBeforeStarts, startsToJson } from './start-json.js'
 
 /** docs/reference/json.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */
 export function statusToJson(assessment: Assessment, name: string | null, seen: readonly SeenFailure[]) {
@@ -63,7 +62,6 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
       isr,
     })),
     alarms: status.alarms.flatMap(alarmToJson),
-    start: startsToJson(assessment),
     seenEmpty: emptiedBrokersUnsafeToStart(remembered.seenEmpty, snapshot).map(({ broker, seenAt, partitions }) => ({
       broker,
       seenAt,
@@ -75,7 +73,6 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
       partitions: elected,
     })),
     unreadDisks: unreadLogsToSaveBeforeStart(remembered, snapshot),
-    electBeforeStart: electableBeforeStarts(assessment),
     uncleanElections: topicsOpenToUncleanElection(reading.doubts, snapshot, context),
     uncleanElectionsByController: [...new Set(byController.map(({ topic }) => topic))].sort(),
     recentUncleanElections: recentUnseenElections(assessment.incident.progress, snapshot),

@@ -1,6 +1,6 @@
 import type { Command, Option } from 'commander'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { formerName, integer, option, repeatable } from './values.js'
+import { integer, option, repeatable } from './values.js'
 
 /** Whether the options say where some cluster is. */
 export function namesCluster(options: ConnectionOptions): boolean {
@@ -26,7 +26,9 @@ export function withAll(command: Command): Command {
 
 /** kafka-leader-election's name for --command-config. */
 export function adminConfigOption(commandConfig: Option): Option {
-  return formerName('--admin.config <file>', commandConfig)
+  const alias = option('--admin.config <file>', commandConfig.description).hideHelp()
+  alias.attributeName = () => commandConfig.attributeName()
+  return alias
 }
 
 export function bootstrapControllerOption(): Option {

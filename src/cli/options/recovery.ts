@@ -14,7 +14,7 @@ export interface AcceptOption {
 export interface RecoveryOptions extends AcceptOption {
   /** ms */
   readonly recoveryDurationMs: number
-  readonly recoveryElectionAttempts: number
+  readonly recoveryElectionAttempts?: number
   readonly electionMethod: ElectionMethodOption
   readonly strategy: Strategy
   /** ms; no new batch is begun after it. */
@@ -93,11 +93,6 @@ export function withElectionMethod(command: Command): Command {
 export function withRecovery(command: Command): Command {
   return withElectionMethod(withRecoveryDuration(command))
     .addOption(
-      option('--recovery-election-attempts <n>', 'retry an election request up to n times after a transient failure')
-        .argParser(integer(0, 1000))
-        .default(RECOVERY_DEFAULTS.recoveryElectionAttempts),
-    )
-    .addOption(
       option(
         '--strategy <strategy>',
         'rank compares replicas by leader epoch and then by log end; longest-log compares the log ends first',
@@ -106,10 +101,19 @@ export function withRecovery(command: Command): Command {
         .default(RECOVERY_DEFAULTS.strategy),
     )
     .addOption(acceptOption())
+    .addOption(option('--dry-run', 'show what would be done; write nothing to the cluster'))
+}
+
+export function withElectionLimits(command: Command): Command {
+  return command
+    .addOption(
+      option('--recovery-election-attempts <n>', 'retry an election request up to n times after a transient failure')
+        .argParser(integer(0, 1000))
+        .default(RECOVERY_DEFAULTS.recoveryElectionAttempts),
+    )
     .addOption(
       option('--time-limit-ms <n>', 'start no further batch of elections after this time').argParser(milliseconds),
     )
-    .addOption(option('--dry-run', 'show what would be done; write nothing to the cluster'))
 }
 
 /** --consumers, for plan and elect. */

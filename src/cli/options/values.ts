@@ -53,11 +53,3 @@ export function option(flags: string, description: string, read: (text: string) 
   const made = new Option(flags, description)
   return made.required ? made.argParser((text: string) => read(text)) : made
 }
-
-/** A name that a release, or one of Kafka's tools, had for `current`. It sets the same value, and the help does not list it. */
-export function formerName(flags: string, current: Option): Option {
-  const alias = new Option(flags, current.description).hideHelp()
-  alias.attributeName = () => current.attributeName()
-  if (current.argChoices !== undefined) return alias.choices(current.argChoices)
-  return current.parseArg === undefined ? alias : alias.argParser(current.parseArg)
-}

@@ -5,6 +5,7 @@ import { withAll, withConnection, withJson } from '../options/connection.js'
 import {
   acceptOption,
   consumersOption,
+  withElectionLimits,
   withElectionMethod,
   withPlacement,
   withRecovery,
@@ -12,7 +13,7 @@ import {
   withSelection,
 } from '../options/recovery.js'
 import { replayRateOption, withSalvageBefore } from '../options/salvage.js'
-import { formerName, integer, milliseconds, option, repeatable, repeatableBroker } from '../options/values.js'
+import { integer, milliseconds, option, repeatable, repeatableBroker } from '../options/values.js'
 import type { BuildProgram, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { handledBy } from './action.js'
@@ -92,7 +93,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     async () => (await import('../commands/plan.js')).plan,
   )
   run(
-    withSalvageBefore(withRecovery(withAll(withJson(withConnection(program.command('elect'))))))
+    withSalvageBefore(withElectionLimits(withRecovery(withAll(withJson(withConnection(program.command('elect')))))))
       .description('elect the leaders of a plan, or leaders that you name')
       .addOption(option('--plan <file>', 'apply this plan, or a KIP-1275 file of designated leaders; "-" is stdin'))
       .addOption(
@@ -132,7 +133,6 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
         ),
       )
       .addOption(repairMethod)
-      .addOption(formerName('--way <method>', repairMethod))
       .addOption(
         option('--run <step>', "run the election, or the profile's or supervisor's command for this step").choices([
           'checkDisk',
@@ -215,7 +215,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     withScreen(withJson(program.command('demo')))
       .description('practise a whole recovery on a simulated cluster')
       .addOption(option('--scenario <name|file>', 'play this scenario: a file, or a name from --list'))
-      .addOption(option('--list', 'list the built-in scenarios'))
+      .addOption(option('--list', 'list the built-in scenarios').conflicts(['scenario', 'refreshMs', 'ascii']))
       .addArgument(new Argument('[name|file]', 'the scenario to play, as with --scenario')),
     async () => (await import('../commands/demo.js')).demo,
   )
@@ -232,7 +232,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
         'print the report of an election: who ran it and when, the logs that were compared, and what was truncated and saved',
       )
       .addArgument(new Argument('<run>', 'the name of a run that history lists, or "last"'))
-      .addOption(option('--markdown', 'print Markdown, for a post-mortem')),
+      .addOption(option('--markdown', 'print Markdown, for a post-mortem').conflicts('json')),
     async () => (await import('../commands/history.js')).showHistory,
   )
   profileCommands(program.command('profiles').description('manage saved clusters; secrets are never saved'), run)
@@ -253,9 +253,11 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
 function withScreen(command: Command): Command {
   return command
     .addOption(
-      option('--refresh-ms <n>', 'refresh the console every n milliseconds').argParser(integer(200, 3_600_000)),
+      option('--refresh-ms <n>', 'refresh the console every n milliseconds')
+        .argParser(integer(200, 3_600_000))
+        .conflicts('json'),
     )
-    .addOption(option('--ascii', 'draw with ASCII characters only'))
+    .addOption(option('--ascii', 'draw with ASCII characters only').conflicts('json'))
 }
 
 function controlHelp(): string {

@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import { packageVersion } from '../../lib/files/package-version.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
-import { withPlacement, withRecovery, withSelection } from '../options/recovery.js'
+import { withElectionLimits, withPlacement, withRecovery, withSelection } from '../options/recovery.js'
 import { withSalvageBefore } from '../options/salvage.js'
 import { option } from '../options/values.js'
 import type { BuildProgram } from '../process/context.js'
@@ -12,12 +12,16 @@ const SAVING_HELP = `
 --automated-recovery asks nothing and needs no --accept. It first saves the
 records that it truncates, and does not elect a partition whose save fails.`
 
+const OF_AN_ELECTION = ['salvage', 'noSalvage', 'maxBytesPerSecond', 'readFailingBroker', 'timeLimitMs']
+
 /** The tool that KIP-1275 describes, flag for flag, with what is beyond the KIP from options/recovery.ts. */
 export const kafkaUncleanRecovery: BuildProgram = (context, finish) =>
   withHelp(
     withSalvageBefore(
       withPlacement(
-        withRecovery(withAll(withJson(withConnection(withSelection(new Command('kafka-unclean-recovery')))))),
+        withElectionLimits(
+          withRecovery(withAll(withJson(withConnection(withSelection(new Command('kafka-unclean-recovery')))))),
+        ),
       ),
     )
       .description('Elect the replica with the best log for each offline partition (KIP-1275).')
@@ -29,9 +33,11 @@ export const kafkaUncleanRecovery: BuildProgram = (context, finish) =>
         ),
       )
       .addOption(
-        option('--manual-recovery-output-file <file>', 'write the designated leaders to this new file').conflicts(
+        option('--manual-recovery-output-file <file>', 'write the designated leaders to this new file').conflicts([
           'automatedRecovery',
-        ),
+          'dryRun',
+          ...OF_AN_ELECTION,
+        ]),
       )
       .addOption(option('--automated-recovery', 'elect the designated leaders, without asking'))
       .addHelpText('after', SAVING_HELP)

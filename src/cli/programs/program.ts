@@ -6,7 +6,6 @@ import { withDockerAfterCommand } from './deployment-options.js'
 import {
   allCommands,
   checkNamedOutputs,
-  ignoredOptionWarnings,
   keepEveryValue,
   takeOptionsBefore,
   takeStandardInput,
@@ -25,7 +24,6 @@ export async function runProgram(
   })
   program.hook('preAction', async (_program, command) => {
     takeOptionsBefore(command)
-    for (const warning of ignoredOptionWarnings(command)) context.output.note(warning)
     await checkNamedOutputs(command)
     await takeStandardInput(context, command)
   })

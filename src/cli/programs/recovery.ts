@@ -180,7 +180,7 @@ export function incidentCommands(group: Command, run: Run): void {
     .description('print the incident summary: the timeline, and what was truncated, saved, replayed or lost')
   for (const command of [group, show]) {
     run(
-      withCluster(command).addOption(option('--markdown', 'print Markdown, for a post-mortem')),
+      withCluster(command).addOption(option('--markdown', 'print Markdown, for a post-mortem').conflicts('json')),
       async () => (await import('../commands/incident-show.js')).incidentShow,
     )
   }

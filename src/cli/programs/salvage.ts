@@ -17,7 +17,9 @@ export function salvageCommands(group: Command, run: Run): void {
         option(
           '--log-dir <dir>',
           'save all records of this log directory of a stopped broker; with --report, save only those that the elected leaders lack; repeatable, or a comma list',
-        ).argParser(repeatable),
+        )
+          .argParser(repeatable)
+          .conflicts(['maxBytesPerSecond', 'readFailingBroker']),
       )
       .addOption(option('--report <file>', 'with --log-dir: the report of the election'))
       .addOption(

@@ -37,7 +37,7 @@ export function everywhereActions(services: ConsoleServices): Action<Context>[] 
       id: 'recovery.open',
       keys: ['!'],
       label: 'Recovery: the steps',
-      aliases: ['recovery', 'steps', 'steps of the alarm'],
+      aliases: ['recovery', 'steps'],
       hint: ({ data }) =>
         (data.steps.assessment?.steps.length ?? 0) + (data.outage?.alarms.length ?? 0) > 0 ? 'Recovery' : '',
       hintOrder: 5,

@@ -16,7 +16,7 @@ export interface RequestTarget {
 
 interface PreviewedAlter {
   readonly api: 'AlterPartitionReassignments'
-  readonly purpose: 're-order' | typeof RESTORE_PURPOSE
+  readonly purpose: 're-order' | 'restore'
   readonly version: number
   readonly to: string
   readonly batch: number
@@ -74,7 +74,7 @@ export function previewRequests(
           topic: planned.topic,
           partition: planned.partition,
           replicas: replicasOf(planned),
-          ...(purpose === RESTORE_PURPOSE && plannedDuringMove(planned) ? { lessRemoved: true } : {}),
+          ...(purpose === 'restore' && plannedDuringMove(planned) ? { lessRemoved: true } : {}),
         })),
       })
     }
@@ -97,17 +97,16 @@ export function previewRequests(
         })),
       })
     }
-    alter(RESTORE_PURPOSE, ({ evidence }) => evidence.state.replicas)
+    alter('restore', ({ evidence }) => evidence.state.replicas)
   }
   return requests
 }
 
 /** What `requests` in the JSON of a dry run has always called it. */
-const RESTORE_PURPOSE = 'put back' // JSON value
 
 /** A request in words: what, to which broker, then one line for each topic. Names from the cluster are not escaped here. */
 export function requestLines(request: PreviewedRequest): string[] {
-  const head = `${request.api} v${request.version} to ${request.to} (${request.purpose === RESTORE_PURPOSE ? 'restore' : request.purpose})`
+  const head = `${request.api} v${request.version} to ${request.to} (${request.purpose})`
   if (request.api === 'ElectLeaders') {
     const type = request.electionType === 1 ? 'UNCLEAN (1)' : 'DESIGNATED (2)'
     const topics = [...groupByTopic(request.partitions)].map(([topic, group]) => {

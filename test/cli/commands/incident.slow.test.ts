@@ -80,9 +80,9 @@ test('a colleague learns of an emptied broker that the cluster no longer shows',
   await simulator.apply({ brokerUp: 3 })
   const live = ['--bootstrap-server', `127.0.0.1:${simulator.ports.get(3)}`]
   expect((await jsonAs('stranger', 'status', ...live)).seenEmpty).toEqual([])
-  const { seenEmpty, start } = await jsonAs('bob', 'status', ...live)
+  const { seenEmpty, steps } = await jsonAs('bob', 'status', ...live)
   expect(seenEmpty).toMatchObject([{ broker: 1 }])
-  expect(start.map(({ broker }: { broker: number }) => broker)).not.toContain(1)
+  expect(steps).not.toContainEqual(expect.objectContaining({ kind: 'start', broker: 1, state: 'ready' }))
 })
 
 test('status reports while another process holds the lock, and says that it could keep nothing', async () => {

@@ -69,29 +69,24 @@ test('a topic name may begin with a hyphen', async () => {
   expect((await parse('kafka-recovery elect --leader -a-0=1')).values.leader).toEqual(['-a-0=1'])
 })
 
-test('--way and --method are one option', async () => {
-  expect((await parse('kafka-recovery repair --broker 1 --way keep')).values.method).toBe('keep')
-  await expect(parse('kafka-recovery repair --broker 1 --way keep --method remove')).rejects.toMatchObject({ exit: 2 })
-})
-
 test.each([
   ['kafka-recovery plan', 'kafka-recovery elect', '--time-limit-ms 5'],
-  ['kafka-recovery repair --broker 1', 'kafka-recovery repair --broker 1 --run stop', '--dry-run'],
-  ['kafka-recovery repair --broker 1 --run start', 'kafka-recovery repair --broker 1 --run elect', '--salvage s'],
   [
     'kafka-recovery salvage take --output o --log-dir d',
     'kafka-recovery salvage take --output o --plan p',
     '--max-bytes-per-second 5',
   ],
-  ['kafka-recovery history --json show last', 'kafka-recovery history show last', '--markdown'],
+  ['kafka-recovery history show last --json', 'kafka-recovery history show last', '--markdown'],
   ['kafka-recovery demo --list', 'kafka-recovery demo', '--scenario s'],
   ['kafka-recovery demo --json', 'kafka-recovery demo', '--ascii'],
-  ['kafka-unclean-recovery --show-replica-info', 'kafka-unclean-recovery --automated-recovery', '--salvage s'],
+  [
+    'kafka-unclean-recovery --manual-recovery-output-file f',
+    'kafka-unclean-recovery --automated-recovery',
+    '--salvage s',
+  ],
   ['kafka-unclean-recovery --dry-run', 'kafka-unclean-recovery', '--manual-recovery-output-file f'],
-])('%s warns about an option that it ignores, and still runs', async (ignoring, using, option) => {
-  expect((await parse(`${ignoring} ${option}`)).notes).toEqual([
-    expect.stringContaining(`warning: ${option.split(' ')[0]} has no effect`),
-  ])
-  expect((await parse(ignoring)).notes).toEqual([])
-  expect((await parse(`${using} ${option}`)).notes).toEqual([])
+])('%s refuses an option that it would ignore', async (ignoring, using, option) => {
+  await expect(parse(`${ignoring} ${option}`)).rejects.toMatchObject(usage(option.split(' ')[0]!))
+  await expect(parse(ignoring)).resolves.toBeDefined()
+  await expect(parse(`${using} ${option}`)).resolves.toBeDefined()
 })

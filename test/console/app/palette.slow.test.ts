@@ -71,11 +71,11 @@ describe('the palette', () => {
 
   it('starts what plans by its whole name, or after it was chosen with the arrow keys', async () => {
     const byName = await opened()
-    await byName.press(':plan group a\r')
+    await byName.press(':plan the ready partitions\r')
     expect(byName.data.plan?.scope.title).toBe('the ready partitions')
     await byName.close()
     const chosen = await opened()
-    await chosen.press(':plan gr')
+    await chosen.press(':plan the ready p')
     await chosen.press('\r')
     expect(chosen.data.plan).toBeNull()
     await chosen.press('\x1b[B')

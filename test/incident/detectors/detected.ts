@@ -1,4 +1,3 @@
-import { startAdvice } from '../../../src/cli/json/start-advice.js'
 import { alarmsAndPossiblyEmptiedLeaders, type DetectorResults } from '../../../src/incident/detectors/alarms.js'
 import { type PredictedElection, predictElection } from '../../../src/incident/detectors/broker-alarms.js'
 import type { ReplicaLogLookup } from '../../../src/incident/detectors/held-logs.js'
@@ -30,7 +29,7 @@ export async function readDetected(cluster: LogsCluster, first: ClusterSnapshot,
     add: (last, event) => keepFacts(memory, first.clusterId, event, last),
   }
   const { examined, remembered } = await readLogs(cluster, first, facts, { durationMs: 1_000 })
-  const { snapshot, offline } = examined
+  const { snapshot } = examined
   const context = clusterContext(snapshot)
   const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders(examined, remembered)
   const seenEmpty = emptiedBrokersUnsafeToStart(remembered.seenEmpty, snapshot)
@@ -41,7 +40,6 @@ export async function readDetected(cluster: LogsCluster, first: ClusterSnapshot,
     unsureLeaders: unsure,
     uncleanTopics: topicsOpenToUncleanElection(unsure, snapshot, context),
     unreadDisks: unreadLogsToSaveBeforeStart(remembered, snapshot),
-    starts: startAdvice(offline, context, new Set(seenEmpty.map(({ broker }) => broker))),
   }
 }
 

@@ -44,7 +44,6 @@ describe('an empty log that leads once another broker starts', () => {
     expect(situation.unsureLeaders).toEqual([
       { why: 'mayLead', brokers: [1], partitions: [{ topic: '__new', partition: 0 }], away: [2] },
     ])
-    expect(situation.starts[0]).toMatchObject({ broker: 2, harms: [] })
   })
 
   it('is an alarm where the whole directory is empty: it was replaced', async () => {

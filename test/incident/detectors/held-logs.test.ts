@@ -37,11 +37,10 @@ async function nextOutage(refilled: boolean): Promise<PlayedNight> {
   return night
 }
 
-it('a broker that was seen empty long ago is started first, where another log shows that it had its records back', async () => {
+it('a broker that was seen empty long ago may start, where another log shows that it had its records back', async () => {
   const night = await nextOutage(true)
-  const { seenEmpty, starts } = await night.situation(night.snapshot())
+  const { seenEmpty } = await night.situation(night.snapshot())
   expect(seenEmpty).toEqual([])
-  expect(starts[0]).toMatchObject({ broker: 1, bringsBack: [{ topic: '__p', partition: 0 }] })
   await night.apply({ brokerUp: 1 })
   expect(night.logs('__p', 0).get(1)?.logEndOffset).toBe(75)
 })

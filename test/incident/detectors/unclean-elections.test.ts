@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { startFindings } from '../../../src/cli/json/start-advice.js'
 import { alarmsForbidStarts, brokersToStopForAlarms } from '../../../src/incident/detectors/alarm.js'
 import { alarmsFromFindings } from '../../../src/incident/detectors/alarms.js'
 import {
@@ -160,33 +159,6 @@ describe('unclean elections while the last leader is down', () => {
     expect(uncleanElectionWarningLines(stopped.uncleanTopics, night.snapshot().brokers)).toHaveLength(2)
     night.configure('whole', 'unclean.leader.election.enable', 'false')
     expect((await night.situation(night.snapshot())).uncleanTopics).toEqual([])
-  })
-
-  it('are not waited for with a start of the last leader where that is up, and its directory has failed', () => {
-    const { evidence, context } = offline(true, [])
-    const brokers = new Map([...context.brokers, [1, 'up' as const]])
-    const failed = {
-      ...evidence,
-      replicas: evidence.replicas.map((one) => (one.broker === 1 ? notRead(1, 'offlineLogDir') : one)),
-    }
-    const findings = startFindings(failed, { ...context, brokers })
-    expect(findings.map(({ broker }) => broker)).toEqual([3, 2])
-    for (const finding of findings) expect(finding).toMatchObject({ before: null, bringsBack: false })
-  })
-
-  it('make the start of the last leader a harm, and no start brings the partition back', () => {
-    const { evidence, context } = offline(true, [log(2, 13)])
-    const [three, one] = startFindings(evidence, context)
-    expect(one).toMatchObject({ broker: 1, bringsBack: false, harms: true })
-    // By the list 3 leads once it is up, with less than the last leader.
-    expect(three).toMatchObject({ broker: 3, bringsBack: false, before: 1 })
-  })
-
-  it('leave the advice as it is once they are off', () => {
-    const { evidence, context } = offline(false, [log(2, 13)])
-    const [three, one] = startFindings(evidence, context)
-    expect(one).toMatchObject({ broker: 1, bringsBack: true, harms: false })
-    expect(three).toMatchObject({ broker: 3, bringsBack: false, before: null, harms: false })
   })
 
   it('are unknown where the configuration was not read: of a replica that is up, or that starts', () => {

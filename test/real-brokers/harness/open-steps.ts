@@ -26,3 +26,14 @@ export function expectInOrder(names: readonly string[], ...wanted: readonly stri
     expect(from, `${wanted.join(', ')} in this order among ${names.join(', ')}`).toBeGreaterThan(0)
   }
 }
+
+/** The partitions that the steps elect before this broker starts, by name. */
+export function electedBeforeStart(
+  steps: readonly Pick<StepJson, 'kind' | 'broker' | 'partitions'>[],
+  broker: number,
+): string[] {
+  const start = steps.findIndex((step) => step.kind === 'start' && step.broker === broker)
+  expect(start, `the start of broker ${broker}`).not.toBe(-1)
+  const elections = steps.slice(0, start).filter(({ kind }) => kind === 'elect')
+  return elections.flatMap(({ partitions }) => partitions.map(({ topic, partition }) => `${topic}-${partition}`)).sort()
+}

@@ -1,5 +1,4 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { electableBeforeStarts } from '../../../src/cli/json/start-json.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
@@ -8,6 +7,7 @@ import { startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryPorts, readRepair } from '../../assessment/repair/memory-ports.js'
 import { memoryStore } from '../../memory-store.js'
 import { readStatus } from '../../read-status.js'
+import { electedBeforeStart } from '../../real-brokers/harness/open-steps.js'
 
 // Half of the logs of broker 1 are lost, the others are whole, with records that only it has. A repair that has others elected for the whole ones loses these:
 // it wants exactly the elections that status wants. Measured on 4.4.0 as well.
@@ -73,7 +73,7 @@ test.each([
   await simulator.apply({ brokerUp: 2 })
   await simulator.apply({ brokerUp: 3 })
   const { assessment, seenEmptiedAt, gate } = await look()
-  const first = electableBeforeStarts(assessment).map(partitionName)
+  const first = electedBeforeStart(assessment.steps, 1)
   expect(first).toEqual(['orders-1', 'orders-3'])
   const wanted = seenEmptiedAt === null ? [] : gate.holds.map(partitionName)
   expect(wanted).toEqual(event === 'removeLogDir' ? first : [])

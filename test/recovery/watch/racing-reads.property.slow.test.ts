@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { startsToJson } from '../../../src/cli/json/start-json.js'
 import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../../../src/incident/detectors/remembered.js'
 import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
@@ -167,6 +166,6 @@ describe('status', () => {
       }
       const { alarms, assessment } = await readStatus({ ...cluster, readPartitions }, 10_000, memory)
       expect(alarms).toContainEqual(expect.objectContaining({ code: 'unreadLogMayLead', broker: 6 }))
-      expect(startsToJson(assessment)).toEqual([])
+      expect(assessment.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready')).toEqual([])
     }))
 })

@@ -89,7 +89,6 @@ export function groupPlanActions(screen: string, services: ConsoleServices): Act
       id: `${screen}.planA`,
       keys: ['a'],
       label: 'plan the ready partitions',
-      aliases: ['plan group A'],
       changes: true,
       hint: ({ data }) => `plan ${count(sizeOf(data, ['A']))} ready`,
       hintOrder: 22,

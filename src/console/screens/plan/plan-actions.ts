@@ -80,7 +80,6 @@ export function planActions(services: ConsoleServices, rowsOf: (view: Context) =
       id: 'plan.saveOnly',
       keys: ['w'],
       label: 'save the records that the plan truncates, and elect nothing',
-      aliases: ['save the records that the plan cuts, and elect nothing'],
       hint: ({ data }) => (data.place.readOnly ? 'save' : ''),
       hintOrder: 10,
       run: ({ control }) => saveOnly(control, services),

@@ -15,7 +15,7 @@ export function summaryAction(services: ConsoleServices): Action<ActionContext<C
     id: 'account',
     keys: ['A'],
     label: 'read the incident summary: losses and timeline',
-    aliases: ['summary', 'account', 'incident', 'timeline'],
+    aliases: ['summary', 'incident', 'timeline'],
     hint: ({ data: { steps }, screen }) =>
       screen.id === 'saved' || (steps.assessment?.steps.length === 0 && steps.assessment.done.length > 0)
         ? 'summary'

@@ -89,7 +89,7 @@ export interface ElectionJob extends ElectionPreconditions {
   readonly saving: ElectionSaving | null
   /** What earlier steps have saved, for the report. */
   readonly savedEarlier?: SalvageReport | null
-  readonly attempts?: number
+  readonly attempts?: number | undefined
   /** How long to wait for a replica to report its log. */
   readonly recoveryDurationMs: number
   /** The time limit for saving and electing together. */
