@@ -10,7 +10,7 @@ import { electionsBy, type MethodChoice } from './plan/election-method.js'
 import { leadershipOf, NO_PLACEMENT } from './plan/equal-logs.js'
 import { makePlan } from './plan/make-plan.js'
 import type { DecidedPartition, Placement, Plan, PlannedPartition } from './plan/plan.js'
-import { type LeaderChoice, skippedAsLed } from './plan/plan-partition.js'
+import { type LeaderChoice, planPartition, skippedAsLed } from './plan/plan-partition.js'
 import { standingReason } from './plan/rank-reason.js'
 import { type Selection, selectPartitions } from './plan/select-partitions.js'
 
@@ -50,24 +50,20 @@ export function planOf(
   const { snapshot, planning } = assessment.reading
   const { found, missing } = selectPartitions(selection, snapshot)
   const context = { ...planning, elections: electionsBy(method, capabilities), strategy, accepted }
-  const evidenceOf = (partition: TopicPartition): PartitionEvidence | undefined => {
-    const evidence = rankedEvidenceOf(assessment, partition)
-    return ranksByKip && evidence !== undefined ? withoutStanding(evidence) : evidence
-  }
+  const named = new Map([...draftedLeaders(assessment), ...(choices ?? [])])
+  const decided = found.flatMap((state): DecidedPartition | readonly never[] => {
+    const choice = named.get(partitionName(state))
+    if (!readLed && state.leader !== null) return skippedAsLed(state, state.leader, choice)
+    const evidence = rankedEvidenceOf(assessment, state)
+    return evidence ? planPartition(ranksByKip ? withoutStanding(evidence) : evidence, context, choice) : []
+  })
   const plan = makePlan({
     clusterId: snapshot.clusterId,
-    evidences: found.flatMap((state) => (readLed || state.leader === null ? (evidenceOf(state) ?? []) : [])),
-    skippedAlready: [
-      ...missing,
-      ...found.flatMap((state) =>
-        readLed || state.leader === null ? [] : skippedAsLed(state, state.leader, choices?.get(partitionName(state))),
-      ),
-    ],
+    decided: [...missing, ...decided],
     context,
     now: snapshot.readAt,
     planId,
     spread: { ...leadershipOf(snapshot), placement },
-    choices: new Map([...draftedLeaders(assessment), ...(choices ?? [])]),
   })
   const warned = ranksByKip ? withRankWarnings(plan, assessment) : plan
   return { plan: wordedPlan(warned, assessment), snapshot, capabilities, context, assessment }

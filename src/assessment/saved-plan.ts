@@ -63,8 +63,7 @@ export function savedPlanOf(
   )
   const plan = makePlan({
     clusterId: saved.clusterId,
-    evidences: [],
-    skippedAlready: [...skipped, ...redone.flatMap((entry) => (isPlanned(entry) ? [] : [entry]))],
+    decided: [...skipped, ...redone],
     context,
     now: saved.createdAt,
     planId: saved.planId,

@@ -4,16 +4,16 @@ import { isReadDenied } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { neededInSync } from '../../kafka/replication/in-sync.js'
 import { ACCEPTABLE_CODES, type PlanningContext } from '../../kafka/replication/planning-context.js'
-import { rankReplicas } from '../../kafka/replication/rank.js'
+import { eligibleLogs } from '../../kafka/replication/rank.js'
 import { countUp } from '../../lib/groups.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { acknowledgementsOf } from '../plan/election-policy.js'
 import { type DecidedPartition, isPlanned } from '../plan/plan.js'
-import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
+import { planPartition } from '../plan/plan-partition.js'
 import { assessedEvidence, brokerWithMissingDirectory, hasNothingToLose } from './assessed-evidence.js'
 import { partitionsByRisk, unsavedOffsetsLostIfElected } from './findings.js'
 import { electionCandidateOf } from './outlook.js'
-import { mayHoldMoreThan, mayReturnWithRecords, type Partition, type Replica } from './partition.js'
+import { mayHoldMoreThan, mayReturnWithRecords, type Partition, type Replica, replicaOnBroker } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import { missingPermissionText } from './permission.js'
 import { saveBeforeTruncation } from './save-rules.js'
@@ -27,75 +27,56 @@ export function withAllRisksAccepted(planning: PlanningContext): PlanningContext
   return { ...planning, accepted: ALL_ACCEPTED }
 }
 
-function leaderChoice(designatedLeader: number): LeaderChoice {
-  return { designatedLeader, by: 'hand', accepted: ALL_ACCEPTED }
+/** The election of one offline partition. The steps, their verdicts and the election itself all rest on it. */
+export interface PartitionElection {
+  /** Its leader and its loss. Null if there are no reported logs to plan from, as after a forecast has changed the state. */
+  readonly plan: DecidedPartition | null
+  /** The risks that the operator must acknowledge. Null if no leader can be elected. */
+  readonly risks: readonly StepRiskCode[] | null
 }
 
-/**
- * Plans the election of `leader`, or of the best-ranked replica if `leader` is null. Returns null if the partition has
- * no reported logs to plan from, as after a forecast has changed its state.
- */
-export function plannedElection(world: World, partition: Partition, leader: number | null): DecidedPartition | null {
-  if (partition.evidence === null) return null
-  const evidence = assessedEvidence(world, partition, partition.evidence)
-  const planning = withAllRisksAccepted(world.reading.planning)
-  const isChosen = partition.choice?.kind === 'leader'
-  return planPartition(
-    evidence,
-    planning,
-    leader === null ? undefined : leaderOverrideFor(evidence, planning, leader, isChosen),
-  )
-}
-
-/**
- * Returns a choice that makes `planPartition` elect `leader`, if the operator named it (`isChosen`) or the planner does
- * not rank it first. Otherwise it returns undefined, because the planner picks `leader` by itself.
- */
-export function leaderOverrideFor(
-  evidence: PartitionEvidence,
-  planning: PlanningContext,
-  leader: number,
-  isChosen: boolean,
-): LeaderChoice | undefined {
-  return isChosen || rankReplicas(evidence, planning).eligible[0]?.broker !== leader ? leaderChoice(leader) : undefined
-}
-
-/** Caches `codesOfCandidate`. The key is the array of replicas, because a save in the forecast keeps that array. */
-const candidateCodes = new WeakMap<Partition['replicas'], readonly StepRiskCode[] | null>()
-
-/** The risks to acknowledge before electing the replica from `electionCandidateOf`. Null if it cannot be elected. */
-function codesOfCandidate(world: World, partition: Partition): readonly StepRiskCode[] | null {
-  const known = candidateCodes.get(partition.replicas)
-  if (known !== undefined) return known
-  const codes =
-    partition.choice?.kind === 'takenOut'
-      ? null
-      : electionRisksToAcknowledge(world, partition, electionCandidateOf(world, partition))
-  candidateCodes.set(partition.replicas, codes)
-  return codes
-}
-
-/** The risks that the operator must acknowledge to elect `leader`. Null if that replica cannot be elected. */
-export function electionRisksToAcknowledge(
-  world: World,
-  partition: Partition,
-  leader: Replica | null,
-): readonly StepRiskCode[] | null {
-  if (leader === null) return null
-  const { state, replicas } = partition
-  const plan = plannedElection(world, partition, leader.broker)
-  if (plan !== null && !isPlanned(plan)) return null
+/** Plans the election of `broker`, or else of the replica from `electionCandidateOf`. */
+export function electionOf(world: World, partition: Partition, broker: number | null = null): PartitionElection {
+  const { state, replicas, evidence } = partition
+  const leader = replicaOnBroker(replicas, broker) ?? electionCandidateOf(world, partition)
+  const plan = evidence && planWith(world, partition, assessedEvidence(world, partition, evidence), leader)
+  if (leader === null || (plan !== null && !isPlanned(plan))) return { plan, risks: null }
   const codes = new Set<StepRiskCode>(
     plan && acknowledgementsOf(plan, { isRuledOut: () => true, tool: 'kafka-recovery' }),
   )
   if (plan === null ? leader.log?.logEndOffset === 0 : plan.loss.all === true) codes.add('empty')
-  if (hasNothingToLose(world, partition)) codes.delete('empty')
+  if (codes.has('empty') && hasNothingToLose(world, partition)) codes.delete('empty')
   if (plan === null && partition.isInternal) codes.add('internalTopic')
   if (replicas.some(({ access }) => access === 'silent')) codes.add('unread')
   // A forecast has no plan to list the missing replicas. One without a role needs no acknowledgement, since a step saves it.
-  const missing = replicas.filter(({ access, broker }) => access === 'away' && hasRole(broker, state))
+  const missing = replicas.filter((replica) => replica.access === 'away' && hasRole(replica.broker, state))
   if (missing.some((replica) => mayHoldMoreThan(leader, replica))) codes.add('betterMissing')
-  return orNone(STEP_RISK_CODES.filter((code) => codes.has(code)))
+  return { plan, risks: orNone(STEP_RISK_CODES.filter((code) => codes.has(code))) }
+}
+
+/** The leader counts as chosen by hand if the operator has named it, or if it does not rank first. */
+function planWith(
+  { reading }: World,
+  { choice }: Partition,
+  evidence: PartitionEvidence,
+  leader: Replica | null,
+): DecidedPartition {
+  const planning = withAllRisksAccepted(reading.planning)
+  const isNamed = choice?.kind === 'leader' && choice.broker === leader?.broker
+  return leader === null || (!isNamed && eligibleLogs(evidence, planning)[0]?.broker === leader.broker)
+    ? planPartition(evidence, planning)
+    : planPartition(evidence, planning, { designatedLeader: leader.broker, by: 'hand' })
+}
+
+/** Caches `codesOfCandidate`. The key is the array of replicas, because a save in the forecast keeps that array. */
+const candidateCodes = new WeakMap<Partition['replicas'], PartitionElection['risks']>()
+
+function codesOfCandidate(world: World, partition: Partition): PartitionElection['risks'] {
+  const known = candidateCodes.get(partition.replicas)
+  if (known !== undefined) return known
+  const codes = partition.choice?.kind === 'takenOut' ? null : electionOf(world, partition).risks
+  candidateCodes.set(partition.replicas, codes)
+  return codes
 }
 
 /**
@@ -214,7 +195,7 @@ function whyStillOffline(world: World, partition: Partition): string {
     world.reading.snapshot.strayLogs
   )
     return `every running broker has a stray log of ${partitionName(partition.state)}, so stop one, move that folder out of its log directory, and start it again`
-  const plan = plannedElection(world, partition, electionCandidateOf(world, partition)?.broker ?? null)
+  const { plan } = electionOf(world, partition)
   return plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
 }
 

@@ -7,9 +7,8 @@ import { NONE } from '../../lib/shared-lists.js'
 import { type DecidedPartition, isPlanned, type VerdictKind } from '../plan/plan.js'
 import { assessedEvidence } from './assessed-evidence.js'
 import type { PartitionChoice } from './choices.js'
-import { electionRisksToAcknowledge, plannedElection } from './elect-rules.js'
-import { electionCandidateOf } from './outlook.js'
-import { type Partition, type Replica, replicaOnBroker } from './partition.js'
+import { electionOf, type PartitionElection } from './elect-rules.js'
+import type { Partition, Replica } from './partition.js'
 import type { Step, StepRiskCode } from './step.js'
 import type { LazyWorld } from './world.js'
 
@@ -68,13 +67,7 @@ export class Verdict {
   get accept(): readonly StepRiskCode[] {
     const { accept = NONE, kind } = this.step ?? {}
     if (kind !== 'elect' || accept.length === 0) return accept
-    const [{ world }, partition] = [this.#lazyWorld, this.#partition]
-    const own = electionRisksToAcknowledge(
-      world,
-      partition,
-      replicaOnBroker(partition.replicas, this.leader) ?? electionCandidateOf(world, partition),
-    )
-    return own?.filter((code) => accept.includes(code)) ?? accept
+    return this.electionOf(this.leader).risks?.filter((code) => accept.includes(code)) ?? accept
   }
 
   /**
@@ -82,8 +75,11 @@ export class Verdict {
    * running replica, which the steps advise against for now. Null if the logs were not read.
    */
   get plan(): DecidedPartition | null {
-    const [{ world }, partition] = [this.#lazyWorld, this.#partition]
-    return plannedElection(world, partition, this.leader ?? electionCandidateOf(world, partition)?.broker ?? null)
+    return this.electionOf(this.leader).plan
+  }
+
+  electionOf(leader: number | null): PartitionElection {
+    return electionOf(this.#lazyWorld.world, this.#partition, leader)
   }
 
   /** The records that the election of `leader` truncates. Null if there is no `leader`. */

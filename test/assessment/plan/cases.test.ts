@@ -53,8 +53,7 @@ describe.each(scenarioNames())('case %s', (name) => {
   it('leaves partitions with a leader alone', () => {
     const plan = makePlan({
       clusterId,
-      evidences,
-      skippedAlready: [],
+      decided: evidences.map((evidence) => planPartition(evidence, context)),
       context,
       now: new Date(0),
       planId: 'p',

@@ -31,8 +31,7 @@ function planned(evidences: ReturnType<typeof evidencesOf>, spread?: Partial<Spr
   const base = { leaders: new Map(), racks: new Map(), placement: NO_PLACEMENT }
   return makePlan({
     clusterId: 'fake',
-    evidences,
-    skippedAlready: [],
+    decided: evidences.map((evidence) => planPartition(evidence, CONTEXT)),
     context: CONTEXT,
     now: new Date(0),
     planId: 'plan',

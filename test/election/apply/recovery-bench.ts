@@ -1,6 +1,6 @@
 import { makePlan } from '../../../src/assessment/plan/make-plan.js'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
-import type { LeaderChoice } from '../../../src/assessment/plan/plan-partition.js'
+import { type LeaderChoice, planPartition } from '../../../src/assessment/plan/plan-partition.js'
 import { runPlan } from '../../../src/election/apply/apply-plan.js'
 import type { RecoveryEvent, RecoveryReport } from '../../../src/election/apply/outcome.js'
 import type { ApplyOptions, ApplyPorts } from '../../../src/election/apply/ports.js'
@@ -55,14 +55,15 @@ export async function planOf(
   const { found, brokersUp } = await cluster.readPartitions(partitions)
   cluster.calls = 0
   const brokers = new Map([1, 2, 3, 4].map((id) => [id, brokersUp.has(id) ? ('up' as const) : ('down' as const)]))
+  const context = planningContext(brokers, differing)
   return makePlan({
     clusterId: cluster.clusterId,
-    evidences: found.map((state) => cluster.evidenceOf(state)),
-    skippedAlready: [],
-    context: planningContext(brokers, differing),
+    decided: found.map((state) =>
+      planPartition(cluster.evidenceOf(state), context, choices?.get(partitionName(state))),
+    ),
+    context,
     now: cluster.clock.now(),
     planId: 'plan',
-    ...(choices === undefined ? {} : { choices }),
   })
 }
 

@@ -1,17 +1,16 @@
 import { randomUUID } from 'node:crypto'
-import { type Assessment, rankedEvidenceOf } from '../../../assessment/assessment.js'
+import type { Assessment } from '../../../assessment/assessment.js'
 import { allMark } from '../../../assessment/plan/loss-summary.js'
 import { makePlan } from '../../../assessment/plan/make-plan.js'
 import type { Plan } from '../../../assessment/plan/plan.js'
-import type { LeaderChoice } from '../../../assessment/plan/plan-partition.js'
-import { leaderOverrideFor, withAllRisksAccepted } from '../../../assessment/steps/elect-rules.js'
+import { withAllRisksAccepted } from '../../../assessment/steps/elect-rules.js'
 import { isDone } from '../../../election/apply/report.js'
 import { findRestorable, unfinishedOn } from '../../../election/journal/found.js'
 import { RESTORE_DEFAULTS, restoreReplicaOrder } from '../../../election/restore/restore.js'
 import { salvagesOf } from '../../../incident/ledger/ledger.js'
 import type { Reading } from '../../../incident/state/reading.js'
 import type { Progress } from '../../../incident/state/record.js'
-import { mayHoldUnseen, type PartitionEvidence } from '../../../kafka/cluster/replica-log.js'
+import { mayHoldUnseen } from '../../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../../kafka/replication/loss.js'
 import { commonRanges } from '../../../kafka/replication/ranges.js'
@@ -25,31 +24,15 @@ import type { ConfirmedStepPorts, StepJob } from '../ports/performing.js'
 import { type ElectionJob, runElection } from './election.js'
 
 /** Builds the election plan of a step from the logs that the step was based on. It is pure, except for the random plan id. */
-export function electionPlanOfStep(
-  assessment: Assessment,
-  { leaders, choices = [] }: StepJob<'elect'>['action'],
-): Plan {
-  const { snapshot, planning } = assessment.reading
-  const context = withAllRisksAccepted(planning)
-  const byHand = new Set(choices.filter(({ change }) => change === null).map(partitionName))
-  const evidences: PartitionEvidence[] = []
-  const named = new Map<string, LeaderChoice>()
-  for (const { leader, ...partition } of leaders) {
-    const name = partitionName(partition)
-    const evidence = rankedEvidenceOf(assessment, partition)
-    if (evidence === undefined || leader === null) continue
-    evidences.push(evidence)
-    const choice = leaderOverrideFor(evidence, context, leader, byHand.has(name))
-    if (choice !== undefined) named.set(name, choice)
-  }
+function electionPlanOfStep({ reading, verdicts }: Assessment, { leaders }: StepJob<'elect'>['action']): Plan {
   return makePlan({
-    clusterId: snapshot.clusterId,
-    evidences,
-    skippedAlready: [],
-    context,
-    now: snapshot.readAt,
+    clusterId: reading.snapshot.clusterId,
+    decided: leaders.flatMap((one) =>
+      one.leader === null ? [] : (verdicts.of(one)?.electionOf(one.leader).plan ?? []),
+    ),
+    context: reading.planning,
+    now: reading.snapshot.readAt,
     planId: randomUUID(),
-    choices: named,
   })
 }
 
