@@ -1,7 +1,7 @@
 import { counted, durationText } from '../lib/text/wording.js'
 import type { DryRun } from './dry-run.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from './save-rate.js'
 import { sizeOfSave } from './save-size.js'
-import { SAVE_BYTES_PER_SECOND } from './steps/precaution.js'
 import type { Step } from './steps/step.js'
 
 /** How long the steps take until the last partition that they bring online has a leader. It is rough. */
@@ -44,7 +44,7 @@ export function offlineTime(
     const { bytesByBroker, unsizedOffsets } = sizeOfSave(assessment, action.records)
     const [eachMs, rate] =
       action.disk === null
-        ? [PARTITION_MS.save, maxBytesPerSecond ?? SAVE_BYTES_PER_SECOND]
+        ? [PARTITION_MS.save, maxBytesPerSecond ?? DEFAULT_MAX_BYTES_PER_SECOND]
         : [PARTITION_MS.saveFromDisk, DISK_BYTES_PER_SECOND]
     // Brokers are read side by side, so the one with the most to give decides.
     const bytes = Math.max(0, ...bytesByBroker.values()) + unsizedOffsets * RECORD_BYTES

@@ -21,6 +21,26 @@ export interface ScriptOptions {
   readonly onOutput?: (bytes: number) => void
 }
 
+/**
+ * Returns the `onOutput` of a script that prints a dot for each `bytesPerDot` that it has read. The script's result
+ * counts as dots too, so the sum that `onBytes` gets is limited to `totalBytes`.
+ */
+export function progressByDots(
+  totalBytes: number,
+  bytesPerDot: number,
+  onBytes: (bytes: number) => void,
+): (dots: number) => void {
+  let left = totalBytes
+  return (dots) => {
+    const bytes = Math.min(left, dots * bytesPerDot)
+    left -= bytes
+    // A running script cannot be stopped. If the caller wants to stop, its next report of progress throws again.
+    try {
+      onBytes(bytes)
+    } catch {}
+  }
+}
+
 /** Maximum paths in one command. Even with the longest paths, this stays below the limit of a command line. */
 export const MAX_PATHS_PER_COMMAND = 256
 /** How long the login may take. */

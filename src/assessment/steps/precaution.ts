@@ -2,6 +2,7 @@ import type { Reading } from '../../incident/state/reading.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { byEpoch, rangesOf } from '../../kafka/replication/loss.js'
 import { type LostRange, offsetsIn, within, withoutRanges } from '../../kafka/replication/ranges.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from '../save-rate.js'
 import type { Partition, Replica } from './partition.js'
 
 // A killed broker can lose records that it had not flushed, even committed ones, and still be elected. So the best live
@@ -14,8 +15,6 @@ import type { Partition, Replica } from './partition.js'
 
 /** How long one precaution may prolong the outage, at the default rate of a save. */
 const PRECAUTION_SECONDS = 60
-/** The default limit of a save from one broker. */
-export const SAVE_BYTES_PER_SECOND = 32_000_000
 /** The assumed size of a record in bytes, if the broker does not report the size of the log. */
 const ASSUMED_RECORD_BYTES = 10_000
 /** How many offsets of an unknown branch are saved before the others. */
@@ -23,12 +22,12 @@ const NEWEST_OF_BRANCH = 1_000
 
 /** Maximum bytes of a precaution. It leaves half of the room to the saves of records that are known to be truncated. */
 export function precautionBytesOf({ bytesForSaves = Number.POSITIVE_INFINITY }: Reading): number {
-  return Math.min(PRECAUTION_SECONDS * SAVE_BYTES_PER_SECOND, bytesForSaves / 2)
+  return Math.min(PRECAUTION_SECONDS * DEFAULT_MAX_BYTES_PER_SECOND, bytesForSaves / 2)
 }
 
 /** Says which limit leaves older records out of a precaution. */
 export function precautionLimitText(reading: Reading): string {
-  return precautionBytesOf(reading) < PRECAUTION_SECONDS * SAVE_BYTES_PER_SECOND
+  return precautionBytesOf(reading) < PRECAUTION_SECONDS * DEFAULT_MAX_BYTES_PER_SECOND
     ? 'Only the newest of them fit into the folder for saves. Choose a larger one with recover --salvage DIR.'
     : `This takes as many of them as can be saved in about ${PRECAUTION_SECONDS} s.`
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
 import type { Disks } from '../../hosts/disks.js'
 import { HostError, type Ownership } from '../../hosts/files.js'
-import { pathWord, quoted, type ScriptOptions, type Shell } from '../../hosts/shell.js'
+import { pathWord, progressByDots, quoted, type ScriptOptions, type Shell } from '../../hosts/shell.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -72,16 +72,9 @@ export function hostMachine(disks: Disks, broker: number): Machine {
         finish: (owner, modifiedAt) =>
           change(`finish_file ${file} '${modifiedAt ?? ''}' ${owner === null ? '' : ownerWords(owner, 0o666)}`),
         async readBack(onBytes) {
-          let left = (await disks.stat(path)).size
-          const steps = Math.ceil(left / (STEP_MIB * MIB))
-          const onOutput = (count: number): void => {
-            const bytes = Math.min(left, count * STEP_MIB * MIB)
-            left -= bytes
-            // A running script cannot be stopped. The caller's next report of progress throws again.
-            try {
-              onBytes(bytes)
-            } catch {}
-          }
+          const { size } = await disks.stat(path)
+          const steps = Math.ceil(size / (STEP_MIB * MIB))
+          const onOutput = progressByDots(size, STEP_MIB * MIB, onBytes)
           const text = await read(`checksum_file ${file} ${program} ${steps} ${STEP_MIB}`, { onOutput })
           return /^\.*([0-9a-f]+) /.exec(text)?.[1] ?? ''
         },

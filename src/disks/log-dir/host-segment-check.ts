@@ -1,4 +1,4 @@
-import { MAX_PATHS_PER_COMMAND, type Shell, setPathArguments } from '../../hosts/shell.js'
+import { MAX_PATHS_PER_COMMAND, progressByDots, type Shell, setPathArguments } from '../../hosts/shell.js'
 import { batched } from '../../lib/batched.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { SEGMENT_CHECK_CLASS } from '../scripts/segment-check-class.js'
@@ -32,13 +32,8 @@ export function hostSegmentCheck(
 ): (segment: SegmentOnHost) => Promise<IntactPrefix | undefined> {
   const checkAll = async (segments: readonly SegmentOnHost[]): Promise<IntactPrefix[]> => {
     const paths = setPathArguments(segments.map(({ path }) => pathOnHost(path)))
-    let left = segments.reduce((sum, { size }) => sum + size, 0)
-    // The lines at the end count as dots too, so the sum is limited to the size of the segments.
-    const onOutput = (dots: number): void => {
-      const bytes = Math.min(left, dots * BYTES_PER_DOT)
-      left -= bytes
-      onBytes(bytes)
-    }
+    const totalBytes = segments.reduce((sum, { size }) => sum + size, 0)
+    const onOutput = progressByDots(totalBytes, BYTES_PER_DOT, onBytes)
     const script = `${paths}; check_segments ${SEGMENT_CHECK_CLASS} ${BYTES_PER_DOT} "$@"`
     const { status, output } = await shell.run(script, { uses: 'disks/scripts/segments.sh', onOutput })
     const lines = [...String(output).matchAll(/^(\d+) (\d+) (true|false) (true|false)$/gm)]

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../src/assessment/save-rate.js'
 import { type ElectOptions, elect } from '../../../src/cli/commands/elect.js'
-import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../src/salvage/default-limits.js'
 
 it.each([
   ['--dry-run', { dryRun: true }],
