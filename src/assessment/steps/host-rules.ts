@@ -157,13 +157,13 @@ export function manualFixBeforeStart(world: World, host: BrokerWithDisks): Propo
 }
 
 /**
- * Whether damaged segments may have ceased to be a fault. They are one only while the start would destroy records that
- * are neither saved nor on the leader, so after a save or an election a new look decides, and not the operator. A
- * forecast assumes that its earlier steps have secured those records.
+ * Whether a save or an election since the last inspection may have ended these faults. A new inspection then decides,
+ * and not the operator. For example, a damaged segment is a fault only while the start would destroy records that are
+ * neither saved nor on the leader. A forecast assumes that its earlier steps have secured those records.
  */
 function mayBeSecuredSinceLook(world: World, { id }: BrokerWithDisks, faults: readonly StartFault[]): boolean {
   const look = lastLook(world, id, null)
-  if (look === undefined || !faults.every(({ code }) => code === 'damagedSegment')) return false
+  if (look === undefined || !faults.every(({ endsOnceSecured }) => endsOnceSecured)) return false
   if (world.isForecast) return true
   return world.incident.progress.timeline.some(
     ({ at, step }) => at > look.at && step?.result === 'done' && (step.kind === 'save' || step.kind === 'elect'),

@@ -41,6 +41,8 @@ export interface StartCheck {
   readonly byHand?: MessageText
   /** Set if this fault may make Kafka give up on the directory before it reads any log, which hides other faults. */
   readonly isMetFirst?: true
+  /** Set if the fault ends once another broker leads the partition or its records are saved, with no change on the disk. */
+  readonly endsOnceSecured?: true
   find(dir: LogDirFacts, facts: BrokerFacts): readonly FaultyPath[]
 }
 

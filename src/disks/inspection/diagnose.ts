@@ -240,6 +240,7 @@ function findingOf(
     cost: (remedy && [risk, words(check.cost)].filter(Boolean).join(' ')) || null,
     isAutomatic: remedy !== null && remedy.accept === undefined,
     ...(remedy?.accept !== undefined && { accept: remedy.accept }),
+    ...(check.endsOnceSecured && { endsOnceSecured: true }),
     paths,
     changes: [first, ...more].flatMap((hit) => hit.remedy?.changes ?? []),
   }

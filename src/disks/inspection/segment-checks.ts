@@ -56,6 +56,7 @@ export const SEGMENT_CHECKS = {
   tieredLog: {
     reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is a damaged log of a tiered topic',
+    endsOnceSecured: true,
     byHand:
       'If it leads with a shorter log, it can delete remote segments. Let another replica lead, or copy the remote segments first, and then go on without this step.',
     find: faultInEachLogWhere(
@@ -123,6 +124,7 @@ export const SEGMENT_CHECKS = {
   damagedSegment: {
     reactions: sameReactionInAllKafkaVariants('destroys'),
     is: 'is damaged',
+    endsOnceSecured: true,
     remedy: 'Move it out, and put a copy of its intact batches in its place.',
     risk: 'The bytes after those batches may have held records. The log then lacks them, and only the moved file has what is left.',
     byHand(dir, facts) {

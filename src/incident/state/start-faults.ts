@@ -35,6 +35,8 @@ export const startFaultSchema = z.object({
   isAutomatic: z.boolean(),
   /** The risk to accept before the program applies the remedy. Absent if the remedy is automatic or manual. */
   accept: z.enum(REMEDY_RISK_CODES).exactOptional(),
+  /** Set if a save or an election can end the fault, so that the disk is inspected again after one. */
+  endsOnceSecured: z.literal(true).exactOptional(),
 })
 
 /** One kind of fault in one log directory of a stopped broker. */
