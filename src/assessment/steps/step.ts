@@ -405,8 +405,14 @@ export function isPrecaution(action: Action): boolean {
 }
 
 /** Whether a step on a host has a cost that the operator has to acknowledge, also if they do the work themselves. */
-export function needsAcknowledgementByHand({ kind, accept }: Step): boolean {
-  return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum') || accept.includes('unreadLog')
+export function needsAcknowledgementByHand(step: Step): boolean {
+  const { kind, accept } = step
+  return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum') || isStartThatRisksRecords(step)
+}
+
+/** Whether the step starts a broker that can then truncate or delete unsaved records. */
+export function isStartThatRisksRecords({ accept }: Step): boolean {
+  return accept.includes('unreadLog') || accept.includes('destructiveStart')
 }
 
 /** Whether no one has to do anything for the step. */

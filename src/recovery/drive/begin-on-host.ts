@@ -1,6 +1,6 @@
 import { isStartUnderWay } from '../../assessment/starts-under-way.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
-import { needsAcknowledgementByHand, type Step } from '../../assessment/steps/step.js'
+import { isStartThatRisksRecords, needsAcknowledgementByHand, type Step } from '../../assessment/steps/step.js'
 import { stopOutageText } from '../../assessment/steps/stop-outage.js'
 import { verifyBeforeHolds } from '../../hosts/supervisors/preflight.js'
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
@@ -41,7 +41,7 @@ export async function beginOnHost<R extends AssessedCluster>(
   if (outage !== null) run.note(outage)
   const awaitsRepair = followsRepair(step) && run.performed.some(({ step: done }) => isStopForRepair(step.broker, done))
   if (!operator.isPresent && (command === null || awaitsRepair)) {
-    if (!step.accept.includes('unreadLog')) return 'byHand'
+    if (!isStartThatRisksRecords(step)) return 'byHand'
     // People and scripts do what they are asked to, so a start that can lose records is asked for only with consent.
     const confirmed = await confirmAndRecheck(run, await previewStep(run, step, first), first, false)
     return typeof confirmed === 'string' ? confirmed : 'byHand'

@@ -72,6 +72,8 @@ test("a profile's command does not start a broker whose imported inspection show
     '500',
   ])
   expect([existsSync(begun), stdout]).toEqual([false, expect.stringContaining('destructiveStart')])
+  // Without the command, no one is asked to start it by hand either.
+  expect(unwrapped((await night.run('recover', '--yes')).stdout)).toMatch(/--accept \S*destructiveStart/)
 })
 
 test.each(PREFIXES)(
