@@ -34,7 +34,11 @@ export function salvageTotals({ partitions }: Pick<SalvageReport, 'partitions'>)
 export function savedText(totals: SalvageTotals): string {
   const { lost, saved, records, bytes, someNotRead } = totals
   const what = [counted(records, 'record'), bytesText(bytes), ...timesText(totals)]
-  const cut = lostOffsetsText({ known: someNotRead ? null : lost, atLeast: lost, ...allInMark(totals.allIn ?? 0) })
+  // The plan's own figure also counts offsets that only a group's commit proves, so this one says what it counts.
+  const cut =
+    someNotRead && totals.allIn === undefined
+      ? `${counted(lost, 'readable offset')} and perhaps others`
+      : lostOffsetsText({ known: someNotRead ? null : lost, atLeast: lost, ...allInMark(totals.allIn ?? 0) })
   return `the plan truncates ${cut}, saved ${count(saved)}${saved === 0 ? '' : ` (${what.join(', ')})`}`
 }
 

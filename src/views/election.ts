@@ -33,7 +33,7 @@ export function electionSummary({ plan, terms, saving }: ShownElection): Documen
   return [
     ...planTotals(partitions, saving),
     ...sentences(
-      [saving.folder !== null && cutsRecords(partitions) ? `The records are saved in ${saving.folder}` : null],
+      [saving.folder !== null && cutsRecords(partitions) ? `The records will be saved in ${saving.folder}` : null],
       'muted',
     ),
     ...risksView({ wanted: risksIn(plan, terms) }),

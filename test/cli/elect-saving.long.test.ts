@@ -37,7 +37,7 @@ describe('an election that cuts records', () => {
     const ran = await recovery(...next, '--yes', '--json')
     expect(documentOf(ran)).toMatchObject({ summary: { elected: 2 }, salvage: { folder: saved, saved: 601 } })
     expect(ran.stderr).toContain('601 offsets on broker 1 first')
-    expect(ran.stderr).toContain(`The records are saved in ${saved}`)
+    expect(ran.stderr).toContain(`The records will be saved in ${saved}`)
   })
 
   test('the next command after a dry run keeps --no-salvage', async () => {

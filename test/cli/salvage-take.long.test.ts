@@ -108,7 +108,7 @@ describe('an election with --salvage', () => {
     const ran = await unclean(...recover, '--salvage', folder.path('tool'), ...server)
     expect(ran.exit, ran.stderr).toBe(0)
     expect(ran.stdout).toMatch(
-      /the plan truncates 80 \+ \? offsets, saved 80 \(80 records, [\d.]+ KiB, [\d:]+ to [\d:]+ UTC\) in /,
+      /the plan truncates 80 readable offsets and perhaps others, saved 80 \(80 records, [\d.]+ KiB, [\d:]+ to [\d:]+ UTC\) in /,
     )
     expect(ran.stdout).toContain('salvage show')
     expect(ran.stdout.replaceAll(/\s*\\?\n\s*/g, ' ')).toMatch(/salvage produce \S+ --bootstrap-server/)
@@ -192,7 +192,7 @@ describe('salvage take', () => {
     const take = ['salvage', 'take', '--plan', plan, '--output', saved, '--read-only', ...server]
     const ran = await recovery(...take)
     expect(ran.exit).toBe(1)
-    expect(ran.stdout).toContain('the plan truncates 80 + ? offsets, saved 40 (40 records')
+    expect(ran.stdout).toContain('the plan truncates 80 readable offsets and perhaps others, saved 40 (40 records')
     expect(ran.stderr).toMatch(
       /first-0: salvageIncomplete: 40 offsets of 40 not saved: broker 3 holds other records than planned/,
     )

@@ -44,7 +44,9 @@ it('says what was lost, what of it was saved, and from when it is', () => {
 })
 
 it('calls a loss a lower bound where a replica was not read, and names no time where there is none', () => {
-  expect(text(partition({ lost: 10, notRead: [3] }))).toBe('the plan truncates 10 + ? offsets, saved 0')
+  expect(text(partition({ lost: 10, notRead: [3] }))).toBe(
+    'the plan truncates 10 readable offsets and perhaps others, saved 0',
+  )
   expect(text(partition({ lost: 1, saved: 1, bytes: 78 }))).toBe(
     'the plan truncates 1 offset, saved 1 (0 records, 78 B)',
   )

@@ -93,7 +93,7 @@ export function finished({ remembered, progress }: Incident, missingFolders: Rea
   const { declarations = [], ...rest } = remembered
   // Only a broker that will not return outlasts the incident.
   const lasting = declarations.filter(declarationAppliesToNextStart)
-  const timeline = [...progress.timeline, { at, text: 'No step is left.', step: null }]
+  const timeline = [...progress.timeline, { at, text: 'The steps of the outage are done.', step: null }]
   const hasLoss = lostWithoutConsent(knownLossesOf(progress, missingFolders)).length > 0
   return {
     remembered: lasting.length === 0 ? rest : { ...rest, declarations: lasting },

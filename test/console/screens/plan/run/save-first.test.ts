@@ -198,7 +198,7 @@ describe('a plan in the console', () => {
     const path = console.orders[0]?.salvageFolder
     expect(path).toMatch(/^\/nowhere\/salvages\/\d{8}T\d{6}-/)
     expect(text).toContain('"Saves","20 offsets on broker 1')
-    expect(text).toContain(`The records are saved in ${path}`)
+    expect(text).toContain(`The records will be saved in ${path}`)
   })
 
   it('saves nothing once S has switched it off, also not for the next plan, and says so', async () => {
