@@ -57,15 +57,17 @@ export interface InspectOptions {
  * belong to different brokers or clusters
  */
 export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
-  const identity = commonOwnerOf(dirs, options.broker)
+  const [first] = dirs
+  if (first === undefined) throw new InputFileError('no log directory is named')
+  const identity = commonOwnerOf(dirs.find(({ clusterId }) => clusterId !== null) ?? first, dirs, options.broker)
   const allowance = EXTRA_BYTES / dirs.reduce((sum, { folders }) => sum + folders.size, 1)
   const counted = counting(dirs.flatMap(logFoldersIn).length, options.onCount)
   let countBytes = (_: number): void => {}
+  const walker = new SegmentWalker(first.files, (bytes) => countBytes(bytes), options.stop)
   // The ends of all logs come first, so that the total of the long part is known when it begins.
   const opened: (readonly [MountedLogDir, OpenedLog[]])[] = []
   for (const given of dirs) {
     const dir = { ...given, path: absolutePath(given.path) }
-    const walker = new SegmentWalker(dir.files, (bytes) => countBytes(bytes), options.stop)
     const named = logFoldersIn(dir)
     if (named.length > MAX_INSPECTED_LOGS)
       throw new InputFileError(`${dir.path}: has more than ${count(MAX_INSPECTED_LOGS)} logs`)
@@ -74,11 +76,18 @@ export async function inspectDirs(dirs: readonly MountedLogDir[], options: Inspe
   }
   const total = opened.flatMap(([, logs]) => logs).reduce((sum, { bytesLeft }) => sum + bytesLeft, 0)
   countBytes = counting(total, options.onBytes)
-  const directories: InspectedDirectory[] = []
-  for (const [dir, logs] of opened)
-    directories.push(
-      directoryOf(dir, await mapEntries(dir.path, logs, ({ finish }) => finish(), options.stop), options),
-    )
+  // The directories take turns, so that all disks are read at once, as in Kafka's own recovery.
+  const inTurns = opened.flatMap(([, logs]) => [...logs.entries()]).sort(([a], [b]) => a - b)
+  const checked = new Map(
+    await mapEntries(first.path, inTurns, async ([, log]) => [log, await log.finish()] as const, options.stop),
+  )
+  const directories = opened.map(([dir, logs]) =>
+    directoryOf(
+      dir,
+      logs.flatMap((log) => checked.get(log) ?? []),
+      options,
+    ),
+  )
   options.stop?.throwIfAborted()
   countBytes(total)
   for (const { files, path } of dirs) {
@@ -87,9 +96,11 @@ export async function inspectDirs(dirs: readonly MountedLogDir[], options: Inspe
   return { ...identity, host: hostname(), inspectedAt: options.now.toISOString(), directories }
 }
 
-function commonOwnerOf(dirs: readonly MountedLogDir[], given?: number): Pick<Inspection, 'clusterId' | 'broker'> {
-  const first = dirs.find(({ clusterId }) => clusterId !== null) ?? dirs[0]
-  if (first === undefined) throw new InputFileError('no log directory is named')
+function commonOwnerOf(
+  first: MountedLogDir,
+  dirs: readonly MountedLogDir[],
+  given?: number,
+): Pick<Inspection, 'clusterId' | 'broker'> {
   const { clusterId, broker } = first
   if (given !== undefined) return { clusterId, broker: given }
   const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
@@ -113,13 +124,8 @@ function logFoldersIn({ folders }: MountedLogDir): NamedFolder[] {
     })
 }
 
-function directoryOf(
-  dir: MountedLogDir,
-  read: readonly (InspectedLog | null)[],
-  options: InspectOptions,
-): InspectedDirectory {
+function directoryOf(dir: MountedLogDir, found: readonly InspectedLog[], options: InspectOptions): InspectedDirectory {
   const { path, directoryId, cleanShutdown, missingLogs, warnings } = dir
-  const found = read.filter((log) => log !== null)
   const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
   // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log. Without the node's
   // settings, that file or the clean shutdown marker distinguishes an empty log directory from a metadata.log.dir.

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import { MAX_PATHS_PER_COMMAND, progressByDots, type Shell, setPathArguments } from '../../hosts/shell.js'
 import { batched } from '../../lib/batched.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
@@ -20,6 +21,10 @@ export interface SegmentOnHost {
 
 /** The host prints a dot for each of these. They move the progress bar, and show that the connection is alive. */
 const BYTES_PER_DOT = 4 * 1024 * 1024
+/** More threads for one log directory would make the head of a spinning disk move all the time. */
+const THREADS_PER_LOG_DIR = 4
+/** Each thread has a buffer of 1 MiB, which segments.sh has to allow. */
+const MAX_THREADS = 64
 
 /**
  * Returns a function that checks a segment on its host, so that its bytes do not cross the network. Segments that are
@@ -34,7 +39,9 @@ export function hostSegmentCheck(
     const paths = setPathArguments(segments.map(({ path }) => pathOnHost(path)))
     const totalBytes = segments.reduce((sum, { size }) => sum + size, 0)
     const onOutput = progressByDots(totalBytes, BYTES_PER_DOT, onBytes)
-    const script = `${paths}; check_segments ${SEGMENT_CHECK_CLASS} ${BYTES_PER_DOT} "$@"`
+    const logDirs = new Set(segments.map(({ path }) => dirname(dirname(path))))
+    const threads = Math.min(MAX_THREADS, THREADS_PER_LOG_DIR * logDirs.size)
+    const script = `${paths}; check_segments ${SEGMENT_CHECK_CLASS} ${threads} ${BYTES_PER_DOT} "$@"`
     const { status, output } = await shell.run(script, { uses: 'disks/scripts/segments.sh', onOutput })
     const lines = [...String(output).matchAll(/^(\d+) (\d+) (true|false) (true|false)$/gm)]
     if (status !== 0 || lines.length !== segments.length) return []

@@ -13,13 +13,11 @@ import java.util.zip.CRC32C;
  * Java is the only program there that computes CRC-32C. It only reads, and judges nothing: segment-flaws.ts goes on
  * from the byte at which this stops. After a change, run "node build/compile-java.mjs".
  *
- * The arguments are a number of bytes and the segments. It prints a dot whenever it has read that many bytes. At its
- * end it prints a line for each segment: the size of the intact batches, the offset that follows them, whether they
- * show compaction, and whether only zeros follow them.
+ * The arguments are the number of threads, a number of bytes and the segments. It prints a dot whenever it has read that
+ * many bytes. At its end it prints a line for each segment: the size of the intact batches, the offset that follows
+ * them, whether they show compaction, and whether only zeros follow them.
  */
 public final class SegmentCheck implements Runnable {
-  /** More readers would make the head of a spinning disk move all the time. */
-  private static final int READERS = 4;
   private static final int HEADER_BYTES = 61;
   /** The CRC covers a batch from this byte on. */
   private static final int CRC_START = 21;
@@ -35,10 +33,10 @@ public final class SegmentCheck implements Runnable {
 
   public static void main(String[] given) throws InterruptedException {
     arguments = given;
-    bytesPerDot = Long.parseLong(given[0]);
-    lines = new String[given.length - 1];
-    Thread[] readers = new Thread[READERS];
-    for (int index = 0; index < READERS; index++) {
+    bytesPerDot = Long.parseLong(given[1]);
+    lines = new String[given.length - 2];
+    Thread[] readers = new Thread[Integer.parseInt(given[0])];
+    for (int index = 0; index < readers.length; index++) {
       readers[index] = new Thread(new SegmentCheck());
       readers[index].start();
     }
@@ -50,7 +48,7 @@ public final class SegmentCheck implements Runnable {
   @Override
   public void run() {
     for (int index = nextSegment.getAndIncrement(); index < lines.length; index = nextSegment.getAndIncrement()) {
-      lines[index] = check(arguments[index + 1]);
+      lines[index] = check(arguments[index + 2]);
     }
   }
 

@@ -22,5 +22,5 @@ check_segments() (
   echo "$class" | base64 -d >"$folder/SegmentCheck.class" || exit
   # These are meant for the broker, and can load agents that listen on its ports.
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-  LC_ALL=C.UTF-8 "$java" -Xmx16m -XX:+UseSerialGC -XX:-UsePerfData -XX:+DisplayVMOutputToStderr -cp "$folder" SegmentCheck "$@"
+  LC_ALL=C.UTF-8 "$java" -Xmx16m -XX:MaxDirectMemorySize=128m -XX:+UseSerialGC -XX:-UsePerfData -XX:+DisplayVMOutputToStderr -cp "$folder" SegmentCheck "$@"
 )

@@ -1,9 +1,11 @@
 import { randomBytes } from 'node:crypto'
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { inspectDirs } from '../../../src/disks/inspection/inspect-dirs.js'
 import { hostSegmentCheck } from '../../../src/disks/log-dir/host-segment-check.js'
+import { openLogDirs } from '../../../src/disks/log-dir/mounted-log-dir.js'
 import { SegmentWalker, walkSegment } from '../../../src/disks/log-dir/segment-walk.js'
 import type { Disks } from '../../../src/hosts/disks.js'
 import { localFiles } from '../../../src/hosts/local-files.js'
@@ -115,4 +117,28 @@ test('a host whose Java cannot run the check is read through the connection', as
     rest: 'records',
   })
   expect(read.bytes).toBeGreaterThan(3_000_000)
+})
+
+test('the log directories of a broker are checked at once, and each log gets its own result', async () => {
+  const bytes = segmentOf(Array(80).fill(100_000)).fill(0, 1e6, 1e6 + 512)
+  const logsOf = (topic: string) =>
+    Object.fromEntries([0, 1, 2].map((n) => [fileAt(BASE, '.log', `${topic}-${n}`), bytes]))
+  const dirs = [madeDisk(logsOf('a')), madeDisk(logsOf('b'), 1, '-other')]
+  const bin = join(madeDisk({}, 1, '-host'), 'bin')
+  mkdirSync(bin)
+  writeFileSync(join(bin, 'java'), `#!/bin/sh\necho "$@" >>${bin}/calls\nPATH='${process.env.PATH}' exec java "$@"\n`, {
+    mode: 0o755,
+  })
+  const disks = hostsBehind(['env', `PATH=${bin}:${process.env.PATH}`]).disks()
+  const opened = await openLogDirs(
+    dirs.map((dir) => hostPath(1, dir)),
+    { disks },
+  )
+  const { directories } = await inspectDirs(opened, { now: new Date() })
+  const damaged = directories.map(({ logs }) =>
+    logs.map(({ damage }) => /[ab]-\d(?=\/)/.exec(String(damage))?.[0]).join(' '),
+  )
+  expect(damaged).toEqual(['a-0 a-1 a-2', 'b-0 b-1 b-2'])
+  const [first] = readFileSync(join(bin, 'calls'), 'utf8').split('\n')
+  expect(first?.match(/SegmentCheck \d+|[ab]-\d(?=\/)/g)?.join(' ')).toBe('SegmentCheck 8 a-0 b-0 a-1 b-1 a-2 b-2')
 })
