@@ -95,7 +95,7 @@ function changeTexts({ action }: Step, assessment: Assessment): (string | null)[
     case 'copy':
       return [`This step replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`]
     case 'repeatDeletion':
-      return ['The records are not saved first, and no one can undo this. Newer records stay.']
+      return ["This step first saves the records, unless they are beyond the topic's retention. Newer records stay."]
     case 'abortTransactions':
       return ['The records stay in the log, where consumers with read_uncommitted can read them.']
     case 'repairReplicas':

@@ -162,6 +162,7 @@ export function partitionClassKey(partition: Pick<Partition, 'state' | 'replicas
   const epochs = [partition.state.leaderEpoch]
   const add = (log: ReplicaLog): void => {
     key.push(log.epochs.length, codeOf(log.lastWrittenEpoch.kind), codeOf(log.historyStart === undefined))
+    key.push(codeOf(log.hasMissingSegments === true))
     offsets.push(log.logStartOffset, log.logEndOffset, log.highWatermark ?? -1)
     if (log.lastWrittenEpoch.kind === 'epoch') epochs.push(log.lastWrittenEpoch.epoch)
     for (const { epoch, startOffset } of log.epochs) {

@@ -79,6 +79,7 @@ const log = z.object({
   epochs: z.array(z.object({ epoch: z.int(), startOffset: z.int() })),
   epochCoverage: z.enum(['whole', 'partial', 'none']),
   historyStart: z.int().nullable().exactOptional(),
+  hasMissingSegments: flag,
   highWatermark: z.int().nullable(),
   sizeBytes: z.number().nullable(),
   logDir: z.string().nullable(),

@@ -99,7 +99,8 @@ function deletionsShownBy(
 ): readonly LostRange[] {
   // An empty log has no epoch that shows its branch, so it speaks only for a partition that its broker led last.
   const showsBranch = witness.epochs.length > 0 || (state.leader === null && lastLeader(state) === witness.broker)
-  return showsBranch ? logs.flatMap((log) => rangesDeletedBy(witness, log).concat(deletedBeyond(log, witness))) : NONE
+  if (!showsBranch || witness.hasMissingSegments) return NONE
+  return logs.flatMap((log) => rangesDeletedBy(witness, log).concat(deletedBeyond(log, witness)))
 }
 
 /** The offsets that the witness has deleted before a stale log could copy them. No replay has to look for those. */
@@ -160,7 +161,7 @@ export function leftBehindOnDisk(
 /** The offsets of `log` that the witness has deleted. It never had those of a branch that had diverged before. */
 function rangesDeletedBy(witness: ReplicaLog, log: ReplicaLog): readonly LostRange[] {
   const end = witness.historyStart ?? witness.logStartOffset
-  if (end <= log.logStartOffset) return NONE
+  if (end <= log.logStartOffset || witness.hasMissingSegments) return NONE
   const held = within(rangesOf(log), 0, end)
   const belowStart = withoutRanges(within(held, 0, witness.logStartOffset), rangesLackedBy(witness, log))
   return belowStart.concat(commonRanges(held, rangesOf(witness)))

@@ -17,10 +17,13 @@ export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly 
  *
  * Example: broker 2 starts at offset 155 with epoch 3, and broker 1 has epoch 0 up to 41. Either broker 1 had fallen
  * behind, and all its records were deleted, or an unclean election had passed it over at 31, and 31-41 never were.
+ *
+ * A leader with missing segments has deleted nothing either, yet its followers adopt its log start.
  */
 export function rangesOfUnknownBranch(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
   const [first] = leader.epochs
   if (first === undefined || other.logStartOffset >= leader.logStartOffset) return NONE
+  if (leader.hasMissingSegments) return within(rangesOf(other), 0, leader.logStartOffset)
   if (other.epochs.some(({ epoch }) => leader.epochs.some((own) => own.epoch === epoch))) return NONE
   return olderThan(first.epoch, within(rangesOf(other), 0, leader.logStartOffset))
 }

@@ -27,8 +27,9 @@ export interface Cluster {
   /**
    * Where the logs of these partitions' leaders begin; what is missing was not read. Asks leaders alone, one request for 2,000 partitions, so it is cheap for
    * many. Never fails as a whole. @param durationMs ms
+   * @param since asks for the first record that is not older instead. A log without one is missing too
    */
-  leaderStarts(partitions: readonly PartitionState[], durationMs: number): Promise<PartitionMap<LogStart>>
+  leaderStarts(partitions: readonly PartitionState[], durationMs: number, since?: Date): Promise<PartitionMap<LogStart>>
   /**
    * When the last record of these partitions was written to the log on this broker: its greatest timestamp. One for each, in their order. The broker reads its
    * disk for it, so only when the operator asks; refused where it has a failed directory, and before Kafka 3.0. @throws TransportError

@@ -77,7 +77,7 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
     refresh: (previous) => refreshSnapshot(session, previous),
     readPartitions: (partitions, parts) => readPartitions(session, partitions, parts),
     readReplicaLogs: (partitions, logOptions) => readEvidence(session, partitions, logOptions),
-    leaderStarts: (partitions, durationMs) => readLeaderStarts(session, partitions, durationMs),
+    leaderStarts: (partitions, durationMs, since) => readLeaderStarts(session, partitions, durationMs, since),
     lastRecordTimes: (broker, partitions) => readLastRecordTimes(session, broker, partitions),
     groupOffsets: (partitions, durationMs) => readGroupOffsets(session, partitions, durationMs),
     transactionalTopics: async (replicas, durationMs) =>

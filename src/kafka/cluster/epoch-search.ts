@@ -60,7 +60,7 @@ function endsBefore(
  *
  * Three traps, all measured on 4.4.0:
  * - For an E below the first epoch the broker answers {E, start of the first epoch}: epochs that never existed. Where the history
- *   reaches down to the log start, its first epoch is known beforehand (ListOffsets), and nothing below it is asked. Elsewhere an
+ *   reaches down to the log start, its first epoch is known beforehand (ListOffsets), and no epoch below it is taken. Elsewhere an
  *   end that repeats shows such answers, and they are dropped; so is an answer for E = 0, which no further answer can confirm.
  *   An epoch 0 in the answer for a greater E is real. No epoch lies below it, so it reaches down to the log start.
  * - A leader notes its epoch at its log end when it takes over, also when it never writes: epochs that end where the one before
@@ -91,6 +91,7 @@ export class EpochSearch {
   #oldestStart: number
   /** Newest first. */
   readonly #ends: EpochEnd[] = []
+  #beginsBelowStart = false
 
   /**
    * @param logStartOffset as ListOffsets reported
@@ -125,6 +126,11 @@ export class EpochSearch {
   /** The log end to which the history belongs. */
   get end(): number {
     return this.#end
+  }
+
+  /** Whether an epoch of the history begins below the log start. No answer shows that of epoch 0. */
+  get beginsBelowStart(): boolean {
+    return this.#beginsBelowStart
   }
 
   /** The log was truncated while it was read: read start and end again, and search again. */
@@ -235,6 +241,7 @@ export class EpochSearch {
       return
     }
     if (answer.endOffset <= this.#start) {
+      this.#beginsBelowStart = answer.endOffset < this.#start
       this.#phase = 'done'
       return
     }
@@ -254,7 +261,9 @@ export class EpochSearch {
   }
 
   #goBelow(epoch: number): void {
-    if (this.#first !== null && epoch <= this.#first) {
+    // The answer for the epoch before the first one shows where the history begins.
+    if (epoch === this.#first && epoch > 0 && this.#start > 0) this.#probe = epoch - 1
+    else if (this.#first !== null && epoch <= this.#first) {
       this.#phase = epoch === this.#first ? 'done' : 'moved'
     } else if (epoch === 0) {
       this.#dropUnconfirmed()

@@ -21,11 +21,12 @@ export function readLeaderStarts(
   session: ClusterSession,
   partitions: readonly PartitionState[],
   durationMs: number,
+  since?: Date,
 ): Promise<PartitionMap<LogStart>> {
-  return readLeaderOffsets(session, partitions, EARLIEST_TIMESTAMP, durationMs)
+  return readLeaderOffsets(session, partitions, since ? BigInt(since.getTime()) : EARLIEST_TIMESTAMP, durationMs)
 }
 
-/** The same for either end of the logs. @param timestamp EARLIEST_TIMESTAMP or LATEST_TIMESTAMP */
+/** The same for either end of the logs. @param timestamp EARLIEST_TIMESTAMP, LATEST_TIMESTAMP or a time */
 export async function readLeaderOffsets(
   session: ClusterSession,
   partitions: readonly PartitionState[],

@@ -116,6 +116,7 @@ async function readOnce(
       lastWrittenEpoch,
       epochs,
       epochCoverage,
+      ...(search.beginsBelowStart && { hasMissingSegments: true }),
       // It may come from a later answer than the end.
       highWatermark: highWatermark === null ? null : Math.min(highWatermark, search.end),
       sizeBytes: null,

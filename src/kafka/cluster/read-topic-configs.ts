@@ -68,6 +68,7 @@ const LIMIT_KEYS = [
   'message.timestamp.type',
   'cleanup.policy',
   'retention.ms',
+  'retention.bytes',
   'delete.retention.ms',
   'min.insync.replicas',
   'message.timestamp.before.max.ms',
@@ -106,13 +107,14 @@ export async function readTopicLimits(
     const policies = value('cleanup.policy')
       ?.split(',')
       .map((policy) => policy.trim())
-    const retentionMs = number('retention.ms')
+    const [retentionMs, retentionBytes] = [number('retention.ms'), number('retention.bytes')]
     limits.set(resourceName, {
       maxMessageBytes: number('max.message.bytes'),
       setsAppendTime: value('message.timestamp.type') === 'LogAppendTime',
       isCompacted: policies?.includes('compact') ?? false,
       deletesByTime: policies?.includes('delete') ?? true,
       retentionMs: retentionMs === -1 ? null : retentionMs,
+      retentionBytes: retentionBytes !== null && retentionBytes >= 0 ? retentionBytes : null,
       deleteRetentionMs: number('delete.retention.ms'),
       minInsyncReplicas: number('min.insync.replicas'),
       maxAge: timestampLimit('message.timestamp.before.max.ms'),

@@ -30,6 +30,8 @@ export interface TopicLimits {
   readonly deletesByTime: boolean
   /** Null: for ever, or not reported. */
   readonly retentionMs: number | null
+  /** Of each replica. Null: no limit, or not reported. */
+  readonly retentionBytes: number | null
   /** How long a tombstone stays at least; null: not reported. */
   readonly deleteRetentionMs: number | null
   /** Null: not reported. */

@@ -49,6 +49,12 @@ export interface ReplicaLog {
    * Null: it starts somewhere in epoch 0, which no request shows. Absent: no such records were seen.
    */
   readonly historyStart?: number | null
+  /**
+   * The broker's epoch history begins below the log start. DeleteRecords and retention shorten both together, so
+   * something other than Kafka has removed the oldest segments, such as an operator who had to free a full disk.
+   * Absent: nothing shows that.
+   */
+  readonly hasMissingSegments?: true
   /** Null: not reported. After a crash it is that of the last checkpoint. */
   readonly highWatermark: number | null
   /** Null: not reported. */
@@ -192,7 +198,7 @@ export function logTruncatedTo(log: ReplicaLog, end: number): ReplicaLog {
 
 type LogOffsets = Pick<
   ReplicaLog,
-  'logStartOffset' | 'logEndOffset' | 'epochs' | 'historyStart' | 'highWatermark' | 'sizeBytes'
+  'logStartOffset' | 'logEndOffset' | 'epochs' | 'historyStart' | 'hasMissingSegments' | 'highWatermark' | 'sizeBytes'
 >
 
 /** Describes a log by its offsets and epochs, in the form in which a running broker reports one. */
@@ -209,6 +215,7 @@ export function replicaLogOf(broker: number, folder: string | null, offsets: Log
     epochs,
     epochCoverage: epochCoverageOf(isEmpty, first, logStartOffset),
     ...(historyStart !== undefined && { historyStart }),
+    ...(offsets.hasMissingSegments && { hasMissingSegments: true }),
     highWatermark,
     sizeBytes,
     logDir: folder,

@@ -85,6 +85,7 @@ function sameLog(a: ReplicaLog, b: ReplicaLog): boolean {
     a.logDir === b.logDir &&
     a.epochCoverage === b.epochCoverage &&
     a.historyStart === b.historyStart &&
+    a.hasMissingSegments === b.hasMissingSegments &&
     last.kind === otherLast.kind &&
     (last.kind !== 'epoch' || otherLast.kind !== 'epoch' || last.epoch === otherLast.epoch) &&
     sameEpochs(a.epochs, b.epochs)

@@ -32,7 +32,7 @@ function run(log: BrokerLog, leaderEpoch: number, known?: KnownBefore) {
     if (probes > 10_000) throw new Error('the search does not end')
     search.accept(brokerAnswer(log, probe))
   }
-  return { ...search.result(), moved: search.moved, probes }
+  return { ...search.result(), moved: search.moved, beginsBelowStart: search.beginsBelowStart, probes }
 }
 
 /** Logs as retention leaves them: the first entry rewritten to begin at the log start; perhaps an empty epoch at the end. */
@@ -139,13 +139,14 @@ describe('EpochSearch', () => {
     )
   })
 
-  it('asks once for a log that is as it was, however many epochs it has, also after an election', () => {
+  it('asks only for both ends of a log that is as it was, also after an election', () => {
     fc.assert(
       fc.property(logs, ({ log, written, leaderEpoch }) => {
         const known = { log: { epochs: written, logEndOffset: log.end } }
-        expect(run(log, leaderEpoch, known).probes).toBeLessThanOrEqual(1)
+        const most = log.start === 0 ? 1 : 2
+        expect(run(log, leaderEpoch, known).probes).toBeLessThanOrEqual(most)
         const elected = { ...log, cache: [...log.cache, { epoch: leaderEpoch + 1, startOffset: log.end }] }
-        expect(run(elected, leaderEpoch + 1, known).probes).toBeLessThanOrEqual(1)
+        expect(run(elected, leaderEpoch + 1, known).probes).toBeLessThanOrEqual(most)
       }),
     )
   })
@@ -238,8 +239,24 @@ describe('EpochSearch', () => {
     expect(found).toMatchObject({ epochs: [], epochCoverage: 'none', lastWrittenEpoch: { kind: 'unknown' } })
   })
 
-  it('asks for nothing below the epoch at the log start', () => {
-    expect(run({ start: 10, end: 15, cache: [{ epoch: 40, startOffset: 10 }] }, 40).probes).toBe(1)
+  it('asks once below the epoch at the log start', () => {
+    expect(run({ start: 10, end: 15, cache: [{ epoch: 40, startOffset: 10 }] }, 40).probes).toBe(2)
+  })
+
+  it('tells segments that were removed by hand from those that Kafka has deleted', () => {
+    fc.assert(
+      fc.property(logs, fc.nat(), ({ log, written, leaderEpoch }, pick) => {
+        expect(run(log, leaderEpoch).beginsBelowStart).toBe(false)
+        if (log.start === log.end) return
+        const start = log.start + (pick % (log.end - log.start))
+        const first = written.findLast(({ startOffset }) => startOffset <= start)!
+        expect(run({ ...log, start }, leaderEpoch)).toMatchObject({
+          moved: false,
+          epochs: [{ epoch: first.epoch, startOffset: start }, ...written.filter((one) => one.startOffset > start)],
+          beginsBelowStart: first.epoch > 0 && first.startOffset < start,
+        })
+      }),
+    )
   })
 
   it('never joins answers from before and after the truncation of a follower', () => {

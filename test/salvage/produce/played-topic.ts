@@ -20,6 +20,7 @@ export const LIMITS: TopicLimits = {
   isCompacted: false,
   deletesByTime: true,
   retentionMs: null,
+  retentionBytes: null,
   deleteRetentionMs: 86_400_000,
   minInsyncReplicas: 1,
   maxAge: null,

@@ -10,11 +10,11 @@ import { reportedLog } from '../../../kafka/cluster/replica-log.js'
 import { type PartitionState, partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import { configuredStallMs } from '../../../kafka/config/hold-time.js'
 import { rangesOf } from '../../../kafka/replication/loss.js'
-import { mergeRanges, offsetsIn, within, withoutRanges } from '../../../kafka/replication/ranges.js'
+import { mergeRanges, within, withoutRanges } from '../../../kafka/replication/ranges.js'
 import { shareText } from '../../../lib/text/wording.js'
 import type { StepOutcome } from '../ports/operator.js'
 import type { ConfirmedStepPorts, StepJob } from '../ports/performing.js'
-import { performSave } from './perform-save.js'
+import { saveBeforeRemoving } from './perform-save.js'
 
 const POLL_MS = 250
 
@@ -73,8 +73,7 @@ class RepairRun {
 
   /** Saves the differing records that no salvage holds yet. A replica that is already removed has none. */
   async save(repairs: readonly ReplicaRepair[]): Promise<ReplicaRepair[]> {
-    const { assessment, step } = this.job
-    const { reading, incident } = assessment
+    const { reading, incident } = this.job.assessment
     const evidences = await this.#logsOf(repairs, true)
     const logs = byPartition(evidences)
     const records: RecordsToSave[] = []
@@ -97,10 +96,7 @@ class RepairRun {
       return undefined
     })
     if (records.length === 0) return readable
-    const offsets = offsetsIn(records.flatMap(({ replicas }) => replicas.flatMap(({ ranges }) => ranges)))
-    const action = { kind: 'save', disk: null, records, offsets, failingBrokers: [] } as const
-    const withLogs = { ...reading, logs: new Map(evidences.map((one) => [partitionName(one.state), one])) }
-    const outcome = await performSave({ assessment: { ...assessment, reading: withLogs }, step, action }, this.ports)
+    const outcome = await saveBeforeRemoving(this.job, records, evidences, this.ports)
     this.notes.push(outcome.text)
     const isUnsaved = (repair: ReplicaRepair): boolean =>
       !outcome.isDone && records.some((one) => partitionName(one) === partitionName(repair))

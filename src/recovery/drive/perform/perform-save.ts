@@ -5,6 +5,7 @@ import { type MountedLogDir, openLogDirs } from '../../../disks/log-dir/mounted-
 import { HostError } from '../../../hosts/files.js'
 import { record } from '../../../incident/incident-stores.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../../../kafka/cluster/replica-log.js'
 import {
   type ClusterSnapshot,
   isCompacted,
@@ -84,6 +85,19 @@ export async function performSave(
     if (!(error instanceof HostError)) throw error
     return { isDone: false, text: `The save did not finish, and nothing is given up. ${error.message}`, notes: [] }
   })
+}
+
+/** Saves the records that a step of another kind is about to remove from running brokers. `logs` were just read. */
+export function saveBeforeRemoving(
+  { assessment, step }: Pick<StepJob<'save'>, 'assessment' | 'step'>,
+  records: readonly RecordsToSave[],
+  logs: readonly PartitionEvidence[],
+  performer: StepPortsWithOptionalCluster,
+): Promise<StepOutcome> {
+  const offsets = offsetsIn(records.flatMap(({ replicas }) => replicas.flatMap(({ ranges }) => ranges)))
+  const action = { kind: 'save', disk: null, records, offsets, failingBrokers: [] } as const
+  const reading = { ...assessment.reading, logs: new Map(logs.map((one) => [partitionName(one.state), one])) }
+  return performSave({ assessment: { ...assessment, reading }, step, action }, performer)
 }
 
 /** Returns an unused path below `parent`, such as `salvage-20260101T030000Z`. */

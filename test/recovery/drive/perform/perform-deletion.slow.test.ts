@@ -3,8 +3,8 @@ import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js'
 import { logTo, type OnePartition, onePartition, RECOVER } from '../../../cli/one-partition.js'
 
 const ELECT = ['elect', '--leader', 't-0=1', '--yes', '--accept', 'committedLoss,contested,betterMissing']
-const outage = (first: object, second: object) =>
-  onePartition({ 1: first, 2: second }, { down: {}, brokers: [1, 2], state: { elr: [], lastKnownElr: [] } })
+const outage = (first: object, second: object, config = {}) =>
+  onePartition({ 1: first, 2: second }, { config, down: {}, brokers: [1, 2], state: { elr: [], lastKnownElr: [] } })
 const startOf = ({ simulator }: OnePartition) => simulator.inspect().partition('t', 0)?.logs.get(1)?.logStartOffset
 const deleted = (end: number, epochs: Record<number, number>, start: number) =>
   logTo(end, epochs, { logStartOffset: start })
@@ -34,6 +34,27 @@ test('a proven deletion fails every run until it is done, also if it is skipped'
   expect([await exits(), startOf(night)]).toEqual([[1, 1], 0])
   expect(await night.text('recover', '--step', 'repeatDeletion', '--yes')).toContain('0 to 29')
   expect([await exits(), startOf(night)]).toEqual([[0, 0], 30])
+})
+
+test.each([
+  ['without retention', { 'retention.ms': '-1' }, 29_999],
+  ['but not those that retention.ms has passed', { 'retention.ms': '3600000' }, 14_400],
+  ['but not those beyond retention.bytes', { 'retention.ms': '-1', 'retention.bytes': '1' }, 0],
+])('the records are saved before they are deleted, %s', async (_, config, saved) => {
+  // The simulator writes four records a second.
+  const leader = logTo(30_001, { 0: 0 }, { lastTimestamp: Date.now() })
+  const night = await outage(leader, deleted(30_000, { 0: 29_999 }, 29_999), config)
+  const records = Number(/Saved ([\d,]+) records? to/.exec(await night.text(...RECOVER))?.[1]?.replace(',', '') ?? 0)
+  expect(records).toBeCloseTo(saved, -3)
+  expect(startOf(night)).toBe(29_999)
+})
+
+test('records that cannot be saved are not deleted', async () => {
+  const night = await outage(logTo(50), deleted(49, { 0: 30 }, 30), { 'retention.ms': '-1' })
+  await night.run('recover', '--yes', '--step', 'elect')
+  night.simulator.addFault({ api: 'Fetch', records: 'damaged' })
+  expect(await night.text(...RECOVER)).toContain('its records below offset 30 are not all saved')
+  expect(startOf(night)).toBe(0)
 })
 
 test('a refused deletion names the permission, and is not called done', async () => {
