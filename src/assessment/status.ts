@@ -28,7 +28,7 @@ export interface ClusterStatus {
 }
 
 /** What is wrong with a cluster. */
-export function statusOf({ snapshot, alarms, doubts, ordersLeft, service }: Reading): ClusterStatus {
+export function statusOf({ snapshot, alarms, doubts, ordersLeft, service, leftOutDirs }: Reading): ClusterStatus {
   const offline = snapshot.partitions.filter(({ leader }) => leader === null)
   const underMinIsr = snapshot.partitions.filter((state) => isUnderMinIsr(state, snapshot))
   const failedLogDirs = (snapshot.logDirs ?? []).filter(({ state }) => state === 'offline')
@@ -44,6 +44,7 @@ export function statusOf({ snapshot, alarms, doubts, ordersLeft, service }: Read
     doubts,
     healthy:
       ordersLeft.length === 0 &&
+      leftOutDirs === undefined &&
       faultyPartitionsOf(service).length === 0 &&
       offline.length + underMinIsr.length + failedLogDirs.length + alarms.length + reachability.unserved.length === 0 &&
       // The controllers are an optional source: that this program cannot read them is no fault of the cluster.

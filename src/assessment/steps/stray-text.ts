@@ -13,7 +13,7 @@ export function strayWords(holder: Holder, names: string): Pick<Step, 'title' | 
     const dirs = leftOutDirs.join(', ')
     return {
       title: `Add ${dirs} to log.dirs of broker ${broker} again.`,
-      reason: `The records of ${names} are in ${dirs}, which broker ${broker} has started without. It has created empty logs in their place, and Kafka can elect those at any moment. Stop broker ${broker} now, and correct log.dirs. Leave it stopped, and run recover again, which moves the empty logs out before the start. Skip this step only to go on without these records.`,
+      reason: `The records of ${names} are in ${dirs}, which broker ${broker} has started without. It has created empty logs in their place, which Kafka has elected or can elect at any moment. Stop broker ${broker} now, and correct log.dirs. Leave it stopped, and run recover again, which moves the empty logs out before the start. Skip this step only to go on without these records.`,
     }
   }
   if (!isKnown) {

@@ -97,8 +97,14 @@ function replicasPerBroker(partitions: readonly PartitionState[]): Map<number, n
   return counts
 }
 
+type StepOfHolder = Pick<StrayHolder, 'broker' | 'isKnown' | 'leftOutDirs'>
+
+export function isStrayStepSkipped({ progress }: Incident, holder: StepOfHolder): boolean {
+  return progress.timeline.some(({ step }) => step?.result === 'skipped' && step.id === strayStepId(holder))
+}
+
 /** The id of a holder's step. It differs for an unknown holder, so that a skip does not cover logs that are found later. */
-export function strayStepId({ broker, isKnown, leftOutDirs }: Omit<StrayHolder, 'partitions'>): string {
+export function strayStepId({ broker, isKnown, leftOutDirs }: StepOfHolder): string {
   if (leftOutDirs !== undefined) return `returnDirs-${broker}`
   return `${isKnown ? 'returnLogs' : 'findLogs'}-${broker}`
 }
@@ -109,9 +115,9 @@ export function strayStepId({ broker, isKnown, leftOutDirs }: Omit<StrayHolder, 
  * is declared not to return. A broker that could not be asked counts only where no other record is left.
  */
 export function awaitedStrayHolders(reading: Reading, incident: Incident): StrayHolder[] {
-  const { timeline, partitions: watched } = incident.progress
+  const { partitions: watched } = incident.progress
   return [...holdersOfLeftOutDirs(reading), ...strayHoldersIn(reading)].flatMap((holder) => {
-    if (timeline.some(({ step }) => step?.result === 'skipped' && step.id === strayStepId(holder))) return []
+    if (isStrayStepSkipped(incident, holder)) return []
     if (holder.leftOutDirs !== undefined) return holder
     const disks = brokerDisksLookup(incident)
     const partitions = holder.partitions.filter((state) => {

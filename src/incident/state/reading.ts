@@ -50,7 +50,7 @@ export interface Reading {
   readonly foundHosts?: ReadonlyMap<number, string | null>
   /** The -stray folders of the running KRaft brokers whose hosts were searched. Absent: none was. */
   readonly strayFolders?: StrayLogsByBroker
-  /** The log directories that running brokers have started without, and that hold records of offline partitions. Absent: none was found. */
+  /** The log directories that running brokers have started without, and that hold records which their logs lack. Absent: none was found. */
   readonly leftOutDirs?: ReadonlyMap<
     number,
     readonly { readonly path: string; readonly partitions: readonly TopicPartition[] }[]

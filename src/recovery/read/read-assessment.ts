@@ -62,6 +62,8 @@ export interface ServiceChecks {
   withZookeeper(cluster: ClusterToRead, snapshot: ClusterSnapshot): Promise<ClusterSnapshot>
   /** Without `mayWait`, a suspect is left to the next reading. */
   read(cluster: ClusterToRead, snapshot: ClusterSnapshot, progress: Progress, mayWait: boolean): Promise<Service>
+  /** The directories that brokers have started without, and whose empty logs Kafka has elected already. */
+  leftOutDirs(cluster: ClusterToRead, stores: IncidentStores, advice: Assessment): Promise<Reading['leftOutDirs']>
 }
 
 /** What the nodes' supervisors and hosts show, from reading to reading. */
@@ -212,8 +214,9 @@ async function withService(cluster: ClusterToRead, ports: RecordPorts, advice: A
   const isDue = action === undefined || (action.kind === 'wait' && ['minIsr', 'caughtUp'].includes(action.until))
   if (ports.service === undefined || !isDue || isNoBrokerUp(snapshot)) return advice
   const service = await ports.service.read(cluster, snapshot, incident.progress, action === undefined)
-  const reading = { ...advice.reading, service }
-  return service.faults.length === 0
+  const leftOutDirs = action === undefined ? await ports.service.leftOutDirs(cluster, ports, advice) : undefined
+  const reading = { ...advice.reading, service, ...(leftOutDirs && { leftOutDirs }) }
+  return service.faults.length === 0 && leftOutDirs === undefined
     ? { ...advice, reading }
     : runInSlices(assessing(reading, incident, choices), sharedSlices)
 }

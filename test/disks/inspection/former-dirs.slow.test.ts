@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
@@ -7,7 +7,7 @@ import { played, unwrapped } from '../../cli/played.js'
 import { logOn } from '../../hosts/on-hosts.js'
 
 /** Each broker had orders-0 in /a and orders-1 in /b, and has lost /b from its log.dirs. Broker 1 led last. */
-async function withoutVolume({ brokers = [1], kept = 'd1', removed = 'e1', isRunning = true } = {}) {
+async function withoutVolume({ brokers = [1], kept = 'd1', removed = 'e1', isRunning = true, isSeen = false } = {}) {
   const night = await played({
     clusterId: 'SIMULATED-volume',
     brokers: [...brokers.map((id) => ({ id, state: 'down', logDirs: ['/a', '/b'] })), { id: 9, logDirs: ['/a'] }],
@@ -36,6 +36,11 @@ async function withoutVolume({ brokers = [1], kept = 'd1', removed = 'e1', isRun
   const [dir, missing] = [join(host, kept), join(host, removed)]
   await simulator.writeDisk(1, '/b', missing)
   if (!isRunning) await simulator.writeDisk(1, '/a', dir)
+  if (isSeen) {
+    await simulator.apply({ brokerUp: 1 })
+    await night.run('log-dirs')
+    await simulator.apply({ brokerDown: 1 })
+  }
   for (const broker of brokers) await simulator.apply({ removeLogDir: { broker, path: '/b' } })
   for (const id of isRunning ? brokers.toReversed() : []) await simulator.apply({ brokerUp: id })
   if (isRunning) await simulator.writeDisk(1, '/a', dir)
@@ -131,3 +136,37 @@ test.each([5, 500])(
     expect(faults).toContainEqual(expect.objectContaining({ code: 'twin', remedy: expect.stringContaining(advice) }))
   },
 )
+
+describe('once the empty log leads', () => {
+  async function elected(records: number, isSeen = false) {
+    const volume = await withoutVolume({ isRunning: false, isSeen })
+    const { night } = volume
+    await night.simulator.apply({ brokerUp: 1 })
+    await night.run('recover', '--yes', '--accept', 'empty')
+    if (records > 0) await night.simulator.apply({ appendRecords: { topic: 'orders', partition: 1, records } })
+    return volume
+  }
+
+  test.each([0, 500])('with %d new records, the directory is named until that step is skipped', async (records) => {
+    const { missing, onHost, ready } = await elected(records)
+    const { exit, stdout } = await onHost('status', '--exit-code')
+    expect(unwrapped(stdout)).toContain(`Add ${missing} to log.dirs of broker 1 again.`)
+    expect([exit, stdout]).toEqual([1, expect.not.stringContaining('all is well')])
+    await onHost('recover', '--step', 'returnDirs-1', '--skip')
+    expect([await ready(), await ready()]).toEqual([[], []])
+  })
+
+  test.each([true, false])('without host access, only an earlier reading shows the directory: %s', async (isSeen) => {
+    const { exit, stdout } = await (await elected(5, isSeen)).night.run('status', '--exit-code')
+    expect([exit, stdout.includes('Add /b to log.dirs of broker 1 again')]).toEqual([Number(isSeen), isSeen])
+  })
+
+  test('a leftover copy of the same log is not asked for', async () => {
+    const { night, missing, ready } = await elected(5)
+    const copy = join(night.folder, 'copy')
+    await night.simulator.writeDisk(1, '/a', copy)
+    rmSync(join(missing, 'orders-1'), { recursive: true })
+    renameSync(join(copy, 'orders-1'), join(missing, 'orders-1'))
+    expect(await ready()).toEqual([])
+  })
+})
