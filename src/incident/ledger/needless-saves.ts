@@ -42,7 +42,7 @@ export function isHeldInSync(
  * ones of the save, since two logs that have one offset in the same epoch are equal below it.
  */
 function holdsOrHasDeleted(log: ReplicaLog, saved: readonly LostRange[]): boolean {
-  const kept = within(saved, log.logStartOffset, Number.POSITIVE_INFINITY)
+  const kept = log.hasMissingSegments ? saved : within(saved, log.logStartOffset, Number.POSITIVE_INFINITY)
   return kept.length > 0 && withoutRanges(kept, rangesOf(log)).length === 0
 }
 

@@ -53,10 +53,14 @@ export async function performDeletion(job: StepJob<'repeatDeletion'>, ports: Con
   const records = await recordsWithinRetention(checked, ports)
   const save = records.length === 0 ? null : await saveBeforeRemoving(job, records, evidences, ports)
   const unsaved = new Set(save?.isDone === false ? records.map(partitionName) : [])
+  // A save can take long.
+  const now = save === null ? evidences.map(({ state }) => state) : (await cluster.readPartitions(states)).found
+  const epochs = new Map(now.map((state) => [partitionName(state), state.leaderEpoch]))
   const byLeader = new Map<number, PartitionOffset[]>()
-  for (const { topic, partition, offset, log } of checked) {
+  for (const { topic, partition, offset, evidence, log } of checked) {
     const name = partitionName({ topic, partition })
     if (unsaved.has(name)) problems.set(name, `its records below offset ${offset} are not all saved. ${WITHOUT_SAVE}`)
+    else if (epochs.get(name) !== evidence.state.leaderEpoch) problems.set(name, 'its leader has changed meanwhile')
     else addTo(byLeader, log.broker, { topic, partition, offset })
   }
   for (const [leader, deletions] of byLeader) {
