@@ -1,6 +1,6 @@
 import type { Entry } from '../harness/ledger.js'
 import type { PartitionEvidence, Replicas } from './evidence.js'
-import type { DiskRecord } from './segments.js'
+import { type DiskRecord, unabortedValues } from './segments.js'
 import { isCleaned, VALUES_PER_KEY } from './topics.js'
 
 /** What has become of one partition's records. Each figure counts records. */
@@ -49,7 +49,9 @@ export function fatesOf(evidence: PartitionEvidence, takenAt: number, isEnded: b
   const inSalvage = new Set(valuesOf(saved))
   const onDisk = new Set(isEnded && leaderLog !== null ? [] : valuesOf(recordsOn(atLast)))
   // A record that Kafka had truncated before the operator came is on no disk, and belongs to no recovery.
-  const atStake = new Set([...reachable, ...valuesOf([...seen, ...recordsOn(destroyed)])])
+  const wasAborted = abortedEarlier(evidence)
+  const onSomeDisk = valuesOf([...seen, ...recordsOn(destroyed)]).filter((value) => !wasAborted.has(value))
+  const atStake = new Set([...reachable, ...onSomeDisk])
   const absent = owed.map(({ value }) => value).filter((value) => atStake.has(value) && !inTopic(value))
   const goneBefore = owed.filter(({ value }) => !atStake.has(value) && !inTopic(value) && !inSalvage.has(value))
   const gone = new Set(absent.filter((value) => !inSalvage.has(value) && !onDisk.has(value)))
@@ -96,6 +98,16 @@ export function fatesOf(evidence: PartitionEvidence, takenAt: number, isEnded: b
       return { truncated: values.length, gone: values.filter((value) => gone.has(value)).length }
     }),
   }
+}
+
+/**
+ * The values that every log had aborted before this outage's events. Example: an earlier outage tore a commit marker off,
+ * and Kafka aborted the transaction. Its records stay on the disks, and were lost in that outage.
+ */
+function abortedEarlier({ atFirst, destroyed }: PartitionEvidence): Set<number> {
+  const logs = [...atFirst.values(), ...destroyed.values()]
+  const unaborted = new Set(logs.flatMap(unabortedValues))
+  return new Set(valuesOf(logs.flat()).filter((value) => !unaborted.has(value)))
 }
 
 /** The acknowledged records that neither DeleteRecords, retention nor compaction may have removed. */

@@ -236,6 +236,22 @@ test('a record that is still on a disk is lost only if the recovery has ended wi
   expect(verdictWith(left).data).toEqual(['acknowledged records are lost: orders-0 (2)'])
 })
 
+test.each([
+  ['abort', []],
+  ['commit', ['the summary hides lost records: orders-0 (1)']],
+] as const)('the loss of a record that Kafka has aborted, if its torn log ended it with %s', (kind, faults) => {
+  const record = { offset: 20, epoch: 0, value: 9, producerId: 'client', kind: 'transactional' } as const
+  const ended = (marker: DiskRecord['kind']) => [record, { ...record, offset: 21, value: null, kind: marker }]
+  const change = {
+    ...GONE_BEFORE,
+    ...lostNothingSince('00:15:41'),
+    destroyed: replicas(ended(kind)),
+    atFirst: replicas([...OLD, ...ended('abort')], ELECTED),
+    seen: [...PARTITION.seen, ...ended('abort')],
+  }
+  expect(verdictWith(change).true.filter((fault) => fault.includes('hides'))).toEqual(faults)
+})
+
 test('a dry run in unknown words is an error, so that a new wording cannot pass unread', () => {
   expect(() => verdictWith({ dryRuns: ['Two offsets go away.'] })).toThrow('not understood')
 })

@@ -129,10 +129,23 @@ function markerOf(key: Buffer): 'commit' | 'abort' {
  * shows that it was committed. Example: a power loss tears that marker off, and Kafka then aborts the transaction.
  */
 export function committedValues(log: readonly DiskRecord[]): number[] {
+  return valuesWhere(log, (ending) => ending === 'commit')
+}
+
+/** The values of a log that its own markers do not abort. Those of an open transaction may still be committed. */
+export function unabortedValues(log: readonly DiskRecord[]): number[] {
+  return valuesWhere(log, (ending) => ending !== 'abort')
+}
+
+/** The values outside of transactions, and those whose producer's next marker passes the test. */
+function valuesWhere(
+  log: readonly DiskRecord[],
+  counts: (marker: DiskRecord['kind'] | undefined) => boolean,
+): number[] {
   const nextMarkers = new Map<string, DiskRecord['kind']>()
   return log.toReversed().flatMap(({ kind, producerId, value }) => {
     if (kind === 'commit' || kind === 'abort') nextMarkers.set(producerId, kind)
-    return kind !== 'transactional' || nextMarkers.get(producerId) === 'commit' ? (value ?? []) : []
+    return kind !== 'transactional' || counts(nextMarkers.get(producerId)) ? (value ?? []) : []
   })
 }
 
