@@ -55,7 +55,8 @@ export class LedgerForecast {
     const forecast = this.#forecastOf(partition)
     const { now, later: before } = forecast
     forecast.later = withTruncated(before, lacked)
-    const ranges = withoutRanges(forecast.later.cut, before.cut)
+    const added = withoutRanges(forecast.later.cut, before.cut)
+    const ranges = withoutRanges(added, ledgerOf({ ...before, cut: added }, this.missingFolders).purged)
     const savedIn = (watched: WatchedPartition): number =>
       offsetsIn(preservedIn(ledgerOf({ ...watched, cut: ranges }, this.missingFolders)))
     const [truncated, saved] = [offsetsIn(ranges), savedIn(before)]

@@ -22,6 +22,8 @@ export interface Ledger {
   readonly expired: readonly LostRange[]
   /** A salvage holds them, and they await their replay. */
   readonly saved: readonly LostRange[]
+  /** No salvage holds them, and a running replica of their branch had deleted them. They do not count as truncated. */
+  readonly purged: readonly LostRange[]
   /** They were saved in a folder that this machine cannot open, so no step can replay them. */
   readonly salvageMissing: readonly LostRange[]
   /** The operator has given them up, or has declared their disk lost. */
@@ -45,6 +47,7 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
   const expired = take(watched.leftOut?.expired ?? NONE)
   const replayed = take(commonRanges(inSalvages, watched.produced))
   const saved = take(savedRangesOf(watched, missingFolders))
+  const purged = take(watched.deletionEvidence?.proven ?? NONE)
   const givenUp = take(watched.givenUp)
   // An operator who confirms an election or declares a disk lost counts on the salvage, and has not given it up.
   const salvageMissing = take(inSalvages)
@@ -55,6 +58,7 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
     deleted,
     expired,
     saved,
+    purged,
     salvageMissing,
     givenUp: givenUp.concat(writtenOff),
     onDisk,

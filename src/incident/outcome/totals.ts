@@ -1,5 +1,5 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { commonRanges, offsetsIn } from '../../kafka/replication/ranges.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from '../consumers/consumer-report.js'
 import {
@@ -21,7 +21,7 @@ import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
 interface Totals {
-  /** Seen on some replica, and missing from the leader's log. */
+  /** Seen on some replica, and missing from the leader's log. Unsaved offsets whose deletion is proven are left out. */
   readonly cut: number
   /** Of `cut`, held by a salvage that this machine can open, or replayed from one. */
   readonly saved: number
@@ -182,8 +182,9 @@ export function knownLossesOf(progress: Progress, missingFolders: ReadonlySet<st
 }
 
 function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): PartitionTotals {
-  const { topic, partition, cut, producedRecords, leftWrong, unknownLosses } = watched
+  const { topic, partition, producedRecords, leftWrong, unknownLosses } = watched
   const ledger = ledgerOf(watched, missingFolders)
+  const cut = withoutRanges(watched.cut, ledger.purged)
   const saved = preservedIn(ledger)
   const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
