@@ -166,8 +166,7 @@ describe('producing to real 4.4.0 brokers', () => {
     for (const [index, batch] of batches.entries()) {
       const stored = { kind: 'stored', baseOffset: index * 2 }
       expect(await cluster.records.produce(leader, ours, batch, 10_000)).toEqual(stored)
-      // A duplicate is answered as it was the first time.
-      expect(await cluster.records.produce(leader, ours, batch, 10_000)).toEqual(stored)
+      expect(await cluster.records.produce(leader, ours, batch, 10_000)).toEqual({ ...stored, isRepeated: true })
     }
     // Five batches of a producer are recognised.
     const sixth = encodeBatch({ producer: { id, epoch, baseSequence: 10 }, records: [record(0, 'sixth')] })

@@ -165,7 +165,7 @@ describe('producing', () => {
     const produce = (baseSequence: number, name: string) =>
       cluster.records.produce(1, plain, batch(baseSequence, name, id), 5_000)
     expect(await produce(0, 'first')).toEqual({ kind: 'stored', baseOffset: 0 })
-    expect(await produce(0, 'first')).toEqual({ kind: 'stored', baseOffset: 0 })
+    expect(await produce(0, 'first')).toEqual({ kind: 'stored', baseOffset: 0, isRepeated: true })
     expect(await produce(2, 'second')).toEqual({ kind: 'stored', baseOffset: 2 })
     expect(await produce(9, 'gap')).toMatchObject({ kind: 'refused', name: 'OUT_OF_ORDER_SEQUENCE_NUMBER' })
     for (const broker of [1, 2]) {

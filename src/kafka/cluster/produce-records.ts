@@ -2,6 +2,7 @@ import { batchedBy } from '../../lib/batched.js'
 import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.js'
 import { Produce } from '../protocol/rpc/produce.js'
 import type { ResponseOf } from '../protocol/schema/rpc.js'
+import { AT } from '../records/layout.js'
 import type { BrokerLink } from './broker-link.js'
 import { RequestFailedError } from './cluster.js'
 import type { ClusterRecords, ProduceAnswer } from './records.js'
@@ -44,11 +45,15 @@ export function producing(
     all.reduce((sum, { batch }) => sum + batch.length, next.batch.length) <= REQUEST_BYTES
   const append = batchedBy(send, { fits })
   return async (leader, { topic, partition }, batch, timeoutMs) =>
-    answerIn(await append(leader, { topic, partition, batch, timeoutMs }), { topic, partition })
+    answerIn(await append(leader, { topic, partition, batch, timeoutMs }), { topic, partition }, batch)
 }
 
 /** @throws RequestFailedError */
-function answerIn(body: ResponseOf<typeof Produce> | undefined, { topic, partition }: TopicPartition): ProduceAnswer {
+function answerIn(
+  body: ResponseOf<typeof Produce> | undefined,
+  { topic, partition }: TopicPartition,
+  batch: Buffer,
+): ProduceAnswer {
   const answer = body?.responses
     .find(({ name }) => name === topic)
     ?.partitionResponses.find(({ index }) => index === partition)
@@ -56,7 +61,11 @@ function answerIn(body: ResponseOf<typeof Produce> | undefined, { topic, partiti
     throw new RequestFailedError('the broker left the partition out of its answer to Produce', true, 'malformed', true)
   }
   const { errorCode: code } = answer
-  if (code === ErrorCode.NONE) return { kind: 'stored', baseOffset: Number(answer.baseOffset) }
+  if (code === ErrorCode.NONE) {
+    // For a batch that it has already, a leader reports that batch's timestamp as the time of the append (UnifiedLog.append).
+    const isRepeated = answer.logAppendTimeMs >= 0n && answer.logAppendTimeMs === batch.readBigInt64BE(AT.maxTimestamp)
+    return { kind: 'stored', baseOffset: Number(answer.baseOffset), ...(isRepeated && { isRepeated }) }
+  }
   if (code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return { kind: 'duplicate' }
   const name = errorName(code)
   const reasons = [answer.errorMessage, answer.recordErrors[0]?.batchIndexErrorMessage]

@@ -51,6 +51,8 @@ export class BatchSender {
   readonly missing = new Set<string>()
   /** The number of records that an election has cut during this run. */
   cutRecords = 0
+  /** The number of records in `sent` that the leader had from another run when this one first sent them. */
+  repeatedRecords = 0
   /** The log before this end holds no batch of another replay. Null: nothing was read since the comparison. */
   private checked: { readonly leaderEpoch: number; readonly end: number } | null = null
   /** The offset after the batch that this run has stored last. */
@@ -250,6 +252,7 @@ export class BatchSender {
       // The request leaves in the next turn of the event loop, together with those of other partitions.
       if (meanwhile !== undefined) await nextTurn().then(nextTurn).then(meanwhile)
       const answer = await answering
+      if (attempt === 1 && answer.kind === 'stored' && answer.isRepeated) this.repeatedRecords += records.length
       if (answer.kind === 'stored' || answer.kind === 'duplicate') return true
       if (answer.kind === 'gone' || (answer.kind === 'refused' && LOST_PRODUCER.has(answer.name))) return false
       if (answer.kind === 'failed' && isFinal(answer.error)) throw answer.error

@@ -36,7 +36,7 @@ export interface ProducedPartition {
   readonly to: TopicPartition
   /** Stored, by this run and earlier ones. */
   readonly records: number
-  /** Of `records`. */
+  /** Of `records`, also those that a simultaneous run has stored first. */
   readonly byEarlierRuns: number
   /** Which records those are. After a failure, an election may have truncated some of them. */
   readonly replayed: ReplayedRecords
@@ -91,7 +91,8 @@ export class PartitionProducer {
     const earlier = this.choice?.restored ?? stored
     const records = Math.max(0, earlier + this.stored - this.sender.cutRecords)
     const from = { topic: saved.topic, partition: saved.partition }
-    return { from, to, records, byEarlierRuns: Math.min(earlier, records), replayed, leftOut, findings, ...result }
+    const byEarlierRuns = Math.min(earlier + this.sender.repeatedRecords, records)
+    return { from, to, records, byEarlierRuns, replayed, leftOut, findings, ...result }
   }
 
   private findings(): readonly Finding[] {

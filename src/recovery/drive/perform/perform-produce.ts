@@ -5,7 +5,7 @@ import { deletedRangesOf } from '../../../incident/ledger/deletions.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { unlessStopped, untilStopped } from '../../../lib/deadline.js'
 import { runInSlices, sharedSlices } from '../../../lib/slices.js'
-import { counted } from '../../../lib/text/wording.js'
+import { count, counted } from '../../../lib/text/wording.js'
 import { rememberedSalvages, rememberSalvage } from '../../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../../salvage/produce/produce-plan.js'
@@ -101,9 +101,11 @@ export async function performReplay(job: StepJob<'produce'>, performer: Confirme
   } as const
   const isNews = hanging.length > 0 || job.assessment.incident.progress.transactions !== undefined
   const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))
+  const own = report.records - report.byEarlierRuns
+  const others = failures.length === 0 && done > own ? `; another run has replayed ${count(done - own)} meanwhile` : ''
   return {
     isDone: open.length === 0,
-    text: `Replayed ${counted(done, 'record')}${open.length === 0 ? '' : `; ${counted(open.length, 'partition')} left`}.`,
+    text: `Replayed ${counted(own, 'record')}${others}${open.length === 0 ? '' : `; ${counted(open.length, 'partition')} left`}.`,
     notes: [
       ...failures.map(({ from, failure }) => `${partitionName(from)}: ${failure}`),
       ...plan.warnings,

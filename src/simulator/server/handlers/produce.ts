@@ -15,8 +15,8 @@ const MAX_BATCH_BYTES = 1_048_588
 /** A broker recognises so many of a producer's last batches (ProducerStateEntry). */
 const BATCHES_RECOGNISED = 5
 
-/** The base offset, or the error. */
-type Appended = { readonly baseOffset: number } | { readonly errorCode: number }
+/** The base offset, with the timestamp of a batch that the log had already, or the error. */
+type Appended = { readonly baseOffset: number; readonly timestamp?: number | null } | { readonly errorCode: number }
 
 /** Behaviour of ReplicaManager.appendRecords and ProducerAppendInfo, 4.4.0. Followers have copied it when it is answered. */
 function append(context: RequestContext, topic: string, index: number, acks: number, records: Buffer | null): Appended {
@@ -71,7 +71,7 @@ function recognised(
     return producer.baseSequence === 0 ? null : { errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }
   }
   const same = known.find((one) => one.producer?.baseSequence === producer.baseSequence && one.records === records)
-  if (same !== undefined) return { baseOffset: same.baseOffset }
+  if (same !== undefined) return { baseOffset: same.baseOffset, timestamp: same.maxTimestamp }
   const next = (last.producer.baseSequence + last.records) % 2 ** 31
   return producer.baseSequence === next ? null : { errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }
 }
@@ -104,7 +104,13 @@ export const produce = api({
           const appended = fault === ErrorCode.NONE ? append(context, name, index, acks, records) : { errorCode: fault }
           return 'errorCode' in appended
             ? { index, errorCode: appended.errorCode, baseOffset: -1n }
-            : { index, errorCode: ErrorCode.NONE, baseOffset: BigInt(appended.baseOffset), logStartOffset: 0n }
+            : {
+                index,
+                errorCode: ErrorCode.NONE,
+                baseOffset: BigInt(appended.baseOffset),
+                logAppendTimeMs: BigInt(appended.timestamp ?? -1),
+                logStartOffset: 0n,
+              }
         }),
       })),
     }

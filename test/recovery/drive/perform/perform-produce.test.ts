@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { logTo, onePartition, RECOVER } from '../../../cli/one-partition.js'
+import { ACCEPT, logTo, onePartition, RECOVER } from '../../../cli/one-partition.js'
 
 test('a recovery whose saved records have expired finishes, counts them, and can still send them', async () => {
   const newer = logTo(110, { 0: 0, 5: 100 })
@@ -16,4 +16,22 @@ test('a recovery whose saved records have expired finishes, counts them, and can
   expect(await run('salvage', 'produce', ...folders, '--include-deleted', '--yes')).toMatchObject({ exit: 0 })
   const [{ produced, expired }] = (await json('incident', 'show')).partitions
   expect([produced, expired]).toEqual([20, undefined])
+})
+
+test('of two replays that send the same batch at the same moment, only one reports it as its own', async () => {
+  const newer = logTo(110, { 0: 0, 5: 100 })
+  const { run, runAsColleague, beforeEachRequest } = await onePartition({ 1: logTo(120), 2: newer, 3: newer })
+  for (const operator of [run, runAsColleague]) {
+    await operator('declare', '--broker', '3', '--disks', 'gone')
+    await operator('recover', '--step', 'save', '--yes')
+  }
+  await run('recover', '--step', 'elect', '--yes', ...ACCEPT)
+  let colleague: ReturnType<typeof run> | undefined
+  beforeEachRequest(async (api) => {
+    if (api !== 'Produce' || colleague !== undefined) return
+    colleague = runAsColleague(...RECOVER)
+    await colleague
+  })
+  expect((await run(...RECOVER)).stdout).toContain('Replayed 0 records; another run has replayed 20 meanwhile.')
+  expect((await colleague)?.stdout).toContain('Replayed 20 records.')
 })
