@@ -20,13 +20,14 @@ import { withoutRefutedLosses } from './disks/stray-logs.js'
 import { withLeaderStart } from './ledger/deletions.js'
 import { withoutSalvage } from './ledger/needless-saves.js'
 import { withReplay } from './ledger/replays.js'
+import { withEarlierTears } from './losses/torn-logs.js'
 import { advisedNodes } from './nodes/observe-nodes.js'
 import { withEarlierLossesSaved } from './outcome/earlier-incidents.js'
 import { begun, finished, stillReported, withLossesReported } from './outcome/lifecycle.js'
 import { withRepairs, withRepairsEnded } from './outcome/replica-checks.js'
 import { withTransactionFindings } from './outcome/transaction-checks.js'
 import { withUnseenElections } from './outcome/unseen-elections.js'
-import { changed, withUnknownLosses } from './state/change-watched.js'
+import { changed } from './state/change-watched.js'
 import type { FactEvent, IncidentEvent } from './state/event.js'
 import { changedNodes } from './state/node-records.js'
 import { observeDirectories } from './state/observe-directories.js'
@@ -109,13 +110,7 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     case 'diskRead':
       return applyDiskRead(incident, event)
     case 'tearsFound':
-      return withProgress(
-        withUnknownLosses(
-          progress,
-          event.partitions.map((one) => ({ ...one, broker: event.broker })),
-          'damaged',
-        ),
-      )
+      return { remembered, progress: withEarlierTears(progress, event.broker, event.partitions) }
     case 'hostRead':
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':

@@ -206,13 +206,13 @@ async function checkLog(
   const { files, context } = stored
   const checked = await checkSegments(planned, files, context.isCompacted === true, walker)
   const { flaws, unreadBytes, isRecoveryChecked } = checked
-  const { damage: found, ...loaded } = await stored.loading(flaws)
+  const { damage: found, isEndIntact, ...loaded } = await stored.loading(flaws)
   const offsets = logOffsetsSchema.safeParse(offsetsOf(stored)).data ?? null
   const damage = offsets === null ? [...found, `${files.folder} has offsets that no log can have`] : [...found]
   return {
     offsets,
     damage,
-    ...(offsets === null || damage.length === 0 ? {} : { loaded }),
+    ...(offsets === null || damage.length === 0 ? {} : { loaded, ...(isEndIntact && { isEndIntact }) }),
     ...(offsets !== null &&
       (damage.length > 0 || (await stored.endsInsideBatch())) && { formerEndOffset: stored.log.logEndOffset }),
     ...(flaws.length > 0 && { flaws: [...flaws] }),

@@ -55,10 +55,12 @@ const log = z.strictObject({
   topicId: id.nullable(),
   /** Null if the folder cannot be read, or if its offsets and epochs do not ascend. */
   offsets: logOffsetsSchema.nullable(),
-  /** One message for each damage that was found. If there is any, the log end is uncertain. */
+  /** One message for each damage that was found. If there is any, the log end is uncertain unless `isEndIntact`. */
   damage: lines,
   /** For a damaged log: its end after Kafka's recovery, and whether the batches that remain are undamaged. */
   loaded: z.strictObject({ endOffset: whole, isIntact: z.boolean() }).exactOptional(),
+  /** Set for a damaged log whose damage lies before its last batch, so that its end offset is certain. */
+  isEndIntact: z.literal(true).exactOptional(),
   /** For a log that is damaged or ends inside a batch: the end offset that it had at least reached. */
   formerEndOffset: whole.exactOptional(),
   /** One message for each normal effect of a crash that was found. Kafka repairs these by itself. */

@@ -43,6 +43,8 @@ interface LogLoadOutcome {
   readonly endOffset: number
   /** Whether the remaining batches are undamaged, although the log may once have been longer. */
   readonly isIntact: boolean
+  /** Whether the last segment ends with an intact batch, and nothing shows that the log went further. */
+  readonly isEndIntact: boolean
 }
 
 /** One partition's log in its folder. `log` describes it as it was before any damage, as far as the disk shows that. */
@@ -168,6 +170,7 @@ export class StoredLog {
       damage: [...new Set([...atEnd, ...inner])],
       endOffset: Math.max(this.log.logStartOffset, Math.min(...truncations)),
       isIntact: inner.length === 0 && !flaws.some(isInner) && !this.hasDamagedTail,
+      isEndIntact: atEnd.length === 0 && (await this.segments.at(-1)?.ending())?.tail === 'none',
     }
   }
 

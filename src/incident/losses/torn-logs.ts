@@ -1,9 +1,10 @@
 import type { MetadataHistory } from '../../kafka/cluster/controllers/facts.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { isInIsrOrElr, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isInIsrOrElr, type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { lossOf } from '../../kafka/replication/loss.js'
-import { isWholeLog, type SeenLog, type WatchedPartition } from '../state/record.js'
-import { isUnknownOn } from '../state/unknown-loss-list.js'
+import { changed } from '../state/change-watched.js'
+import { isTornOrDamaged, isWholeLog, type Progress, type SeenLog, type WatchedPartition } from '../state/record.js'
+import { isUnknownOn, withUnknownLossOn } from '../state/unknown-loss-list.js'
 
 /**
  * Brokers that are fenced within this time have failed together. A broker is fenced a whole session timeout after its
@@ -40,6 +41,33 @@ export function brokersWithHarmlessTears(
   return logs
     .filter((torn) => logs.some((other) => other !== torn && covers(other.log, torn) && isWhole(other)))
     .map(({ log }) => log.broker)
+}
+
+/**
+ * The brokers whose logs have a bad sector before their last batch, once a sound log leads. It is known where such a log
+ * ends, so each of its offsets is either in the leader's log or counts as truncated.
+ *
+ * Example: broker 3 has offsets 0-299, of which 100-199 are unreadable, and the leader has 0-249. Only 250-299 are
+ * truncated. If broker 3 led, no log would show which of its offsets consumers cannot read.
+ */
+export function brokersWithHarmlessDamage(
+  { logs }: Pick<WatchedPartition, 'logs'>,
+  leader: ReplicaLog | null,
+): number[] {
+  if (leader === null || logs.some((seen) => seen.log.broker === leader.broker && isTornOrDamaged(seen))) return []
+  return logs.flatMap(({ log, isEndIntact }) => (isEndIntact ? log.broker : []))
+}
+
+/** The record once a server log has shown that these logs lost their ends at an earlier start, whatever their disks show. */
+export function withEarlierTears(progress: Progress, broker: number, partitions: readonly TopicPartition[]): Progress {
+  const torn = ({ isEndIntact: _, ...seen }: SeenLog): SeenLog => seen
+  return {
+    ...progress,
+    partitions: changed(progress, partitions, (watched) => ({
+      ...withUnknownLossOn(watched, [broker], 'damaged'),
+      logs: watched.logs.map((seen) => (seen.log.broker === broker ? torn(seen) : seen)),
+    })),
+  }
 }
 
 /**

@@ -54,6 +54,7 @@ export interface DiskLog {
   readonly salvageable?: ReplicaLog
   /** As in `SeenLog`. */
   readonly formerEnd?: number
+  readonly isEndIntact?: true
   /** The broker would find nothing to load, and create an empty log. */
   readonly isRecreated?: true
 }

@@ -228,6 +228,8 @@ export interface SeenLog {
   readonly salvageable?: ReplicaLog
   /** The end offset that a torn log had at least reached, as its indexes and checkpoints show. */
   readonly formerEnd?: number
+  /** Its damage lies before its last batch, and nothing else suggests that it has held more. */
+  readonly isEndIntact?: true
 }
 
 /** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */

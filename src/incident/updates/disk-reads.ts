@@ -55,7 +55,10 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
   const partitions = changed(
     progress,
     kept,
-    (watched, { state, log, isDamaged, isPartlyChecked, salvageable, formerEnd, isRecreated, ofUnknownBranch }) => {
+    (
+      watched,
+      { state, log, isDamaged, isPartlyChecked, salvageable, formerEnd, isEndIntact, isRecreated, ofUnknownBranch },
+    ) => {
       // If a follower's folder of an offline partition is gone, that adds no unknown loss. Whatever it held, the last
       // leader held too.
       if (log === null && isRecreated && state.leader === null && (lastLeader(state) ?? broker) !== broker)
@@ -72,6 +75,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
         ...(isPartlyChecked ? { isPartlyChecked } : {}),
         ...(salvageable ? { salvageable } : {}),
         ...(formerEnd === undefined || isPassedOver ? {} : { formerEnd }),
+        ...(isEndIntact && isOriginal(state, log) && isUntruncated(progress, broker) ? { isEndIntact } : {}),
       }
       const noted = unseen.has(partitionName(state)) ? withDeletionsOnDisk(watched, log, state) : watched
       return {

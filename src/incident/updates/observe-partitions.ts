@@ -17,13 +17,14 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { withTruncations } from '../consumers/observe-truncations.js'
+import { logOfLeader } from '../detectors/held-logs.js'
 import { withWipedPartitions } from '../detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from '../detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from '../detectors/unread-disks.js'
 import { withDeletions } from '../ledger/deletions.js'
 import { ofThisIncident, securedRangesOf } from '../ledger/ledger.js'
 import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy } from '../ledger/log-ranges.js'
-import { brokersWithHarmlessTears } from '../losses/torn-logs.js'
+import { brokersWithHarmlessDamage, brokersWithHarmlessTears } from '../losses/torn-logs.js'
 import { totalLossOf, unseenWipe } from '../losses/total-losses.js'
 import { leaderShortenedByCommits, passedOver } from '../losses/unknown-losses.js'
 import { leaderThatLostItsTail, unwitnessedBrokerOf, withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
@@ -153,8 +154,11 @@ function unknownLossesNow(
   { origins }: Knowledge,
 ): WatchedPartition['unknownLosses'] {
   if (watched.unknownLosses.length === 0) return watched.unknownLosses
-  const harmless = brokersWithHarmlessTears(watched, state, snapshot.controllers?.history)
   const evidence = logs.get(partitionName(state))
+  const harmless = [
+    ...brokersWithHarmlessTears(watched, state, snapshot.controllers?.history),
+    ...brokersWithHarmlessDamage(before, logOfLeader(state, evidence)),
+  ]
   return lossListOf(
     lossesLeftBy(watched, (broker) => harmless.includes(broker)).map((loss) =>
       isOfLog(loss) ? { ...loss, cause: origins.causeOf(loss, before, state, evidence) } : loss,

@@ -1,7 +1,8 @@
-import { readdirSync, statSync, truncateSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { logTo, onePartition } from '../../cli/one-partition.js'
+import type { Played } from '../../cli/played.js'
 
 /** Where the last batch of a simulated log with 300 offsets begins. */
 const INTACT_END = 200
@@ -44,3 +45,44 @@ test.each([
   expect(said).toMatch(bytes === 0 ? /is outdated/ : /torn logs of t-0/)
   expect((await json('incident', 'show')).partitions[0]?.unknownOn ?? []).toEqual(unknownOn)
 })
+
+test.each([
+  ['the leader has all of it', logTo(400, { 0: 0, 6: 300 }), 0, { unknown: 0, cut: 0 }],
+  ['the leader lacks only later offsets', logTo(400, { 0: 0, 6: 250 }), 0, { unknown: 0, cut: 50, saved: 50 }],
+  ['its end is torn too', logTo(400, { 0: 0, 6: 250 }), 9, { unknown: 1 }],
+])('the loss of a log with a bad sector in its middle, if %s', async (_, leader, tornBytes, totals) => {
+  const state = { leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] }
+  const logs = { 1: leader, 2: leader, 3: logTo(300, { 0: 0 }, { highWatermark: 0 }) }
+  const { simulator, folder, run, walk, json } = await onePartition(logs, { state })
+  await run(
+    'declare',
+    '--broker',
+    '3',
+    '--disks',
+    'intact',
+    '--log-dir',
+    await spoiltDisk(simulator, folder, tornBytes),
+  )
+  expect(await walk()).toContain('is damaged')
+  expect((await json('incident', 'show')).totals).toMatchObject(totals)
+})
+
+test('the loss of a log with a bad sector stays unknown if that log leads', async () => {
+  const { simulator, folder, run, json } = await onePartition({ 3: logTo(300, { 0: 0 }, { highWatermark: 0 }) })
+  await run('declare', '--broker', '3', '--disks', 'intact', '--log-dir', await spoiltDisk(simulator, folder, 0))
+  await run('recover', '--step', 'inspect-3', '--yes')
+  await simulator.apply({ brokerUp: 3 })
+  await run('status')
+  expect((await json('incident', 'show')).partitions).toMatchObject([{ unknownOn: [3] }])
+})
+
+/** The disk of broker 3, with zeros in the second of its three batches. */
+async function spoiltDisk(simulator: Played['simulator'], folder: string, tornBytes: number): Promise<string> {
+  const disk = join(folder, 'disk')
+  await simulator.writeDisk(3, '/d', disk)
+  const segment = join(disk, 't-0', readdirSync(join(disk, 't-0')).find((name) => name.endsWith('.log'))!)
+  const bytes = readFileSync(segment)
+  const middle = Math.floor(bytes.length / 2)
+  writeFileSync(segment, bytes.fill(0, middle, middle + 512).subarray(0, bytes.length - tornBytes))
+  return disk
+}

@@ -177,7 +177,7 @@ export async function compareDiskWithLeaders(
   const evidences = led.length === 0 ? [] : ((await ports.cluster?.readReplicaLogs(led, options)) ?? [])
   const leaders = new Map(evidences.map((read) => [partitionName(read.state), logOfLeader(read.state, read)]))
   const notes = [...directories, ...replicas.flatMap(({ current }) => current)].flatMap(({ warnings }) => warnings)
-  const logs = loaded.flatMap(({ problems: onDisk, isFolderMissing, ...read }): DiskLog[] => {
+  const logs = loaded.flatMap(({ problems: onDisk, isFolderMissing, isEndIntact, ...read }): DiskLog[] => {
     const { state, log, salvageable } = read
     const name = partitionName(state)
     const leader = leaders.get(name) ?? null
@@ -196,7 +196,12 @@ export async function compareDiskWithLeaders(
       leader === null || ofUnknownBranch.length > 0 || rangesLackedBy(leader, salvageable ?? log).length > 0
     // If there is an `unknown` entry, the incident state tracks the partition, and must keep the log that was read too.
     return [
-      { ...read, ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }), matters: matters || unknown.length > 0 },
+      {
+        ...read,
+        ...(isEndIntact && !isAhead && { isEndIntact }),
+        ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),
+        matters: matters || unknown.length > 0,
+      },
       ...unknown,
     ]
   })

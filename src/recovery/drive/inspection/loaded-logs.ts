@@ -37,6 +37,8 @@ export interface LogLoadedAtStart {
   readonly isDamaged?: true
   /** As in `SeenLog`. Absent if the replica has other problems than damage to its segments. */
   readonly formerEnd?: number
+  /** As in `SeenLog`, and absent under the same condition. */
+  readonly isEndIntact?: true
   /** The broker was killed, and the inspection has not read all that Kafka's recovery reads. */
   readonly isPartlyChecked?: true
   /** Kafka finds nothing to load, and creates an empty log. */
@@ -130,7 +132,7 @@ export function logsLoadedAtStart(
     return {
       state,
       log,
-      ...(formerEnd === undefined ? {} : { formerEnd }),
+      ...(formerEnd === undefined ? {} : { formerEnd, ...(first?.isEndIntact && { isEndIntact: true }) }),
       isFolderMissing,
       ...(held !== null && log !== null && held.logEndOffset > log.logEndOffset ? { salvageable: held } : {}),
       ...(holes.length > 0 || (source !== undefined && isUnsound(source)) ? { isDamaged: true as const } : {}),
