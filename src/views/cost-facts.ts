@@ -7,7 +7,7 @@ import {
   type PartitionTotals,
   type TotalLoss,
 } from '../incident/outcome/totals.js'
-import type { RecordedLoss } from '../incident/state/record.js'
+import type { RecordedLoss, WithheldCause } from '../incident/state/record.js'
 import { RECORDED_CAUSES } from '../incident/state/unknown-loss-list.js'
 import { INTERNAL_TOPICS, partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
@@ -233,23 +233,35 @@ function overwrittenTexts({ partitions }: IncidentTotals): string[] {
   })
 }
 
+const WITHHELD: Readonly<Record<WithheldCause, string>> = {
+  unknownOutcome:
+    'no saved log shows whether their transaction was committed; if it was, run "salvage produce FOLDER --include-uncommitted"',
+  keyMaybeDeleted:
+    'their keys may have been deleted since; if they were not, run "salvage produce FOLDER --include-deleted"',
+  belowLogStart:
+    'they lie below the log start; if no one has deleted them, run "salvage produce FOLDER --include-deleted"',
+}
+
+function whyUnreplayed({ withheldFor }: PartitionTotals): string {
+  return (
+    withheldFor?.map((cause) => WITHHELD[cause]).join('; or ') ??
+    'no replay has sent them; run "salvage produce FOLDER"'
+  )
+}
+
 /** Null: no saved offset is still to be replayed. */
 function unreplayedText({ partitions }: IncidentTotals): string | null {
   const left = partitions.filter(({ unreplayed = 0 }) => unreplayed > 0)
-  const savedOf = (isInternal: boolean): number =>
-    left.reduce(
-      (sum, { topic, unreplayed = 0 }) => sum + (INTERNAL_TOPICS.has(topic) === isInternal ? unreplayed : 0),
-      0,
-    )
-  const [ordinary, internal] = [savedOf(false), savedOf(true)]
-  const names = someNames(left.filter(({ topic }) => !INTERNAL_TOPICS.has(topic)))
-  const isOfGroups = left.some(({ topic }) => INTERNAL_TOPICS.has(topic) && topic !== REMOTE_METADATA)
-  const effect = isOfGroups ? ', so consumers may read records again' : ''
+  const offsetsOf = (some: readonly PartitionTotals[]): number =>
+    some.reduce((sum, { unreplayed = 0 }) => sum + unreplayed, 0)
+  const ordinary = left.filter(({ topic }) => !INTERNAL_TOPICS.has(topic))
+  const internal = left.filter(({ topic }) => INTERNAL_TOPICS.has(topic))
+  const effect = internal.some(({ topic }) => topic !== REMOTE_METADATA) ? ', so consumers may read records again' : ''
   const parts = [
-    ...(ordinary === 0
-      ? []
-      : [`${counted(ordinary, 'saved offset')} of ${names} ("salvage produce FOLDER" replays them, or says why not)`]),
-    ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics${effect}`]),
+    ...[...groupBy(ordinary, whyUnreplayed)].map(
+      ([why, some]) => `${counted(offsetsOf(some), 'saved offset')} of ${someNames(some)} (${why})`,
+    ),
+    ...(internal.length === 0 ? [] : [`${offsetsText(offsetsOf(internal))} of internal topics${effect}`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
 }

@@ -40,7 +40,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'Not read       logs on broker 3',
     'Replayed: 8 records.',
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
-    'Not replayed: 4 saved offsets of orders-0 payments-0 ("salvage produce FOLDER" replays them, or says why not).',
+    'Not replayed: 4 saved offsets of orders-0 payments-0 (no replay has sent them; run "salvage produce FOLDER").',
     'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read; any other logs on broker 3 were not compared with the leaders.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
@@ -122,7 +122,7 @@ test('saved offsets that were not replayed are named, with the command where the
     watchedPartition(topic, { producedRecords: 0, produced: [] }),
   )
   expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }, new Set()))).toContain(
-    'Not replayed: 6 saved offsets of orders-0 ("salvage produce FOLDER" replays them, or says why not); 6 offsets of internal topics, so consumers may read records again.',
+    'Not replayed: 6 saved offsets of orders-0 (no replay has sent them; run "salvage produce FOLDER"); 6 offsets of internal topics, so consumers may read records again.',
   )
 })
 

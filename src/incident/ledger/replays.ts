@@ -59,13 +59,13 @@ function replayed(before: WatchedPartition, replay: ReplayedPartition): WatchedP
   const expired = replay.isExpired
     ? mergeRanges(withoutRanges(settled, watched.produced).concat(leftOut?.expired ?? NONE))
     : stillLeftOut(leftOut?.expired)
-  const leftWrong = replay.leftWrong && {
-    ...replay.leftWrong,
-    withheld: replay.leftWrong.withheld - offsetsIn(explained),
-  }
+  const { causes: found = NONE, ...wrong } = replay.leftWrong ?? { withheld: 0, overwritten: 0 }
+  const counts = { ...wrong, withheld: wrong.withheld - offsetsIn(explained) }
+  const causes = found.filter((cause) => cause !== 'belowLogStart' || offsetsIn(explained) < offsetsIn(belowLogStart))
+  const leftWrong = { ...counts, ...(causes.length > 0 && { causes }) }
   return {
     ...watched,
-    ...(leftWrong !== undefined && Object.values(leftWrong).some((offsets) => offsets > 0) && { leftWrong }),
+    ...(Object.values(counts).some((offsets) => offsets > 0) && { leftWrong }),
     ...(deleted.length + expired.length > 0 && { leftOut: { deleted, expired } }),
     produced: mergeRanges([...watched.produced, ...settled]),
   }

@@ -15,7 +15,13 @@ import { type RecordSafety, safetyOf } from '../ledger/record-safety.js'
 import { isLostEntirely } from '../losses/total-losses.js'
 import { offsetsShownOnlyByCommits } from '../losses/unknown-losses.js'
 import { nodeRecordOf, nodesWith } from '../state/node-records.js'
-import { hasStayedDown, type Progress, type RecordedLoss, type WatchedPartition } from '../state/record.js'
+import {
+  hasStayedDown,
+  type Progress,
+  type RecordedLoss,
+  type WatchedPartition,
+  type WithheldCause,
+} from '../state/record.js'
 import { keysOfLosses, type UnknownLossKeys, unseenElectionOf } from '../state/unknown-loss-list.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 
@@ -48,6 +54,8 @@ export interface PartitionTotals extends TopicPartition, Totals, UnknownLossKeys
   readonly salvageMissing?: { readonly offsets: number; readonly folders: readonly string[] }
   /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
   readonly unreplayed?: number
+  /** Why a finished replay has left those out. Absent: none has finished, or an earlier release has run it. */
+  readonly withheldFor?: readonly WithheldCause[]
   /** Saved offsets that were not replayed, because a replica had deleted them. Absent: none. */
   readonly deleted?: number
   /** Saved offsets that were not replayed, because they were older than retention.ms. Absent: none. */
@@ -215,6 +223,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
       },
     }),
     ...(unreplayed > 0 && { unreplayed }),
+    ...(leftWrong?.causes && withheld === unreplayed && { withheldFor: leftWrong.causes }),
     ...(ledger.deleted.length > 0 && { deleted: offsetsIn(ledger.deleted) }),
     ...(ledger.expired.length > 0 && { expired: offsetsIn(ledger.expired) }),
     ...(overwritten > 0 && { overwritten }),

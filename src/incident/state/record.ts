@@ -384,6 +384,8 @@ export interface WatchedPartition extends TopicPartition {
    */
   readonly leftWrong?: {
     readonly withheld: number
+    /** Why it has left them out. Absent: none is withheld, or an earlier release has replayed. */
+    readonly causes?: readonly WithheldCause[]
     readonly overwritten: number
     readonly maybeOverwritten?: number
   }
@@ -409,6 +411,10 @@ export interface WatchedPartition extends TopicPartition {
   /** Its truncations, and what they mean for each group. Absent: none. */
   readonly truncations?: readonly Truncation[]
 }
+
+/** The findings of a replay for which it leaves out records that the topic may need. */
+export const WITHHELD_CAUSES = ['unknownOutcome', 'keyMaybeDeleted', 'belowLogStart'] as const
+export type WithheldCause = (typeof WITHHELD_CAUSES)[number]
 
 /** An unclean election whose cost no reading has seen, so that it is unknown whose log lost records. See unseen-elections.ts. */
 export interface UnseenElection {

@@ -1,3 +1,5 @@
+import type { ReplayedPartition } from '../../incident/state/event.js'
+import { WITHHELD_CAUSES } from '../../incident/state/record.js'
 import { count } from '../../lib/text/wording.js'
 import { type Span, sizeOf } from '../reading/places.js'
 import { OTHER_TOPIC_EPOCHS } from './target.js'
@@ -57,19 +59,15 @@ export function isUnresolved({ code }: Finding): boolean {
   return UNRESOLVED.has(code)
 }
 
-const WITHHELD: ReadonlySet<FindingCode> = new Set(['unknownOutcome', 'keyMaybeDeleted', 'belowLogStart'])
-
 /** The offsets that a run has left out although the topic may need them, and those that it has or may have left overwritten. */
-export function leftWrong(findings: readonly Finding[]): {
-  readonly withheld: number
-  readonly overwritten: number
-  readonly maybeOverwritten?: number
-} {
+export function leftWrong(findings: readonly Finding[]): NonNullable<ReplayedPartition['leftWrong']> {
   const offsetsOf = (has: (code: FindingCode) => boolean): number =>
     sizeOf(findings.flatMap(({ code, ranges }) => (has(code) ? ranges : [])))
   const maybeOverwritten = offsetsOf((code) => code === 'maybeOverwritten')
+  const causes = WITHHELD_CAUSES.filter((cause) => findings.some(({ code }) => code === cause))
   return {
-    withheld: offsetsOf((code) => WITHHELD.has(code)),
+    withheld: offsetsOf((code) => causes.some((cause) => cause === code)),
+    ...(causes.length > 0 && { causes }),
     overwritten: offsetsOf((code) => code === 'overwritten'),
     ...(maybeOverwritten > 0 && { maybeOverwritten }),
   }

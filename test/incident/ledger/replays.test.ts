@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest'
 import { withReplay } from '../../../src/incident/ledger/replays.js'
+import { totalsOf } from '../../../src/incident/outcome/totals.js'
 import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { finding, leftWrong } from '../../../src/salvage/produce/findings.js'
 import { ReplayedRecords } from '../../../src/salvage/produce/replayed-records.js'
 import { toPlaces } from '../../../src/salvage/reading/places.js'
+import { costFacts } from '../../../src/views/cost-facts.js'
 import { watchedPartition } from '../sample-progress.js'
 
 const FIRST = [{ from: 0, to: 69, epoch: 1 }]
@@ -25,6 +28,22 @@ test.each([
 
 test('records that no incident has seen truncated count for the newest one', () => {
   expect(countsAfter(0, [...FIRST, ...SECOND, { epoch: 2, from: 9_000, to: 9_004 }])).toEqual([105, 70])
+})
+
+test.each([
+  ['no replica has deleted them', [], ['unknownOutcome', 'belowLogStart']],
+  ['a deletion explains those below the log start', [{ from: 0, to: 9, epoch: 1 }], ['unknownOutcome']],
+])('the summary says why a replay has withheld records, if %s', (_, deleted, causes) => {
+  const belowLogStart = [{ from: 0, to: 9, epoch: 1 }]
+  const found = [
+    ...finding('belowLogStart', belowLogStart),
+    ...finding('unknownOutcome', [{ from: 66, to: 69, epoch: 1 }]),
+  ]
+  const replay = { topic: 't', partition: 0, ranges: FIRST, records: new ReplayedRecords(), belowLogStart }
+  const before = { ...NO_PROGRESS, partitions: [{ ...incidentWith(FIRST, 0).partitions[0]!, deleted }] }
+  const totals = totalsOf(withReplay(before, [{ ...replay, leftWrong: leftWrong(found) }]), new Set())
+  expect(totals.partitions[0]?.withheldFor).toEqual(causes)
+  expect(costFacts(totals).find(([label]) => label === 'Not replayed')?.[1]).toContain('--include-uncommitted')
 })
 
 /** The replayed records of the second incident and of the first, once these are in the topic. */
