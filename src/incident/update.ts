@@ -19,7 +19,7 @@ import { withHostRead } from './disks/host-reads.js'
 import { withoutRefutedLosses } from './disks/stray-logs.js'
 import { withLeaderStart } from './ledger/deletions.js'
 import { withoutSalvage } from './ledger/needless-saves.js'
-import { withReplay } from './ledger/replays.js'
+import { withCopies, withReplay } from './ledger/replays.js'
 import { withEarlierTears } from './losses/torn-logs.js'
 import { advisedNodes } from './nodes/observe-nodes.js'
 import { withEarlierLossesSaved } from './outcome/earlier-incidents.js'
@@ -107,6 +107,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       })
     case 'produced':
       return { remembered, progress: withReplay(progress, event.partitions) }
+    case 'copiesFound':
+      return withProgress({ partitions: changed(progress, event.partitions, withCopies) })
     case 'diskRead':
       return applyDiskRead(incident, event)
     case 'tearsFound':

@@ -179,7 +179,7 @@ function goneFacts(totals: IncidentTotals): Fact[] {
   return [
     ...offsetsFact(lostWithoutConsent(totals), ({ lost = 0 }) => lost, [
       'NOT SAVED',
-      ', which no one has given up',
+      ', which no one has given up. If a colleague has saved them with another state folder, have them replayed from there',
       'danger',
     ]),
     ...offsetsFact(partitions, inMissingSalvage, ['SALVAGE MISSING', missingFoldersText(partitions), 'danger']),
@@ -210,12 +210,14 @@ function missingFoldersText(partitions: readonly PartitionTotals[]): string {
 
 function replayedText({ produced, partitions }: IncidentTotals): string {
   const needless = partitions.reduce(
-    (sum, { saved, produced: sent, unreplayed = 0, deleted = 0, expired = 0 }) =>
-      sum + Math.max(0, saved - sent - unreplayed - deleted - expired),
+    (sum, { saved, produced: sent, unreplayed = 0, deleted = 0, expired = 0, replayedElsewhere = 0 }) =>
+      sum + Math.max(0, saved - sent - unreplayed - deleted - expired - replayedElsewhere),
     0,
   )
+  const elsewhere = partitions.reduce((sum, { replayedElsewhere = 0 }) => sum + replayedElsewhere, 0)
+  const others = `; the topics show that another run has replayed ${offsetsText(elsewhere)}`
   const rest = `; ${counted(needless, 'saved offset')} needed no replay (sent again by a producer, superseded, or without data)`
-  return `${counted(produced, 'record')}${needless === 0 ? '' : rest}`
+  return `${counted(produced, 'record')}${elsewhere === 0 ? '' : others}${needless === 0 ? '' : rest}`
 }
 
 const OVERWRITTEN = {

@@ -5,7 +5,7 @@ import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
 
 const RAW_EVIDENCE =
-  /^ {2}readonly (cut|saved|earlier|givenUp|writtenOff|produced|leftWrong|leftOut|deleted|ofUnknownBranch|check|mayDiffer|isUnwritten)\b/gm
+  /^ {2}readonly (cut|saved|earlier|givenUp|writtenOff|produced|replayedElsewhere|leftWrong|leftOut|deleted|ofUnknownBranch|check|mayDiffer|isUnwritten)\b/gm
 
 // Many types have fields of these names, so only the compiler can find the readers. It gets a copy in which they are renamed.
 test('only src/incident reads the stored ranges from which the ledger is made', async () => {

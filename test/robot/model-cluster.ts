@@ -209,6 +209,7 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
     commitOffsets: unused,
     transactions: unused,
     transactionalTopics: async () => new Map(),
+    idempotentProducers: async () => [],
     records: NO_BATCHES,
     permissions: unused,
     writingTarget: unused,

@@ -22,6 +22,8 @@ export interface Ledger {
   readonly expired: readonly LostRange[]
   /** A salvage holds them, and they await their replay. */
   readonly saved: readonly LostRange[]
+  /** No salvage at hand holds them, and the topic shows that another run has replayed them. */
+  readonly replayedElsewhere: readonly LostRange[]
   /** No salvage holds them, and a running replica of their branch had deleted them. They do not count as truncated. */
   readonly purged: readonly LostRange[]
   /** They were saved in a folder that this machine cannot open, so no step can replay them. */
@@ -47,6 +49,7 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
   const expired = take(watched.leftOut?.expired ?? NONE)
   const replayed = take(commonRanges(inSalvages, watched.produced))
   const saved = take(savedRangesOf(watched, missingFolders))
+  const replayedElsewhere = take(watched.replayedElsewhere ?? NONE)
   const purged = take(watched.deletionEvidence?.proven ?? NONE)
   const givenUp = take(watched.givenUp)
   // An operator who confirms an election or declares a disk lost counts on the salvage, and has not given it up.
@@ -58,6 +61,7 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
     deleted,
     expired,
     saved,
+    replayedElsewhere,
     purged,
     salvageMissing,
     givenUp: givenUp.concat(writtenOff),
@@ -72,8 +76,13 @@ export function leftBehindIn({ ofUnknownBranch = NONE, cut }: WatchedPartition):
 }
 
 /** The truncated offsets that a save has preserved, whether or not they were replayed. */
-export function preservedIn({ replayed, deleted, expired, saved }: Ledger): readonly LostRange[] {
-  return replayed.concat(deleted, expired, saved)
+export function preservedIn({ replayed, deleted, expired, saved, replayedElsewhere }: Ledger): readonly LostRange[] {
+  return replayed.concat(deleted, expired, saved, replayedElsewhere)
+}
+
+/** The truncated offsets that count as a loss, or will if no replica brings them back. */
+export function unsavedIn({ salvageMissing, givenUp, onDisk, lost }: Ledger): readonly LostRange[] {
+  return salvageMissing.concat(givenUp, onDisk, lost)
 }
 
 /** The salvages of this incident that hold records of the partition, and that this machine can open. */

@@ -2,7 +2,7 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
-import type { ReplayedPartition } from '../state/event.js'
+import type { PartitionRanges, ReplayedPartition } from '../state/event.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
 import { foldersHolding, leftBehindIn, rangesSettledBy } from './ledger.js'
 
@@ -77,4 +77,9 @@ function withEarlierReplayed(watched: WatchedPartition, { ranges }: ReplayedPart
   if (earlier === undefined) return watched
   const replayed = mergeRanges(earlier.replayed.concat(commonRanges(ranges, earlier.cut)))
   return { ...watched, earlier: { ...earlier, replayed } }
+}
+
+/** The partition once its leader has shown copies of these offsets. */
+export function withCopies(watched: WatchedPartition, { ranges }: PartitionRanges): WatchedPartition {
+  return { ...watched, replayedElsewhere: mergeRanges(ranges.concat(watched.replayedElsewhere ?? NONE)) }
 }

@@ -52,6 +52,8 @@ export interface PartitionTotals extends TopicPartition, Totals, UnknownLossKeys
   readonly stillHeld?: { readonly offsets: number; readonly brokers: readonly number[] }
   /** Offsets of `cut` that were not replayed, and are only in folders that this machine cannot open. Absent: none. */
   readonly salvageMissing?: { readonly offsets: number; readonly folders: readonly string[] }
+  /** Of `saved`, the offsets that only the topic shows to be replayed, as from another state folder. Absent: none. */
+  readonly replayedElsewhere?: number
   /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
   readonly unreplayed?: number
   /** Why a finished replay has left those out. Absent: none has finished, or an earlier release has run it. */
@@ -222,6 +224,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
         folders: foldersHolding(watched, ledger.salvageMissing),
       },
     }),
+    ...(ledger.replayedElsewhere.length > 0 && { replayedElsewhere: offsetsIn(ledger.replayedElsewhere) }),
     ...(unreplayed > 0 && { unreplayed }),
     ...(leftWrong?.causes && withheld === unreplayed && { withheldFor: leftWrong.causes }),
     ...(ledger.deleted.length > 0 && { deleted: offsetsIn(ledger.deleted) }),

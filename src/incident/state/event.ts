@@ -125,6 +125,8 @@ export type IncidentEvent = { readonly at: Date } & (
   | { readonly type: 'elected'; readonly partitions: readonly ElectionFacts[] }
   | { readonly type: 'recordsGivenUp'; readonly partitions: readonly PartitionRanges[] }
   | { readonly type: 'produced'; readonly partitions: readonly ReplayedPartition[] }
+  /** The leaders hold copies of these offsets, which a run with another state folder has replayed. */
+  | { readonly type: 'copiesFound'; readonly partitions: readonly PartitionRanges[] }
   | {
       readonly type: 'diskRead'
       readonly broker: number

@@ -375,6 +375,8 @@ export interface WatchedPartition extends TopicPartition {
   readonly produced: readonly LostRange[]
   /** Of `produced`, the offsets that it has not sent for these reasons. Absent: none. */
   readonly leftOut?: { readonly deleted: readonly LostRange[]; readonly expired: readonly LostRange[] }
+  /** Offsets that no salvage at hand holds, and whose copies the leader has. Absent: none. */
+  readonly replayedElsewhere?: readonly LostRange[]
   /** The number of records that were produced again. */
   readonly producedRecords: number
   /**

@@ -203,6 +203,7 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameLists(before.held, after.held, isSameRange) &&
     sameLists(before.cut, after.cut, isSameRange) &&
     sameLists(before.writtenOff ?? NONE, after.writtenOff ?? NONE, isSameRange) &&
+    before.replayedElsewhere === after.replayedElsewhere &&
     sameLists(before.produced, after.produced, isSameRange) &&
     sameLists(before.unknownLosses, after.unknownLosses, isDeepStrictEqual) &&
     sameLists(before.deleted ?? NONE, after.deleted ?? NONE, isSameRange) &&
@@ -328,6 +329,7 @@ function withLogs(
     cut,
     // The next election may cut what was produced.
     produced: state.leader === null ? NONE : watched.produced,
+    ...(state.leader === null && watched.replayedElsewhere && { replayedElsewhere: NONE }),
     unknownLosses: lossesLeftBy(watched, isFirstWholeRead),
   }
   return withDeletions(watched, after, state, read)

@@ -89,3 +89,9 @@ export interface TransactionsRead extends CoordinatorsRead {
   readonly openInLogs: readonly OpenInLog[]
   readonly producersInLogs: readonly ProducerInLog[]
 }
+
+/** A producer without transactions that a replica remembers, by default for a day after its newest timestamp. */
+export interface IdempotentProducer extends TopicPartition {
+  readonly id: bigint
+  readonly epoch: number
+}

@@ -5,7 +5,13 @@ import { ErrorCode, errorName } from '../protocol/error-codes.js'
 import { DescribeProducers } from '../protocol/rpc/describe-producers.js'
 import { DescribeTransactions } from '../protocol/rpc/describe-transactions.js'
 import { ListTransactions } from '../protocol/rpc/list-transactions.js'
-import type { CoordinatedTransaction, OpenInLog, ProducerInLog, TransactionsRead } from './consumers.js'
+import type {
+  CoordinatedTransaction,
+  IdempotentProducer,
+  OpenInLog,
+  ProducerInLog,
+  TransactionsRead,
+} from './consumers.js'
 import { type CoordinatorLogsCluster, readLoggedTransactions } from './coordinator-logs.js'
 import {
   type CoordinatorReading,
@@ -145,6 +151,8 @@ interface ProducersInLogs {
   readonly producers: readonly ProducerInLog[]
   /** Whether a known producer has used transactions, for each topic of which a replica has answered. */
   readonly transactionalTopics: ReadonlyMap<string, boolean>
+  /** The producers without transactions. */
+  readonly idempotent: readonly IdempotentProducer[]
   readonly notRead: readonly string[]
 }
 
@@ -156,6 +164,7 @@ export async function readProducersInLogs(
   const timeLeft = session.countdown(durationMs)
   const open: OpenInLog[] = []
   const producers: ProducerInLog[] = []
+  const idempotent: IdempotentProducer[] = []
   const transactionalTopics = new Map<string, boolean>()
   const notRead = new Set<string>()
   const byBroker = new Map<number, ReplicaOfPartition[]>()
@@ -185,7 +194,10 @@ export async function readProducersInLogs(
                 currentTxnStartOffset: start,
               } of activeProducers) {
                 // A producer has a coordinator epoch once the log holds one of its transaction markers.
-                if (coordinatorEpoch < 0 && start < 0n) continue
+                if (coordinatorEpoch < 0 && start < 0n) {
+                  idempotent.push({ topic: name, partition: partitionIndex, id: producerId, epoch: producerEpoch })
+                  continue
+                }
                 transactionalTopics.set(name, true)
                 const producer = {
                   topic: name,
@@ -215,6 +227,7 @@ export async function readProducersInLogs(
     open: open.sort((a, b) => byTopicPartition(a, b) || a.startOffset - b.startOffset),
     producers,
     transactionalTopics,
+    idempotent,
     notRead: [...notRead].sort(),
   }
 }

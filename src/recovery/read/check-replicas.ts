@@ -19,8 +19,9 @@ import type { EpochStretch } from '../../kafka/cluster/record-epoch-search.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
 import { checkTransactions, type TransactionsCluster } from './check-transactions.js'
+import { findForeignReplays } from './foreign-replays.js'
 
-export type CheckedCluster = TransactionsCluster & Pick<Cluster, 'leaderStarts'>
+export type CheckedCluster = TransactionsCluster & Pick<Cluster, 'leaderStarts' | 'idempotentProducers'>
 
 /** Once no step is left, checks what the replicas of the affected partitions serve, and records that. It sends no write. */
 export async function withCheckedReplicas(
@@ -32,7 +33,7 @@ export async function withCheckedReplicas(
   const { steps, reading, incident } = assessment
   if (steps.length > 0 || !reading.isLive) return assessment
   if (!isRecent(incident.progress, reading.snapshot.readAt) && !awaitsRepair(incident.progress)) return assessment
-  const checks = [compareReplicas, findRepeatedDeletions, checkTransactions].map((check) =>
+  const checks = [compareReplicas, findRepeatedDeletions, findForeignReplays, checkTransactions].map((check) =>
     check(cluster, assessment, durationMs),
   )
   const events = (await Promise.all(checks)).flat()

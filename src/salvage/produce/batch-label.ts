@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
-import type { RecordBatch } from '../../kafka/records/batch.js'
+import { type LostRange, mergeRanges, within } from '../../kafka/replication/ranges.js'
 import type { Place, Span } from '../reading/places.js'
 import { COPY_EPOCH, type ProducerId } from './sent-batch.js'
 
@@ -62,8 +62,31 @@ export function labelledProducer(savedPartition: string, origins: readonly Span[
 }
 
 /** Null: the batch is no copy, or a release without labels has sent it. */
-export function labelOf({ producer }: Pick<RecordBatch, 'producer'>): Label | null {
+export function labelOf({ producer }: { readonly producer: ProducerId | null }): Label | null {
   if (producer?.epoch !== COPY_EPOCH || producer.id < FIRST_ID) return null
   const label = Number((producer.id - FIRST_ID) >> BigInt(HASH_BITS))
   return { start: Math.floor(label / MAX_LABEL_LENGTH), length: (label % MAX_LABEL_LENGTH) + 1 }
+}
+
+/**
+ * The parts of `ranges` that the labels of these producers cover. No record is compared, so the label of another leader
+ * epoch can match by chance, for one in 268 pairs of ranges with a million offsets together. That is good enough for a
+ * summary, and never a reason to leave a record unsaved or unsent.
+ */
+export function rangesLabelledBy(
+  producers: readonly ProducerId[],
+  savedPartition: string,
+  ranges: readonly LostRange[],
+): LostRange[] {
+  const labels = producers.flatMap((producer) => labelOf({ producer }) ?? [])
+  const covered = ranges.flatMap((range) => {
+    if (range.epoch === null) return []
+    const position = positionOf(savedPartition, { epoch: range.epoch, offset: range.from })
+    return labels.flatMap((label) => {
+      // On the ring, a label begins both before the range and behind its first offset.
+      const before = range.from - distanceFrom(label, position)
+      return [before, before + POSITIONS].flatMap((from) => within([range], from, from + label.length))
+    })
+  })
+  return mergeRanges(covered)
 }

@@ -113,6 +113,15 @@ export class WrittenRecords {
     else runs.push(run)
   }
 
+  /** The producer of each batch that was sent to the simulator, and that this log holds. */
+  producersIn(log: ReplicaLog): NonNullable<RecordBatch['producer']>[] {
+    return epochSpans(log).flatMap(({ epoch, start, end }) =>
+      (this.#runs.get(epoch) ?? []).flatMap(
+        (run) => (start < run.end && run.end <= end && run.produced?.producer) || [],
+      ),
+    )
+  }
+
   /** The last batches of a producer that this log holds, newest first, at most `count`. */
   lastOf(producer: bigint, log: ReplicaLog, count: number): RecordBatch[] {
     const found: RecordBatch[] = []

@@ -193,6 +193,7 @@ export class WatchedNight {
     },
     records: NO_BATCHES,
     transactionalTopics: async () => new Map(),
+    idempotentProducers: async () => [],
     transactions: () => Promise.reject(new Error('no topic is transactional')),
     leaderStarts: async (partitions: readonly PartitionState[]) => {
       const starts = new PartitionMap<LogStart>()

@@ -9,7 +9,7 @@ import { api } from './api.js'
 import { coordinates } from './coordinator.js'
 import { localReplica } from './local-replica.js'
 
-/** Producers with a transaction that is open in the asked broker's own log, leader or not. */
+/** The producers in the asked broker's own log, leader or not. */
 export const describeProducers = api({
   rpc: DescribeProducers,
   needs: { topic: 'READ' },
@@ -41,6 +41,9 @@ export const describeProducers = api({
             },
           ]
         })
+        const epochs = new Map(local.partition.written.producersIn(local.log).map(({ id, epoch }) => [id, epoch]))
+        for (const [producerId, producerEpoch] of epochs)
+          activeProducers.push({ producerId, producerEpoch, coordinatorEpoch: -1, currentTxnStartOffset: -1n })
         return { partitionIndex, errorCode: ErrorCode.NONE, activeProducers }
       }),
     }))

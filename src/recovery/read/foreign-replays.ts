@@ -1,0 +1,33 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { ledgerOf, unsavedIn } from '../../incident/ledger/ledger.js'
+import type { IncidentEvent } from '../../incident/state/event.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { knownLeader, partitionName } from '../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
+import { rangesLabelledBy } from '../../salvage/produce/batch-label.js'
+
+/**
+ * Finds the truncated records that this incident state has not saved, and that a colleague has replayed. The producer id
+ * of each replayed batch names its origins, and a leader lists those ids without a read of its log.
+ */
+export async function findForeignReplays(
+  cluster: Pick<Cluster, 'idempotentProducers'>,
+  { reading: { snapshot, missingFolders }, incident }: Assessment,
+  durationMs: number,
+): Promise<IncidentEvent[]> {
+  const lacking = incident.progress.partitions.flatMap((watched) => {
+    const { topic, partition } = watched
+    const unsaved = unsavedIn(ledgerOf(watched, missingFolders))
+    const broker = knownLeader(findPartition(snapshot.partitions, watched)?.leader ?? null)
+    return unsaved.length === 0 || broker === null ? [] : { topic, partition, broker, unsaved }
+  })
+  if (lacking.length === 0) return []
+  const producers = groupBy(await cluster.idempotentProducers(lacking, durationMs), partitionName)
+  const partitions = lacking.flatMap(({ topic, partition, unsaved }) => {
+    const name = partitionName({ topic, partition })
+    const ranges = rangesLabelledBy(producers.get(name) ?? [], name, unsaved)
+    return ranges.length === 0 ? [] : { topic, partition, ranges }
+  })
+  return partitions.length === 0 ? [] : [{ type: 'copiesFound', partitions, at: snapshot.readAt }]
+}
