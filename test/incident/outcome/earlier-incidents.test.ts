@@ -24,6 +24,8 @@ test.each([
   expect(Object.fromEntries(fates.map(([fate, ranges]) => [fate, offsetsIn(ranges)]))).toEqual({
     deleted: 0,
     expired: 0,
+    replayedElsewhere: 0,
+    purged: 0,
     ...expected,
   })
 })
