@@ -35,7 +35,8 @@ export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
  */
 export function mergeProgress(local: Progress, imported: Progress): Progress {
   if (imported.id === null || isEarlier(imported, local)) return local
-  if (isEarlier(local, imported)) return withoutLocalPaths(imported)
+  if (isEarlier(local, imported))
+    return withUnfinishedRepairs(withoutLocalPaths(imported), local.repairs, imported.repairs)
 
   const timeline = unionBy(local.timeline, imported.timeline, entryKey).sort((a, b) => a.at.getTime() - b.at.getTime())
   const isImportLater = local.id === null || lastActivity(imported) > lastActivity(local)
@@ -69,7 +70,11 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
   )
   const { recordsElections: _, ...both } = { ...earlier, ...later }
   return {
-    ...withoutRoutine(withoutLocalPaths(both)),
+    ...withUnfinishedRepairs(
+      withoutRoutine(withoutLocalPaths(both)),
+      local.repairs,
+      isEarlierCopy ? [] : imported.repairs,
+    ),
     ...(imported.recordsElections && (local.id === null || local.recordsElections) && { recordsElections: true }),
     ...(local.transactions &&
       imported.transactions && { transactions: mergeTransactionChecks(local.transactions, imported.transactions) }),
@@ -111,6 +116,16 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
     settings: unionBy(local.settings, isEarlierCopy ? [] : imported.settings, ({ topic }) => topic),
     timeline,
   }
+}
+
+/** An unfinished repair has left a partition without one of its replicas, so no import may drop it. */
+function withUnfinishedRepairs(
+  { repairs: _, ...progress }: Progress,
+  ours: Progress['repairs'] = [],
+  theirs: Progress['repairs'] = [],
+): Progress {
+  const repairs = unionBy(ours, theirs, partitionName)
+  return repairs.length === 0 ? progress : { ...progress, repairs }
 }
 
 /** The directories of a copy and the folder for saves are paths of the machine that named them. */
@@ -164,6 +179,8 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
       (ranges, one) => withoutRanges(ranges, withoutRanges(one.produced, Object.values(one.leftOut ?? {}).flat())),
       mergeRanges([local, imported].flatMap((one) => one.leftOut?.[key] ?? [])),
     )
+  const evidence = (key: 'proven' | 'likely'): WatchedPartition['held'] =>
+    mergeRanges([local, imported].flatMap((one) => one.deletionEvidence?.[key] ?? []))
   const lost = later.lost ?? local.lost ?? imported.lost
   return {
     ...later,
@@ -183,6 +200,9 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
     givenUp: united('givenUp'),
     ...((local.writtenOff ?? imported.writtenOff) && { writtenOff: united('writtenOff') }),
     ...((local.deleted ?? imported.deleted) && { deleted: united('deleted') }),
+    ...((local.deletionEvidence ?? imported.deletionEvidence) && {
+      deletionEvidence: { proven: evidence('proven'), likely: evidence('likely') },
+    }),
     ...((local.ofUnknownBranch ?? imported.ofUnknownBranch) && { ofUnknownBranch: united('ofUnknownBranch') }),
     ...((local.ofDroppedEpochs ?? imported.ofDroppedEpochs) && { ofDroppedEpochs: united('ofDroppedEpochs') }),
     saved: unionBy(

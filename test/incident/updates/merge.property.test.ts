@@ -199,3 +199,29 @@ test('an import keeps what either replay has left out, unless the other has sent
     expect(transactions?.findings).toHaveLength(2)
   }
 })
+
+test.each([
+  ['the same incident', SAMPLE_PROGRESS],
+  ['a later incident', { ...SAMPLE_PROGRESS, id: minutesIn(9_000).toISOString(), finishedAt: null }],
+])('an import of %s keeps the unfinished repairs of both sides', (_, other) => {
+  const repairOf = (topic: string) => ({
+    topic,
+    partition: 0,
+    topicId: null,
+    differences: [],
+    from: [1, 2],
+    kept: [1],
+    to: [1, 2],
+  })
+  const local = { ...SAMPLE_PROGRESS, finishedAt: minutesIn(100), repairs: [repairOf('ours')] }
+  const { repairs } = mergeProgress(local, { ...other, repairs: [repairOf('theirs')] })
+  expect(repairs?.map(({ topic }) => topic).sort()).toEqual(['ours', 'theirs'])
+})
+
+test('an import keeps the deletions that either side has proven', () => {
+  const proving = (epoch: number): Progress => {
+    const proven = [{ from: 0, to: 9, epoch }]
+    return { ...SAMPLE_PROGRESS, partitions: [{ ...SAMPLE, deletionEvidence: { proven, likely: proven } }] }
+  }
+  expect(mergeProgress(proving(1), proving(2)).partitions[0]?.deletionEvidence?.proven).toHaveLength(2)
+})
