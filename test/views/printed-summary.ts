@@ -112,7 +112,10 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['notRead', `nothing|(?<lists>(?:(?:logs on|the lost logs of) ${BROKERS.replace('?<brokers>', '')}(?:; )?)+)`],
   ],
   Replayed: [
-    ['replayed', `(?<records>${NUMBER}) records?(?:; (?<needless>${NUMBER}) saved offsets? needed no replay .*)?`],
+    [
+      'replayed',
+      `(?<records>${NUMBER}) records?(?:; the topics show that another run has replayed ${NUMBER} offsets?)?(?:; (?<needless>${NUMBER}) saved offsets? needed no replay .*)?`,
+    ],
   ],
   'LOST ENTIRELY': [['lostEntirely', TOTAL_LOSS]],
   'NOT SAVED': [['notSaved', `${OFFSETS_OF}, which no one has given up`]],

@@ -23,6 +23,7 @@ import {
   type StepSummary,
   type TimelineEntry,
   type WatchedPartition,
+  WITHHELD_CAUSES,
 } from '../state/record.js'
 import { startFaultSchema } from '../state/start-faults.js'
 import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from '../state/truncation.js'
@@ -95,6 +96,7 @@ const seenLog = z.object({
   isPartlyChecked: flag,
   salvageable: log.exactOptional(),
   formerEnd: z.int().exactOptional(),
+  isEndIntact: flag,
 } satisfies Fields<SeenLog>)
 
 const commit = z.object({
@@ -163,10 +165,12 @@ const watched = z.object({
   deletionEvidence: z.object({ proven: ranges, likely: ranges }).exactOptional(),
   produced: ranges,
   leftOut: z.object({ deleted: ranges, expired: ranges }).exactOptional(),
+  replayedElsewhere: ranges.exactOptional(),
   producedRecords: z.int().min(0),
   leftWrong: z
     .object({
       withheld: z.int().min(0),
+      causes: z.array(z.enum(WITHHELD_CAUSES)).exactOptional(),
       overwritten: z.int().min(0),
       maybeOverwritten: z.int().min(0).exactOptional(),
     })

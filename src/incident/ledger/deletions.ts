@@ -24,7 +24,7 @@ import { olderThan, rangesLackedBy, rangesOfUnknownBranch } from './log-ranges.j
  * to offset 890 and dies. The stale broker 2 is elected with 0-299, and serves those again. Offsets 300-899 are saved
  * from the disk of broker 1, but only 890-899 may be replayed.
  *
- * A deletion never makes a save needless and never hides a loss, because a lost epoch checkpoint can look like one.
+ * Only a proven deletion explains unsaved offsets, because a lost epoch checkpoint can look like any other.
  */
 export function withDeletions(
   before: WatchedPartition,

@@ -1,5 +1,5 @@
 import type { BrokerConfigRead, LogDirsRead, Permissions, RefreshedSnapshot, ReplicaLogInfoState } from './answers.js'
-import type { GroupOffsetsRead, OpenInLog, PartitionOffset, TransactionsRead } from './consumers.js'
+import type { GroupOffsetsRead, IdempotentProducer, OpenInLog, PartitionOffset, TransactionsRead } from './consumers.js'
 import type { PartitionMap } from './partition-map.js'
 import type { ClusterRecords } from './records.js'
 import type { LogStart, PartitionEvidence } from './replica-log.js'
@@ -53,6 +53,11 @@ export interface Cluster {
     replicas: readonly (TopicPartition & { readonly broker: number })[],
     durationMs: number,
   ): Promise<ReadonlyMap<string, boolean>>
+  /** Those that these replicas remember. A replica that does not answer adds none. */
+  idempotentProducers(
+    replicas: readonly (TopicPartition & { readonly broker: number })[],
+    durationMs: number,
+  ): Promise<readonly IdempotentProducer[]>
   /**
    * Unfinished transactions on these partitions, by their coordinators and in the log of the replica on `broker`. Never fails as a whole.
    * @param durationMs for all of it. ms

@@ -82,6 +82,8 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
     groupOffsets: (partitions, durationMs) => readGroupOffsets(session, partitions, durationMs),
     transactionalTopics: async (replicas, durationMs) =>
       (await readProducersInLogs(session, replicas, durationMs)).transactionalTopics,
+    idempotentProducers: async (replicas, durationMs) =>
+      (await readProducersInLogs(session, replicas, durationMs)).idempotent,
     unloadedCoordinators: (partitions, brokers) => askCoordinators(session, partitions, brokers),
     commitOffsets: (group, offsets, timeoutMs) => commitOffsets(session, group, offsets, timeoutMs),
     deleteRecords: (leader, offsets, timeoutMs) => deleteRecords(session, leader, offsets, timeoutMs),

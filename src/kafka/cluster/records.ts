@@ -85,7 +85,8 @@ export type FetchedRecords = TopicPartition &
  * OUT_OF_ORDER_SEQUENCE_NUMBER (measured on 4.4.0). duplicate: what Kafka's protocol also has for it, without an offset.
  */
 export type ProduceAnswer =
-  | { readonly kind: 'stored'; readonly baseOffset: number }
+  /** `isRepeated`: the leader had the batch already. It does not show that in a topic with LogAppendTime. */
+  | { readonly kind: 'stored'; readonly baseOffset: number; readonly isRepeated?: true }
   | { readonly kind: 'duplicate' }
   | {
       readonly kind: 'refused'

@@ -20,7 +20,7 @@ export function sessionOptions(settings: ConnectionSettings, { onExchange }: Con
     replicaLogInfoApiKey: settings.replicaLogInfoApiKey,
     whenAllDown:
       settings.controllers === undefined
-        ? "if the cluster is down, add --host-prefix 'ssh {host}' (or env on its own host), or start the controllers alone and add --bootstrap-controller; without either, start only one broker, the last that ran with its data, once 'kafka-recovery inspect --host-prefix env --output FILE' on its host shows no fault; if that warns of half a batch, run 'incident import FILE' here after the start; then run this again"
+        ? "if the cluster is down, add --host-prefix 'ssh {host}' (or env on its own host), or start the controllers alone and add --bootstrap-controller; without either, start only one broker, the last that ran with its data, once 'kafka-recovery inspect --host-prefix env --output FILE' on its host shows no fault; if that shows damage or half a batch, run 'incident import FILE' here after the start; then run this again"
         : 'this needs a broker, and status shows which to start',
     transport: {
       clientId: settings.clientId,

@@ -115,7 +115,8 @@ export class Person {
     if (last === undefined) return false
     const file = this.#fileOf(last.id, `inspection-${Date.now()}.json`)
     const shown = await this.#inspectAndStart(last.id, '--output', file)
-    if (unwrapped(text).includes('incident import FILE') && shown.includes('half a batch')) this.tornInspection = file
+    if (unwrapped(text).includes('incident import FILE') && /^damage: |half a batch/m.test(shown))
+      this.tornInspection = file
     await until(`broker ${last.id} to serve or exit`, async () => {
       const { serving } = await this.machines.view()
       return serving.has(last.id) || !last.isRunning ? { done: undefined } : { seen: [...serving.keys()] }
