@@ -59,9 +59,9 @@ test('segments that were removed by hand cost no record, and a deletion is still
   for (const topic of TOPICS)
     await kafka.untilDescribed(topic, 'no leader', ([view]) => view?.leader === -1 && view.offlineReplicas.length === 1)
 
+  const server = ['--bootstrap-server', kafka.bootstrapServers]
   const run = async (...args: string[]) => {
-    const ran = await recovery(...args, '--bootstrap-server', kafka.bootstrapServers)
-    console.log(ran.stdout + ran.stderr)
+    const ran = await recovery(...args, ...server)
     expect.soft(ran.exit, ran.stdout + ran.stderr).toBe(0)
     return ran
   }
@@ -74,18 +74,9 @@ test('segments that were removed by hand cost no record, and a deletion is still
   expect.soft(await served('deleted')).toEqual(WRITTEN.slice(KEPT_FROM))
   const { folders } = documentOf(await run('incident', 'show', '--json'))
   for (const topic of ['leader', 'unshown']) {
-    for (const folder of folders)
-      await recovery(
-        'salvage',
-        'produce',
-        folder,
-        '--topic',
-        topic,
-        '--include-deleted',
-        '--yes',
-        '--bootstrap-server',
-        kafka.bootstrapServers,
-      ).then((r) => console.log(r.stdout + r.stderr))
+    const replay = ['--topic', topic, '--include-deleted', '--yes']
+    // Only one of the folders has records of the topic.
+    for (const folder of folders) await recovery('salvage', 'produce', folder, ...replay, ...server)
     expect.soft(new Set(await served(topic)), topic).toEqual(new Set(WRITTEN))
   }
 })

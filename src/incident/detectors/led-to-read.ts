@@ -16,6 +16,11 @@ import { type BrokerSeenEmpty, seenEmptyPartitionNames } from './seen-empty.js'
  */
 export const MIN_EPOCH_OF_EMPTIED_LEADER = 2
 
+/** Whether an emptied log can have begun in this leader epoch. */
+export function isLateEnoughToBeEmptied(leaderEpoch: number): boolean {
+  return leaderEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER
+}
+
 export type BrokerStates = ReadonlyMap<number, BrokerState>
 
 /** The replicas outside the ISR that cannot follow now, because they are down, fenced or in a failed directory. */

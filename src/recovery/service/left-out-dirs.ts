@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { findLeftOutLogDirs, type LeftOutLogDir } from '../../disks/inspection/former-dirs.js'
 import { listLogFiles } from '../../disks/log-dir/log-files.js'
 import type { Disks } from '../../hosts/disks.js'
-import { MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
+import { isLateEnoughToBeEmptied } from '../../incident/detectors/led-to-read.js'
 import type { SeenCluster, SeenDirectory } from '../../incident/state/seen-placements.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { byPartition } from '../../kafka/cluster/partition-map.js'
@@ -45,11 +45,11 @@ export async function leftOutDirsOfLeaders(
     ({ broker, path }) => pathsOf(broker).length > 0 && !pathsOf(broker).includes(path),
   )
   if (disks === null && missing.length === 0) return new Map()
-  const led = snapshot.partitions.filter(({ leaderEpoch }) => leaderEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER)
+  const led = snapshot.partitions.filter(({ leaderEpoch }) => isLateEnoughToBeEmptied(leaderEpoch))
   const starts = await cluster.leaderStarts(led, ANSWER_MS)
   const late = led.flatMap((state): LateLog | [] => {
     const { offset, epoch = null } = starts.get(state) ?? {}
-    return offset === 0 && epoch !== null && epoch >= MIN_EPOCH_OF_EMPTIED_LEADER ? { ...state, firstEpoch: epoch } : []
+    return offset === 0 && epoch !== null && isLateEnoughToBeEmptied(epoch) ? { ...state, firstEpoch: epoch } : []
   })
   const found = brokers.map(async (broker): Promise<[number, LeftOutLogDir[]]> => {
     const own = late.filter(({ replicas }) => replicas.includes(broker))

@@ -15,7 +15,7 @@ import { saveBeforeRemoving } from './perform-save.js'
 
 const WITHOUT_SAVE = 'To delete them without a copy, use kafka-delete-records.sh'
 const ABOUT_COPY =
-  'Delete that folder if the records were meant to go. Otherwise "salvage produce FOLDER --include-deleted" replays them.'
+  'If the deleted records were meant to go, remove their salvage. Otherwise "salvage produce FOLDER --include-deleted" replays them.'
 
 /** A deletion that fits the leader's present `log`. */
 interface Deletion extends PartitionOffset {
@@ -88,8 +88,8 @@ export async function performDeletion(job: StepJob<'repeatDeletion'>, ports: Con
     .map((name) => `${name}: ${problems.get(name) ?? 'its leader does not report the new log start'}`)
   return {
     isDone: notes.length === 0,
-    text: `Repeated the deletion in ${shareText(partitions.length, action.deletions.length, 'partition')}.`,
-    notes: save === null ? notes : [save.isDone ? `${save.text} ${ABOUT_COPY}` : save.text, ...notes],
+    text: `${save === null ? '' : `${save.text} `}Repeated the deletion in ${shareText(partitions.length, action.deletions.length, 'partition')}.`,
+    notes: save !== null && partitions.length > 0 ? [ABOUT_COPY, ...notes] : notes,
     events: [{ type: 'deletedAgain', partitions, at: clock.now() }],
   }
 }
