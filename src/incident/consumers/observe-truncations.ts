@@ -1,3 +1,4 @@
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
@@ -5,7 +6,9 @@ import { commonRanges, type LostRange, within } from '../../kafka/replication/ra
 import { endOfEpoch } from '../../kafka/replication/truncation.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { mayLackRecords } from '../ledger/ledger.js'
-import type { WatchedPartition } from '../state/record.js'
+import { changed } from '../state/change-watched.js'
+import type { TornAt } from '../state/group-events.js'
+import type { Progress, WatchedPartition } from '../state/record.js'
 import { groupInOldLog, isProvenByCommit, type Truncation } from '../state/truncation.js'
 import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 
@@ -49,6 +52,36 @@ export function withTruncations(
     all.push({ leaderEpoch, offset, isUnclean: wasCommitted([range], before), isChecked: false, groups: NONE })
   const truncations = mayHaveLost ? all : all.filter(isProvenByCommit)
   return truncations.length === 0 ? rest : { ...rest, truncations }
+}
+
+/**
+ * Adds the truncations of torn logs, which no reading shows once the log has grown again. Example: the only replica loses
+ * offsets 768-787 in a power loss, and leads again. When the groups are first read, it ends at 800, and a commit of 788
+ * looks sound. Only the server log or an inspection shows that this group skips 20 new records.
+ *
+ * A server log shows a truncation again in later incidents, and the groups must not be moved back twice for it.
+ */
+export function withTruncationsByStart(progress: Progress, tears: readonly TornAt[]): Progress {
+  const isOfEarlierIncident = (tear: TornAt): boolean =>
+    (progress.earlier ?? NONE).some(({ partitions }) => {
+      const account = findPartition(partitions, tear)
+      return account !== undefined && mayLackRecords(account) && (account.state?.leaderEpoch ?? -1) > tear.leaderEpoch
+    })
+  const fresh = tears.filter((tear) => !isOfEarlierIncident(tear))
+  const partitions = changed(progress, fresh, (watched, { state, offset, leaderEpoch }) => {
+    const { truncations = NONE } = watched
+    const covers = (known: Truncation): boolean =>
+      known.offset === offset || (known.offset !== null && known.offset < offset && known.leaderEpoch >= leaderEpoch)
+    const known = truncations.find(covers)
+    if (known?.isUnclean) return watched
+    const torn = { leaderEpoch, offset, groups: NONE, ...known, isUnclean: true, isChecked: false }
+    return {
+      ...watched,
+      state: watched.state ?? state,
+      truncations: [...truncations.filter((one) => one !== known), torn],
+    }
+  })
+  return { ...progress, partitions }
 }
 
 type Point = Pick<Truncation, 'leaderEpoch' | 'offset'>

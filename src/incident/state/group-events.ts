@@ -23,3 +23,11 @@ export interface GroupMove extends TopicPartition {
   readonly from: Commit
   readonly to: number
 }
+
+/** The end with which a broker has loaded a torn log. `leaderEpoch`: the last one that the lost records can have. */
+export interface TornAt extends TopicPartition {
+  /** As it is now. */
+  readonly state: PartitionState
+  readonly offset: number
+  readonly leaderEpoch: number
+}

@@ -198,9 +198,9 @@ export async function readAssessment(
     (advice) => withService(cluster, ports, advice),
   )
   const { groups = new GroupFollower() } = ports
-  const requested = { ...assessed, request: ports.request }
+  const requested = { ...(await withLoggedTears(cluster, ports, assessed)), request: ports.request }
   const informed = options.skipsGroups ? requested : await groups.follow(cluster, ports, requested)
-  const advised = await withLoggedTears(cluster, ports, await withStopCosts(cluster, informed))
+  const advised = await withStopCosts(cluster, informed)
   const assessment = withClosingSteps(await withCheckedReplicas(cluster, ports, advised, options.durationMs))
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
