@@ -42,7 +42,8 @@ export function differenceFacts({ differing, mayDiffer }: ReplicaFindings): Fact
       differing,
       (one) => `${partitionName(one)} on broker ${one.broker} (offsets ${one.from} to ${one.to})`,
     )
-    const text = `Kafka has left truncated records in ${where}. Such a replica serves other records whenever it leads, or never gets in sync. To repair it, run recover --step repairReplicas once its broker runs and the other replicas are in sync`
+    const kind = differing.some(({ isDamaged }) => isDamaged) ? 'damaged or truncated' : 'truncated'
+    const text = `Kafka has left ${kind} records in ${where}. Such a replica serves other records whenever it leads, or never gets in sync. To repair it, run recover --step repairReplicas once its broker runs and the other replicas are in sync`
     facts.push(['REPLICAS DIFFER', text, 'danger'])
   }
   if (mayDiffer !== undefined) {

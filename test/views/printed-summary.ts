@@ -142,7 +142,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['other', 'the transactions of .* could not be checked .*'],
     ['other', String.raw`the (?:\w+ coordinators|controller) \(.*?\)?`],
   ],
-  'REPLICAS DIFFER': [['other', 'Kafka has left truncated records in .*']],
+  'REPLICAS DIFFER': [['other', 'Kafka has left (?:damaged or )?truncated records in .*']],
   BLOCKED: [
     ['other', 'read_committed consumers stop in .*'],
     ['other', 'producers cannot use the transactional id .*'],

@@ -14,15 +14,16 @@ function changeOf({ topic, partition, topicId, replicas }: PartitionState, to: r
  */
 export function moveLeadersOffDamagedLogs({ reading: { service, snapshot } }: World): ProposedStep | null {
   const faults = service?.faults.filter(({ successor }) => successor !== undefined) ?? []
-  const moves = faults.flatMap(({ partitions, broker, successor }) => {
+  const moves = faults.flatMap(({ partitions, broker, successor, offset = 0 }) => {
     const place = (id: number): number => Number(id === broker) - Number(id === successor)
     const states = partitions.flatMap((partition) => findPartition(snapshot.partitions, partition) ?? [])
-    return states.map((state) =>
-      changeOf(
+    return states.map((state) => ({
+      ...changeOf(
         state,
         state.replicas.toSorted((a, b) => place(a) - place(b)),
       ),
-    )
+      damagedAt: offset,
+    }))
   })
   const problem = [faults[0]?.cause, service?.notes[0]].filter(Boolean).join(' ')
   return moves.length === 0 ? null : { action: { kind: 'moveLeader', moves, problem }, partitions: moves }

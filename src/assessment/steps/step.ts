@@ -302,8 +302,12 @@ export type Action =
   | { readonly kind: 'repairReplicas'; readonly repairs: readonly ReplicaRepair[]; readonly isResumed: boolean }
   | { readonly kind: 'recreate'; readonly moves: readonly AssignmentChange[]; readonly strays: StrayLogsLeftOut }
   | { readonly kind: 'reassign' | 'cancelMoves'; readonly moves: readonly AssignmentChange[] }
-  /** The first replica of each new assignment becomes the leader. */
-  | { readonly kind: 'moveLeader'; readonly moves: readonly AssignmentChange[]; readonly problem: string }
+  /** The first replica of each new assignment becomes the leader, and the last one is the damaged one. */
+  | {
+      readonly kind: 'moveLeader'
+      readonly moves: readonly (AssignmentChange & { readonly damagedAt: number })[]
+      readonly problem: string
+    }
   | {
       readonly kind: 'wait'
       readonly until:

@@ -162,7 +162,9 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
           }
         : {
             title: `Repair the replicas of ${names} that differ.`,
-            reason: 'Kafka has left truncated records in them, so they serve other records whenever they lead.',
+            reason: action.repairs.some(({ differences }) => differences.some(({ isDamaged }) => isDamaged))
+              ? 'They have damaged or truncated records, which their readers get whenever they lead.'
+              : 'Kafka has left truncated records in them, so they serve other records whenever they lead.',
           }
     case 'rewind':
       return {

@@ -132,7 +132,7 @@ const check = z.object({
   leaderEpoch: z.int(),
   compared: ids,
   pending: ids,
-  differences: z.array(z.object({ broker: z.int(), from: z.int(), to: z.int() })),
+  differences: z.array(z.object({ broker: z.int(), from: z.int(), to: z.int(), isDamaged: flag })),
 } satisfies Fields<ReplicaCheck>)
 
 const unknownLoss = z.union([

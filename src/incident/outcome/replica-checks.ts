@@ -39,13 +39,16 @@ export interface PartitionToCheck {
 
 /** The truncated partitions whose in-sync replicas are not yet known to agree. */
 export function partitionsToCompare({ partitions }: Progress, snapshot: ClusterSnapshot): PartitionToCheck[] {
-  const sample = partitions.filter(({ cut, mayDiffer }) => cut.length > 0 && !mayDiffer).slice(0, SAMPLED_PARTITIONS)
-  return [...partitions.filter(({ mayDiffer }) => mayDiffer), ...sample].flatMap((watched) => {
+  const isSuspect = ({ mayDiffer, check }: WatchedPartition): boolean =>
+    mayDiffer ?? (check?.differences.length ?? 0) > 0
+  const sample = partitions.filter((one) => one.cut.length > 0 && !isSuspect(one)).slice(0, SAMPLED_PARTITIONS)
+  return [...partitions.filter(isSuspect), ...sample].flatMap((watched) => {
     const state = findPartition(snapshot.partitions, watched)
     if (state === undefined || state.leader === null) return []
     const brokers = watched.mayDiffer ? state.replicas.filter((id) => !state.offlineReplicas.includes(id)) : state.isr
     if (brokers.length < 2) return []
     const { check } = watched
+    if (check?.differences.some(({ broker, isDamaged }) => isDamaged && state.replicas.includes(broker))) return []
     const agree =
       check?.leaderEpoch === state.leaderEpoch &&
       check.differences.length === 0 &&

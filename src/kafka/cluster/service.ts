@@ -18,6 +18,8 @@ export interface ServiceFault {
   readonly fix: string
   /** The in-sync replica whose log is whole where that of the leader is damaged. */
   readonly successor?: number
+  /** With `successor`: the first damaged offset. */
+  readonly offset?: number
 }
 
 /** The evidence that a cluster serves, beyond the answers of its leaders. */

@@ -1,29 +1,12 @@
 import type { Progress } from '../../incident/state/record.js'
-import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
+import { type BatchCluster, type BatchSearch, intactPart } from '../../kafka/cluster/intact-batches.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ServiceFault } from '../../kafka/cluster/service.js'
-import {
-  type ClusterSnapshot,
-  isUnreachedEpoch,
-  type PartitionState,
-  partitionName,
-} from '../../kafka/cluster/snapshot.js'
-import { ErrorCode } from '../../kafka/protocol/error-codes.js'
-import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
-import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
-import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
+import { type ClusterSnapshot, isUnreachedEpoch, partitionName } from '../../kafka/cluster/snapshot.js'
 
-type BatchCluster = Pick<Cluster, 'records' | 'directories'>
-
-const LIMITS = { maxBytes: 1024 * 1024, timeoutMs: 10_000 }
-
-/** Where a leader's log is searched for damage. Each fetch reads one MiB. */
-export interface Search {
-  readonly state: PartitionState
+/** Where a leader's log is searched for damage. */
+export interface Search extends BatchSearch {
   readonly leader: number
-  readonly offset: number
-  readonly fetches: number
   /** A follower that has left the ISR, but has reached the leader's high watermark. */
   readonly heir?: number
 }
@@ -61,7 +44,8 @@ async function faultInLeaderLog(cluster: BatchCluster, search: Search): Promise<
   } as const
   for (const successor of state.isr.filter((id) => id !== leader)) {
     const other = await intactPart(cluster, successor, search)
-    if (!other.isDamaged && other.end > end) return { ...fault, successor, fix: `Make broker ${successor} its leader.` }
+    if (!other.isDamaged && other.end > end)
+      return { ...fault, successor, offset: end, fix: `Make broker ${successor} its leader.` }
   }
   if (search.heir !== undefined)
     return {
@@ -83,32 +67,4 @@ function epochAheadFault({ state, leader }: Search, epoch: number): ServiceFault
     cause: `Followers refuse the records of ${partitionName(state)} from leader epoch ${epoch}, because the controllers have only reached ${state.leaderEpoch}, as after their restore from a backup.`,
     fix: `Each change of leader raises the epoch: stop broker ${leader}, and run recover, which starts it again. That can take several rounds.`,
   }
-}
-
-/** Where the intact batches end that could be read, and whether damage follows them. */
-async function intactPart(
-  cluster: BatchCluster,
-  broker: number,
-  { state: { topic, partition }, offset, fetches }: Search,
-): Promise<{ end: number; isDamaged: boolean; firstEpoch?: number | undefined }> {
-  let end = offset
-  let firstEpoch: number | undefined
-  if ((await readReadingDanger(cluster, broker)) !== null) return { end, isDamaged: false }
-  try {
-    for (let [done, from] = [0, -1]; done < fetches && from < end; done += 1) {
-      from = end
-      const [answer] = await cluster.records.fetch(broker, [{ topic, partition, offset: from }], LIMITS)
-      if (answer?.kind !== 'records')
-        return { end, isDamaged: answer?.kind === 'error' && answer.code === ErrorCode.CORRUPT_MESSAGE }
-      for (const batch of batchesIn(answer.bytes)) {
-        if (!isIntact(batch)) return { end, isDamaged: true }
-        firstEpoch ??= batch.leaderEpoch
-        end = batch.lastOffset + 1
-      }
-    }
-  } catch (error) {
-    if (error instanceof MalformedBatchError) return { end, isDamaged: error.kind === 'broken' }
-    if (!(error instanceof TransportError)) throw error
-  }
-  return { end, isDamaged: false, firstEpoch }
 }

@@ -35,7 +35,7 @@ function damage(segment: string, value: string): void {
   })
 }
 
-test('the leadership leaves a damaged log, so that its follower and its consumers go on', async () => {
+test('the leadership leaves a damaged log, so that its readers go on, and that replica is repaired', async () => {
   const stage = current()
   const { kafka, auditor } = stage
   await kafka.createTopics([stage.topic('damaged', [1, 3, 2])])
@@ -47,9 +47,11 @@ test('the leadership leaves a damaged log, so that its follower and its consumer
   await kafka.start(3)
   const { robot } = await underRestartLoops(stage)
 
-  const said = unwrapped(await robot.succeed('recover', '--yes'))
+  const said = unwrapped((await robot.run('recover', '--yes')).stdout)
   expect(said).toMatch(/Move the leadership of damaged-0 .* damaged at offset 1\./)
   await kafka.untilDescribed('damaged', 'a whole ISR', ([view]) => view?.leader === 2 && view.isr.length === 3)
+  await robot.succeed('recover', '--yes')
+  expect(readFileSync(segment).includes('second')).toBe(true)
   expect(await auditor.committedValues('damaged', 0)).toEqual(values)
 })
 

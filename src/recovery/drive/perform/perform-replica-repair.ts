@@ -5,6 +5,7 @@ import { record } from '../../../incident/incident-stores.js'
 import { savedRangesOf } from '../../../incident/ledger/ledger.js'
 import { unmatchedIn } from '../../../incident/ledger/log-ranges.js'
 import type { ReplicaRepair } from '../../../incident/state/record.js'
+import { intactPart } from '../../../kafka/cluster/intact-batches.js'
 import { byPartition, findPartition, PartitionMap } from '../../../kafka/cluster/partition-map.js'
 import { reportedLog } from '../../../kafka/cluster/replica-log.js'
 import { type PartitionState, partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
@@ -30,7 +31,7 @@ export async function performReplicaRepair(
   const run = new RepairRun(job, ports)
   const { repairs } = job.action
   const current = await run.stillAsPlanned(repairs)
-  const saved = await run.save(current.filter(({ isRemoved }) => !isRemoved))
+  const saved = await run.save(await run.withWholeSource(current.filter(({ isRemoved }) => !isRemoved)))
   const removed = await run.remove(saved)
   const repaired = await run.addAgain([...current.filter(({ isRemoved }) => isRemoved), ...removed])
   return {
@@ -71,6 +72,27 @@ class RepairRun {
     return current
   }
 
+  /** A damaged replica may have the only intact copy of another batch. So a replica that stays alone is read to its end first. */
+  async withWholeSource(repairs: readonly ReplicaRepair[]): Promise<ReplicaRepair[]> {
+    const lone = repairs.filter(
+      ({ kept, differences }) => kept.length === 1 && differences.some((one) => one.isDamaged),
+    )
+    const byName = new Map(lone.map((repair) => [partitionName(repair), repair]))
+    const whole = new Set<string>()
+    for (const { state, replicas } of await this.#logsOf(lone, false)) {
+      const log = reportedLog(replicas.find(({ broker }) => broker === byName.get(partitionName(state))?.kept[0]))
+      if (log === undefined || this.ports.stop.aborted) continue
+      const search = { state, offset: log.logStartOffset, fetches: Number.POSITIVE_INFINITY, until: log.logEndOffset }
+      const { end, isDamaged } = await intactPart(this.ports.cluster, log.broker, search)
+      if (!isDamaged && end >= log.logEndOffset) whole.add(partitionName(state))
+    }
+    return this.#passing(repairs, (repair) =>
+      lone.includes(repair) && !whole.has(partitionName(repair))
+        ? 'its other replica could not be read to its end'
+        : undefined,
+    )
+  }
+
   /** Saves the differing records that no salvage holds yet. A replica that is already removed has none. */
   async save(repairs: readonly ReplicaRepair[]): Promise<ReplicaRepair[]> {
     const { reading, incident } = this.job.assessment
@@ -83,8 +105,8 @@ class RepairRun {
       const watched = findPartition(incident.progress.partitions, repair)
       const safe = watched === undefined ? [] : savedRangesOf(watched, reading.missingFolders)
       const replicas: RecordsToSave['replicas'][number][] = []
-      for (const { broker, from, to } of repair.differences) {
-        if (evidence?.state.replicas.includes(broker) === false) continue
+      for (const { broker, from, to, isDamaged } of repair.differences) {
+        if (isDamaged || evidence?.state.replicas.includes(broker) === false) continue
         const [log, right] = [logOf(broker), logOf(repair.kept[0])]
         if (log === undefined || right === undefined) return 'not every replica has reported its log'
         // The comparison has only sampled the batches, and the epochs show how far the other branch reaches.

@@ -209,11 +209,7 @@ const MOVES = {
   recreate: { send: recreateEmpty, textOf: (moved: string) => `Brought ${moved} back empty.` },
   reassign: { send: moveReplicas, textOf: (moved: string) => `Reassigned ${moved}.` },
   cancelMoves: { send: cancelPendingMoves, textOf: (moved: string) => `Cancelled the reassignment of ${moved}.` },
-  moveLeader: {
-    send: moveLeaders,
-    textOf: (moved: string) =>
-      `Moved the leadership of ${moved}. The last replica of each assignment is still damaged: remove it with kafka-reassign-partitions.sh, and add it again.`,
-  },
+  moveLeader: { send: moveLeaders, textOf: (moved: string) => `Moved the leadership of ${moved}.` },
 }
 
 async function move(
@@ -233,5 +229,24 @@ async function move(
     isDone: notes.length === 0,
     text: MOVES[action.kind].textOf(moved),
     notes,
+    events: action.kind === 'moveLeader' ? [damagedFollowersEvent(action.moves, results, performer.clock.now())] : [],
   }
+}
+
+/** Notes the former leaders as replicas that differ, so that a closing step repairs them. */
+function damagedFollowersEvent(
+  moves: StepJob<'moveLeader'>['action']['moves'],
+  results: Awaited<ReturnType<typeof moveLeaders>>,
+  at: Date,
+): IncidentEvent {
+  const moved = new Set(results.filter(({ problem }) => problem === null).map(partitionName))
+  const partitions = moves
+    .filter((one) => moved.has(partitionName(one)))
+    .map(({ topic, partition, to, damagedAt }) => {
+      const differences = to
+        .slice(-1)
+        .map((broker) => ({ broker, from: damagedAt, to: damagedAt, isDamaged: true }) as const)
+      return { topic, partition, check: { leaderEpoch: 0, compared: to, pending: [], differences } }
+    })
+  return { type: 'replicasCompared', partitions, at }
 }

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest'
 import { localStores } from '../../../../src/cli/tasks/journals.js'
+import { newlyWatched } from '../../../../src/incident/state/change-watched.js'
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js'
 import { logTo, type OnePartition, onePartition, RECOVER } from '../../../cli/one-partition.js'
 
@@ -94,3 +95,20 @@ test.each([true, false])(
     expect(partitionOf(night).replicas).toEqual(isReadable ? [1, 2, 4] : [1, 2, 3])
   },
 )
+
+test.each([true, false])('a damaged replica is removed only if the other one is whole: %s', async (isWhole) => {
+  const state = { leader: 2, isr: [1, 2], elr: [], lastKnownElr: [] }
+  const night = await onePartition({ 1: logTo(50), 2: logTo(50) }, { down: {}, state })
+  const differences = [{ broker: 1, from: 7, to: 7, isDamaged: true } as const]
+  const check = { leaderEpoch: 6, compared: [1, 2], pending: [], differences }
+  await localStores().progress.update('SIMULATED-one', (progress) => ({
+    ...progress,
+    id: new Date().toISOString(),
+    servers: ['earlier:9092'],
+    partitions: [{ ...newlyWatched({ topic: 't', partition: 0 }), check }],
+  }))
+  expect(await night.text('status')).toContain('damaged or truncated records in t-0 on broker 1')
+  if (!isWhole) night.simulator.addFault({ api: 'Fetch', records: 'damaged' })
+  expect((await night.run('recover', '--yes')).exit).toBe(isWhole ? 0 : 1)
+  expect(night.writes.includes('AlterPartitionReassignments')).toBe(isWhole)
+})
