@@ -3,6 +3,7 @@ import { mergeRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
 import { observeGroups, withGroupMoves } from './consumers/observe-groups.js'
+import { withTruncationsByStart } from './consumers/observe-truncations.js'
 import type { Declaration } from './detectors/declarations.js'
 import type { RememberedFacts } from './detectors/remembered.js'
 import { hasNothingToRemember } from './detectors/remembered.js'
@@ -153,6 +154,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       })
     case 'transactionsChecked':
       return { remembered, progress: withTransactionFindings(progress, event.partitions, event.findings, event.at) }
+    case 'truncationsFound':
+      return { remembered, progress: withTruncationsByStart(progress, event.partitions) }
     case 'groupsRead':
       return { remembered, progress: observeGroups(progress, event.reading) }
     case 'groupMoves':

@@ -6,7 +6,7 @@ import type { Declaration } from '../detectors/declarations.js'
 import type { ReplicaLogLookup } from '../detectors/held-logs.js'
 import type { EmptyLogFindings } from '../detectors/seen-empty-now.js'
 import type { ElectionWithEvidence, SavedLog } from '../detectors/unread-disks.js'
-import type { GroupMove, GroupsReading } from './group-events.js'
+import type { GroupMove, GroupsReading, TornAt } from './group-events.js'
 import type { DirectoriesRead } from './observe-directories.js'
 import type { Reading } from './reading.js'
 import type {
@@ -145,6 +145,8 @@ export type IncidentEvent = { readonly at: Date } & (
   /** The broker had lost the ends of these logs before its last start. */
   | { readonly type: 'tearsFound'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
   | ({ readonly type: 'hostRead' } & HostRead)
+  /** Leaders have used these offsets again after a start had truncated their logs. */
+  | { readonly type: 'truncationsFound'; readonly partitions: readonly TornAt[] }
   /** The broker's disks were changed, so no look at its host holds. */
   | { readonly type: 'hostChanged'; readonly broker: number }
   | { readonly type: 'diskGivenUp'; readonly broker: number; readonly partitions: readonly TopicPartition[] }

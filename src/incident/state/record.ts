@@ -291,6 +291,8 @@ export interface ReplicaDifference {
   readonly broker: number
   readonly from: number
   readonly to: number
+  /** It has a damaged batch there instead, which another replica has whole. Comparing epochs does not show that. */
+  readonly isDamaged?: true
 }
 
 /** The replicas of one partition that are removed from it and added again, so that they copy the leader's log. */

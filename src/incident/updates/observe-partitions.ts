@@ -237,11 +237,12 @@ function isInSummary({
   mayDiffer,
   servedAgain,
   ofUnknownBranch,
+  check,
   truncations = NONE,
 }: WatchedPartition): boolean {
   return (
     cut.length + saved.length + unknownLosses.length + truncations.length > 0 ||
-    (lost ?? mayDiffer ?? servedAgain ?? ofUnknownBranch) !== undefined
+    (lost ?? mayDiffer ?? servedAgain ?? ofUnknownBranch ?? check?.differences[0]) !== undefined
   )
 }
 

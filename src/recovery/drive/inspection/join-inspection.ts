@@ -8,6 +8,7 @@ import { lookAt } from '../../../incident/disks/host-reads.js'
 import { type IncidentStores, record } from '../../../incident/incident-stores.js'
 import { leftBehindOnDisk } from '../../../incident/ledger/deletions.js'
 import { rangesLackedBy, rangesOfReusedEpochs } from '../../../incident/ledger/log-ranges.js'
+import { isRecent } from '../../../incident/outcome/lifecycle.js'
 import type { DiskLog, IncidentEvent } from '../../../incident/state/event.js'
 import type { StepSummary } from '../../../incident/state/record.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../../incident/state/start-faults.js'
@@ -18,6 +19,7 @@ import { parseHostPath } from '../../../lib/files/host-path.js'
 import { RefusedError } from '../../../lib/refused.js'
 import { NONE } from '../../../lib/shared-lists.js'
 import { counted } from '../../../lib/text/wording.js'
+import { endsThatNoLogContinues } from '../../read/logged-tears.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
 import { hasAnyFolder, logsLoadedAtStart, type ReplicaFolders, replicaFoldersIn } from './loaded-logs.js'
 import { whyInspectionIsOutdated } from './outdated-inspection.js'
@@ -58,7 +60,7 @@ export async function importInspectionIntoIncident(
   const found = refuseForeign(assessment, inspection, source)
   const outdated = whyInspectionIsOutdated(assessment, inspection, found)
   if (outdated !== null) {
-    const noted = await noteTearsOfLeader(assessment, broker, found, ports)
+    const noted = await noteTearsOfLeader(assessment, inspection, found, ports)
     if (noted !== null) return { logs: 0, text: noted, notes: [] }
     const how = `Run inspect again while broker ${broker} is down; nothing was recorded`
     throw new RefusedError('contradicted', `${source}: is outdated: ${outdated}. ${how}`)
@@ -101,17 +103,30 @@ export function startFaultEvents(
  * every trace of that. Returns a sentence for the operator, or null if there is no such log.
  */
 async function noteTearsOfLeader(
-  { reading: { snapshot }, incident }: Assessment,
-  broker: number,
+  assessment: Assessment,
+  inspection: Inspection,
   found: readonly ReplicaFolders[],
   ports: InspectionImportPorts,
 ): Promise<string | null> {
-  const partitions = found.flatMap(({ state, current }) =>
-    state.leader === broker && current.some(isTorn) ? { topic: state.topic, partition: state.partition } : [],
+  const { reading, incident } = assessment
+  const { broker } = inspection
+  const torn = found.filter(({ state, current }) => state.leader === broker && current.some(isTorn))
+  if (torn.length === 0) return null
+  const partitions = torn.map(({ state: { topic, partition } }) => ({ topic, partition }))
+  const ends = logsLoadedAtStart(assessment, inspection, torn).flatMap(({ state, log }) =>
+    log === null ? [] : { state, offset: log.logEndOffset },
   )
-  if (partitions.length === 0) return null
-  if (incident.progress.id !== null)
-    await record(ports, snapshot.clusterId, { type: 'tearsFound', broker, partitions, at: ports.clock.now() })
+  const at = ports.clock.now()
+  // A tear is an incident even if every partition has had a leader at each reading.
+  const { progress } = incident
+  const isUnrecorded = progress.id === null || !isRecent(progress, at)
+  await record(
+    ports,
+    reading.snapshot.clusterId,
+    ...(isUnrecorded ? [{ type: 'observed', reading, servers: progress.servers, at } as const] : []),
+    { type: 'tearsFound', broker, partitions, at },
+    { type: 'truncationsFound', partitions: await endsThatNoLogContinues(assessment, ends, ports.cluster), at },
+  )
   return `Broker ${broker} has started since this inspection, with torn logs of ${partitionsText(partitions)}. They may have lost their newest records.`
 }
 
