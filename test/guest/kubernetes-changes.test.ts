@@ -1,7 +1,9 @@
+import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it, vi } from 'vitest'
 import { withHold } from '../../src/disks/copy/held-dirs.js'
 import { TWIN_SETTINGS } from '../../src/hosts/node-process.js'
+import { findDeployment } from '../../src/hosts/supervisors/kubernetes/deployment.js'
 import { hostPath } from '../../src/lib/files/host-path.js'
 import { GUEST_PATH } from './guest.js'
 import { newRun } from './kubernetes/changes.js'
@@ -97,4 +99,31 @@ it('stops a Kafka whose start script has ignored the signal of the hold', async 
   const { change, stateOf } = await newRun(ns.name)
   await change('hold', 0)
   expect(await stateOf(0)).toMatchObject({ phase: 'stopped', lastExit: { status: 143, event: null } })
+})
+
+it('relays connections to a port in a pod byte for byte, and closes them there', async () => {
+  vi.stubEnv('PATH', GUEST_PATH)
+  const ns = await testNamespace(GUEST_CONTROL_PLANE)
+  const container = {
+    image: 'guest/stand-in:1',
+    command: ['sh', '-c', 'nc -ll -p 7000 -e cat & exec /etc/kafka/docker/run'],
+    livenessProbe: undefined,
+  }
+  await ns.create(...apache(ns.name, { set: { replicas: 1 }, container }))
+  await ns.untilPods(1)
+  await ns.kubectl('wait', 'pod/kafka-0', '--for=condition=Ready', '--timeout=10m')
+  const { tunnel } = await findDeployment(ns.name, null, {}, () => Promise.reject(new Error('several clusters')))
+  const route = tunnel!({ host: 'kafka-0', port: 7000 })!
+  const echoed = async () => {
+    const [socket, sent] = [await route.connect(AbortSignal.timeout(60_000)), randomBytes(2 ** 20)]
+    const chunks: Buffer[] = []
+    socket.on('data', (chunk: Buffer) => chunks.push(chunk)).write(sent)
+    await vi.waitFor(() => expect(Buffer.concat(chunks).equals(sent)).toBe(true), SOON)
+    return socket
+  }
+  const sockets = await Promise.all([echoed(), echoed()])
+  const connections = () => ns.kubectl('exec', 'kafka-0', '--', 'netstat', '-tn')
+  expect(await connections()).toMatch(/:7000 .*ESTABLISHED/)
+  for (const socket of sockets) socket.destroy()
+  await vi.waitFor(async () => expect(await connections()).not.toMatch(/:7000 .*ESTABLISHED/), SOON)
 })
