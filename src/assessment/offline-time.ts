@@ -1,7 +1,7 @@
 import { counted, durationText } from '../lib/text/wording.js'
 import type { DryRun } from './dry-run.js'
-import { DEFAULT_MAX_BYTES_PER_SECOND } from './save-rate.js'
 import { sizeOfSave } from './save-size.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from './steps/save-rate.js'
 import type { Step } from './steps/step.js'
 
 /** How long the steps take until the last partition that they bring online has a leader. It is rough. */

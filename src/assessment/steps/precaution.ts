@@ -2,8 +2,8 @@ import type { Reading } from '../../incident/state/reading.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { byEpoch, rangesOf } from '../../kafka/replication/loss.js'
 import { type LostRange, offsetsIn, within, withoutRanges } from '../../kafka/replication/ranges.js'
-import { DEFAULT_MAX_BYTES_PER_SECOND } from '../save-rate.js'
 import type { Partition, Replica } from './partition.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from './save-rate.js'
 
 // A killed broker can lose records that it had not flushed, even committed ones, and still be elected. So the best live
 // log is saved as a precaution before an unread replica may lead. Example: broker 2 holds offsets 0-12, all committed.

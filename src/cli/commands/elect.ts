@@ -1,7 +1,7 @@
 import { impactLines } from '../../assessment/consumers/impact-lines.js'
 import type { Planned } from '../../assessment/plan-of.js'
-import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/save-rate.js'
 import { brokersChangedSince, changesSince } from '../../assessment/saved-plan.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/steps/save-rate.js'
 import { type ElectFile, parseElectFile } from '../../election/files/elect-file.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'

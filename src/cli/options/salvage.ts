@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { type Command, InvalidArgumentError, type Option } from 'commander'
-import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/save-rate.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/steps/save-rate.js'
 import { integer, option } from './values.js'
 
 export interface SalvageOptions {

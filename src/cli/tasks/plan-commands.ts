@@ -1,6 +1,6 @@
 import { NO_PLACEMENT } from '../../assessment/plan/equal-logs.js'
 import type { Plan } from '../../assessment/plan/plan.js'
-import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/save-rate.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/steps/save-rate.js'
 import type { RecoveryAdvice, Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { freeName } from '../../lib/files/free-name.js'

@@ -1,4 +1,4 @@
-import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/save-rate.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/steps/save-rate.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { untilStopped } from '../../recovery/drive/ports/operator.js'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../src/assessment/save-rate.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../../src/assessment/steps/save-rate.js'
 import { type ElectOptions, elect } from '../../../src/cli/commands/elect.js'
 
 it.each([
