@@ -3,6 +3,7 @@ import { mergeRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
 import { observeGroups, withGroupMoves } from './consumers/observe-groups.js'
+import { withTruncationsByStart } from './consumers/observe-truncations.js'
 import type { Declaration } from './detectors/declarations.js'
 import type { RememberedFacts } from './detectors/remembered.js'
 import { hasNothingToRemember } from './detectors/remembered.js'
@@ -19,14 +20,15 @@ import { withHostRead } from './disks/host-reads.js'
 import { withoutRefutedLosses } from './disks/stray-logs.js'
 import { withLeaderStart } from './ledger/deletions.js'
 import { withoutSalvage } from './ledger/needless-saves.js'
-import { withReplay } from './ledger/replays.js'
+import { withCopies, withReplay } from './ledger/replays.js'
+import { withEarlierTears } from './losses/torn-logs.js'
 import { advisedNodes } from './nodes/observe-nodes.js'
 import { withEarlierLossesSaved } from './outcome/earlier-incidents.js'
 import { begun, finished, stillReported, withLossesReported } from './outcome/lifecycle.js'
 import { withRepairs, withRepairsEnded } from './outcome/replica-checks.js'
 import { withTransactionFindings } from './outcome/transaction-checks.js'
 import { withUnseenElections } from './outcome/unseen-elections.js'
-import { changed, withUnknownLosses } from './state/change-watched.js'
+import { changed } from './state/change-watched.js'
 import type { FactEvent, IncidentEvent } from './state/event.js'
 import { changedNodes } from './state/node-records.js'
 import { observeDirectories } from './state/observe-directories.js'
@@ -106,16 +108,12 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       })
     case 'produced':
       return { remembered, progress: withReplay(progress, event.partitions) }
+    case 'copiesFound':
+      return withProgress({ partitions: changed(progress, event.partitions, withCopies) })
     case 'diskRead':
       return applyDiskRead(incident, event)
     case 'tearsFound':
-      return withProgress(
-        withUnknownLosses(
-          progress,
-          event.partitions.map((one) => ({ ...one, broker: event.broker })),
-          'damaged',
-        ),
-      )
+      return { remembered, progress: withEarlierTears(progress, event.broker, event.partitions) }
     case 'hostRead':
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':
@@ -156,6 +154,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       })
     case 'transactionsChecked':
       return { remembered, progress: withTransactionFindings(progress, event.partitions, event.findings, event.at) }
+    case 'truncationsFound':
+      return { remembered, progress: withTruncationsByStart(progress, event.partitions) }
     case 'groupsRead':
       return { remembered, progress: observeGroups(progress, event.reading) }
     case 'groupMoves':

@@ -7,7 +7,7 @@ import {
   type PartitionTotals,
   type TotalLoss,
 } from '../incident/outcome/totals.js'
-import type { RecordedLoss } from '../incident/state/record.js'
+import type { RecordedLoss, WithheldCause } from '../incident/state/record.js'
 import { RECORDED_CAUSES } from '../incident/state/unknown-loss-list.js'
 import { INTERNAL_TOPICS, partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
@@ -179,7 +179,7 @@ function goneFacts(totals: IncidentTotals): Fact[] {
   return [
     ...offsetsFact(lostWithoutConsent(totals), ({ lost = 0 }) => lost, [
       'NOT SAVED',
-      ', which no one has given up',
+      ', which no one has given up. If a colleague has saved them with another state folder, have them replayed from there',
       'danger',
     ]),
     ...offsetsFact(partitions, inMissingSalvage, ['SALVAGE MISSING', missingFoldersText(partitions), 'danger']),
@@ -210,12 +210,14 @@ function missingFoldersText(partitions: readonly PartitionTotals[]): string {
 
 function replayedText({ produced, partitions }: IncidentTotals): string {
   const needless = partitions.reduce(
-    (sum, { saved, produced: sent, unreplayed = 0, deleted = 0, expired = 0 }) =>
-      sum + Math.max(0, saved - sent - unreplayed - deleted - expired),
+    (sum, { saved, produced: sent, unreplayed = 0, deleted = 0, expired = 0, replayedElsewhere = 0 }) =>
+      sum + Math.max(0, saved - sent - unreplayed - deleted - expired - replayedElsewhere),
     0,
   )
+  const elsewhere = partitions.reduce((sum, { replayedElsewhere = 0 }) => sum + replayedElsewhere, 0)
+  const others = `; the topics show that another run has replayed ${offsetsText(elsewhere)}`
   const rest = `; ${counted(needless, 'saved offset')} needed no replay (sent again by a producer, superseded, or without data)`
-  return `${counted(produced, 'record')}${needless === 0 ? '' : rest}`
+  return `${counted(produced, 'record')}${elsewhere === 0 ? '' : others}${needless === 0 ? '' : rest}`
 }
 
 const OVERWRITTEN = {
@@ -233,23 +235,35 @@ function overwrittenTexts({ partitions }: IncidentTotals): string[] {
   })
 }
 
+const WITHHELD: Readonly<Record<WithheldCause, string>> = {
+  unknownOutcome:
+    'no saved log shows whether their transaction was committed; if it was, run "salvage produce FOLDER --include-uncommitted"',
+  keyMaybeDeleted:
+    'their keys may have been deleted since; if they were not, run "salvage produce FOLDER --include-deleted"',
+  belowLogStart:
+    'they lie below the log start; if no one has deleted them, run "salvage produce FOLDER --include-deleted"',
+}
+
+function whyUnreplayed({ withheldFor }: PartitionTotals): string {
+  return (
+    withheldFor?.map((cause) => WITHHELD[cause]).join('; or ') ??
+    'no replay has sent them; run "salvage produce FOLDER"'
+  )
+}
+
 /** Null: no saved offset is still to be replayed. */
 function unreplayedText({ partitions }: IncidentTotals): string | null {
   const left = partitions.filter(({ unreplayed = 0 }) => unreplayed > 0)
-  const savedOf = (isInternal: boolean): number =>
-    left.reduce(
-      (sum, { topic, unreplayed = 0 }) => sum + (INTERNAL_TOPICS.has(topic) === isInternal ? unreplayed : 0),
-      0,
-    )
-  const [ordinary, internal] = [savedOf(false), savedOf(true)]
-  const names = someNames(left.filter(({ topic }) => !INTERNAL_TOPICS.has(topic)))
-  const isOfGroups = left.some(({ topic }) => INTERNAL_TOPICS.has(topic) && topic !== REMOTE_METADATA)
-  const effect = isOfGroups ? ', so consumers may read records again' : ''
+  const offsetsOf = (some: readonly PartitionTotals[]): number =>
+    some.reduce((sum, { unreplayed = 0 }) => sum + unreplayed, 0)
+  const ordinary = left.filter(({ topic }) => !INTERNAL_TOPICS.has(topic))
+  const internal = left.filter(({ topic }) => INTERNAL_TOPICS.has(topic))
+  const effect = internal.some(({ topic }) => topic !== REMOTE_METADATA) ? ', so consumers may read records again' : ''
   const parts = [
-    ...(ordinary === 0
-      ? []
-      : [`${counted(ordinary, 'saved offset')} of ${names} ("salvage produce FOLDER" replays them, or says why not)`]),
-    ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics${effect}`]),
+    ...[...groupBy(ordinary, whyUnreplayed)].map(
+      ([why, some]) => `${counted(offsetsOf(some), 'saved offset')} of ${someNames(some)} (${why})`,
+    ),
+    ...(internal.length === 0 ? [] : [`${offsetsText(offsetsOf(internal))} of internal topics${effect}`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
 }

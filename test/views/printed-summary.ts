@@ -112,7 +112,10 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['notRead', `nothing|(?<lists>(?:(?:logs on|the lost logs of) ${BROKERS.replace('?<brokers>', '')}(?:; )?)+)`],
   ],
   Replayed: [
-    ['replayed', `(?<records>${NUMBER}) records?(?:; (?<needless>${NUMBER}) saved offsets? needed no replay .*)?`],
+    [
+      'replayed',
+      `(?<records>${NUMBER}) records?(?:; the topics show that another run has replayed ${NUMBER} offsets?)?(?:; (?<needless>${NUMBER}) saved offsets? needed no replay .*)?`,
+    ],
   ],
   'LOST ENTIRELY': [['lostEntirely', TOTAL_LOSS]],
   'NOT SAVED': [['notSaved', `${OFFSETS_OF}, which no one has given up`]],
@@ -139,7 +142,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['other', 'the transactions of .* could not be checked .*'],
     ['other', String.raw`the (?:\w+ coordinators|controller) \(.*?\)?`],
   ],
-  'REPLICAS DIFFER': [['other', 'Kafka has left truncated records in .*']],
+  'REPLICAS DIFFER': [['other', 'Kafka has left (?:damaged or )?truncated records in .*']],
   BLOCKED: [
     ['other', 'read_committed consumers stop in .*'],
     ['other', 'producers cannot use the transactional id .*'],

@@ -1,4 +1,5 @@
-import { MAX_PATHS_PER_COMMAND, type Shell, setPathArguments } from '../../hosts/shell.js'
+import { dirname } from 'node:path'
+import { MAX_PATHS_PER_COMMAND, progressByDots, type Shell, setPathArguments } from '../../hosts/shell.js'
 import { batched } from '../../lib/batched.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { SEGMENT_CHECK_CLASS } from '../scripts/segment-check-class.js'
@@ -20,6 +21,10 @@ export interface SegmentOnHost {
 
 /** The host prints a dot for each of these. They move the progress bar, and show that the connection is alive. */
 const BYTES_PER_DOT = 4 * 1024 * 1024
+/** More threads for one log directory would make the head of a spinning disk move all the time. */
+const THREADS_PER_LOG_DIR = 4
+/** Each thread has a buffer of 1 MiB, which segments.sh has to allow. */
+const MAX_THREADS = 64
 
 /**
  * Returns a function that checks a segment on its host, so that its bytes do not cross the network. Segments that are
@@ -32,14 +37,11 @@ export function hostSegmentCheck(
 ): (segment: SegmentOnHost) => Promise<IntactPrefix | undefined> {
   const checkAll = async (segments: readonly SegmentOnHost[]): Promise<IntactPrefix[]> => {
     const paths = setPathArguments(segments.map(({ path }) => pathOnHost(path)))
-    let left = segments.reduce((sum, { size }) => sum + size, 0)
-    // The lines at the end count as dots too, so the sum is limited to the size of the segments.
-    const onOutput = (dots: number): void => {
-      const bytes = Math.min(left, dots * BYTES_PER_DOT)
-      left -= bytes
-      onBytes(bytes)
-    }
-    const script = `${paths}; check_segments ${SEGMENT_CHECK_CLASS} ${BYTES_PER_DOT} "$@"`
+    const totalBytes = segments.reduce((sum, { size }) => sum + size, 0)
+    const onOutput = progressByDots(totalBytes, BYTES_PER_DOT, onBytes)
+    const logDirs = new Set(segments.map(({ path }) => dirname(dirname(path))))
+    const threads = Math.min(MAX_THREADS, THREADS_PER_LOG_DIR * logDirs.size)
+    const script = `${paths}; check_segments ${SEGMENT_CHECK_CLASS} ${threads} ${BYTES_PER_DOT} "$@"`
     const { status, output } = await shell.run(script, { uses: 'disks/scripts/segments.sh', onOutput })
     const lines = [...String(output).matchAll(/^(\d+) (\d+) (true|false) (true|false)$/gm)]
     if (status !== 0 || lines.length !== segments.length) return []

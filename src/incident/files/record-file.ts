@@ -23,6 +23,7 @@ import {
   type StepSummary,
   type TimelineEntry,
   type WatchedPartition,
+  WITHHELD_CAUSES,
 } from '../state/record.js'
 import { startFaultSchema } from '../state/start-faults.js'
 import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from '../state/truncation.js'
@@ -79,6 +80,7 @@ const log = z.object({
   epochs: z.array(z.object({ epoch: z.int(), startOffset: z.int() })),
   epochCoverage: z.enum(['whole', 'partial', 'none']),
   historyStart: z.int().nullable().exactOptional(),
+  hasMissingSegments: flag,
   highWatermark: z.int().nullable(),
   sizeBytes: z.number().nullable(),
   logDir: z.string().nullable(),
@@ -94,6 +96,7 @@ const seenLog = z.object({
   isPartlyChecked: flag,
   salvageable: log.exactOptional(),
   formerEnd: z.int().exactOptional(),
+  isEndIntact: flag,
 } satisfies Fields<SeenLog>)
 
 const commit = z.object({
@@ -129,7 +132,7 @@ const check = z.object({
   leaderEpoch: z.int(),
   compared: ids,
   pending: ids,
-  differences: z.array(z.object({ broker: z.int(), from: z.int(), to: z.int() })),
+  differences: z.array(z.object({ broker: z.int(), from: z.int(), to: z.int(), isDamaged: flag })),
 } satisfies Fields<ReplicaCheck>)
 
 const unknownLoss = z.union([
@@ -162,10 +165,12 @@ const watched = z.object({
   deletionEvidence: z.object({ proven: ranges, likely: ranges }).exactOptional(),
   produced: ranges,
   leftOut: z.object({ deleted: ranges, expired: ranges }).exactOptional(),
+  replayedElsewhere: ranges.exactOptional(),
   producedRecords: z.int().min(0),
   leftWrong: z
     .object({
       withheld: z.int().min(0),
+      causes: z.array(z.enum(WITHHELD_CAUSES)).exactOptional(),
       overwritten: z.int().min(0),
       maybeOverwritten: z.int().min(0).exactOptional(),
     })

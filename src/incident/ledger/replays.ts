@@ -2,7 +2,7 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
-import type { ReplayedPartition } from '../state/event.js'
+import type { PartitionRanges, ReplayedPartition } from '../state/event.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
 import { foldersHolding, leftBehindIn, rangesSettledBy } from './ledger.js'
 
@@ -59,13 +59,13 @@ function replayed(before: WatchedPartition, replay: ReplayedPartition): WatchedP
   const expired = replay.isExpired
     ? mergeRanges(withoutRanges(settled, watched.produced).concat(leftOut?.expired ?? NONE))
     : stillLeftOut(leftOut?.expired)
-  const leftWrong = replay.leftWrong && {
-    ...replay.leftWrong,
-    withheld: replay.leftWrong.withheld - offsetsIn(explained),
-  }
+  const { causes: found = NONE, ...wrong } = replay.leftWrong ?? { withheld: 0, overwritten: 0 }
+  const counts = { ...wrong, withheld: wrong.withheld - offsetsIn(explained) }
+  const causes = found.filter((cause) => cause !== 'belowLogStart' || offsetsIn(explained) < offsetsIn(belowLogStart))
+  const leftWrong = { ...counts, ...(causes.length > 0 && { causes }) }
   return {
     ...watched,
-    ...(leftWrong !== undefined && Object.values(leftWrong).some((offsets) => offsets > 0) && { leftWrong }),
+    ...(Object.values(counts).some((offsets) => offsets > 0) && { leftWrong }),
     ...(deleted.length + expired.length > 0 && { leftOut: { deleted, expired } }),
     produced: mergeRanges([...watched.produced, ...settled]),
   }
@@ -77,4 +77,9 @@ function withEarlierReplayed(watched: WatchedPartition, { ranges }: ReplayedPart
   if (earlier === undefined) return watched
   const replayed = mergeRanges(earlier.replayed.concat(commonRanges(ranges, earlier.cut)))
   return { ...watched, earlier: { ...earlier, replayed } }
+}
+
+/** The partition once its leader has shown copies of these offsets. */
+export function withCopies(watched: WatchedPartition, { ranges }: PartitionRanges): WatchedPartition {
+  return { ...watched, replayedElsewhere: mergeRanges(ranges.concat(watched.replayedElsewhere ?? NONE)) }
 }

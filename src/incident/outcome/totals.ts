@@ -1,5 +1,5 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { commonRanges, offsetsIn } from '../../kafka/replication/ranges.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from '../consumers/consumer-report.js'
 import {
@@ -15,13 +15,19 @@ import { type RecordSafety, safetyOf } from '../ledger/record-safety.js'
 import { isLostEntirely } from '../losses/total-losses.js'
 import { offsetsShownOnlyByCommits } from '../losses/unknown-losses.js'
 import { nodeRecordOf, nodesWith } from '../state/node-records.js'
-import { hasStayedDown, type Progress, type RecordedLoss, type WatchedPartition } from '../state/record.js'
+import {
+  hasStayedDown,
+  type Progress,
+  type RecordedLoss,
+  type WatchedPartition,
+  type WithheldCause,
+} from '../state/record.js'
 import { keysOfLosses, type UnknownLossKeys, unseenElectionOf } from '../state/unknown-loss-list.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
 interface Totals {
-  /** Seen on some replica, and missing from the leader's log. */
+  /** Seen on some replica, and missing from the leader's log. Unsaved offsets whose deletion is proven are left out. */
   readonly cut: number
   /** Of `cut`, held by a salvage that this machine can open, or replayed from one. */
   readonly saved: number
@@ -46,8 +52,12 @@ export interface PartitionTotals extends TopicPartition, Totals, UnknownLossKeys
   readonly stillHeld?: { readonly offsets: number; readonly brokers: readonly number[] }
   /** Offsets of `cut` that were not replayed, and are only in folders that this machine cannot open. Absent: none. */
   readonly salvageMissing?: { readonly offsets: number; readonly folders: readonly string[] }
+  /** Of `saved`, the offsets that only the topic shows to be replayed, as from another state folder. Absent: none. */
+  readonly replayedElsewhere?: number
   /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
   readonly unreplayed?: number
+  /** Why a finished replay has left those out. Absent: none has finished, or an earlier release has run it. */
+  readonly withheldFor?: readonly WithheldCause[]
   /** Saved offsets that were not replayed, because a replica had deleted them. Absent: none. */
   readonly deleted?: number
   /** Saved offsets that were not replayed, because they were older than retention.ms. Absent: none. */
@@ -182,8 +192,9 @@ export function knownLossesOf(progress: Progress, missingFolders: ReadonlySet<st
 }
 
 function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): PartitionTotals {
-  const { topic, partition, cut, producedRecords, leftWrong, unknownLosses } = watched
+  const { topic, partition, producedRecords, leftWrong, unknownLosses } = watched
   const ledger = ledgerOf(watched, missingFolders)
+  const cut = withoutRanges(watched.cut, ledger.purged)
   const saved = preservedIn(ledger)
   const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
@@ -213,7 +224,9 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
         folders: foldersHolding(watched, ledger.salvageMissing),
       },
     }),
+    ...(ledger.replayedElsewhere.length > 0 && { replayedElsewhere: offsetsIn(ledger.replayedElsewhere) }),
     ...(unreplayed > 0 && { unreplayed }),
+    ...(leftWrong?.causes && withheld === unreplayed && { withheldFor: leftWrong.causes }),
     ...(ledger.deleted.length > 0 && { deleted: offsetsIn(ledger.deleted) }),
     ...(ledger.expired.length > 0 && { expired: offsetsIn(ledger.expired) }),
     ...(overwritten > 0 && { overwritten }),

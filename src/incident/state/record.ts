@@ -228,6 +228,8 @@ export interface SeenLog {
   readonly salvageable?: ReplicaLog
   /** The end offset that a torn log had at least reached, as its indexes and checkpoints show. */
   readonly formerEnd?: number
+  /** Its damage lies before its last batch, and nothing else suggests that it has held more. */
+  readonly isEndIntact?: true
 }
 
 /** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */
@@ -289,6 +291,8 @@ export interface ReplicaDifference {
   readonly broker: number
   readonly from: number
   readonly to: number
+  /** It has a damaged batch there instead, which another replica has whole. Comparing epochs does not show that. */
+  readonly isDamaged?: true
 }
 
 /** The replicas of one partition that are removed from it and added again, so that they copy the leader's log. */
@@ -373,6 +377,8 @@ export interface WatchedPartition extends TopicPartition {
   readonly produced: readonly LostRange[]
   /** Of `produced`, the offsets that it has not sent for these reasons. Absent: none. */
   readonly leftOut?: { readonly deleted: readonly LostRange[]; readonly expired: readonly LostRange[] }
+  /** Offsets that no salvage at hand holds, and whose copies the leader has. Absent: none. */
+  readonly replayedElsewhere?: readonly LostRange[]
   /** The number of records that were produced again. */
   readonly producedRecords: number
   /**
@@ -382,6 +388,8 @@ export interface WatchedPartition extends TopicPartition {
    */
   readonly leftWrong?: {
     readonly withheld: number
+    /** Why it has left them out. Absent: none is withheld, or an earlier release has replayed. */
+    readonly causes?: readonly WithheldCause[]
     readonly overwritten: number
     readonly maybeOverwritten?: number
   }
@@ -407,6 +415,10 @@ export interface WatchedPartition extends TopicPartition {
   /** Its truncations, and what they mean for each group. Absent: none. */
   readonly truncations?: readonly Truncation[]
 }
+
+/** The findings of a replay for which it leaves out records that the topic may need. */
+export const WITHHELD_CAUSES = ['unknownOutcome', 'keyMaybeDeleted', 'belowLogStart'] as const
+export type WithheldCause = (typeof WITHHELD_CAUSES)[number]
 
 /** An unclean election whose cost no reading has seen, so that it is unknown whose log lost records. See unseen-elections.ts. */
 export interface UnseenElection {

@@ -5,16 +5,17 @@ import { record } from '../../../incident/incident-stores.js'
 import { savedRangesOf } from '../../../incident/ledger/ledger.js'
 import { unmatchedIn } from '../../../incident/ledger/log-ranges.js'
 import type { ReplicaRepair } from '../../../incident/state/record.js'
+import { intactPart } from '../../../kafka/cluster/intact-batches.js'
 import { byPartition, findPartition, PartitionMap } from '../../../kafka/cluster/partition-map.js'
 import { reportedLog } from '../../../kafka/cluster/replica-log.js'
 import { type PartitionState, partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import { configuredStallMs } from '../../../kafka/config/hold-time.js'
 import { rangesOf } from '../../../kafka/replication/loss.js'
-import { mergeRanges, offsetsIn, within, withoutRanges } from '../../../kafka/replication/ranges.js'
+import { mergeRanges, within, withoutRanges } from '../../../kafka/replication/ranges.js'
 import { shareText } from '../../../lib/text/wording.js'
 import type { StepOutcome } from '../ports/operator.js'
 import type { ConfirmedStepPorts, StepJob } from '../ports/performing.js'
-import { performSave } from './perform-save.js'
+import { saveBeforeRemoving } from './perform-save.js'
 
 const POLL_MS = 250
 
@@ -30,7 +31,7 @@ export async function performReplicaRepair(
   const run = new RepairRun(job, ports)
   const { repairs } = job.action
   const current = await run.stillAsPlanned(repairs)
-  const saved = await run.save(current.filter(({ isRemoved }) => !isRemoved))
+  const saved = await run.save(await run.withWholeSource(current.filter(({ isRemoved }) => !isRemoved)))
   const removed = await run.remove(saved)
   const repaired = await run.addAgain([...current.filter(({ isRemoved }) => isRemoved), ...removed])
   return {
@@ -71,10 +72,30 @@ class RepairRun {
     return current
   }
 
+  /** A damaged replica may have the only intact copy of another batch. So a replica that stays alone is read to its end first. */
+  async withWholeSource(repairs: readonly ReplicaRepair[]): Promise<ReplicaRepair[]> {
+    const lone = repairs.filter(
+      ({ kept, differences }) => kept.length === 1 && differences.some((one) => one.isDamaged),
+    )
+    const byName = new Map(lone.map((repair) => [partitionName(repair), repair]))
+    const whole = new Set<string>()
+    for (const { state, replicas } of await this.#logsOf(lone, false)) {
+      const log = reportedLog(replicas.find(({ broker }) => broker === byName.get(partitionName(state))?.kept[0]))
+      if (log === undefined || this.ports.stop.aborted) continue
+      const search = { state, offset: log.logStartOffset, fetches: Number.POSITIVE_INFINITY, until: log.logEndOffset }
+      const { end, isDamaged } = await intactPart(this.ports.cluster, log.broker, search)
+      if (!isDamaged && end >= log.logEndOffset) whole.add(partitionName(state))
+    }
+    return this.#passing(repairs, (repair) =>
+      lone.includes(repair) && !whole.has(partitionName(repair))
+        ? 'its other replica could not be read to its end'
+        : undefined,
+    )
+  }
+
   /** Saves the differing records that no salvage holds yet. A replica that is already removed has none. */
   async save(repairs: readonly ReplicaRepair[]): Promise<ReplicaRepair[]> {
-    const { assessment, step } = this.job
-    const { reading, incident } = assessment
+    const { reading, incident } = this.job.assessment
     const evidences = await this.#logsOf(repairs, true)
     const logs = byPartition(evidences)
     const records: RecordsToSave[] = []
@@ -84,8 +105,8 @@ class RepairRun {
       const watched = findPartition(incident.progress.partitions, repair)
       const safe = watched === undefined ? [] : savedRangesOf(watched, reading.missingFolders)
       const replicas: RecordsToSave['replicas'][number][] = []
-      for (const { broker, from, to } of repair.differences) {
-        if (evidence?.state.replicas.includes(broker) === false) continue
+      for (const { broker, from, to, isDamaged } of repair.differences) {
+        if (isDamaged || evidence?.state.replicas.includes(broker) === false) continue
         const [log, right] = [logOf(broker), logOf(repair.kept[0])]
         if (log === undefined || right === undefined) return 'not every replica has reported its log'
         // The comparison has only sampled the batches, and the epochs show how far the other branch reaches.
@@ -97,10 +118,7 @@ class RepairRun {
       return undefined
     })
     if (records.length === 0) return readable
-    const offsets = offsetsIn(records.flatMap(({ replicas }) => replicas.flatMap(({ ranges }) => ranges)))
-    const action = { kind: 'save', disk: null, records, offsets, failingBrokers: [] } as const
-    const withLogs = { ...reading, logs: new Map(evidences.map((one) => [partitionName(one.state), one])) }
-    const outcome = await performSave({ assessment: { ...assessment, reading: withLogs }, step, action }, this.ports)
+    const outcome = await saveBeforeRemoving(this.job, records, evidences, this.ports)
     this.notes.push(outcome.text)
     const isUnsaved = (repair: ReplicaRepair): boolean =>
       !outcome.isDone && records.some((one) => partitionName(one) === partitionName(repair))
