@@ -110,7 +110,6 @@ export default defineConfig({
             'test/election/apply/measured-loss.test.ts',
             'test/recovery/read/one-diagnosis.slow.test.ts',
             'test/recovery/capture/captured-cluster.slow.test.ts',
-            'test/assessment/repair/both-front-ends.slow.test.ts',
             'test/election/files/plan-file.test.ts',
             'test/simulator/invariants.test.ts',
           ],

@@ -11,11 +11,10 @@ import { colourToken } from './engine/terminal/theme.js'
 import { alarmsBeside, alarmTexts } from './model/alarm-texts.js'
 import type { ConsoleData } from './model/console-data.js'
 import { cameTrueLines } from './screens/activity/came-true.js'
+import { dirNotices } from './screens/cluster/dir-notices.js'
 import { dirRows, failedDirRows } from './screens/cluster/log-dirs-screen.js'
 import { countsOf, missingBrokers } from './screens/listing/counts.js'
 import { RECOVERY_SCREEN } from './screens/listing/open-recovery.js'
-import { dirNotices } from './screens/repair/dir-notices.js'
-import { REPAIR_SCREEN } from './screens/repair/repair-state.js'
 import { TABS, tabOf } from './screens/tabs.js'
 import { askingIn } from './state/ui-state.js'
 
@@ -26,9 +25,8 @@ const STALE_AFTER = 3
 export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: number): readonly Line[] {
   const { watched, outage, place, now } = data
   const { snapshot, failure } = watched
-  // Recovery and Repair have a panel for the alarms and the running step, unless something covers it.
-  const isRecoveryShown =
-    [RECOVERY_SCREEN, REPAIR_SCREEN].includes(view.screen) && ui.overlay?.kind !== 'help' && askingIn(ui) === null
+  // Recovery has a panel for the alarms and the running step, unless something covers it.
+  const isRecoveryShown = view.screen === RECOVERY_SCREEN && ui.overlay?.kind !== 'help' && askingIn(ui) === null
   const ageMs = snapshot === null ? 0 : now.getTime() - snapshot.readAt.getTime()
   const current = failure === null ? snapshot : null
   const facts: HeaderFacts = {
@@ -52,7 +50,7 @@ export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: 
     warnings: [
       ...cameTrueLines(data),
       ...unsure(data),
-      ...(tabOf(ui) === 'log-dirs' || view.screen.startsWith('repair') ? [] : dirNotices(data)),
+      ...(tabOf(ui) === 'log-dirs' ? [] : dirNotices(data)),
       ...offers(data),
       runningText(data, isRecoveryShown),
     ].filter((text) => text !== null),

@@ -30,7 +30,6 @@ export function firstData(place: Place, { watcher, live }: Readers, now: Date): 
     alarmOpened: null,
     sent: [],
     ran: [],
-    repairs: new Map(),
     noted: null,
     notingProblem: null,
     recordTimes: new Map(),

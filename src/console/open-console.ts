@@ -20,7 +20,6 @@ import { everywhereActions } from './screens/everywhere.js'
 import { createDraftKeeper } from './screens/plan/draft/draft-keeper.js'
 import { followPlan } from './screens/plan/draft/follow.js'
 import { createRuns } from './screens/plan/run/runs.js'
-import { followRepair } from './screens/repair/repair-state.js'
 import { findLeftOrders } from './screens/restore/left-orders.js'
 
 export interface OpenOptions {
@@ -132,7 +131,6 @@ export async function openConsole(options: OpenOptions): Promise<ConsoleResult> 
       allRead ? 'now' : 'soon',
     )
     keeper.tick(control)
-    followRepair(control, services)
     lookForJournals()
   }
   const directories: DirectoryWatch = new DirectoryWatch(
@@ -144,7 +142,6 @@ export async function openConsole(options: OpenOptions): Promise<ConsoleResult> 
   const clock = setInterval(() => {
     control.update((data) => ({ ...data, now: new Date(), steps: live.current().steps }))
     keeper.tick(control)
-    followRepair(control, services)
     live.look()
     lookForJournals()
   }, CLOCK_MS)

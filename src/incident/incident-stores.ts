@@ -13,7 +13,6 @@ import type { WipedPartition } from './detectors/seen-partition.js'
 import { withNewerUnreadDisks } from './detectors/unread-disks.js'
 import type { FactEvent, IncidentEvent } from './state/event.js'
 import type { Incident, Progress } from './state/record.js'
-import type { RunRecords } from './state/repair-runs.js'
 import { NOTHING_SEEN, type SeenCluster } from './state/seen-placements.js'
 import { update, updateFacts } from './update.js'
 
@@ -23,8 +22,6 @@ export interface IncidentStores {
   readonly progress: ClusterStore<Progress>
   /** Absent: log directories are not recorded. */
   readonly directories?: ClusterStore<SeenCluster>
-  /** Absent: the commands of repairs are not recorded. */
-  readonly runs?: RunRecords
 }
 
 /** The part that `loadIncident` leaves out. Rejects with one line if it is damaged. */

@@ -5,7 +5,6 @@ import type { Hosts } from '../hosts/hosts.js'
 import type { RememberedFactsStore } from '../incident/detectors/remembered.js'
 import { nodeDirectoriesStore } from '../incident/files/seen-placements-file.js'
 import { nodeProgressStore } from '../incident/files/store.js'
-import { nodeRunRecords } from '../incident/state/repair-runs.js'
 import type { DiskDeclarationPorts } from './drive/declarations/statement.js'
 import { brokerDiskAccess } from './drive/ports/performing.js'
 import { HostFinder } from './read/host-finder.js'
@@ -37,7 +36,6 @@ export function localPorts({
     memory,
     progress: nodeProgressStore(folder),
     directories: nodeDirectoriesStore(folder),
-    runs: nodeRunRecords(folder),
     servers,
     ...(hosts && { hosts, strayFolders: new StrayFolderReader(hosts) }),
     ...(finder && { findHosts: finder.complete.bind(finder), nameHost: finder.name.bind(finder) }),

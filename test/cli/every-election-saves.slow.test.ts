@@ -35,7 +35,6 @@ const DIVERGED = {
 const REPAIR = 'kafka-recovery repair --broker 3 --log-dir /b --method replace'
 const COMMANDS = {
   elect: `kafka-recovery elect --leader orders-0=2 --leader orders-1=2 --yes ${ACCEPT_ALL.join(' ')}`,
-  repair: `${REPAIR} --run elect --yes ${ACCEPT_ALL.join(' ')}`,
   'kafka-unclean-recovery': 'kafka-unclean-recovery --all-offline-partitions --automated-recovery --accept contested',
 }
 const RECOVER = `kafka-recovery recover --yes ${ACCEPT_ALL.join(' ')}`

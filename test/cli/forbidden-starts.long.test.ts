@@ -53,7 +53,7 @@ test('no command advises the start of a broker that was seen empty, until that i
   for (const path of ['/data/a', '/data/b']) {
     for (const method of ['keep', 'replace']) {
       const { stdout } = await run('repair', '--broker', '6', '--log-dir', path, '--method', method)
-      expect.soft(stdout, `${path} ${method}`).toMatch(/NOT YET safe to start broker 6/)
+      expect.soft(stdout, `${path} ${method}`).toMatch(/Elect broker 4 for ledger-0\..*Start broker 6[. ]/s)
       expect.soft(stdout, `${path} ${method}`).not.toContain('start it with its original disks')
     }
   }

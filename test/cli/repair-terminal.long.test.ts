@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { nodeProgressStore } from '../../src/incident/files/store.js'
 import { startProgram } from '../terminal/harness/screen-program.js'
-import { bin, documentOf, ownFolder, recovery, simulators } from './harness.js'
+import { bin, ownFolder, recovery, simulators } from './harness.js'
 
 // `repair --run STEP` as a person has it: the profile's command is shown whole, asked about, streamed, and can be ended. The "host" is a script
 // on this machine, which does what its environment says and leaves a process of its own behind.
@@ -53,7 +54,7 @@ async function asked(mode: 'succeeds' | 'fails' | 'floods' | 'hangs' | 'resists'
   const target = ['repair', '--broker', '1', '--log-dir', '/data/b']
   const program = startProgram(
     process.execPath,
-    [bin('kafka-recovery'), ...target, '--run', 'stop', ...args, ...profile],
+    [bin('kafka-recovery'), ...target, '--method', 'keep', '--run', 'stop', ...args, ...profile],
     {
       columns: 120,
       rows: 40,
@@ -64,13 +65,18 @@ async function asked(mode: 'succeeds' | 'fails' | 'floods' | 'hangs' | 'resists'
     await program.dispose()
     rmSync(ran, { force: true })
   })
-  await program.waitFor('Type "stop broker 1" to go on:')
+  await program.waitFor('Type "stop broker 1" to go on')
   return {
     program,
     /** What the script was given; null: it was not run. */
     given: () => (existsSync(ran) ? readFileSync(ran, 'utf8') : null),
     childPid: () => Number(readFileSync(child, 'utf8')),
-    record: async () => documentOf(await recovery(...target, '--json', ...profile)).repair.runs,
+    stopBroker: () => simulator.apply({ brokerDown: 1 }),
+    /** What the timeline has of the stop. */
+    async record() {
+      const { timeline } = await nodeProgressStore(folder.path('home/seen')).load(simulator.clusterId)
+      return timeline.flatMap(({ step }) => (step?.kind === 'stop' ? step.result : []))
+    },
   }
 }
 
@@ -78,24 +84,21 @@ const TYPED = 'stop broker 1\r'
 
 describe('the question', () => {
   test('comes below the whole command; the exact words run it', async () => {
-    const { program, given, record } = await asked('succeeds')
-    expect(program.text()).toMatch(
-      /To be run on this machine, without a shell[\s\S]*host\.mjs[\s\S]*\/data\/b[\s\S]*Type "/,
-    )
+    const { program, given, record, stopBroker } = await asked('succeeds')
+    expect(program.text()).toMatch(/This program runs, on this machine[\s\S]*host\.mjs[\s\S]*\/data\/b[\s\S]*Type "/)
     expect(given()).toBeNull()
     program.send(TYPED)
+    await program.waitFor('Waiting until the cluster shows it')
+    await stopBroker()
     expect(await program.exited).toMatchObject({ code: 0 })
     expect(given()).toBe('1 /data/b')
     expect(program.text()).toMatch(/^ {2}\| on broker 1 \/data\/b$/m)
-    expect(program.text()).toMatch(/stop: exit 0 after \d+\.\d s/)
-    expect(await record()).toMatchObject([{ step: 'stop', end: { kind: 'exited', code: 0 } }])
+    expect(await record()).toEqual(['begun', 'done'])
   })
 
   test.each([
-    ['yes\r', 4],
     ['\r', 4],
-    ['stop broker 2\r', 4],
-    ['start broker 1\r', 4],
+    ['start broker 1\r\r', 4],
     // ctrl-c; ctrl-d
     ['\u0003', 130],
     ['\u0004', 4],
@@ -123,22 +126,19 @@ describe('the command', () => {
     const { program, record } = await asked('fails')
     program.send(TYPED)
     expect(await program.exited).toMatchObject({ code: 1 })
-    expect(program.text()).toMatch(/stop: exit 7 after/)
-    expect(await record()).toMatchObject([{ end: { kind: 'exited', code: 7 } }])
+    expect(program.text()).toMatch(/exit 7 after/)
+    expect(await record()).toEqual(['begun', 'failed'])
   })
 
   test('that prints megabytes: bounded on the screen, told, and not held up', async () => {
-    const { program, given, record } = await asked('floods')
+    const { program, given, stopBroker } = await asked('floods')
     program.send(TYPED)
+    await program.waitFor('Waiting until the cluster shows it')
+    await stopBroker()
     expect(await program.exited).toMatchObject({ code: 0 })
     expect(given()).toBe('1 /data/b')
     expect(program.bytes).toBeLessThan(600_000)
     expect(program.raw).toMatch(/more than 256 KiB: the rest is not shown/)
-    // How it ended is on the screen, with how much is missing above it.
-    expect(program.raw).toMatch(/[34]\.\d MiB were not shown; its last lines:/)
-    // The terminal still reads what came last when the program has exited.
-    await expect.poll(() => program.text()).toMatch(/^ {2}\| the last line$/m)
-    expect(await record()).toMatchObject([{ end: { kind: 'exited', code: 0 } }])
   })
 
   test('that hangs: a stop is left running at its time limit, exit 1', async () => {
@@ -146,10 +146,10 @@ describe('the command', () => {
     program.send(TYPED)
     await program.waitFor('| begun')
     expect(await program.exited).toMatchObject({ code: 1 })
-    expect(program.text()).toMatch(/and left running/)
+    expect(program.text()).toMatch(/left\s+running/)
     expect(isAlive(childPid())).toBe(true)
     process.kill(childPid())
-    expect(await record()).toMatchObject([{ end: { kind: 'timedOut' } }])
+    expect(await record()).toEqual(['begun'])
   })
 
   test.each(['hangs', 'resists'] as const)(
@@ -162,10 +162,10 @@ describe('the command', () => {
       program.send('\u0003')
       await program.waitFor(/ending stop: SIGTERM now/)
       expect(await program.exited).toMatchObject({ code: 130 })
-      expect(program.text()).toMatch(/stopped by you/)
+      expect(program.text()).toMatch(/stopped\s+by\s+you/)
       await expect.poll(() => isAlive(childPid())).toBe(false)
       expect(program.state).toMatchObject({ alternateScreen: false, cursorVisible: true })
-      expect(await record()).toMatchObject([{ end: { kind: 'stopped' } }])
+      expect(await record()).toEqual(['begun', 'failed'])
     },
   )
 })

@@ -1,6 +1,5 @@
 import { writeFile } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
-import { nodeDirectoriesStore } from '../../src/incident/files/seen-placements-file.js'
 import { ACCEPT_LOSS, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
 import { emptiedLeader } from './night.js'
 
@@ -78,48 +77,6 @@ test('once the alarmed broker was stopped, its empty log is remembered: it is no
   // It was elected: what was seen is over, and is not said of the next night.
   expect((await unclean('--all-offline-partitions', '--automated-recovery', ...server)).stdout).toMatch(/5 elected/)
   expect(documentOf(await recovery('status', '--json', ...server)).seenEmpty).toEqual([])
-})
-
-test('an emptied directory that only `status` saw: after its broker was stopped and others were elected, its repair still knows', async () => {
-  const { server, simulator } = await simulated(emptiedLeader({ clusterId: 'SIMULATED-only-status' }))
-  await recovery('status', ...server)
-  await simulator.apply({ brokerDown: 1 })
-  const chosen = [0, 1, 2].flatMap((partition) => ['--leader', `orders-${partition}=3`])
-  expect((await recovery('elect', ...chosen, '--yes', ...ACCEPT_LOSS, ...server)).stdout).toMatch(/3 elected/)
-  const { repair } = documentOf(await recovery('repair', '--broker', '1', '--log-dir', '/d', '--json', ...server))
-  expect(repair).toMatchObject({ method: 'replace', methodReason: 'emptied' })
-  expect(Date.parse(repair.seenEmptiedAt)).not.toBeNaN()
-
-  // Once it is back and in sync that is over.
-  await simulator.apply({ brokerUp: 1 })
-  await expect
-    .poll(async () => {
-      const { repair: now } = documentOf(
-        await recovery('repair', '--broker', '1', '--log-dir', '/d', '--json', ...server),
-      )
-      return now.seenEmptiedAt
-    })
-    .toBeNull()
-})
-
-test('an emptied directory that was noted before the partitions were made: what was seen empty shuts the gate all the same', async () => {
-  const clusterId = 'SIMULATED-noted-before'
-  const { server, simulator } = await simulated(emptiedLeader({ clusterId }))
-  const noted = { broker: 1, path: '/d', seenAt: new Date(0), lost: null }
-  const other = { topic: 'other', topicId: null, partition: 2, sizeBytes: 1, logEndOffset: null }
-  const placements = nodeDirectoriesStore(folder.path('home/seen'))
-  await placements.update(clusterId, () => ({ brokers: [], directories: [{ ...noted, replicas: [other] }] }))
-  const { seenEmpty, readAt } = documentOf(await recovery('status', '--json', ...server))
-  expect(seenEmpty).toEqual([])
-  await simulator.apply({ brokerDown: 1 })
-  // The second time it is what the repair has noted itself that tells.
-  for (const _ of [1, 2]) {
-    const { repair } = documentOf(await recovery('repair', '--broker', '1', '--log-dir', '/d', '--json', ...server))
-    expect(repair).toMatchObject({ method: 'replace', methodReason: 'emptied', seenEmptiedAt: readAt })
-    expect(repair.held.source).toBe('seen')
-    expect(repair.gate.open).toBe(false)
-    expect(repair.gate.holds.map(({ topic }: { topic: string }) => topic)).toEqual(['orders', 'orders', 'orders'])
-  }
 })
 
 describe('a leader chosen by hand', () => {

@@ -37,11 +37,17 @@ export const CORRECTIONS: readonly Correction[] = [
     reason: 'The demo printed all its elections as one, which had never been planned or run.',
     matches: /: \S+ demo --scenario .*: \$\.(?!status|steps|totals)/,
   },
+  {
+    reason:
+      '`repair` had its own impact, gate and checklist, which could contradict the steps. It now prints the steps.',
+    matches: /: \S+ repair --broker .*: \$\.(?!broker\b)/,
+  },
 ]
 
 /** A released option that is gone, because users gain by that. The changelog gives the upgrade step of each. */
 interface Removal {
   readonly command: string
+  /** With its value, if only that choice is gone. */
   readonly option: string
   readonly reason: string
 }
@@ -62,15 +68,22 @@ export const REMOVALS: readonly Removal[] = [
   { command: 'kafka-recovery repair', option: '--way', reason: 'It was a second name for --method.' },
   { command: 'kafka-recovery plan', option: '--time-limit-ms', reason: 'It had no effect on a plan.' },
   { command: 'kafka-recovery plan', option: '--recovery-election-attempts', reason: 'It had no effect on a plan.' },
+  { command: 'kafka-recovery repair', option: '--run checkDisk', reason: 'It was no step, and so ran out of turn.' },
+  { command: 'kafka-recovery repair', option: '--run restart', reason: 'It was no step, and so ran out of turn.' },
+  {
+    command: 'kafka-recovery repair',
+    option: '--read-failing-broker',
+    reason: 'The save is a step, whose risk --accept readFailingBroker accepts.',
+  },
 ]
 
 /** `words` begin with the option, as in `--output-runbook DIR`. */
 export function isRemoved(command: string, words: string): boolean {
-  return REMOVALS.some((removal) => removal.command === command && removal.option === words.split(' ')[0])
+  return REMOVALS.some((removal) => removal.command === command && `${words} `.startsWith(`${removal.option} `))
 }
 
 export function usesRemoved(line: string): boolean {
-  return REMOVALS.some(({ command, option }) => line.startsWith(`${command} `) && line.split(' ').includes(option))
+  return REMOVALS.some(({ command, option }) => line.startsWith(`${command} `) && `${line} `.includes(` ${option} `))
 }
 
 /**
@@ -80,4 +93,11 @@ export function usesRemoved(line: string): boolean {
 export function withAcknowledgements(release: string, line: string): string {
   const elects = release === '22750e41' && line.startsWith('kafka-recovery elect ')
   return elects ? `${line} --accept committedLoss,betterMissing` : line
+}
+
+/** The changelog's upgrade step: `repair --run elect` took the directory for lost without being told so. */
+export function withRepairMethod(line: string): string {
+  const elects =
+    line.startsWith('kafka-recovery repair ') && line.includes(' --run elect ') && !line.includes(' --method ')
+  return elects ? `${line} --method replace --write-off notes-0 --accept committedLoss` : line
 }

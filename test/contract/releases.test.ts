@@ -7,7 +7,7 @@ import { nodeDraftStorage } from '../../src/recovery/draft-store.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../cli/in-process.js'
 import { type Ran, runMain } from '../cli/run-main.js'
-import { CORRECTIONS, isRemoved, REMOVALS, usesRemoved, withAcknowledgements } from './corrections.js'
+import { CORRECTIONS, isRemoved, REMOVALS, usesRemoved, withAcknowledgements, withRepairMethod } from './corrections.js'
 import { type Files, readFiles, writeFiles, writeTimes } from './files.js'
 import { timesOfServerLogs } from './host-stories.js'
 import { contentsOf, readerOf } from './readers.js'
@@ -92,7 +92,9 @@ describe.each(RELEASES)('release %s', (release) => {
           continue
         }
         if (usesRemoved(step.line)) continue
-        const { exit, stdout, stderr } = await execute(stage.words(withAcknowledgements(release, step.line)))
+        const { exit, stdout, stderr } = await execute(
+          stage.words(withRepairMethod(withAcknowledgements(release, step.line))),
+        )
         const document = lastDocument(stage.anonymize(stdout))
         const differences = [
           ...(exit === step.exit ? [] : [`exit ${exit}, was ${step.exit}`]),
@@ -106,7 +108,9 @@ describe.each(RELEASES)('release %s', (release) => {
         const values = Object.fromEntries(Object.keys(step.values).map((path) => [path, valueAt(document, path)]))
         // A key that is gone has no value to compare. Unless it is corrected, it has failed above.
         const gone = differences.flatMap((found) => /\.(\w+):\w+$/.exec(found)?.[1] ?? [])
-        const recorded = JSON.stringify(step.values, (key, value) => (gone.includes(key) ? undefined : value))
+        const recorded = JSON.stringify(step.values, (key, value) =>
+          gone.includes(key.split('.')[0]!) ? undefined : value,
+        )
         expect.soft(values, step.line).toMatchObject(JSON.parse(recorded))
       }
       expect(stage.cluster()).toEqual(story.cluster)
@@ -189,7 +193,11 @@ test.each(REMOVALS)('$command $option is listed as removed, and is gone', ({ com
   const found = Object.values(PROGRAMS)
     .flatMap(commandsOf)
     .find((candidate) => fullName(candidate) === command)!
-  expect(found.options.map(({ long }) => long)).not.toContain(option)
+  const offered = found.options.flatMap(({ long, argChoices = [] }) => [
+    long,
+    ...argChoices.map((value) => `${long} ${value}`),
+  ])
+  expect(offered).not.toContain(option)
 })
 
 test('additions keep the contract; a removed key, another type or a renamed code breaks it', () => {

@@ -161,13 +161,10 @@ export const STORIES: readonly Story[] = [
     name: 'repairing a directory',
     scenario: 'failed-directory',
     steps: [
-      run("profiles add prod --repair-check-disk 'echo {logDir}'"),
       run('repair --broker 1'),
-      run(`${REPAIR} --way replace`),
       run(`${REPAIR} --method replace`),
-      local(`${REPAIR} --run checkDisk --yes --profile prod`),
       { brokerDown: 1 },
-      run(`${REPAIR} --run elect --yes`),
+      run(`${REPAIR} --method replace --write-off notes-0 --run elect --yes ${ACCEPT}`),
       { replaceLogDir: { broker: 1, path: '/data/b' } },
       run(`${REPAIR} --write-off notes-0`),
       run('repair --broker 2 --log-dir /data/a --watch'),
@@ -227,18 +224,14 @@ export const STORIES: readonly Story[] = [
     steps: [
       local('profiles show prod', 'profile'),
       run('status', 'seenEmpty'),
-      run('repair --broker 1 --log-dir /data/a', 'repair.held', 'repair.seenEmptiedAt', 'repair.gate.holds'),
+      run('repair --broker 1 --log-dir /data/a', 'logDirs'),
     ],
   },
   {
-    name: 'a remembered directory and repair command',
+    name: 'a remembered directory',
     scenario: 'failed-directory',
-    before: [
-      run("profiles add prod --repair-check-disk 'echo {logDir}'"),
-      local(`${REPAIR} --run checkDisk --yes --profile prod`),
-      { brokerDown: 1 },
-    ],
-    steps: [run(REPAIR, 'repair.held', 'repair.runs')],
+    before: [run(REPAIR), { brokerDown: 1 }],
+    steps: [run(REPAIR, 'logDirs')],
   },
   {
     name: 'files of the console',

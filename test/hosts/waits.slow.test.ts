@@ -90,9 +90,12 @@ test.each([
   const stop = `while [ -e ${busy} ]; do sleep 0.05; done; echo flushed && echo closed >&2 && touch ${done}`
   await night.run('profiles', 'add', 'site', '--repair-stop', JSON.stringify(['sh', '-c', stop]))
   vi.stubEnv('KAFKA_RECOVERY_STALL_MS', '50')
-  const repair = ['repair', '--profile', 'site', '--broker', '1', '--log-dir', '/b', '--run', 'stop', '--yes', '--json']
-  const { exitCode, stdout } = await start('kafka-recovery', [...repair, ...limit])
-  expect([exitCode, JSON.parse(stdout).run?.end], stdout).toEqual([1, { kind: 'timedOut', leftRunning: true }])
+  const repair = ['repair', '--profile', 'site', '--broker', '1', '--log-dir', '/b', '--method', 'keep']
+  const { exitCode, stdout } = await start('kafka-recovery', [...repair, '--run', 'stop', '--yes', '--json', ...limit])
+  expect([exitCode, JSON.parse(stdout).performed.at(-1)?.text], stdout).toEqual([
+    1,
+    expect.stringContaining('left running'),
+  ])
   rmSync(busy)
   await expect.poll(() => existsSync(done)).toBe(true)
 })

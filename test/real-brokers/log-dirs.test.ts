@@ -1,7 +1,9 @@
 import { beforeAll, expect, test } from 'vitest'
 import { LATEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
+import { unwrapped } from '../cli/played.js'
 import type { TestCluster } from './harness/cluster.js'
+import { followRepair } from './harness/follow-repair.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 import { listOffset } from './harness/raw-reads.js'
 import { reusedCluster } from './harness/reused-cluster.js'
@@ -26,7 +28,8 @@ beforeAll(async () => {
 const server = () => ['--bootstrap-server', kafka.bootstrapServers]
 const repair = (...args: readonly string[]) =>
   recovery('repair', '--broker', '1', '--log-dir', disk, ...args, ...server())
-const repairDocument = async (...args: readonly string[]) => documentOf(await repair('--json', ...args)).repair
+const directory = async () =>
+  documentOf(await repair('--json')).logDirs.find(({ path }: { path: string }) => path === disk)
 
 /** Partitions of a topic that broker 1 keeps on the disk in question, and those that it keeps on the other one. */
 function placed(topic: string): { lost: number[]; kept: number[] } {
@@ -43,12 +46,12 @@ const leaderless = async (topic: string): Promise<number[]> =>
 const valuesOf = async (topic: string, partition: number): Promise<(string | null)[]> =>
   (await kafka.consume(topic, partition)).map(({ value }) => value)
 
-test('a directory that fails while records are produced: who takes over, what has no copy, what stopping costs; kept, it all comes back', async () => {
+test('a directory that fails while records are produced: what it held, and what has no copy; kept, it all comes back', async () => {
   const ledger = placed('ledger')
   const alone = placed('alone')
   const healthy = await repair()
   expect(healthy.exit).toBe(0)
-  expect(healthy.stdout).toContain('Nothing to repair')
+  expect(healthy.stdout).toContain('No step of the recovery')
 
   // A log that was never written could be an emptied one, once its broker leads it alone: that would be an alarm.
   for (const partition of ledger.kept) await kafka.produce('ledger', partition, ['a'], { acks: -1 })
@@ -72,39 +75,24 @@ test('a directory that fails while records are produced: who takes over, what ha
   producing = false
   await Promise.all(writing)
 
-  const found = await repairDocument()
-  expect(found).toMatchObject({ phase: 'failed', method: 'keep', held: { source: 'derived', exact: true } })
-  const views = await kafka.describe('ledger')
-  const served = found.partitions.filter(({ kind }: { kind: string }) => kind === 'servedElsewhere')
-  expect(served.map((one: { partition: number; leader: number }) => [one.partition, one.leader])).toEqual(
-    ledger.lost.map((partition) => [partition, views.find((view) => view.partition === partition)!.leader]),
-  )
-  const dead = found.partitions.filter(({ kind }: { kind: string }) => kind === 'leaderless')
-  expect(numbers(dead, 'alone')).toEqual(alone.lost)
+  expect(await directory()).toMatchObject({ standing: 'failed', partitionsFrom: 'derived' })
   expect(await leaderless('alone')).toEqual(alone.lost)
-  expect(dead.every(({ otherCopies }: { otherCopies: string }) => otherCopies === 'no')).toBe(true)
-  // What is predicted of its absence...
-  expect(numbers(found.impact.goesOffline, 'alone')).toEqual(alone.kept)
-  expect(numbers(found.impact.goesOffline, 'ledger')).toEqual([])
-  expect(found.impact).toMatchObject({ metadataLog: false, quorum: { kind: 'none' }, noGoAhead: null })
-  const changes = views.filter(({ partition, leader }) => ledger.kept.includes(partition) && leader === 1)
-  expect(numbers(found.impact.changesLeader, 'ledger')).toEqual(changes.map(({ partition }) => partition))
-  expect(found.gate.open).toBe(false)
+  expect(unwrapped((await repair()).stdout)).toMatch(/KEEP .* has the only copy of .*alone-/)
+  // Without a command for the stop, this only records the method.
+  expect((await repair('--method', 'keep', '--run', 'stop', '--yes')).exit).not.toBe(0)
 
-  // ... is what happens.
   await kafka.broker(1).undoFailedLogDir(disk)
-  await kafka.broker(1).stop()
-  await kafka.untilFenced(1)
-  expect(await leaderless('alone')).toEqual([0, 1, 2, 3])
-  expect(await leaderless('ledger')).toEqual([])
-  const away = await repairDocument()
-  expect(away).toMatchObject({ phase: 'away', held: { source: 'noted', exact: true } })
-  expect(numbers(away.partitions, 'ledger')).toEqual(ledger.lost)
-  expect(numbers(away.partitions, 'alone')).toEqual(alone.lost)
-  await kafka.broker(1).start()
+  const taken = await followRepair(kafka, 1, async () => {
+    expect(await leaderless('alone')).toEqual([0, 1, 2, 3])
+    expect(await leaderless('ledger')).toEqual([])
+    const away = await directory()
+    expect(away).toMatchObject({ standing: 'brokerDown', partitionsFrom: 'noted' })
+    expect(numbers(away.partitions, 'ledger')).toEqual(ledger.lost)
+    expect(numbers(away.partitions, 'alone')).toEqual(alone.lost)
+  })
+  expect(taken.filter((name) => /^(stop|elect|start)/.test(name))).toEqual(['stop 1', 'start 1'])
   const watched = await repair('--watch')
-  expect(watched.exit).toBe(0)
-  expect(watched.stdout).toMatch(/in sync: all that was in it/)
+  expect(watched.exit, watched.stdout + watched.stderr).toBe(0)
   for (const partition of ledger.lost) {
     // A batch whose acknowledgement got lost with the directory was sent again: twice is not lost.
     expect([...new Set(await valuesOf('ledger', partition))]).toEqual(acknowledged.get(partition))
@@ -139,33 +127,19 @@ test("the last leader's disk replaced in the safe order: what others have is kep
   const writer = await lastLeaderFails('saved')
   const { lost } = placed('saved')
   const alone = placed('alone')
-  const found = await repairDocument('--method', 'replace')
-  expect(numbers(found.impact.emptiedLeads, 'saved')).toEqual(lost)
-  expect(numbers(found.gate.holds, 'saved')).toEqual(lost)
-  expect(numbers(found.gate.holds, 'alone')).toEqual(alone.lost)
-  const early = await repair('--run', 'elect', '--yes')
-  expect(early.exit).toBe(4)
-
-  await kafka.broker(1).stop()
-  await kafka.untilFenced(1)
-  const ranElect = await repair('--run', 'elect', '--yes')
-  expect(ranElect.exit, ranElect.stdout + ranElect.stderr).toBe(0)
+  const replacing = ['--method', 'replace', '--run', 'start', '--yes']
+  expect(await repair(...replacing)).toMatchObject({ exit: 4, stderr: expect.stringContaining('has the only copy') })
   const writtenOff = alone.lost.flatMap((partition) => ['--write-off', `alone-${partition}`])
-  expect((await repairDocument('--method', 'replace')).gate.open).toBe(false)
-  expect((await repairDocument('--method', 'replace', ...writtenOff)).gate).toMatchObject({ open: true, holds: [] })
-
-  await kafka.broker(1).undoFailedLogDir(disk)
-  await kafka.broker(1).emptyLogDir(disk)
-  await kafka.broker(1).start({ format: true })
-  const watched = await repair('--watch', ...writtenOff)
-  // What was written off has no leader, which is not done; or Kafka made the empty replica leader with the registration (both were seen).
-  const led = watched.exit === 0
-  expect(watched.exit, watched.stdout + watched.stderr).toBe(led ? 0 : 1)
-  expect(watched.stdout).toMatch(led ? /in sync: all that was in it/ : /\d+ of \d+ replicas in sync: .* written off/)
-  for (const { partition, leader } of await kafka.describe('alone')) {
-    if (led && alone.lost.includes(partition)) expect(leader).toBe(1)
-  }
+  expect((await repair(...replacing, ...writtenOff)).exit).toBe(4)
+  // Broker 3 has nothing that broker 2 lacks, and the steps would start it before they elect.
   await kafka.broker(3).start()
+  const taken = await followRepair(kafka, 1, async () => {
+    expect(await leaderless('saved')).toEqual([])
+    await kafka.broker(1).undoFailedLogDir(disk)
+    await kafka.broker(1).emptyLogDir(disk)
+    await kafka.broker(1).formatMissingDirs()
+  })
+  expect(taken).toEqual(expect.arrayContaining([expect.stringMatching(/^elect/), 'stop 1', 'start 1']))
   await writer.untilIsr([1, 2, 3])
   for (const partition of lost) {
     const { logs } = writer.partitions.find((one) => one.partition === partition)!
@@ -177,7 +151,7 @@ test("the last leader's disk replaced in the safe order: what others have is kep
 test("Kafka's own way: the same disk replaced without the guide wipes every copy, and that is told afterwards", async () => {
   const writer = await lastLeaderFails('wiped')
   const { lost } = placed('wiped')
-  expect(numbers((await repairDocument()).impact.emptiedLeads, 'wiped')).toEqual(lost)
+  expect(unwrapped((await repair()).stdout)).toMatch(/KEEP .* may hold the newest records of .*wiped-/)
   await kafka.broker(1).stop()
   await kafka.untilFenced(1)
   await kafka.broker(1).undoFailedLogDir(disk)
@@ -193,8 +167,6 @@ test("Kafka's own way: the same disk replaced without the guide wipes every copy
       expect(offset).toBe(0)
     }
   }
-  const told = await repairDocument()
-  expect(told.phase).toBe('wiped')
-  expect(numbers(told.wiped, 'wiped')).toEqual(lost)
-  expect(told.wiped[0]).toMatchObject({ kind: 'empty', leader: 1, hadRecords: true })
+  expect((await repair('--watch')).exit).toBe(1)
+  expect(numbers(documentOf(await recovery('status', '--json', ...server())).wiped, 'wiped')).toEqual(lost)
 })

@@ -2,7 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Produce } from '../../src/kafka/protocol/rpc/produce.js'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
+import { unwrapped } from '../cli/played.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
+import { followRepair } from './harness/follow-repair.js'
 import { recordBatch } from './harness/records.js'
 import { until } from './harness/until.js'
 
@@ -52,18 +54,13 @@ interface Place {
   readonly topic: string
   readonly partition: number
 }
-interface Step {
-  readonly id: string
-  readonly status: string
-  readonly seen: string | null
-  readonly how: readonly { readonly kind: string; readonly words: readonly string[]; readonly line: string }[]
-}
-
 const server = () => ['--bootstrap-server', kafka.bootstrapServers]
 function repairOf(broker: number, disk: string) {
   const repair = (...args: readonly string[]) =>
     recovery('repair', '--broker', String(broker), '--log-dir', disk, ...args, ...server())
-  return { repair, document: async (...args: readonly string[]) => documentOf(await repair('--json', ...args)).repair }
+  const directory = async () =>
+    documentOf(await repair('--json')).logDirs.find(({ path }: { path: string }) => path === disk)
+  return { repair, directory }
 }
 const numbers = (list: readonly Place[], topic: string): number[] =>
   list.filter((one) => one.topic === topic).map(({ partition }) => partition)
@@ -100,9 +97,9 @@ function producing(topic: string): { stop(): Promise<ReadonlyMap<number, readonl
   }
 }
 
-test('taken out of log.dirs by the printed steps while records are written: the impact is what happens, and nothing acknowledged is lost', async () => {
+test('taken out of log.dirs by the printed steps while records are written: nothing acknowledged is lost', async () => {
   const disk = kafka.broker(1).logDirs[1]!
-  const { repair, document } = repairOf(1, disk)
+  const { repair, directory } = repairOf(1, disk)
   const lost = {
     ledger: inDirectory(1, 'ledger', disk),
     strict: inDirectory(1, 'strict', disk),
@@ -112,7 +109,7 @@ test('taken out of log.dirs by the printed steps while records are written: the 
   for (const topic of ['alone', 'strict']) {
     for (const partition of PARTITIONS) await kafka.produce(topic, partition, ['a'], { acks: -1 })
   }
-  expect(await repair()).toMatchObject({ exit: 0, stdout: expect.stringContaining('Nothing to repair') })
+  expect(await repair()).toMatchObject({ exit: 0, stdout: expect.stringContaining('No step of the recovery') })
   const ledger = producing('ledger')
   await kafka.broker(1).failLogDir(disk)
   await kafka.untilDescribed('alone', 'those of the failed directory to be offline', (views) =>
@@ -125,73 +122,31 @@ test('taken out of log.dirs by the printed steps while records are written: the 
     state: 'offline',
     replicas: null,
   })
-  const found = await document('--method', 'remove')
-  expect(found).toMatchObject({ phase: 'failed', held: { source: 'derived', exact: true } })
-  const views = { ledger: await kafka.describe('ledger'), strict: await kafka.describe('strict') }
-  for (const one of found.partitions as (Place & { kind: string; leader: number | null; otherCopies: string })[]) {
-    if (one.topic === 'alone') expect(one).toMatchObject({ kind: 'leaderless', otherCopies: 'no' })
-    else if (one.topic !== 'pair') {
-      const { leader } = views[one.topic as 'ledger' | 'strict'][one.partition]!
-      expect(one).toMatchObject({ kind: 'servedElsewhere', leader })
-    }
-  }
+  const found = await directory()
+  expect(found).toMatchObject({ standing: 'failed', partitionsFrom: 'derived' })
   for (const topic of ['ledger', 'strict', 'alone'] as const)
     expect(numbers(found.partitions, topic)).toEqual(lost[topic])
-  const { impact } = found
-  const ledOn1 = (topic: 'ledger' | 'strict') =>
-    views[topic].filter(({ leader }) => leader === 1).map((one) => one.partition)
-  expect(numbers(impact.goesOffline, 'alone')).toEqual(without(lost.alone))
-  expect(numbers(impact.onlyCopy, 'alone')).toEqual(without(lost.alone))
-  // Those of the failed directory are under it already: not counted twice.
-  expect(numbers(impact.underMinIsr, 'strict')).toEqual(without(lost.strict))
-  for (const topic of ['ledger', 'strict'] as const) expect(numbers(impact.changesLeader, topic)).toEqual(ledOn1(topic))
-  expect(numbers(impact.emptiedLeads, 'ledger')).toEqual([])
-  expect(numbers(found.gate.holds, 'alone')).toEqual(lost.alone)
-  expect(impact).toMatchObject({ noGoAhead: null, metadataLog: false, minIsrUnknown: [] })
+  expect(unwrapped((await repair()).stdout)).toMatch(/KEEP .* has the only copy of .*alone-.*"Error while"/)
+  expect(await kafka.broker(1).log()).toMatch(new RegExp(`Error while .*${disk}`))
 
-  // Step by step, each as it is printed.
+  const removal = ['--method', 'remove', '--run', 'stop', '--yes']
+  expect(await repair(...removal)).toMatchObject({ exit: 4, stderr: expect.stringContaining('has the only copy') })
   const writtenOff = lost.alone.flatMap((partition) => ['--write-off', `alone-${partition}`])
-  const performed: string[] = []
-  let more: string[] = []
-  for (;;) {
-    const { steps, gate } = (await document('--method', 'remove', ...more)) as {
-      steps: Step[]
-      gate: { open: boolean }
-    }
-    const step = steps.find((one) => ['now', 'byHand'].includes(one.status) && !performed.includes(one.id))!
-    expect(step, JSON.stringify(steps.map(({ id, status }) => [id, status]))).toBeDefined()
-    performed.push(step.id)
-    if (step.id === 'readLog') expect(await kafka.broker(1).log()).toMatch(new RegExp(`Error while .*${disk}`))
-    if (step.id === 'stop') {
-      await kafka.broker(1).stop()
-      await kafka.untilFenced(1)
-      await impactHappened(ledOn1)
-    }
-    if (step.id === 'gate') {
-      expect(gate.open).toBe(false)
-      more = writtenOff
-    }
-    if (step.id === 'editConfig') {
-      await kafka.broker(1).undoFailedLogDir(disk)
-      await kafka.broker(1).setLogDirs(step.how[0]!.line)
-    }
-    if (step.id === 'start') {
-      expect(gate.open).toBe(true)
-      await kafka.broker(1).start()
-      const watch = steps.find(({ id }) => id === 'watch')!
-      expect(watch.how[0]!.words).toEqual(['repair', '--broker', '1', '--log-dir', disk, ...writtenOff, '--watch'])
-      const watched = await recovery(...(watch.how[0]!.words as string[]), ...server())
-      // What was written off has no leader, which is not done; or Kafka made the empty replica leader with the registration (both were seen).
-      const led = watched.exit === 0
-      expect(watched.exit, watched.stdout + watched.stderr).toBe(led ? 0 : 1)
-      expect(watched.stdout).toMatch(led ? /in sync: all that was in it/ : /no leader and (was|were) written off/)
-      for (const { partition, leader } of await kafka.describe('alone')) {
-        if (led && lost.alone.includes(partition)) expect(leader).toBe(1)
-      }
-      break
-    }
-  }
-  expect(performed).toEqual(['readLog', 'checkDisk', 'stop', 'gate', 'editConfig', 'start'])
+  // Without a command for the stop, this only records the method.
+  expect((await repair(...removal, ...writtenOff)).exit).not.toBe(0)
+  const line = /log\.dirs=\S+/.exec((await repair('--method', 'remove')).stdout)![0]
+  const taken = await followRepair(kafka, 1, async () => {
+    await expectCostOfStop()
+    await kafka.broker(1).undoFailedLogDir(disk)
+    await kafka.broker(1).setLogDirs(line)
+  })
+  expect(taken.filter((name) => /^(stop|start)/.test(name))).toEqual(['stop 1', 'start 1'])
+  // What was written off has no leader, or Kafka made the empty replica leader with the registration. Both were seen.
+  await kafka.untilAlive([1])
+  const watched = await repair('--watch')
+  expect([0, 1], watched.stdout + watched.stderr).toContain(watched.exit)
+  if (watched.exit === 0)
+    expect((await kafka.describe('alone')).map(({ leader }) => leader)).toEqual(PARTITIONS.map(() => 1))
 
   const before = ledger.taken()
   await until('records to be taken after the repair', () =>
@@ -209,12 +164,11 @@ test('taken out of log.dirs by the printed steps while records are written: the 
 })
 
 /** While broker 1 is away: what had no copy in sync elsewhere has no leader, what was under min ISR refuses producers. */
-async function impactHappened(ledBefore: (topic: 'ledger' | 'strict') => readonly number[]): Promise<void> {
+async function expectCostOfStop(): Promise<void> {
   expect((await kafka.describe('alone')).every(({ leader }) => leader < 0)).toBe(true)
   for (const topic of ['ledger', 'strict'] as const) {
     const views = await kafka.describe(topic)
     expect(views.every(({ leader, isr }) => leader > 1 && !isr.includes(1))).toBe(true)
-    for (const partition of ledBefore(topic)) expect(views[partition]!.leader).not.toBe(1)
   }
   for (const partition of PARTITIONS) {
     const { responses } = await kafka.broker(2).rpc(Produce, 8, {
@@ -227,7 +181,7 @@ async function impactHappened(ledBefore: (topic: 'ledger' | 'strict') => readonl
   }
 }
 
-test('two directories of a broker fail together: each has its own partitions and its own gate, and the steps of one warn of the other', async () => {
+test('two directories of a broker fail together: each has its own partitions, and one start waits for the elections of both', async () => {
   const [, first = '', second = ''] = kafka.broker(2).logDirs
   const one = { ...repairOf(2, first), lost: inDirectory(2, 'pair', first) }
   const other = { ...repairOf(2, second), lost: inDirectory(2, 'pair', second) }
@@ -236,47 +190,26 @@ test('two directories of a broker fail together: each has its own partitions and
   await kafka.untilDescribed('pair', '2 alone in sync', (views) => views.every(({ isr }) => isr.join() === '2'))
   for (const partition of PARTITIONS) await kafka.produce('pair', partition, ['c'], { acks: -1 })
   // Looked at while all of it was well.
-  expect((await one.document()).phase).toBe('nothing')
+  expect((await one.directory()).standing).toBe('online')
   await Promise.all([first, second].map((path) => kafka.broker(2).failLogDir(path)))
   await kafka.broker(3).start()
   await kafka.untilDescribed('pair', 'those of both to have no leader', (views) =>
     views.every(({ partition, leader }) => leader < 0 === [...one.lost, ...other.lost].includes(partition)),
   )
-  for (const { document, lost } of [one, other]) {
-    const found = await document('--method', 'replace')
-    expect(found).toMatchObject({ phase: 'failed', held: { exact: true } })
-    expect(numbers(found.partitions, 'pair')).toEqual(lost)
-    expect(numbers(found.gate.holds, 'pair')).toEqual(lost)
-    expect(numbers(found.impact.emptiedLeads, 'pair')).toEqual(lost)
-  }
-  await kafka.broker(2).stop()
-  await kafka.untilFenced(2)
+  for (const { directory, lost } of [one, other]) expect(numbers((await directory()).partitions, 'pair')).toEqual(lost)
+  for (const { repair } of [one, other])
+    expect((await repair('--method', 'replace', '--run', 'start', '--yes')).exit).toBe(4)
   // Broker 2 alone has committed the last record, which an earlier reading has shown.
-  const elect = ['--run', 'elect', '--yes', '--accept', 'committedLoss']
-  expect((await one.repair('--run', 'elect', '--yes')).stderr).toContain('accept committedLoss')
-  expect((await one.repair(...elect)).exit).toBe(0)
-  const halfWay = await one.document('--method', 'replace')
-  expect(halfWay.gate.open).toBe(true)
-  expect(halfWay.otherFailed).toEqual([{ path: second, holds: other.lost.length }])
-  const start = (halfWay.steps as Step[]).find(({ id }) => id === 'start')!
-  expect(start).toMatchObject({
-    status: 'blocked',
-    seen: expect.stringContaining('would get a leader with fewer records'),
+  expect((await one.repair('--run', 'elect', '--yes')).stdout).toMatch(/--accept \S*committedLoss/)
+  expect(unwrapped((await one.repair()).stdout)).toContain(`format --ignore-formatted --cluster-id ${kafka.clusterId}`)
+  const taken = await followRepair(kafka, 2, async () => {
+    for (const path of [first, second]) {
+      await kafka.broker(2).undoFailedLogDir(path)
+      await kafka.broker(2).emptyLogDir(path)
+    }
+    await kafka.broker(2).formatMissingDirs()
   })
-  expect((await other.document('--method', 'replace')).gate.open).toBe(false)
-  expect((await other.repair(...elect)).exit).toBe(0)
-  const { gate, otherFailed, steps } = await other.document('--method', 'replace')
-  expect(gate.open).toBe(true)
-  expect(otherFailed).toEqual([{ path: first, holds: 0 }])
-
-  const format = (steps as Step[]).find(({ id }) => id === 'format')!.how[0]!.words
-  expect(format).toEqual(expect.arrayContaining(['format', '--ignore-formatted', '--cluster-id', kafka.clusterId]))
-  for (const path of [first, second]) {
-    await kafka.broker(2).undoFailedLogDir(path)
-    await kafka.broker(2).emptyLogDir(path)
-  }
-  await kafka.broker(2).formatMissingDirs()
-  await kafka.broker(2).start()
+  expect(taken).toEqual(expect.arrayContaining([expect.stringMatching(/^elect/), 'stop 2', 'start 2']))
   for (const { repair } of [one, other]) {
     const watched = await repair('--watch')
     expect(watched.exit, watched.stdout + watched.stderr).toBe(0)

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import { DEFAULT_SCENARIO_NAME, listNamedScenarios } from '../../src/simulator/scenarios/named.js'
 import { pressOn, startDemo } from './harness/played-demo.js'
-import { moveTo } from './harness/simulated-console.js'
 
 /** Records that no one can read: their broker is gone with its disk, or never answers. */
 const UNREADABLE: Readonly<Record<string, readonly string[]>> = {
@@ -74,20 +73,6 @@ it('saved records are browsed, replayed after their step was skipped, and accoun
   await press('/offline\r', 'Partitions offline: 2 of 3')
   await press('6', /Replayed:? +601\srecords[\s\S]*p replay/)
   await press('p', 'The leaders lack no saved record')
-})
-
-it("the Repair screen's recommended method, a restart with the same disk, succeeds in the demo", async () => {
-  const { screen, progress, outcome } = await startDemo('failed-directory')
-  await pressOn(screen, progress, { until: 'save' })
-  screen.send('2')
-  await screen.waitFor(/1 +\/data\/b +FAILED/)
-  await moveTo(screen, /1 +\/data\/b/)
-  screen.send('\r')
-  await screen.waitFor(/Method +keep the directory/)
-  await pressOn(screen, progress, { until: 'start' })
-  await screen.waitFor('on broker 1 (127.0.0.1)')
-  await screen.waitFor(/Came online +2 partitions/)
-  expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
 })
 
 it('Enter, pressed again while the demo mounts a disk, does not start the step a second time', async () => {

@@ -40,7 +40,6 @@ const listed = press(['', '15 waiting for a broker to start'])
 const planOfB: Way = ways(listed, press(['b', 'Type "gone 1 2"'], ['gone 1 2\r', '9 to elect']))
 
 const failedDir = press(['', '1 disk FAILED'], ['2', /^> +3 {2}\/data\/b +FAILED/m])
-const failedDirRepair: Way = ways(failedDir, press(['\r', /Steps for broker 3.*\n> /s]))
 
 /** Where plans are edited. */
 const editorFolders = ({ home }: SimulatedConsoles) => readdirSync(home).filter((name) => name.includes('-edit-'))
@@ -71,10 +70,6 @@ describe('a bad night', () => {
     ['dry-run', ways(listed, press([':dry-run\r', 'Nothing is sent from here']))],
     ['dry-run-details', ways(listed, press(['d', 'Nothing is sent from here'], ['\t', 'Dry run: All steps']))],
     ['log-dirs', failedDir],
-    ['repair', failedDirRepair],
-    ['repair-text', ways(failedDirRepair, press(['i', 'Details of a repair']))],
-    ['repair-gate', ways(failedDirRepair, press(['t', 'OTHER COPIES']))],
-    ['repair-return', ways(failedDirRepair, press(['v', 'Replicas of a repaired directory']))],
     ['brokers', press(['3', /^> +\d {2}DOWN/m])],
     ['plan', ways(press(['4', 'Nothing is planned'], ['1', '>1 Partitions']), planOfB)],
     ['planned', ways(planOfB, press(['v', 'The whole plan']))],
@@ -219,8 +214,6 @@ describe('a recovery', () => {
 })
 
 it('that was every view there is', () => {
-  // A command's own screen needs a profile with commands: repair.long.test.ts ends the console on it.
-  seen.add('repair-command')
   const all = createScreens({} as ConsoleServices).map(({ id }) => id)
   expect([...seen].sort()).toEqual([...all].sort())
 })

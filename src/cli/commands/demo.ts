@@ -2,8 +2,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Place } from '../../console/model/console-data.js'
-import type { RepairCommands } from '../../kafka/config/profile-schema.js'
-import { startControl } from '../../simulator/control/control-server.js'
 import type { Scenario } from '../../simulator/scenario.js'
 import { DEFAULT_SCENARIO_NAME, listNamedScenarios } from '../../simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../simulator/simulator.js'
@@ -60,11 +58,9 @@ export const demo: CommandHandler<DemoOptions> = async (context, options, [named
       context,
       connection,
       async (connected) => {
-        const control = await startControl(simulator, 0)
-        const place = demoPlace(scenario, connection, control.address)
+        const place = demoPlace(scenario, connection)
         const folders = { drafts: folder, reports: folder, salvages: join(folder, 'salvages'), seen: folder }
-        const opened = consoleOn(context, connected, options, place, folders, demoHands(stage))
-        const exit = await opened.finally(() => control.close())
+        const exit = await consoleOn(context, connected, options, place, folders, demoHands(stage))
         context.output.text(['the simulated cluster has stopped; its report and choices are discarded'])
         return exit
       },
@@ -87,24 +83,7 @@ async function kip1275Config(
   return { commandConfig }
 }
 
-/** The Repair screen's commands, which elsewhere run on a broker's host, go to the simulated cluster. */
-function demoCommands(control: string): RepairCommands {
-  const tell = (...words: readonly string[]) => [
-    // A single executable is both.
-    ...new Set([process.execPath, process.argv[1] ?? '']),
-    'simulate-control',
-    '--control',
-    control,
-    ...words,
-  ]
-  return {
-    stop: tell('stop-broker', '{broker}'),
-    start: tell('start-broker', '{broker}'),
-    restart: tell('repair-dir', '{broker}', '{logDir}'),
-  }
-}
-
-function demoPlace({ teaches }: Scenario, connection: ConnectionOptions, control: string): Place {
+function demoPlace({ teaches }: Scenario, connection: ConnectionOptions): Place {
   return {
     name: 'demo',
     savedAs: 'demo',
@@ -113,7 +92,7 @@ function demoPlace({ teaches }: Scenario, connection: ConnectionOptions, control
     ...linesToCopy(connection),
     filesKept: false,
     lesson: teaches ?? null,
-    repairCommands: demoCommands(control),
+    repairCommands: null,
   }
 }
 

@@ -1,23 +1,25 @@
 import type { Directory } from '../../incident/state/directories.js'
-import type { LogDir } from '../../kafka/cluster/snapshot.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { formatCommand } from '../../views/command-line.js'
 import { logDirsReport } from '../../views/log-dirs.js'
 import { documentText } from '../../views/render.js'
 import { dangerLines, nextStepLines, screenWidth } from '../../views/steps-text.js'
-import { logDirToJson } from '../json/status-json.js'
+import { directoryToJson } from '../json/directory-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
-import { assessDirectories } from '../tasks/assess-directories.js'
+import { noteProblems } from '../process/notes.js'
 import { withCluster } from '../tasks/connected.js'
+import { assessmentFor } from '../tasks/session.js'
 
 export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption> = (context, options) =>
   withCluster(context, options, async (connected) => {
     const { name, readOnly, connection } = connected
     const { output } = context
-    const assessment = await assessDirectories(context, connected, {})
+    const assessment = await context.interruption.whileReading(assessmentFor(connected, { directories: {} }))
+    noteProblems(output, assessment.reading.snapshot.problems)
+    for (const problem of assessment.reading.directories?.problems ?? []) output.note(`warning: ${problem}`)
     const { snapshot } = assessment.reading
     const directories = assessment.reading.directories?.all ?? []
     if (output.json) {
@@ -30,12 +32,9 @@ export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption>
       ...documentText(logDirsReport(directories, options.all === true), { width: output.columns, all: true }),
     ])
     const failed = directories.find(({ standing }) => standing.kind === 'failed')
-    if (failed?.path != null) {
-      const several = directories.filter(
-        ({ broker, standing }) => broker === failed.broker && standing.kind === 'failed',
-      ).length
-      const words = ['repair', '--broker', String(failed.broker), ...(several > 1 ? [] : ['--log-dir', failed.path])]
-      output.text(['What its repair costs, and how it is done:', ...formatCommand(connection, words, output.columns)])
+    if (failed !== undefined) {
+      const words = ['repair', '--broker', String(failed.broker)]
+      output.text(['For the steps of its repair, run:', ...formatCommand(connection, words, output.columns)])
     }
     output.text(nextStepLines(assessment, connection, output.columns))
     return exitOf(directories)
@@ -46,32 +45,4 @@ function exitOf(directories: readonly Directory[]): number {
   return directories.some(({ standing }) => standing.kind === 'notTold' || standing.kind === 'notAllowed')
     ? EXIT.failed
     : EXIT.done
-}
-
-/** A directory that is not reported now, but was before, is in it too: as unknown. */
-function directoryToJson({ broker, path, dir, standing, seenGoodAt, madeAnew, ledFromFailed, held }: Directory) {
-  if (path === null) return []
-  const unreported: LogDir = {
-    broker,
-    path,
-    state: 'unknown',
-    cordoned: false,
-    error: 'reason' in standing ? standing.reason : standing.kind,
-    totalBytes: null,
-    usableBytes: null,
-    replicaCount: null,
-    replicas: null,
-  }
-  return [
-    {
-      ...logDirToJson(dir ?? unreported),
-      standing: standing.kind,
-      partitions:
-        held.source === 'unknown' ? null : held.partitions.map(({ topic, partition }) => ({ topic, partition })),
-      partitionsFrom: held.source,
-      seenGoodAt: seenGoodAt?.toISOString() ?? null,
-      madeAnew,
-      ledFromFailed,
-    },
-  ]
 }

@@ -19,7 +19,7 @@ import { headingOf, lossLines } from '../../views/status-screen.js'
 import { labelled, nextStepLines, screenWidth } from '../../views/steps-text.js'
 import { voterLines } from '../../views/voters.js'
 import { pathToJson } from '../json/dry-run-json.js'
-import { type StepJson, stepsToJson } from '../json/steps-json.js'
+import { type PerformedJson, performedToJson, type StepJson, stepsToJson } from '../json/steps-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
@@ -163,13 +163,7 @@ function closingLines(
 }
 
 interface RecoverJson {
-  readonly performed: readonly {
-    id: string
-    done: boolean
-    text: string
-    notes: readonly string[]
-    undo?: readonly string[]
-  }[]
+  readonly performed: readonly PerformedJson[]
   readonly stopped: DriverStopReason | null
   readonly steps: readonly StepJson[]
   readonly totals: IncidentTotals
@@ -181,13 +175,7 @@ function recoverToJson(
   totals: IncidentTotals,
 ): RecoverJson {
   return {
-    performed: performed.map(({ step: { id }, outcome: { isDone, text, notes, undo } }) => ({
-      id,
-      done: isDone,
-      text,
-      notes,
-      ...(undo !== undefined && { undo }),
-    })),
+    performed: performedToJson(performed),
     stopped: turn === 'next' ? null : turn,
     steps: stepsToJson(assessment),
     totals,

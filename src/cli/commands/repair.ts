@@ -1,142 +1,214 @@
+import { posix } from 'node:path'
 import type { Assessment } from '../../assessment/assessment.js'
-import { writtenOffIn } from '../../assessment/repair/progress.js'
-import { type Repair, type RepairChoices, repairOf, repairsOf, repairWords } from '../../assessment/repair/repair.js'
-import { nothingText } from '../../assessment/repair/run-refusal.js'
-import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
+import { namedStepOf, nextStepTowards, type RepairStepKind, stepsUpTo } from '../../assessment/repair/broker-steps.js'
+import { type ReturnProgress, returnProgress } from '../../assessment/repair/progress.js'
+import { fillCommand } from '../../assessment/repair/repair-commands.js'
+import type { StepRiskCode } from '../../assessment/steps/step.js'
+import { record } from '../../incident/incident-stores.js'
+import type { Directory } from '../../incident/state/directories.js'
+import { POLL_MS } from '../../recovery/drive/drive-session.js'
+import { Driver } from '../../recovery/drive/driver.js'
+import { nodePlaceOf } from '../../recovery/read/node-place.js'
+import { HOST_PATIENCE_MS } from '../../recovery/supervision/supervision-reader.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
 import { type Document, sentences } from '../../views/document.js'
-import { programOn } from '../../views/program.js'
+import { isFailed, logDirsReport } from '../../views/log-dirs.js'
+import { stoppedLines } from '../../views/recover-text.js'
 import { documentText } from '../../views/render.js'
-import { repairReport, repairSummary } from '../../views/repair.js'
-import { repairsReport, returnReport } from '../../views/repair-progress.js'
-import { dangerLines, nextStepLines, screenWidth } from '../../views/steps-text.js'
-import { progressToJson, repairInShort, repairToJson } from '../json/repair-json.js'
-import type { RepairGiven } from '../options/repair.js'
+import { repairSteps, returnReport } from '../../views/repair.js'
+import { dangerLines, labelled, nextStepLines, screenWidth } from '../../views/steps-text.js'
+import { directoryToJson } from '../json/directory-json.js'
+import { performedToJson, stepsToJson } from '../json/steps-json.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
+import { noteProblems } from '../process/notes.js'
 import { watch } from '../process/watch.js'
-import { assessDirectories } from '../tasks/assess-directories.js'
-import { type Connected, withCluster } from '../tasks/connected.js'
+import { driveSession, ownFolders } from '../tasks/driving.js'
+import { withIncidentFlags } from '../tasks/incident-options.js'
 import { partitionsNamed } from '../tasks/named-partitions.js'
-import { electForRepair, runForRepair } from '../tasks/run-repair-step.js'
+import { say, withOperator } from '../tasks/operator.js'
+import { methodDeclarationOf, type RepairMethod } from '../tasks/repair-method.js'
+import { liveAssessmentOf, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
-export const repair: CommandHandler<RepairGiven> = (context, { logDir, ...options }) => {
-  const { broker, method = null, run } = options
-  if (options.watch === true && run !== undefined) throw new CliError(EXIT.usage, 'give either --watch or --run STEP')
-  const needsPath = options.watch === true ? '--watch' : run !== undefined ? '--run' : method && '--method'
-  if (logDir === undefined && needsPath) {
-    throw new CliError(EXIT.usage, `${needsPath} goes with one directory: give --log-dir PATH`)
-  }
-  const writtenOff = new Set(partitionsNamed(options.writeOff ?? [], '--write-off'))
-  return withCluster(context, options, async (connected) => {
-    if (logDir === undefined) return list(context, connected, broker, writtenOff)
-    const choices: RepairChoices = { broker, path: asReported(logDir), method, writtenOff }
-    const read = async (previous: Repair | null): Promise<Repair> =>
-      repairOf(await assessDirectories(context, connected, choices, previous !== null), choices, previous)
-    if (options.watch === true) return watchReturn(context, connected, read, options.all === true)
-    const found = await read(null)
-    if (run === undefined) return show(context, connected, found, options)
-    noteDanger(context, found.assessment)
-    return run === 'elect'
-      ? electForRepair(context, connected, found, { ...options, logDir })
-      : runForRepair(context, connected, found, run, { ...options, logDir }, () => read(found))
-  })
+export interface RepairOptions extends ConnectionOptions, JsonOption, AllOption {
+  readonly broker: number
+  readonly logDir?: string
+  readonly method?: RepairMethod
+  readonly run?: RepairStepKind
+  readonly writeOff?: readonly string[]
+  readonly accept?: readonly StepRiskCode[]
+  readonly salvage?: string
+  /** For each broker; 0: no limit. */
+  readonly maxBytesPerSecond: number
+  readonly dryRun?: boolean
+  readonly watch?: boolean
+  readonly yes?: boolean
+  /** ms */
+  readonly timeLimitMs?: number
 }
 
-/** Brokers name their directories as Java does: without a slash at the end, nor two in a row. */
-function asReported(path: string): string {
-  return path.replace(/\/+/g, '/').replace(/(?<=.)\/$/, '')
-}
-
-function noteDanger({ output }: CommandContext, assessment: Assessment): void {
-  for (const line of dangerLines(assessment, screenWidth(output.columns))) output.note(line)
-}
-
-/** All failed directories of a broker, since one start brings all of them back. */
-async function list(
-  context: CommandContext,
-  connected: Connected,
-  broker: number,
-  writtenOff: ReadonlySet<string>,
-): Promise<number> {
-  const { output } = context
-  const { name, readOnly, connection } = connected
-  const assessment = await assessDirectories(context, connected, { broker, writtenOff })
-  const { reading, incident } = assessment
-  const repairs = repairsOf(assessment, broker, writtenOff)
-  if (output.json) {
-    noteDanger(context, assessment)
-    const unreadDisks = unreadLogsToSaveBeforeStart(incident.remembered, reading.snapshot).filter(
-      (disk) => disk.broker === broker,
+/** The steps of the recovery, as far as one broker needs them. */
+export const repair: CommandHandler<RepairOptions> = (context, given) => {
+  // Brokers name their directories as Java does: without a slash at the end, nor two in a row.
+  const logDir = given.logDir && posix.normalize(given.logDir).replace(/(?<=.)\/$/, '')
+  const options = { ...given, ...(logDir && { logDir }) }
+  const { broker, method, run } = options
+  if (method !== undefined && logDir === undefined)
+    throw new CliError(EXIT.usage, '--method goes with one directory: give --log-dir PATH')
+  const writtenOff = partitionsNamed(options.writeOff ?? [], '--write-off')
+  const use = async (session: Session): Promise<number> => {
+    const first = await session.read({ directories: { broker } })
+    const { snapshot, directories: found } = first.assessment.reading
+    // A broker that is down is part of a repair, and no warning.
+    noteProblems(
+      context.output,
+      snapshot.problems.filter(({ code }) => code !== 'brokerDown'),
     )
-    output.document({ broker, repairs: repairs.map(repairInShort), unreadDisks })
+    for (const problem of found?.problems ?? []) context.output.note(`warning: ${problem}`)
+    const directories = directoriesOf(first.assessment, options)
+    if (options.watch === true) return watchReturn(context, session, first, options)
+    const declared = method && logDir ? await methodDeclarationOf(first, { broker, logDir, method }, writtenOff) : null
+    const { events = [], read = first, refusal = null } = declared ?? {}
+    if (run === undefined) return show(context, session, read, directories, refusal, options)
+    if (refusal !== null) throw new CliError(EXIT.refused, `${refusal}; nothing was sent`)
+    if (options.dryRun === true) return show(context, session, read, directories, null, options)
+    if (events.length > 0) await record(session.ports, snapshot.clusterId, ...events)
+    return runStep(context, session, events.length > 0 ? await session.read() : first, run, options)
+  }
+  return withSession(context, options, use, undefined, run && { hostPatienceMs: HOST_PATIENCE_MS.performed })
+}
+
+/** The broker's directories, as far as they are known. @throws CliError for an unknown broker or path */
+function directoriesOf({ reading }: Assessment, { broker, logDir }: RepairOptions): readonly Directory[] {
+  const ids = reading.snapshot.brokers.map(({ id }) => id)
+  if (!ids.includes(broker))
+    throw new CliError(EXIT.failed, `the cluster has no broker ${broker}; its brokers: ${ids.join(', ')}`)
+  const all = reading.directories?.all ?? []
+  const paths = all.flatMap(({ path }) => path ?? [])
+  if (logDir !== undefined && paths.length > 0 && !paths.includes(logDir))
+    throw new CliError(EXIT.failed, `broker ${broker} has no log directory ${logDir}; it has: ${paths.join(', ')}`)
+  return all
+}
+
+function show(
+  { output }: CommandContext,
+  { target }: Session,
+  { assessment, connection }: SessionRead,
+  directories: readonly Directory[],
+  refusal: string | null,
+  { broker, logDir, method, all = false }: RepairOptions,
+): number {
+  if (refusal !== null) output.note(`warning: ${refusal}`)
+  if (output.json) {
+    for (const line of dangerLines(assessment, screenWidth(output.columns))) output.note(line)
+    output.document({ broker, logDirs: directories.flatMap(directoryToJson), steps: stepsOf(assessment, broker) })
     return EXIT.done
   }
-  const paths = reading.directories?.all.map(({ path }) => path).join(', ')
-  const nothing = `Nothing to repair: no log directory of broker ${broker} is known to have failed (${paths}).`
+  const checks = directories.filter(isFailed).flatMap(({ path }): Document => {
+    const check = fillCommand(target.repairCommands, 'checkDisk', { ...nodePlaceOf(broker, assessment), logDir: path })
+    return check.kind === 'command' ? [{ sentence: `To check the disk of ${path}:` }, { command: check.argv }] : []
+  })
+  const others = directories.flatMap(({ path, standing }) =>
+    path === logDir || standing.kind === 'missing' ? [] : (path ?? []),
+  )
+  const removal =
+    others.length === 0
+      ? `Broker ${broker} has no other known directory, and needs one.`
+      : `Before the start, set log.dirs=${others.join()} in the settings of broker ${broker}.`
   const report: Document = [
-    ...(repairs.length === 0 ? sentences([nothing]) : repairsReport(broker, repairs)),
-    ...repairs.flatMap(({ path }) => [
-      { sentence: `How ${path} is repaired:` },
-      { command: programOn(connection)(repairWords({ broker, path, writtenOff, method: null })) },
-    ]),
+    ...logDirsReport(directories, all),
+    ...checks,
+    ...repairSteps(assessment, broker),
+    ...sentences([method === 'remove' ? removal : null]),
   ]
   output.text([
-    clusterHeading(reading.snapshot, name, readOnly),
+    clusterHeading(assessment.reading.snapshot, target.name, target.readOnly),
     ...documentText(report, { width: output.columns, all: true }),
     ...nextStepLines(assessment, connection, output.columns),
   ])
   return EXIT.done
 }
 
-function show({ output }: CommandContext, connected: Connected, found: Repair, options: RepairGiven): number {
-  const { assessment, phase, impact } = found
-  const nothing = phase === 'nothing' ? nothingText(found) : null
-  const page = { width: output.columns, all: options.all === true }
-  if (output.json) {
-    if (nothing !== null) output.note(nothing)
-    output.document({ repair: repairToJson(found) })
-  } else {
-    output.text([
-      clusterHeading(assessment.reading.snapshot, connected.name, connected.readOnly),
-      ...documentText(repairReport(found, programOn(connected.connection), page.all), page),
-      ...nextStepLines(assessment, connected.connection, output.columns),
-    ])
-  }
-  return impact.noGoAhead !== null && nothing === null ? EXIT.failed : EXIT.done
+function stepsOf(assessment: Assessment, broker: number) {
+  return stepsToJson({ ...assessment, steps: stepsUpTo(assessment, broker) })
 }
 
-/** Text whenever it says something new, or one JSON document for each reading. Ends when all is in sync. */
+/** Has the driver take the named step and those that prepare it. Any other step that comes first refuses it. */
+function runStep(
+  context: CommandContext,
+  session: Session,
+  first: SessionRead,
+  kind: RepairStepKind,
+  options: RepairOptions,
+): Promise<number> {
+  const { output } = context
+  const { broker, salvage, yes = false, accept = [] } = options
+  // The risk `repairDisk` says that the operator works on the disk, which is what this command is for.
+  return withOperator(context, { ...options, accept: [...accept, 'repairDisk'] }, async (operator) => {
+    const limits = { ...options, pollMs: POLL_MS, folders: ownFolders(salvage) }
+    const driver = new Driver({ ...driveSession(session, limits), isUnattended: !operator.takesTimeToAnswer }, operator)
+    const next = (assessment: Assessment) => nextStepTowards(assessment, broker, kind)
+    const { lastAssessed, turn } = await driver.runStepByStep(await withIncidentFlags(session, first, options), next)
+    operator.progress({ type: 'ended' })
+    const { assessment, connection } = lastAssessed
+    const width = screenWidth(output.columns)
+    const stoppedAt = turn === 'next' ? undefined : next(assessment)
+    const problem = turn === 'next' ? whyNotDone(assessment, broker, kind) : null
+    const rerun = { connection, yes, kept: [], accepted: accept, width }
+    if (problem !== null) say(output, ...labelled('', problem, 0, width))
+    if (stoppedAt === undefined || turn === 'next')
+      say(output, ...nextStepLines(assessment, connection, output.columns))
+    else say(output, '', ...stoppedLines(stoppedAt, turn, assessment, rerun))
+    const stopped = problem === null ? (turn === 'next' ? null : turn) : 'decision'
+    if (output.json)
+      output.document({ performed: performedToJson(driver.performed), stopped, steps: stepsOf(assessment, broker) })
+    return stopped === null ? EXIT.done : stopped === 'decision' ? EXIT.refused : EXIT.failed
+  })
+}
+
+/** Null if the cluster shows what the named step was to bring about. */
+function whyNotDone(assessment: Assessment, broker: number, kind: RepairStepKind): string | null {
+  const state = assessment.reading.planning.brokers.get(broker)
+  if (kind === 'stop' && state === 'down') return null
+  const named = namedStepOf(assessment, broker, kind)
+  if (named !== undefined) return `Stopped: another step has to come before "${named.title.replace(/\.$/, '')}".`
+  if (kind === 'elect' || (kind === 'start' && state === 'up')) return null
+  return `Stopped: broker ${broker} is ${state}, and no step ${kind}s it.`
+}
+
+/** Text whenever it says something new, or one JSON document for each reading. Ends once the broker has caught up. */
 function watchReturn(
   context: CommandContext,
-  { name, readOnly, connection }: Connected,
-  read: (previous: Repair | null) => Promise<Repair>,
-  all: boolean,
+  session: Session,
+  first: SessionRead,
+  { broker, all = false }: RepairOptions,
 ): Promise<number> {
   const { output, interruption } = context
-  let previous: Repair | null = null
+  const { name, readOnly } = session.target
+  if (!output.json) output.text([clusterHeading(first.assessment.reading.snapshot, name, readOnly)])
+  let progress: ReturnProgress | null = null
   let shown = ''
   return watch(context, async () => {
-    // A watch outlives a cluster that is unavailable for a while, but not one that never answered.
-    const found = await read(previous).catch((error: unknown) => {
-      if (previous === null || interruption.exit !== null) throw error
+    // A watch outlives a cluster that is unavailable for a while.
+    const reading = progress === null ? Promise.resolve(first) : session.read({ directories: { broker } })
+    const assessment = await reading.then(liveAssessmentOf).catch((error: unknown) => {
+      if (progress === null || interruption.exit !== null) throw error
       output.note(`not read: ${messageOf(error)}`)
       return null
     })
-    if (found === null) return null
-    const { assessment, phase, broker, path, progress, wiped } = found
-    if (output.json) output.document({ broker, logDir: path, phase, progress: progressToJson(progress), wiped })
-    else {
-      const urgent = phase === 'emptyBack' ? nextStepLines(assessment, connection, output.columns) : []
-      const page = { width: output.columns, all }
-      const lines = [...urgent, ...documentText(returnReport(progress), page)]
-      if (previous === null) output.text([clusterHeading(assessment.reading.snapshot, name, readOnly)])
-      if (JSON.stringify(lines) !== shown) output.text(lines)
-      shown = JSON.stringify(lines)
-      if (phase === 'wiped' || phase === 'nothing') output.text(documentText(repairSummary(found), page))
-    }
-    previous = found
-    if (phase !== 'nothing' && phase !== 'wiped' && !output.closed) return null
-    return phase !== 'wiped' && writtenOffIn(progress).length === 0 ? EXIT.done : EXIT.failed
+    if (assessment === null) return null
+    progress = returnProgress(assessment, broker, progress)
+    const lines = [
+      ...documentText(returnReport(broker, progress), { width: output.columns, all }),
+      ...nextStepLines(assessment, first.connection, output.columns),
+    ]
+    if (output.json) output.document({ broker, progress, steps: stepsOf(assessment, broker) })
+    else if (JSON.stringify(lines) !== shown) output.text(lines)
+    shown = JSON.stringify(lines)
+    if (!progress.done && !output.closed) return null
+    // After a wipe, every replica is in sync with an empty leader.
+    return progress.behind.length + assessment.reading.alarms.length === 0 ? EXIT.done : EXIT.failed
   })
 }

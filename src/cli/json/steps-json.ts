@@ -1,6 +1,7 @@
 import type { RecoveryAdvice, Step, StepRiskCode } from '../../assessment/steps/step.js'
 import type { StepSummary } from '../../incident/state/record.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { PerformedStep } from '../../recovery/drive/drive-session.js'
 
 /** docs/reference/scripts.md, "Steps". */
 export interface StepJson {
@@ -47,6 +48,24 @@ export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
       }),
     ),
   ]
+}
+
+export interface PerformedJson {
+  readonly id: string
+  readonly done: boolean
+  readonly text: string
+  readonly notes: readonly string[]
+  readonly undo?: readonly string[]
+}
+
+export function performedToJson(performed: readonly PerformedStep[]): PerformedJson[] {
+  return performed.map(({ step: { id }, outcome: { isDone, text, notes, undo } }) => ({
+    id,
+    done: isDone,
+    text,
+    notes,
+    ...(undo !== undefined && { undo }),
+  }))
 }
 
 function common({ id, kind, title, reason, broker, partitions }: StepSummary): StepSummary {

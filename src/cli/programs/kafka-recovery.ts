@@ -3,7 +3,6 @@ import { packageVersion } from '../../lib/files/package-version.js'
 import { CONTROL_ACTIONS } from '../../simulator/control/control-actions.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import {
-  acceptOption,
   consumersOption,
   withElectionLimits,
   withElectionMethod,
@@ -12,7 +11,7 @@ import {
   withRecoveryDuration,
   withSelection,
 } from '../options/recovery.js'
-import { replayRateOption, withSalvageBefore } from '../options/salvage.js'
+import { maxBytesOption, replayRateOption, withSalvageBefore } from '../options/salvage.js'
 import { integer, milliseconds, option, repeatable, repeatableBroker } from '../options/values.js'
 import type { BuildProgram, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
@@ -20,7 +19,7 @@ import { handledBy } from './action.js'
 import { type Item, section, withHelp } from './help.js'
 import { profileCommands } from './profiles.js'
 import { noCommand } from './program.js'
-import { diskCommands, guideCommands, incidentCommands } from './recovery.js'
+import { diskCommands, guideCommands, incidentCommands, salvageBelowOption, stepRisksOption } from './recovery.js'
 import { salvageCommands } from './salvage.js'
 
 /**
@@ -116,41 +115,37 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     ),
     async () => (await import('../commands/log-dirs.js')).logDirs,
   )
-  const repairMethod = option(
-    '--method <method>',
-    'keep the directory with its data, replace its disk, or remove it from log.dirs',
-  ).choices(['keep', 'replace', 'remove'])
   run(
-    withSalvageBefore(withAll(withJson(withConnection(program.command('repair')))))
-      .description('guide the repair of a failed log directory, step by step')
+    withAll(withJson(withConnection(program.command('repair'))))
+      .description("show a broker's log directories and the steps of their repair, or run one of those steps")
       .addOption(
         option('--broker <id>', 'the broker to repair').argParser(integer(0, 2_147_483_647)).makeOptionMandatory(),
       )
+      .addOption(option('--log-dir <path>', 'the directory that --method is about'))
       .addOption(
         option(
-          '--log-dir <path>',
-          "the directory to repair; without this option, the broker's failed directories are listed",
-        ),
+          '--method <method>',
+          'keep the directory with its data, replace its disk, or remove it from log.dirs; --run records this as a declaration',
+        ).choices(['keep', 'replace', 'remove']),
       )
-      .addOption(repairMethod)
       .addOption(
-        option('--run <step>', "run the election, or the profile's or supervisor's command for this step").choices([
-          'checkDisk',
+        option('--run <step>', 'run this step if it is next, after the saves that it needs').choices([
           'stop',
           'elect',
           'start',
-          'restart',
         ]),
       )
       .addOption(
         option(
           '--write-off <topic-partition>',
-          "give up ALL records of this partition, so that it no longer blocks the broker's start; repeatable",
+          'with --method: give up ALL records of this partition, whose only copy is in the directory; repeatable',
         ).argParser(repeatable),
       )
-      .addOption(acceptOption())
-      .addOption(option('--watch', 'show progress until every replica is in sync again'))
-      .addOption(option('--dry-run', 'with --run: show what would be done'))
+      .addOption(stepRisksOption('accept the risks with these codes, as recover does'))
+      .addOption(salvageBelowOption())
+      .addOption(maxBytesOption())
+      .addOption(option('--watch', 'show progress until every replica of the broker is in sync again').conflicts('run'))
+      .addOption(option('--dry-run', 'with --run: show the steps, and do nothing'))
       .addOption(option('--yes', 'do not ask for confirmation'))
       .addOption(
         option(

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { Argument, type Command, Help } from 'commander'
+import { Argument, type Command, Help, type Option } from 'commander'
 import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.js'
 import { DISK_ANSWERS } from '../../incident/detectors/declarations.js'
 import { namedRiskText } from '../../views/risks.js'
@@ -49,6 +49,16 @@ function parseStepRiskCodes(text: string, before: readonly StepRiskCode[] | unde
   return text === '' ? (before ?? []) : codesAmong(STEP_RISK_CODES)(text, before)
 }
 
+export function stepRisksOption(description: string): Option {
+  return option('--accept <code,...>', description).argParser(parseStepRiskCodes)
+}
+
+export function salvageBelowOption(): Option {
+  return option('--salvage <dir>', "save this incident's records below this folder, not in the state folder", (dir) =>
+    resolve(dir),
+  )
+}
+
 function parseTopics(text: string, before: readonly string[] | undefined): readonly string[] {
   return [...(before ?? []), ...text.split(',').map((name) => topicName(name.trim()))]
 }
@@ -65,11 +75,7 @@ export function guideCommands(program: Command, run: Run): void {
         ),
       )
       .addOption(option('--yes', 'do not ask for confirmation; stop at the first step that needs a decision'))
-      .addOption(
-        option('--accept <code,...>', 'accept the risks with these codes, which are listed below').argParser(
-          parseStepRiskCodes,
-        ),
-      )
+      .addOption(stepRisksOption('accept the risks with these codes, which are listed below'))
       .addOption(
         option(
           '--rewind-consumers',
@@ -81,11 +87,7 @@ export function guideCommands(program: Command, run: Run): void {
       .addOption(
         option('--take-back', 'first take back what was given up, so that the steps save what a log still holds'),
       )
-      .addOption(
-        option('--salvage <dir>', "save this incident's records below this folder, not in the state folder", (dir) =>
-          resolve(dir),
-        ),
-      )
+      .addOption(salvageBelowOption())
       .addOption(
         option(
           '--skip-replay <topic,...>',

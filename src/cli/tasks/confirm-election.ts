@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { type BrokerLogs, ruledOutBy } from '../../assessment/missing-replicas.js'
+import { ruledOutBy } from '../../assessment/missing-replicas.js'
 import {
   confirmedName,
   type ElectionTerms,
@@ -35,19 +35,13 @@ export interface Terms extends ElectionTerms {
   readonly isAccepted: IsAccepted
 }
 
-/**
- * What electing wants.
- * `repaired`: logs that are lost with the directory that a repair replaces.
- */
+/** What electing wants. */
 export function termsOf(
   { plan, assessment }: Pick<Planned, 'plan' | 'assessment'>,
   { accept = [] }: AcceptOption,
-  {
-    tool = 'kafka-recovery',
-    repaired = [],
-  }: { readonly tool?: PolicyGround['tool']; readonly repaired?: readonly BrokerLogs[] } = {},
+  { tool = 'kafka-recovery' }: { readonly tool?: PolicyGround['tool'] } = {},
 ): Terms {
-  const ground = { alarms: assessment.reading.alarms, isRuledOut: ruledOutBy(assessment, repaired), tool }
+  const ground = { alarms: assessment.reading.alarms, isRuledOut: ruledOutBy(assessment), tool }
   const given = new Set<string>(accept)
   return {
     ...electionTerms(plan, ground),

@@ -41,11 +41,8 @@ export function demoHands(stage: Stage): DemoHands {
     stateOf: (question) => trueState(brokerOf(stage, question.action.broker), question),
     pathsOf: (question, disks) => truePaths(stage, question, disks),
     onHost: (step) => onHost(stage, step),
-    repairDisk: (directory, method) => stage.simulator.apply({ [DISK_EVENTS[method]]: directory }),
   }
 }
-
-const DISK_EVENTS = { keep: 'repairLogDir', replace: 'replaceLogDir', remove: 'removeLogDir' } as const
 
 function brokerOf({ scenario }: Stage, id: number): ScenarioBroker {
   return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: [] }

@@ -27,11 +27,9 @@ import { assessmentFor } from './session.js'
 export type ElectionOptions = RecoveryOptions & SalvageBeforeOption & Pick<OperatorOptions, 'yes' | 'all'>
 
 /** What a command adds to the election of its plan. */
-export interface ElectionExtras extends Pick<ElectionJob, 'terms' | 'whileDown' | 'beforeWrite'> {
+export interface ElectionExtras extends Pick<ElectionJob, 'terms'> {
   /** Lines for above the questions. */
   readonly opening?: readonly string[]
-  /** Lines for below the report. */
-  readonly closing?: readonly string[]
   /** What else belongs in the JSON document. */
   readonly beside?: object
   /** What was read of the partitions' consumers before the election. */
@@ -58,7 +56,7 @@ export async function electPlan(
   connected: Connected,
   planned: Planned,
   options: ElectionOptions,
-  { opening = [], closing = [], beside = {}, consumers, ...given }: ElectionExtras,
+  { opening = [], beside = {}, consumers, ...given }: ElectionExtras,
 ): Promise<{ readonly exit: number; readonly report: RecoveryReport }> {
   const { output } = context
   const { recoveryDurationMs, all = false } = options
@@ -102,7 +100,6 @@ export async function electPlan(
       ...documentText(view, { width: output.columns, all }),
       ...(impact ? impactLines(impact, all, connected.tools) : []),
       ...documentText(whereSaved, { width: output.columns, all }),
-      ...closing,
     ])
   }
   return { exit: exitCodeOf(report), report }

@@ -24,7 +24,7 @@ import { type KeptNumbers, keptNumbers, stepNumbers } from '../../views/step-num
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice, labelled, screenWidth } from '../../views/steps-text.js'
 import { releaseView } from '../../views/supervised-nodes.js'
-import { ask, confirm } from '../process/confirm.js'
+import { ask } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
 import { askForm, askHost } from './form.js'
@@ -111,14 +111,6 @@ async function decide(
   numbers: KeptNumbers | null,
 ): Promise<ConfirmationAnswer> {
   const { output } = context
-  if (request.kind === 'command') {
-    const { command, timeLimitMs, notes, phrase } = request
-    const limit = timeLimitMs === undefined ? '' : `, with a time limit of ${timeLimitMs / 1000} s`
-    output.note(`To be run on this machine, without a shell${limit}:`)
-    for (const line of [...commandLines(command.argv, output.stderrColumns), ...notes]) output.note(line)
-    await confirm(context, phrase, yes)
-    return 'yes'
-  }
   if (request.kind === 'dryRun') {
     const view = dryRunView(request, numbers)
     const width = screenWidth(output.columns)

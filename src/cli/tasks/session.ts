@@ -50,6 +50,8 @@ export function withIncident(read: SessionRead, incident: Incident): SessionRead
   return { ...read, assessment: withClosingSteps({ ...runAtOnce(assessing(reading, incident, choices)), request }) }
 }
 
+type SessionReadOptions = Pick<ReadOptions, 'directories'>
+
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */
 export interface Session {
   readonly target: Target
@@ -57,7 +59,7 @@ export interface Session {
   /** The folder of the incident record. */
   readonly folder: string
   /** @throws NoBrokerReachableError if no broker answers and no incident is open */
-  read(): Promise<SessionRead>
+  read(options?: SessionReadOptions): Promise<SessionRead>
 }
 
 /** The steps, for a command that is connected and has read some of the cluster already. */
@@ -106,9 +108,9 @@ export async function withSession<T>(
   }
   const folder = target.recordFolder
   let connected: Connected | null = null
-  const readLive = async (remembered?: RememberedBrokers): Promise<SessionRead> => {
+  const readLive = async (wanted: SessionReadOptions, remembered?: RememberedBrokers): Promise<SessionRead> => {
     connected ??= await target.connect(remembered)
-    const options = { durationMs: connected.requestTimeoutMs }
+    const options = { durationMs: connected.requestTimeoutMs, ...wanted }
     const assessment = await context.interruption.whileReading(readAssessment(connected.forWholeRead(), ports, options))
     return { assessment, connected, connection: connected.connection }
   }
@@ -116,8 +118,8 @@ export async function withSession<T>(
     await connected?.cluster.close()
     connected = null
   }
-  const read = async (): Promise<SessionRead> => {
-    const first = await readLive().catch(onlyIfAllDown)
+  const read = async (wanted: SessionReadOptions = {}): Promise<SessionRead> => {
+    const first = await readLive(wanted).catch(onlyIfAllDown)
     if (!(first instanceof NoBrokerReachableError)) return first
     await disconnect()
     const known = await target.guard.openIncident()
@@ -126,7 +128,7 @@ export async function withSession<T>(
     const second =
       known === null || addresses.length === 0
         ? first
-        : await readLive({ clusterId: known.clusterId, addresses }).catch(onlyIfAllDown)
+        : await readLive(wanted, { clusterId: known.clusterId, addresses }).catch(onlyIfAllDown)
     if (!(second instanceof NoBrokerReachableError)) return second
     await disconnect()
     const assessment = known && (await assessFromRecord(ports, known.clusterId, new Date()))

@@ -56,8 +56,6 @@ export interface DriveResult {
 export interface Driven {
   readonly title: string
   readonly isAuto?: boolean
-  /** Takes each line of a command's output, for a screen of its own. Absent: the Recovery screen is shown. */
-  readonly onOutput?: (line: string) => void
 }
 
 /**
@@ -168,9 +166,6 @@ class Dialogs {
   async confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer> {
     if (request.kind === 'step' && request.phrase === null && !request.changes) return 'yes'
     this.#pause()
-    if (request.kind === 'command') {
-      return this.#typed(request.phrase, request.command, { body: sentences(request.notes) })
-    }
     if (request.kind === 'dryRun') {
       const view = dryRunView(request, this.control.data.numbers)
       const table = this.#log.around(view, request.beyond)
@@ -251,7 +246,6 @@ class Dialogs {
         this.#work()
         return
       case 'output':
-        this.driven.onOutput?.(event.line)
         this.#show(({ lines }) => ({ lines: [...lines, event.line].slice(-OUTPUT_LINES) }))
         return
       case 'performed': {
@@ -401,7 +395,7 @@ class Dialogs {
 
   /** Shows that work is in progress. From now on no key starts a step. */
   #begin(text: string): void {
-    const { control, shift, driven } = this
+    const { control, shift } = this
     this.#workText = text
     if (shift.isHeld) {
       this.#show(() => ({ text, share: null, isByHand: this.#isByHand }))
@@ -409,12 +403,10 @@ class Dialogs {
     }
     shift.hold()
     if (!shift.isHeld) return
-    if (driven.onOutput === undefined) {
-      // The cursor of a new list begins at the next step, and stays on whichever step is next.
-      control.changeList(newList, { screen: RECOVERY_SCREEN, params: {} })
-      control.changeList(newList, OFFLINE_LIST)
-      if (topView(control.ui).screen !== RECOVERY_SCREEN) control.switchTo(RECOVERY_SCREEN)
-    }
+    // The cursor of a new list begins at the next step, and stays on whichever step is next.
+    control.changeList(newList, { screen: RECOVERY_SCREEN, params: {} })
+    control.changeList(newList, OFFLINE_LIST)
+    if (topView(control.ui).screen !== RECOVERY_SCREEN) control.switchTo(RECOVERY_SCREEN)
     control.update((data) => ({ ...data, stepRun: this.#run(text) }), 'now')
   }
 

@@ -48,15 +48,10 @@ export function sessionOf(
 }
 
 /** Takes one turn of the driver at a ready step. */
-export async function doStep(
-  control: Control,
-  services: ConsoleServices,
-  shown: Advised,
-  onOutput?: (line: string) => void,
-): Promise<void> {
+export async function doStep(control: Control, services: ConsoleServices, shown: Advised): Promise<void> {
   const { step } = shown
   if (endsByItself(step)) return control.notice(`No key is needed: this step ends by itself. ${step.title}`, 'muted')
-  await drive(control, services, { title: step.title, ...(onOutput && { onOutput }) }, async (operator) => {
+  await drive(control, services, { title: step.title }, async (operator) => {
     await new Driver(sessionOf(control.data, services, shown), operator).takeStep(step, shown)
     return null
   })

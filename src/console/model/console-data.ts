@@ -1,7 +1,6 @@
 import type { Draft } from '../../assessment/plan/draft.js'
 import { confirmedName } from '../../assessment/plan/election-policy.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
-import type { Repair, RepairChoices } from '../../assessment/repair/repair.js'
 import type { FoundJournal } from '../../election/journal/found.js'
 import type { RestorePreview } from '../../election/restore/plan-restore.js'
 import type { RestoreReport } from '../../election/restore/restore.js'
@@ -47,16 +46,6 @@ export interface Place {
   /** The profile's commands for a broker's host; null: it has none. */
   readonly repairCommands: RepairCommands | null
   readonly supervisor?: Supervisor
-}
-
-/** One directory's repair, as far as this console has looked into it. */
-export interface RepairState extends RepairChoices {
-  /** As it was read last; null: it was not yet. */
-  readonly repair: Repair | null
-  /** Why the last assessment has no such directory, one line. Null: it has. */
-  readonly failure: string | null
-  /** The last lines that a command printed, not escaped. Absent: none has printed any. */
-  readonly output?: readonly string[]
 }
 
 /** What the Restore screen shows. */
@@ -120,10 +109,8 @@ export interface ConsoleData {
   readonly alarmOpened: Alarm | null
   /** What this console sent to the cluster; oldest first. Empty: every screen may say that nothing was. */
   readonly sent: readonly SentEntry[]
-  /** Steps, and commands of repairs, that this console ran on this machine; oldest first. */
+  /** Steps that this console ran on this machine; oldest first. */
   readonly ran: readonly SentEntry[]
-  /** Repairs that were opened, by repairKey. */
-  readonly repairs: ReadonlyMap<string, RepairState>
   /** What is remembered of log directories; null: it was not looked at yet. */
   readonly noted: SeenCluster | null
   /** Why that cannot be kept for later, one line; null: it can. */

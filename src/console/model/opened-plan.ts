@@ -11,8 +11,6 @@ export interface PlanScope {
   /** "12 of 1,200 (filter orders); 28 marks hidden" */
   readonly title: string
   readonly partitions: readonly TopicPartition[]
-  /** Nothing of it is elected unless this broker is down: it is for a repair of that broker, whose logs of these are lost with the directory. */
-  readonly whileDown?: number
   /** Brokers of which the operator typed, for this plan, that they are not coming back. None given: nothing was asked. */
   readonly gone?: readonly number[]
 }

@@ -1,7 +1,5 @@
 import type { DraftStorage } from '../../assessment/plan/draft.js'
 import type { MethodChoice } from '../../assessment/plan/election-method.js'
-import type { RepairMethod } from '../../assessment/repair/method.js'
-import type { RepairTarget } from '../../assessment/repair/repair.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
@@ -60,8 +58,6 @@ export interface DemoHands {
   pathsOf(question: StepQuestion, disks: DiskAnswer | null): Promise<readonly string[]>
   /** Stops or starts the step's broker, after any work on its disks that the step names. */
   onHost(step: Step): Promise<void>
-  /** Does the work on the disk of a stopped broker. */
-  repairDisk(directory: RepairTarget, method: RepairMethod): Promise<void>
 }
 
 /** Recoveries of this console: one at a time, whatever is on the screen meanwhile. */

@@ -14,9 +14,7 @@ import { consumersScreen } from './plan/consumers-screen.js'
 import { earlierScreen } from './plan/earlier-screen.js'
 import { planScreens } from './plan/plan-screen.js'
 import { reportScreen } from './plan/report-screen.js'
-import { repairScreen } from './recovery/broker-screen.js'
 import { recoveryScreen } from './recovery/recovery-screen.js'
-import { repairScreens } from './repair/repair-screen.js'
 import { restoreScreen } from './restore/restore-screen.js'
 import { savedScreen } from './saved/folders-screen.js'
 import { savedPartitionsScreen } from './saved/partitions-screen.js'
@@ -42,8 +40,6 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     recordsScreen(),
 
     logDirsScreen(),
-    repairScreen(services),
-    ...repairScreens(services),
     brokersScreen(),
     ...planScreens(services),
     consumersScreen(),

@@ -1,4 +1,3 @@
-import type { Capabilities } from '../../kafka/cluster/cluster.js'
 import { findPartition, type PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
@@ -9,41 +8,20 @@ import {
   type PartitionState,
   partitionName,
   sameTopic,
-  type TopicConfig,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isRebuilt, observeDirectories } from './observe-directories.js'
 import type { Incident } from './record.js'
-import type { RunRecord } from './repair-runs.js'
-import {
-  findSeen,
-  replicasOffDisk,
-  type SeenBroker,
-  type SeenCluster,
-  type SeenDirectory,
-  type SeenReplica,
-} from './seen-placements.js'
+import { findSeen, replicasOffDisk, type SeenCluster, type SeenDirectory, type SeenReplica } from './seen-placements.js'
 
 /** The part of a reading that only views of log directories need. */
 export interface DirectoryReading {
-  /** The broker that was asked about, and its directory. Null: all. */
-  readonly broker: number | null
-  readonly path: string | null
   /** By broker, then path. */
   readonly all: readonly Directory[]
   /** What could not be read or recorded, one line each. */
   readonly problems: readonly string[]
-  /** The rest is read only for a `broker`. Null: it does not report its configuration, and none is recorded. */
-  readonly config: SeenBroker | null
-  readonly mode: Capabilities['mode']
-  /** Of every topic for which the broker is in sync. */
-  readonly topicConfigs: ReadonlyMap<string, TopicConfig>
-  /** The log ends of the directory's partitions that have a leader. */
+  /** The log ends of the partitions in which the broker that was asked about is out of sync. */
   readonly ledLogs: PartitionMap<PartitionEvidence>
-  /** partitionName of the logs that are shorter than recorded because an election of this machine chose them. */
-  readonly elected: ReadonlySet<string>
-  /** The profile's commands that were run for the directory, oldest first. */
-  readonly runs: readonly RunRecord[]
 }
 
 /**

@@ -23,11 +23,7 @@ export const REPLICAS_KEPT = 300_000
 export interface DirectoriesRead {
   /** Only the brokers in its `logDirs` are observed. */
   readonly snapshot: ClusterSnapshot
-  /** The furthest log end that was read of each partition, by partitionName; its leader's, where it has one. */
-  readonly logEnds?: ReadonlyMap<string, number>
   readonly brokers?: readonly SeenBroker[]
-  /** partitionName of those that an operator gave up: that their log is shorter than it was no longer counts. */
-  readonly writtenOff?: ReadonlySet<string>
 }
 
 type SeenNow = Omit<DirectoriesRead, 'snapshot'>
@@ -56,22 +52,18 @@ export function observeDirectories(before: SeenCluster, snapshot: ClusterSnapsho
     const paths = new Set(dirs.map(({ path }) => path))
     for (const dir of before.directories) {
       if (dir.broker !== broker || paths.has(dir.path) || dir.lost !== null) continue
-      const replicas = (dir.replicas ?? []).map(withoutEnd)
+      const replicas = dir.replicas ?? []
       const lost = { since: snapshot.readAt, exact: true, replicas }
       if (replicas.length > 0) next.set(keyOf(broker, dir.path), { ...dir, lost })
       else next.delete(keyOf(broker, dir.path))
     }
   }
-  const directories = [...next.values()].flatMap(
-    (dir) => settled(dir, reported.get(dir.broker) ?? null, states, now) ?? [],
-  )
+  const directories = [...next.values()].flatMap((dir) => settled(dir, reported.get(dir.broker) ?? null, states) ?? [])
   const brokers = new Map(before.brokers.map((one) => [one.broker, one]))
   for (const one of now.brokers ?? []) brokers.set(one.broker, one)
   return bounded({
     brokers: [...brokers.values()].sort((a, b) => a.broker - b.broker),
-    directories: directories
-      .map((dir) => withLogEnds(dir, states, now))
-      .sort((a, b) => a.broker - b.broker || (a.path < b.path ? -1 : 1)),
+    directories: directories.sort((a, b) => a.broker - b.broker || (a.path < b.path ? -1 : 1)),
   })
 }
 
@@ -86,18 +78,13 @@ function noteGood(
   readAt: Date,
 ): SeenDirectory | null {
   if (dir.replicas === null) return old
-  // Most often no end was ever read of any: then there is nothing to take over.
-  const ended = (old?.replicas ?? []).filter(({ logEndOffset }) => logEndOffset !== null)
-  const ends = new Map(ended.map((one) => [partitionName(one), one]))
   const replicas: SeenReplica[] = []
   for (const placed of dir.replicas) {
     const { topic, partition, sizeBytes, isFuture } = placed
     if (isFuture) continue
     const name = partitionName(placed)
     const topicId = states.get(name)?.topicId ?? null
-    const earlier = ends.get(name)
-    const same = earlier !== undefined && sameTopic(earlier, topicId)
-    replicas.push({ topic, topicId, partition, sizeBytes, logEndOffset: same ? earlier.logEndOffset : null })
+    replicas.push({ topic, topicId, partition, sizeBytes, logEndOffset: null })
   }
   return {
     broker: dir.broker,
@@ -142,15 +129,7 @@ function emptiedMeanwhile(
     const name = partitionName(earlier)
     return (earlier.sizeBytes ?? 0) > 0 && isRebuilt(earlier, dir.broker, now.get(name), states.get(name))
   })
-  return replicas.length === 0 ? null : { since: readAt, exact: true, replicas: replicas.map(withoutEnd) }
-}
-
-/**
- * When a replica is lost, how far its own log went does not count any more: only what the others hold from then on can be lost by mistake. To
- * be shorter than the lost one is what every election without it costs.
- */
-function withoutEnd(replica: SeenReplica): SeenReplica {
-  return { ...replica, logEndOffset: null }
+  return replicas.length === 0 ? null : { since: readAt, exact: true, replicas }
 }
 
 /** Undefined: nothing that is known was in it. */
@@ -168,7 +147,7 @@ function noteFailed(
   )
   const surelyHere = new Set(surelyIn(old).map(partitionName))
   const before = new Map(
-    [...(old?.replicas ?? []).map(withoutEnd), ...(old?.lost?.replicas ?? [])].map((one) => [partitionName(one), one]),
+    [...(old?.replicas ?? []), ...(old?.lost?.replicas ?? [])].map((one) => [partitionName(one), one]),
   )
   let exact = true
   const replicas = replicasOffDisk(dir.broker, snapshot).flatMap((state): SeenReplica[] => {
@@ -192,61 +171,22 @@ function surelyIn(dir: SeenDirectory | null): readonly SeenReplica[] {
   return [...(dir?.replicas ?? []), ...(dir?.lost?.exact === true ? dir.lost.replicas : [])]
 }
 
-/** Null: to be forgotten. What was lost is over once all of it that is left is in sync on that broker, and no shorter than it was. */
+/** Null: to be forgotten. What was lost is over once all of it that is left is in sync on that broker. */
 function settled(
   dir: SeenDirectory,
   reports: readonly LogDir[] | null,
   states: ReadonlyMap<string, PartitionState>,
-  { logEnds, writtenOff }: SeenNow,
 ): SeenDirectory | null {
   if (dir.lost === null || reports === null) return dir
   const now = reports.find(({ path }) => path === dir.path)
   if (now !== undefined && now.state !== 'online') return dir
-  const sizes = new Map(
-    reports.flatMap(({ replicas }) => (replicas ?? []).map((one) => [partitionName(one), one.sizeBytes])),
-  )
-  const shorter = (replica: SeenReplica): boolean => {
-    const name = partitionName(replica)
-    if (replica.logEndOffset === null || replica.logEndOffset === 0 || writtenOff?.has(name)) return false
-    const end = logEnds?.get(name)
-    return end === undefined ? sizes.get(name) === 0 : end < replica.logEndOffset
-  }
   const open = dir.lost.replicas.some((replica) => {
     const state = states.get(partitionName(replica))
     const gone = state === undefined || !sameTopic(replica, state.topicId) || !state.replicas.includes(dir.broker)
-    if (gone || (state.leader === null && writtenOff?.has(partitionName(replica)))) return false
-    return state.leader === null || !state.isr.includes(dir.broker) || shorter(replica)
+    return !gone && (state.leader === null || !state.isr.includes(dir.broker))
   })
   if (open) return dir
   return now === undefined ? null : { ...dir, lost: null }
-}
-
-/**
- * The furthest end ever seen: a leader that ends before it has lost records, until an operator has given them up. While no one leads, any election
- * may cost what only missing replicas hold: then just what can be read counts.
- */
-function withLogEnds(
-  dir: SeenDirectory,
-  states: ReadonlyMap<string, PartitionState>,
-  { logEnds, writtenOff }: SeenNow,
-): SeenDirectory {
-  const raise = (one: SeenReplica): SeenReplica => {
-    const name = partitionName(one)
-    const end = logEnds?.get(name)
-    if (end === undefined || (!writtenOff?.has(name) && (one.logEndOffset ?? -1) >= end)) return one
-    return { ...one, logEndOffset: end }
-  }
-  const nothing = logEnds === undefined || logEnds.size === 0
-  const renew = (one: SeenReplica): SeenReplica =>
-    one.logEndOffset !== null && states.get(partitionName(one))?.leader === null ? raise(withoutEnd(one)) : raise(one)
-  // Nothing was read, and nothing is known of before: most directories, each time.
-  const held = dir.replicas
-  const same = nothing && held?.every(({ logEndOffset }) => logEndOffset === null) !== false
-  return {
-    ...dir,
-    replicas: same ? held : (held?.map(renew) ?? null),
-    lost: dir.lost === null ? null : { ...dir.lost, replicas: dir.lost.replicas.map(raise) },
-  }
 }
 
 function bounded(seen: SeenCluster): SeenCluster {

@@ -1,11 +1,10 @@
-import { open } from 'node:fs/promises'
+import { appendFile, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { clusterFileName, readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
-import { makeFolder } from '../../lib/files/make-folder.js'
+import { clusterFileName, readIfThere } from '../../lib/files/cluster-file.js'
 import { isoTime } from '../../lib/iso-time.js'
 
-/** A profile's command that was run for a repair. */
+/** A profile's command that an earlier release has run for a repair. The timeline now has such commands as steps. */
 export interface RunRecord {
   readonly broker: number
   readonly path: string
@@ -15,13 +14,6 @@ export interface RunRecord {
   readonly end: z.output<typeof end>
   /** Null: its end was not seen. */
   readonly durationMs: number | null
-}
-
-export interface RunRecords {
-  /** Of this directory, the oldest first, each once. What cannot be understood is left out. */
-  load(clusterId: string, broker: number, path: string): Promise<RunRecord[]>
-  /** A command is recorded when it starts, and again when it has ended. */
-  add(clusterId: string, record: RunRecord): Promise<void>
 }
 
 const end = z.discriminatedUnion('kind', [
@@ -42,35 +34,11 @@ const line = z.object({
   argv: z.array(z.string()),
 })
 
-/** The file is cut back to its last records beyond this. bytes */
-const LARGEST_FILE = 1024 * 1024
-const RECORDS_KEPT = 500
-
 /** One file of JSON lines for each cluster, for its owner alone. */
-export function nodeRunRecords(folder: string): RunRecords {
-  const pathOf = (clusterId: string) => recordsPath(folder, clusterId)
-  return {
-    async load(clusterId, broker, path) {
-      return (await repairRunsOf(folder, clusterId)).filter((run) => run.broker === broker && run.path === path)
-    },
-    async add(clusterId, record) {
-      makeFolder(folder)
-      const text = `${JSON.stringify({ ...record, startedAt: record.startedAt.toISOString() })}\n`
-      const file = await open(pathOf(clusterId), 'a', 0o600)
-      let size: number
-      try {
-        await file.appendFile(text)
-        await file.sync()
-        size = (await file.stat()).size
-      } finally {
-        await file.close()
-      }
-      if (size <= LARGEST_FILE) return
-      const bytes = await readIfThere(pathOf(clusterId))
-      const lines = (bytes?.toString('utf8') ?? '').trimEnd().split('\n').slice(-RECORDS_KEPT)
-      await replaceFile(pathOf(clusterId), `${lines.join('\n')}\n`)
-    },
-  }
+async function append(folder: string, clusterId: string, runs: readonly RunRecord[]): Promise<void> {
+  await mkdir(folder, { recursive: true, mode: 0o700 })
+  const text = runs.map((run) => `${JSON.stringify(run)}\n`).join('')
+  await appendFile(recordsPath(folder, clusterId), text, { mode: 0o600, flush: true })
 }
 
 /** The commands of all repairs of a cluster, oldest first, each once. What cannot be understood is left out. */
@@ -88,7 +56,7 @@ export async function addRepairRuns(folder: string, clusterId: string, runs: rea
     const end = known.get(runKey(run))
     return end === undefined || (end === 'notSeen' && run.end.kind !== 'notSeen')
   })
-  for (const run of fresh) await nodeRunRecords(folder).add(clusterId, run)
+  if (fresh.length > 0) await append(folder, clusterId, fresh)
   return fresh.length
 }
 

@@ -28,7 +28,7 @@ export interface SeenReplica extends TopicPartition {
   readonly topicId: string | null
   /** Of this replica on this disk. Null: not reported. */
   readonly sizeBytes: number | null
-  /** The furthest log end that any replica of the partition was read with. Null: none was read. */
+  /** Only in files of earlier releases. Nothing reads it, since the origin of a log has one owner. */
   readonly logEndOffset: number | null
 }
 

@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { diskWorkTexts } from '../../assessment/steps/disk-work.js'
 import { inspectsHost, type Step } from '../../assessment/steps/step.js'
 import { AutoApproval } from './approval/auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
@@ -70,6 +71,7 @@ export class DriveRun<R extends AssessedCluster> {
     if (last !== undefined) this.awaited.stopAwaiting(last, assessment)
     this.announced = { step, sinceMs: performance.now() }
     this.operator.progress({ type: 'step', step, assessment })
+    for (const text of diskWorkTexts(step, assessment)) this.note(text)
   }
 
   note(text: string): void {

@@ -1,10 +1,9 @@
+import type { Assessment } from '../../assessment/assessment.js'
 import { isClosingStep } from '../../assessment/closing/closing-steps.js'
-import type { Repair } from '../../assessment/repair/repair.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/words.js'
-import type { CommandResult } from '../../hosts/run-command.js'
 import { isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { beginOnHost } from './begin-on-host.js'
@@ -15,13 +14,13 @@ import { holdAfterFailedStart, startsNode, undoesOwnStart } from './nodes/failed
 import { deleteNeedlessSaves } from './perform/delete-needless-saves.js'
 import { performOwnStep } from './perform-own-step.js'
 import { type Operator, untilStopped } from './ports/operator.js'
-import { type RepairCommandRequest, takeRepairCommand } from './repair-command.js'
 import { offerReleaseOfRun } from './stuck-run.js'
 import { isRestingDuring, restUntilChange, waitForStep, waitUntilStopped } from './wait-for-step.js'
 
 export type { DriverResult, DriverStopReason } from './drive-session.js'
 
 type Turn<R> = (step: Step, assessed: R) => Promise<StepAttemptResult>
+type Choice = (assessment: Assessment) => Step | undefined
 
 /**
  * Runs steps for every front end: previews one, has it confirmed, checks it against a fresh reading, performs it and records it.
@@ -39,9 +38,13 @@ export class Driver<R extends AssessedCluster> {
     return this.#run.performed
   }
 
-  /** Performs the steps one by one, each with its own confirmation, until none is left or one stops the recovery. */
-  runStepByStep(first: R): Promise<DriverResult<R>> {
-    return this.#offeringRelease(first, () => this.#loop(first, (step, assessed) => this.#attempt(step, assessed)))
+  /**
+   * Performs the steps one by one, each with its own confirmation, until none is left or one stops the recovery. With
+   * `choose`, the run takes only the ready steps that it returns, and ends when it returns none.
+   */
+  runStepByStep(first: R, choose?: Choice): Promise<DriverResult<R>> {
+    const turnAt: Turn<R> = (step, assessed) => this.#attempt(step, assessed)
+    return this.#offeringRelease(first, () => this.#loop(first, turnAt, choose))
   }
 
   /**
@@ -69,14 +72,6 @@ export class Driver<R extends AssessedCluster> {
     })
   }
 
-  /**
-   * Runs the command that the operator has named for a repair, also out of turn, and does not wait for the cluster to
-   * show its effect. Null if it is declined. @throws RefusedError if it must not run
-   */
-  takeRepairCommand(this: Driver<Repair>, order: RepairCommandRequest, shown: Repair): Promise<CommandResult | null> {
-    return takeRepairCommand(this.#run, order, shown)
-  }
-
   /** Does a whole run. A failed step or an error leaves its nodes held, so the operator may then release them. */
   async #offeringRelease(first: R, work: () => Promise<DriverResult<R>>): Promise<DriverResult<R>> {
     const run = this.#run
@@ -90,11 +85,12 @@ export class Driver<R extends AssessedCluster> {
     return (await offerReleaseOfRun(run, lastAssessed, cause)) ? { lastAssessed: await run.read(), turn } : result
   }
 
-  async #loop(first: R, turnAt: Turn<R>): Promise<DriverResult<R>> {
+  async #loop(first: R, turnAt: Turn<R>, choose: Choice = ({ steps }) => steps[0]): Promise<DriverResult<R>> {
     for (let assessed = first; ; assessed = await this.#run.read()) {
-      const [step] = assessed.assessment.steps
+      const { assessment } = assessed
+      const step = choose(assessment)
       if (await this.#run.saves.settleBefore(step)) continue
-      if (step === undefined && (await deleteNeedlessSaves(assessed.assessment, this.#run.stepPortsAt(assessed))))
+      if (assessment.steps.length === 0 && (await deleteNeedlessSaves(assessment, this.#run.stepPortsAt(assessed))))
         continue
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
       if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)

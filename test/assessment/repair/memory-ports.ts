@@ -1,10 +1,7 @@
-import type { RepairChoices } from '../../../src/assessment/repair/repair.js'
-import { type Repair, type RepairTarget, repairOf } from '../../../src/assessment/repair/repair.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../../src/incident/state/record.js'
 import { NOTHING_SEEN } from '../../../src/incident/state/seen-placements.js'
-import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
-import { type RecordPorts, readAssessment } from '../../../src/recovery/read/read-assessment.js'
+import type { RecordPorts } from '../../../src/recovery/read/read-assessment.js'
 import { memoryStore } from '../../memory-store.js'
 
 /** An incident record in memory, on a machine without journals. */
@@ -18,14 +15,4 @@ export function memoryPorts(memory: RecordPorts['memory'] = memoryStore(NOTHING_
     leftByElections: async () => ({ ordersLeft: [], hasUnfinishedJournal: false }),
     hasSalvage: async () => true,
   }
-}
-
-/** What `repair` reads. */
-export async function readRepair(
-  cluster: Cluster,
-  chosen: RepairTarget & Partial<RepairChoices>,
-  ports: RecordPorts = memoryPorts(),
-): Promise<Repair> {
-  const choices = { method: null, writtenOff: new Set<string>(), ...chosen }
-  return repairOf(await readAssessment(cluster, ports, { durationMs: 10_000, directories: choices }), choices)
 }

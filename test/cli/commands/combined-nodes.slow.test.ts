@@ -57,9 +57,8 @@ describe('a stop', () => {
   test('for a repair counts the voters, in recover and in repair', async () => {
     const night = await withPartition({ ...HEALTHY, isr: [3, 1] }, { 2: { state: 'down', disks: 'gone' } })
     await night.simulator.apply({ failLogDir: { broker: 1, path: '/more' } })
-    const repair = await night.run('repair', '--broker', '1', '--log-dir', '/more')
-    expect(repair.exit).toBe(1)
-    expect(unwrapped(repair.stdout)).toMatch(/No go-ahead.*process\.roles=controller/)
+    const repair = await night.run('repair', '--broker', '1', '--log-dir', '/more', '--method', 'keep')
+    expect(unwrapped(repair.stdout)).toMatch(/Start broker 2\..*Stop broker 1 for the repair/)
     expect(ending(await walkWithQuorum(night))).toEqual(['stop-1', 'start-1'])
   })
 
@@ -179,8 +178,8 @@ describe('without a quorum', () => {
       expect(unwrapped(stdout)).toContain('process.roles=controller')
       expect(stdout).not.toMatch(/all is well|No step is left/)
     }
-    const repair = await night.run('repair', '--broker', '1', '--log-dir', '/more', '--json')
-    expect(repair.stdout).toContain('would not start again')
+    const repair = await night.run('repair', '--broker', '1', '--log-dir', '/more')
+    expect(unwrapped(repair.stdout)).toContain('process.roles=controller')
   })
 
   test('a node that will not return is not named', async () => {

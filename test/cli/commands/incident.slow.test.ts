@@ -6,7 +6,7 @@ import { exitOfError, messageOf } from '../../../src/cli/process/exit.js'
 import { rememberedFactsFileStore } from '../../../src/incident/detectors/seen-empty-file.js'
 import { exportText, parseExport } from '../../../src/incident/files/export-file.js'
 import { nodeProgressStore } from '../../../src/incident/files/store.js'
-import { nodeRunRecords, repairRunsOf } from '../../../src/incident/state/repair-runs.js'
+import { addRepairRuns, repairRunsOf } from '../../../src/incident/state/repair-runs.js'
 import { lockFileBriefly } from '../../../src/lib/files/folder-lock.js'
 import { systemProcesses } from '../../../src/lib/files/process-table.js'
 import { keepRun } from '../../../src/recovery/history/kept-run.js'
@@ -58,15 +58,17 @@ async function annExports(): Promise<string> {
   const unreadDisks = [{ broker: 1, report: 'path' in kept ? kept.path : null, partitions }]
   await rememberedFactsFileStore(seenOf('ann')).update(clusterId, (facts) => ({ ...facts, unreadDisks }))
   await nodeProgressStore(seenOf('ann')).update(clusterId, () => SAMPLE_PROGRESS)
-  await nodeRunRecords(seenOf('ann')).add(clusterId, {
-    broker: 2,
-    path: '/data',
-    step: 'start',
-    startedAt: minutesIn(8),
-    argv: ['start-broker', '--token', 'hunter2'],
-    durationMs: 900,
-    end: { kind: 'exited', code: 0 },
-  })
+  await addRepairRuns(seenOf('ann'), clusterId, [
+    {
+      broker: 2,
+      path: '/data',
+      step: 'start',
+      startedAt: minutesIn(8),
+      argv: ['start-broker', '--token', 'hunter2'],
+      durationMs: 900,
+      end: { kind: 'exited', code: 0 },
+    },
+  ])
   expect(await as('ann', 'incident', 'export', file)).toMatchObject({ exit: 0, stderr: '' })
   return clusterId
 }

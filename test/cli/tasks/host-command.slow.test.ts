@@ -74,12 +74,6 @@ describe('{host} of a broker that is down', () => {
     expect(await recover('down')).toContain('| ran with 127.0.0.1')
   })
 
-  test('is the last known one in a repair', async () => {
-    const { run, simulator } = await withCommands(['/data/b'], '{host}')
-    await simulator.apply({ brokerDown: 1 })
-    expect(await run('repair --broker 1 --log-dir /data/b --run checkDisk --yes')).toContain('| ran with 127.0.0.1')
-  })
-
   test('has no value if the broker was not seen during the incident', async () => {
     const said = await (await withCommands([], '{host}')).recover('down')
     expect(said).toContain('repair.commands.start needs {host}')

@@ -66,7 +66,6 @@ describe('the only cluster in Docker', () => {
       'restore --yes',
       'declare --broker 3 --disks gone',
       'repair --broker 1 --log-dir /d --run stop --yes',
-      'repair --broker 1 --log-dir /d --write-off t-0',
     ]
     const refusal = { exit: 4, stderr: expect.stringMatching(/only a guess.*give --docker shop; nothing was sent$/) }
     for (const line of lines) expect(await run(`${line} --docker`), line).toMatchObject(refusal)

@@ -12,7 +12,6 @@ const NAMES: Readonly<Record<string, string>> = {
   'none partial whole': 'EpochCoverage',
   'held ready undecided waiting': 'Verdict',
   'marker record unreadable': 'RecordKind',
-  'away catchingUp emptyBack failed nothing unknown wiped': 'RepairPhase',
   'answersError brokerDown failed missing notAllowed notTold online': 'Standing',
   'clusterId from to choice': 'FormerRoute',
   'broker logEndOffset': 'LogEnd',

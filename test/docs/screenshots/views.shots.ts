@@ -59,7 +59,6 @@ it('the tabs, once the danger is contained', async () => {
   await press('1', /^> +\S+-\d+ /m, 'partitions')
   await press('3', /^> +\d+ +DOWN/m, 'brokers')
   await press('2', /^> +3 +\/data\/b +FAILED/m, 'log-dirs')
-  await press('\r', /Method .*Steps for broker.*\n> /s, 'repair')
 })
 
 it('Compare, and the records where logs part', async () => {

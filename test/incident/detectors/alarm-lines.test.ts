@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import { emptiedLeaderAlarmText, wipedAlarmText } from '../../../src/incident/detectors/alarm-lines.js'
-import { wipedLines } from '../../../src/views/repair.js'
 
 const leader = { broker: 1, partitions: [{ topic: 'p', partition: 0 }], directories: [], whole: [4], writtenSince: 0 }
 const line = (cut: readonly number[]) => emptiedLeaderAlarmText({ ...leader, cut }, { host: null, cost: null })
@@ -16,13 +15,11 @@ it('the alarm about an emptied leader names the followers that cut their logs, a
 it('after a wipe, status and repair stop no broker for files that may not exist', () => {
   const partition = { topic: 'p', topicId: null, partition: 0, leaderEpoch: 3 }
   const wiped = { ...partition, broker: 1, seenAt: new Date(0), noticedAt: new Date(0) }
-  const log = { leader: 1, logEndOffset: 0, seenEndOffset: 13, hadRecords: true, copiesAway: [] }
   for (const text of [
     wipedAlarmText([{ ...wiped, held: [] }]),
     wipedAlarmText([{ ...wiped, held: [{ broker: 2, logEndOffset: 13 }] }]),
-    wipedLines([{ ...partition, ...log, kind: 'empty' }], '/d').join('\n'),
   ]) {
     expect(text).toMatch(/hard-link .* unknown: a log with one segment from offset 0 leaves none/)
-    expect(text.replace(/^Only if you kept such files.*/m, '')).not.toMatch(/\bstop \w/i)
+    expect(text).not.toMatch(/\bstop \w/i)
   }
 })

@@ -57,19 +57,6 @@ describe('what a directory held', () => {
     expect(findSeen(observeDirectories(seen, back([1, 2], 2, 50)), 1, '/data/b')!.lost).toBeNull()
   })
 
-  test('stays noted where all looks healthy, but the log is shorter than others had; until it is written off', () => {
-    const ends = (end: number) => ({ logEnds: new Map([['orders-0', end]]) })
-    const seen = observeDirectories(observeDirectories(NOTHING_SEEN, good), broken, ends(900))
-    const healthy = snapshotOf({ partitions: [led], logDirs: [logDir({ holds: [[0, 0]] })], at: 30 })
-    const wiped = observeDirectories(seen, healthy, ends(0))
-    expect(findSeen(wiped, 1, '/data/b')!.lost!.replicas).toMatchObject([{ logEndOffset: 900 }])
-    // Without reading logs either: the replica has no bytes.
-    expect(findSeen(observeDirectories(wiped, healthy), 1, '/data/b')!.lost).not.toBeNull()
-    expect(findSeen(observeDirectories(seen, healthy, ends(900)), 1, '/data/b')!.lost).toBeNull()
-    const given = observeDirectories(wiped, healthy, { ...ends(0), writtenOff: new Set(['orders-0']) })
-    expect(findSeen(given, 1, '/data/b')!.lost).toBeNull()
-  })
-
   test('of a topic that was deleted and created again nothing is taken over', () => {
     const seen = observeDirectories(NOTHING_SEEN, broken)
     const anew = snapshotOf({ partitions: [partition({ topicId: 'another' })], brokers: [[1, 'down']] })
@@ -217,4 +204,13 @@ describe('the file', () => {
     await expect(storage.update('c', () => seen)).rejects.toThrow(`${name} ${problem}`)
     expect(await readFile(join(place, name), 'utf8')).toBe(text)
   })
+})
+
+test('what a failed directory held is known from the metadata alone where placements were not read', () => {
+  const state = partition({ offlineReplicas: [1] })
+  const snapshot = snapshotOf({
+    partitions: [state],
+    logDirs: [failed(), { ...logDir({ path: '/data/a' }), replicas: null }],
+  })
+  expect(describeDirectories(snapshot, observeDirectories(NOTHING_SEEN, snapshot))[1]!.held.partitions).toEqual([state])
 })

@@ -5,7 +5,7 @@ import type { TwinTopic } from './twin.js'
 import { Twins } from './twins.js'
 
 // Twin tests (see twins.ts): the repair of a failed log directory, both ways, in the safe order. After each step both clusters show the
-// same, and `repair` says the same of both: phase, partitions, impact, gate, steps, progress.
+// same, and `repair` says the same of both: the directories, what they held, and which replicas are behind.
 
 let kafka: TestCluster
 let twins: Twins | null = null
@@ -41,7 +41,7 @@ const at = (topic: string, partitions: readonly number[]) => partitions.map((par
 async function open(topics: readonly TwinTopic[], broker: number): Promise<Twins> {
   twins = await Twins.open(kafka, topics)
   // As somebody who looked while all was well: what was in the directory is known when its broker is down.
-  expect(await twins.sameRepair(broker, FAILING)).toMatchObject({ phase: 'nothing', held: { source: 'told' } })
+  expect(await twins.sameRepair(broker, FAILING)).toMatchObject({ held: { source: 'told' } })
   return twins
 }
 
@@ -60,31 +60,18 @@ describe('the same repair on both', () => {
     await both.same()
     const failed = await both.sameRepair(1, FAILING)
     expect(failed).toMatchObject({
-      phase: 'failed',
-      method: 'keep',
       directories: { disk1: 'online', disk2: 'failed' },
       held: { source: 'derived', exact: true },
-      impact: {
-        goesOffline: named('single', single.kept),
-        changesLeader: named('last', last.kept),
-        metadataLog: false,
-      },
-      gate: { open: false },
+      leaderless: [...named('last', last.lost), ...named('single', single.lost)],
     })
-    expect(failed.steps.replace.slice(1, 4)).toEqual(['readLog: byHand', 'checkDisk: byHand', 'stop: now'])
-    expect(failed.impact.emptiedLeads.map((one) => one.split(':')[0])).toEqual(named('last', last.lost))
 
     await both.stop(1)
     await both.same()
     const away = await both.sameRepair(1, FAILING)
-    expect(away).toMatchObject({ phase: 'away', held: { source: 'noted' }, gate: { open: false } })
+    expect(away).toMatchObject({ brokerState: 'down', held: { source: 'noted' } })
     const outcomes = await both.recover(at('last', last.lost))
     expect(outcomes.map(({ result, leader }) => [result, leader])).toEqual(last.lost.map(() => ['elected', 2]))
-    expect((await both.sameRepair(1, FAILING)).gate.open).toBe(false)
-    const writtenOff = at('single', single.lost)
-    const open1 = await both.sameRepair(1, FAILING, writtenOff)
-    expect(open1.gate).toMatchObject({ open: true, holds: [], writtenOff: named('single', single.lost) })
-    expect(open1.steps.replace).toContain('start: now')
+    expect((await both.sameRepair(1, FAILING)).leaderless).toEqual(named('single', [0, 1, 2, 3]))
 
     await both.both((twin) => twin.replaceDiskOf(1, 'last', last.lost[0]!))
     await both.start(1)
@@ -97,8 +84,7 @@ describe('the same repair on both', () => {
         logs: { 1: expect.stringMatching(/^0 to 9, /) },
       })
     }
-    const back = await both.sameRepair(1, FAILING, writtenOff)
-    expect(back).toMatchObject({ progress: { done: true }, wiped: [] })
+    expect((await both.sameRepair(1, FAILING)).behind).toEqual([])
     await both.start(3)
     await both.same()
   })
@@ -114,13 +100,10 @@ describe('the same repair on both', () => {
     await both.both((twin) => twin.failDiskOf(3, 'kept', kept.lost[0]!))
     await both.same()
     const failed = await both.sameRepair(3, FAILING)
-    expect(failed.steps.remove.slice(1, 4)).toEqual(['readLog: byHand', 'checkDisk: byHand', 'stop: now'])
-    expect(failed).toMatchObject({
-      phase: 'failed',
-      method: 'replace',
-      impact: { underMinIsr: named('strict', strict.kept), goesOffline: [], emptiedLeads: [] },
-      gate: { open: true },
-    })
+    expect(failed).toMatchObject({ directories: { disk2: 'failed' }, leaderless: [] })
+    expect(failed.behind).toEqual(
+      expect.arrayContaining([...named('kept', kept.lost), ...named('strict', strict.lost)]),
+    )
     await both.stop(3)
     await both.same()
     await both.sameRepair(3, FAILING)
@@ -130,10 +113,8 @@ describe('the same repair on both', () => {
     const { partitions } = await both.same()
     for (const name of named('kept', [0, 1, 2, 3])) expect(partitions[name]).toMatchObject({ isr: [1, 2, 3] })
     expect(await both.sameRepair(3, FAILING)).toMatchObject({
-      phase: 'nothing',
-      method: 'remove',
       directories: { disk1: 'online' },
-      progress: { done: true },
+      behind: [],
     })
   })
 })

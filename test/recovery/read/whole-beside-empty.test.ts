@@ -1,10 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
-import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
-import { memoryPorts, readRepair } from '../../assessment/repair/memory-ports.js'
 import { memoryStore } from '../../memory-store.js'
 import { readStatus } from '../../read-status.js'
 import { electedBeforeStart } from '../../real-brokers/harness/open-steps.js'
@@ -32,9 +30,9 @@ function topic(name: string) {
 }
 
 test.each([
-  ['one directory was taken out of log.dirs', 'removeLogDir', '/a'],
-  ['one disk was replaced, and the other has a topic that nothing was ever written to', 'replaceLogDir', '/a'],
-] as const)('%s: status and the repair of the whole directory agree', async (_, event, whole) => {
+  ['one directory was taken out of log.dirs', 'removeLogDir'],
+  ['one disk was replaced, and the other has a topic that nothing was ever written to', 'replaceLogDir'],
+] as const)('%s: only the lost logs are elected elsewhere', async (_, event) => {
   const scenario = {
     clusterId: 'SIMULATED-half',
     brokers: BROKERS.map((id) => ({ id, state: 'up', logDirs: ['/a', '/b'] })),
@@ -54,7 +52,6 @@ test.each([
   await simulator.apply({ [event]: { broker: 1, path: '/b' } })
 
   const memory = memoryStore(NOTHING_REMEMBERED)
-  const ports = memoryPorts(memory)
   const look = async () => {
     const cluster = await connectCluster({
       bootstrapServers: [...simulator.ports.values()].map((port) => ({ host: '127.0.0.1', port })),
@@ -64,17 +61,11 @@ test.each([
       transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
     })
     onTestFinished(() => cluster.close())
-    const { assessment } = await readStatus(cluster, 5_000, memory)
-    const { affected, seenEmptiedAt, gate } = await readRepair(cluster, { broker: 1, path: whole }, ports)
-    return { assessment, seenEmptiedAt, affected, gate }
+    return (await readStatus(cluster, 5_000, memory)).assessment
   }
   await look()
   await simulator.apply({ brokerDown: 1 })
   await simulator.apply({ brokerUp: 2 })
   await simulator.apply({ brokerUp: 3 })
-  const { assessment, seenEmptiedAt, gate } = await look()
-  const first = electedBeforeStart(assessment.steps, 1)
-  expect(first).toEqual(['orders-1', 'orders-3'])
-  const wanted = seenEmptiedAt === null ? [] : gate.holds.map(partitionName)
-  expect(wanted).toEqual(event === 'removeLogDir' ? first : [])
+  expect(electedBeforeStart((await look()).steps, 1)).toEqual(['orders-1', 'orders-3'])
 })

@@ -10,8 +10,8 @@ import type { ActionContext, Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { offlineOn } from '../listing/offline-on.js'
 import { openPartitions } from '../listing/open-partitions.js'
+import { openRecovery } from '../listing/open-recovery.js'
 import { openRow } from '../listing/open-row.js'
-import { openRepair, repairKey } from '../repair/repair-state.js'
 
 const LOG_DIRS_SCREEN = 'log-dirs'
 
@@ -36,13 +36,15 @@ export function failedDirRows(data: Read): readonly DirRow[] {
   return dirRows(data).filter(isFailed)
 }
 
+const dirKey = ({ broker, path }: DirRow): string => `${broker} ${path}`
+
 export function logDirsScreen(): Screen<ConsoleData> {
-  const selected = ({ data, row }: ActionContext<ConsoleData>) => dirRows(data).find((dir) => repairKey(dir) === row)
+  const selected = ({ data, row }: ActionContext<ConsoleData>) => dirRows(data).find((dir) => dirKey(dir) === row)
   const free = ({ dir }: DirRow): number => dir?.usableBytes ?? Number.MAX_VALUE
   return listScreen<ConsoleData, DirRow>({
     id: LOG_DIRS_SCREEN,
     title: 'Log dirs',
-    key: repairKey,
+    key: dirKey,
     markable: false,
     sorts: [
       { id: 'failed', label: 'failed first', compare: null },
@@ -65,10 +67,9 @@ export function logDirsScreen(): Screen<ConsoleData> {
     detailRows: () => 4,
     notes: ({ data }) => unknownDirectories(data),
     actions: () => [
-      openRow(LOG_DIRS_SCREEN, { label: 'diagnose and repair this directory', hint: 'repair' }, (_, context) => {
-        const found = selected(context)
-        if (found !== undefined) openRepair(context.control, found)
-      }),
+      openRow(LOG_DIRS_SCREEN, { label: 'show the steps that repair it', hint: 'repair' }, (_, { control }) =>
+        openRecovery(control),
+      ),
       {
         id: 'log-dirs.offline',
         keys: ['o'],

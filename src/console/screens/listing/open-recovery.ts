@@ -8,7 +8,7 @@ export const RECOVERY_SCREEN = 'recovery'
 /** Its offline partitions, which have a cursor of their own beside that of the steps. */
 export const OFFLINE_LIST: ViewEntry = { screen: 'recovery-offline', params: {} }
 
-/** Opens the steps. Their keys p and r are about the alarm of the partition named, else the gravest, else the last one. */
+/** Opens the steps. Their key p is about the alarm of the partition named, else the gravest, else the last one. */
 export function openRecovery(control: ConsoleControl<ConsoleData>, name: string | null = null): void {
   const alarms = control.data.outage?.alarms ?? []
   const alarm = alarms.find(({ partitions }) => partitions.some((one) => partitionName(one) === name)) ?? alarms[0]

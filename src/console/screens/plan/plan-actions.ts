@@ -193,7 +193,7 @@ export function planActions(services: ConsoleServices, rowsOf: (view: Context) =
 
 /** Also of what has changed since it was seen: once taken over, it would have the same risks. */
 function wholeTerms({ plan, steps }: ConsoleData) {
-  return plan?.now == null ? { refused: [], wanted: [] } : termsIn(steps.assessment, plan, plan.now.selection.plan)
+  return plan?.now == null ? { refused: [], wanted: [] } : termsIn(steps.assessment, plan.now.selection.plan)
 }
 
 function takeOutAlarmed({ control, data }: Context): void {

@@ -15,7 +15,7 @@ import {
 import { documentScreen, lastOf, listScreen } from '../../app/list-screen.js'
 import type { AppView, Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { evidenceTime, type OpenedPlan, type PlanNow, planToElect } from '../../model/opened-plan.js'
+import { evidenceTime, type PlanNow, planToElect } from '../../model/opened-plan.js'
 import { salvageParentOf } from '../../model/saving-state.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { PLAN_SCREEN } from './draft/open-plan.js'
@@ -60,7 +60,7 @@ export function planScreens(services: ConsoleServices): Screen<ConsoleData>[] {
         )
         const folder = saving.first ? salvageParentOf(data, services.salvagesFolder) : null
         const [saved] = savings([now, folder, failed?.join()], () => [savingIn(data, planToElect(now), folder)])
-        return summary([saved, steps.assessment], () => summaryOf(data, plan, now, saved))
+        return summary([saved, steps.assessment], () => summaryOf(data, now, saved))
       },
       empty: ({ data: { plan } }) =>
         plan === null ? NOTHING_PLANNED : plan.now === null ? 'reading' : 'no row matches the filter',
@@ -101,9 +101,9 @@ function titleOf({ plan, outage, now }: ConsoleData, isSpoken: boolean): string 
   ].join(', ')
 }
 
-function summaryOf(data: ConsoleData, opened: OpenedPlan, now: PlanNow, saving: ShownSaving | undefined): Document {
+function summaryOf(data: ConsoleData, now: PlanNow, saving: ShownSaving | undefined): Document {
   const plan = planToElect(now)
-  const terms = termsIn(data.steps.assessment, opened, plan)
+  const terms = termsIn(data.steps.assessment, plan)
   return [
     ...sentences(
       [now.changed.size === 0 ? null : `${count(now.changed.size)} CHANGED, and left out: c updates the plan`],
@@ -130,7 +130,7 @@ function wholePlan(data: ConsoleData, { requestTimeoutMs: timeoutMs }: ConsoleSe
         : previewRequests(plan, target, { timeoutMs }).flatMap(requestLines)
   const checked = `The cluster is read again before each request; anything that changed is skipped. ${sentOfPlan(data, plan.planId)}`
   return [
-    ...planView(plan, termsIn(steps.assessment, opened, plan), false),
+    ...planView(plan, termsIn(steps.assessment, plan), false),
     ...leftView(plan, false),
     ...section('Exact requests, in order', sentences([checked]), listed(plan.partitions.length === 0 ? [] : requests)),
   ]

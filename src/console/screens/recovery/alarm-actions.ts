@@ -12,8 +12,6 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { RECOVERY_SCREEN } from '../listing/open-recovery.js'
 import { openPlan } from '../plan/draft/open-plan.js'
-import { alarmedDirectory } from '../repair/alarm-repair.js'
-import { openRepair } from '../repair/repair-state.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -38,10 +36,6 @@ export function withAlarmsOf(alarm: Alarm | null, outage: ConsoleData['outage'])
 /** Ways out of an alarm by hand, beside the steps. */
 export function alarmActions(services: ConsoleServices): Action<Context>[] {
   const alarmOf = remembering(openedAlarm)
-  const directoryOf = remembering((data) => {
-    const alarm = alarmOf(data)
-    return alarm === null ? null : alarmedDirectory(alarm, data)
-  })
   return [
     {
       id: 'alarm.plan',
@@ -67,19 +61,6 @@ export function alarmActions(services: ConsoleServices): Action<Context>[] {
       scope: RECOVERY_SCREEN,
       enabled: ({ data }) => wipedIn(data).length > 0 || 'no alarm needs an acknowledgement',
       run: (context) => acknowledge(context, services),
-    },
-    {
-      id: 'alarm.repair',
-      keys: ['r'],
-      label: "the repair of the alarm's directory",
-      hint: 'repair',
-      hintOrder: 30,
-      scope: RECOVERY_SCREEN,
-      enabled: ({ data }) => directoryOf(data) !== null || 'no alarm names a directory',
-      run({ data, control }) {
-        const target = directoryOf(data)
-        if (target !== null) openRepair(control, target)
-      },
     },
   ]
 }

@@ -19,7 +19,7 @@ import { alarmActions } from './alarm-actions.js'
 import { dashboard } from './panels/dashboard.js'
 import { nowPanel } from './panels/now-panel.js'
 import { hasOfflineFocus, offlineList, offlineRows, selectedOffline } from './panels/offline-rows.js'
-import { endOfStepsText, NEXT, stepRows } from './panels/step-rows.js'
+import { NEXT, stepRows } from './panels/step-rows.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -60,10 +60,10 @@ function Dashboard({
 
 /** Tab goes through the steps, the partitions and then the next view, so it still reaches every view. */
 function focusActions(): Action<Context>[] {
-  const focus = ({ data, ui, view, control }: Context, hasFocus: boolean): void => {
+  const focus = ({ data, ui, control }: Context, hasFocus: boolean): void => {
     control.changeList(() => ({ ...offlineList(ui, offlineRows(data)), hasFocus }), OFFLINE_LIST)
     // The keys of a step must not act on one that a small screen no longer shows.
-    control.changeList((list) => ({ ...list, cursor: stepRows({ data, view }).length > 0 ? NEXT : null }))
+    control.changeList((list) => ({ ...list, cursor: stepRows({ data }).length > 0 ? NEXT : null }))
   }
   const actions: Omit<Action<Context>, 'scope'>[] = [
     {
@@ -100,12 +100,7 @@ function compareSelected(context: Context): void {
   if (row !== null) openCompare(context.control, partitionName(row.partition), false)
 }
 
-/** The keys of a screen whose rows are `stepRows`. With `outputOf`, that screen stays while a step runs, and takes its output. */
-export function stepActions(
-  scope: string,
-  services: ConsoleServices,
-  outputOf?: (context: Context) => (line: string) => void,
-): Action<Context>[] {
+function stepActions(scope: string, services: ConsoleServices): Action<Context>[] {
   /** The step under the cursor if it can be done now, else why not. */
   const ready = (context: Context): Advised | string => {
     const { steps, stepRun } = context.data
@@ -113,9 +108,7 @@ export function stepActions(
     if (!steps.isCurrent || steps.assessment === null) return 'the steps are not current: wait a moment'
     const step = stepRows(context).rows.find(({ key }) => key === context.row)?.step ?? null
     if (step?.state === 'ready') return { step, assessment: steps.assessment }
-    return stepRows(context).rows.some((row) => row.step !== null)
-      ? 'move to a step that is ready'
-      : endOfStepsText(context)
+    return stepRows(context).rows.some((row) => row.step !== null) ? 'move to a step that is ready' : 'no step is left'
   }
   /** The leaders chosen for the step under the cursor, and the partitions that were taken out of every step. */
   const chosen = (context: Context): TopicPartition[] => {
@@ -147,7 +140,7 @@ export function stepActions(
         if (typeof found === 'string') return
         // The list has another next step afterwards, and the cursor follows it.
         context.control.changeList((list) => ({ ...list, cursor: NEXT }))
-        return doStep(context.control, services, found, outputOf?.(context))
+        return doStep(context.control, services, found)
       },
     },
     {

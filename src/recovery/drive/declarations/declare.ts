@@ -27,10 +27,33 @@ export async function recordDiskDeclaration(
   assessment: Assessment,
   statement: DiskStatement,
   ports: DiskDeclarationPorts,
-  asked: readonly Step[] = assessment.steps.filter(({ state }) => state === 'ready'),
-): Promise<{ readonly declarations: readonly Declaration[]; readonly text: string }> {
+  asked = readyStepsOf(assessment),
+): Promise<Omit<StatedDisks, 'events'>> {
   const copy = copyQuestionFor(asked, statement)
   if (copy !== null) return { declarations: [], text: await nameCopyTarget(assessment, copy, statement.logDirs, ports) }
+  const { events, declarations, text } = await declarationOf(assessment, statement, ports, asked)
+  await record(ports, assessment.reading.snapshot.clusterId, ...events)
+  return { declarations, text }
+}
+
+interface StatedDisks {
+  readonly events: readonly IncidentEvent[]
+  readonly declarations: readonly Declaration[]
+  /** What to tell the operator once the events are recorded. */
+  readonly text: string
+}
+
+function readyStepsOf({ steps }: Assessment): readonly Step[] {
+  return steps.filter(({ state }) => state === 'ready')
+}
+
+/** Turns a statement about disks into its events, and records nothing. @throws as `recordDiskDeclaration` */
+export async function declarationOf(
+  assessment: Assessment,
+  statement: DiskStatement,
+  ports: Pick<DiskDeclarationPorts, 'identify'>,
+  asked = readyStepsOf(assessment),
+): Promise<StatedDisks> {
   const { reading, incident } = assessment
   const { snapshot } = reading
   const { broker, disks: answer, isOldDiskBack } = statement
@@ -117,8 +140,7 @@ export async function recordDiskDeclaration(
       (step): IncidentEvent => ({ type: 'step', step, result: 'done', text, at }),
     ),
   ]
-  await record(ports, snapshot.clusterId, ...events)
-  return { declarations: answered, text: `Recorded: ${said}.` }
+  return { events, declarations: answered, text: `Recorded: ${said}.` }
 }
 
 /**
@@ -169,7 +191,7 @@ async function classifyPaths(
   { broker, disks, logDirs }: DiskStatement,
   brokerPaths: readonly string[],
   assessment: Assessment,
-  { identify }: DiskDeclarationPorts,
+  { identify }: Pick<DiskDeclarationPorts, 'identify'>,
 ): Promise<{ readonly mounts: readonly string[]; readonly named: readonly string[] }> {
   const { clusterId } = assessment.reading.snapshot
   const mounts: string[] = []

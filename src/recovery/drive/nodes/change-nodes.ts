@@ -23,7 +23,7 @@ export interface ChangeJob {
   readonly startProbe: HostProbe
 }
 
-export interface ChangeResult extends Pick<StepOutcome, 'isDone' | 'text' | 'lastCommand'> {
+export interface ChangeResult extends Pick<StepOutcome, 'isDone' | 'text'> {
   /** Whether the step's own command was left running. */
   readonly isPending: boolean
 }
@@ -32,7 +32,6 @@ export interface ChangeResult extends Pick<StepOutcome, 'isDone' | 'text' | 'las
 export class NodeChanger {
   #text = 'The node needed no change.'
   #leftRunning: PlannedChange | null = null
-  #ran: { readonly lastCommand?: CommandResult } = {}
 
   constructor(
     private readonly job: ChangeJob,
@@ -48,11 +47,11 @@ export class NodeChanger {
       await this.job.beforeStart()
       await this.#performOwn(name, own)
       if (roles === 'controller') await this.#verifyControllerOnly(own.broker)
-      return { isDone: true, text: this.#text, isPending: false, ...this.#ran }
+      return { isDone: true, text: this.#text, isPending: false }
     } catch (error) {
       if (!(error instanceof InputFileError || this.operator.stop.aborted)) throw error
       const text = error instanceof InputFileError ? error.message : `You have stopped the wait for node ${own.broker}.`
-      return { isDone: false, text, isPending: this.#leftRunning === own, ...this.#ran }
+      return { isDone: false, text, isPending: this.#leftRunning === own }
     }
   }
 
@@ -74,7 +73,6 @@ export class NodeChanger {
     const onResult = (text: string, lastCommand?: CommandResult): void => {
       this.#text = text
       if (lastCommand === undefined) return
-      this.#ran = { lastCommand }
       const { end } = lastCommand
       if (end.kind === 'notSeen' || (end.kind === 'timedOut' && end.leftRunning)) this.#leftRunning = planned
     }

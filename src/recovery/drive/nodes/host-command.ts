@@ -64,8 +64,8 @@ export function hostCommandOf(
 }
 
 /** The operator's command that only reads a host, or why it cannot be used. Null if there is none. */
-export function readingCommandOf(
-  name: 'inspect' | 'checkDisk',
+function readingCommandOf(
+  name: 'inspect',
   place: NodePlace,
   { repairCommands }: Pick<HostCommandSettings, 'repairCommands'>,
 ): HostCommand | string | null {
@@ -74,7 +74,7 @@ export function readingCommandOf(
 }
 
 /** Plans a change by the operator's command or else by the supervisor, or says why not. Null if neither has one. */
-export function planNodeChange(
+function planNodeChange(
   kind: ChangeKind,
   place: NodePlace,
   { repairCommands, isUnattended, supervisor = prefixSupervisor(null) }: HostCommandSettings,

@@ -16,14 +16,12 @@ type HostPorts = InspectionImportPorts & Pick<DrivePorts, 'hosts'>
 /** A confirmed step, with the command that performs it. */
 export interface HostJob extends ChangeJob {
   readonly step: HostStep
-  /** Takes the error if the incident state cannot be written, so that the command runs nevertheless. */
-  readonly onUnrecorded?: (error: unknown) => void
 }
 
 /**
  * Runs a step's host command, and records its beginning and any failure in the incident state. The success of a stop or
  * a start is recorded only once the cluster shows it. A failed command is an outcome. This rejects if the incident
- * state cannot be written and the job has no `onUnrecorded`, or on an unexpected error.
+ * state cannot be written, or on an unexpected error.
  */
 export async function runHostStep(job: HostJob, ports: HostPorts, operator: Operator): Promise<StepOutcome> {
   const { step, assessment, command } = job
@@ -34,7 +32,7 @@ export async function runHostStep(job: HostJob, ports: HostPorts, operator: Oper
       result,
       text,
       at: ports.clock.now(),
-    }).catch(job.onUnrecorded)
+    })
   await note(
     'begun',
     [`Running the ${command.name} command for broker ${step.broker}.`, ...commandNotesOf(command)].join(' '),

@@ -56,8 +56,6 @@ export interface ElectionPreconditions {
   readonly method: MethodChoice
   /** The unfinished journals of earlier runs on this cluster. If absent, `runElection` searches for them. */
   readonly unfinished?: readonly FoundJournal[] | undefined
-  /** Set during a repair: the election is refused unless this broker is down. */
-  readonly whileDown?: number | undefined
 }
 
 /** Where and how the records that an election truncates are saved. */
@@ -98,8 +96,6 @@ export interface ElectionJob extends ElectionPreconditions {
   read(): Promise<Assessment>
   /** True for an election that was planned by hand. It belongs to no step, so it is recorded as a finished step of its own. */
   readonly isOwnStep?: boolean
-  /** Called after the last check, right before the plan is applied. */
-  readonly beforeWrite?: (() => Promise<void>) | undefined
 }
 
 export interface CompletedElection {
@@ -154,7 +150,6 @@ export async function runElection(
     ;({ capabilities } = await recheck(ports, { ...election, plan }, operator, 'while the salvage was taken'))
     timeLimitMs &&= Math.max(1, timeLimitMs - Math.round(ports.clock.monotonicMs() - began))
   }
-  await election.beforeWrite?.()
   const elected = await apply(ports, { ...election, plan, capabilities, timeLimitMs }, salvage, operator)
   return election.isOwnStep === true ? recordAsStep(ports, elected) : elected
 }
@@ -216,12 +211,12 @@ async function recordAsStep(ports: DrivePorts, elected: CompletedElection): Prom
 
 /** Returns what forbids the election, or null. It uses only facts that were already read, and sends no request. */
 export function whyElectionIsRefused(readOnly: boolean, preconditions: ElectionPreconditions): ElectionRefusal | null {
-  const { plan, snapshot, capabilities, method, unfinished = [], whileDown = null } = preconditions
+  const { plan, snapshot, capabilities, method, unfinished = [] } = preconditions
   // An empty plan is still checked if a journal is unfinished: an interrupted run may have left assignments to restore.
   if (plan.partitions.length + unfinished.length === 0) return null
   const journal = unfinished.find(isUnfinished)
   const left = journal === undefined ? null : describeUnfinished(journal)
-  return electionRefusal(snapshot, capabilities, { readOnly, method, unfinished: left, whileDown })
+  return electionRefusal(snapshot, capabilities, { readOnly, method, unfinished: left, whileDown: null })
 }
 
 function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, preconditions: ElectionPreconditions): void {

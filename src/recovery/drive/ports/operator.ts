@@ -8,7 +8,6 @@ import type { Action, Step } from '../../../assessment/steps/step.js'
 import type { DiagnosedFault } from '../../../disks/inspection/diagnose.js'
 import type { Change } from '../../../disks/remedy/changes.js'
 import type { RecoveryEvent, RecoveryReport } from '../../../election/apply/outcome.js'
-import type { CommandResult } from '../../../hosts/run-command.js'
 import type { NodeChange } from '../../../hosts/supervisor.js'
 import type { DiskAnswer } from '../../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../../incident/state/event.js'
@@ -161,14 +160,6 @@ export type ConfirmationRequest =
   | { readonly kind: 'step'; readonly step: Step; readonly phrase: string | null; readonly changes: boolean }
   /** The dry run of all steps. `phrase` is null if none has a risk. `beyond` says why the last approval no longer suffices. */
   | (DryRunPreview & { readonly kind: 'dryRun'; readonly phrase: string | null; readonly beyond: string | null })
-  /** A host command that the operator has named for a repair. It may be out of turn, so it has no forecast. */
-  | {
-      readonly kind: 'command'
-      readonly command: HostCommand
-      readonly phrase: string
-      readonly notes: readonly string[]
-      readonly timeLimitMs: number | undefined
-    }
   | (ReleaseOffer & { readonly kind: 'release'; readonly phrase: string })
   /** A risk that is known only after saving. `others` counts the partitions that are still elected if these are skipped. */
   | { readonly kind: 'risk'; readonly wanted: WantedAcknowledgement; readonly others: number; readonly phrase: string }
@@ -248,8 +239,6 @@ export interface StepOutcome {
   readonly undo?: readonly string[]
   /** The events to add to the incident state. */
   readonly events?: readonly IncidentEvent[]
-  /** The last command that a stop or a start has run on this machine. */
-  readonly lastCommand?: CommandResult
   readonly election?: { readonly plan: Plan; readonly report: RecoveryReport }
   readonly produced?: { readonly plan: ProducePlan; readonly findings: ReturnType<typeof findingsIn> }
 }

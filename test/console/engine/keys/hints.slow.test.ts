@@ -48,9 +48,9 @@ async function at(keys: readonly string[]): Promise<NightConsole> {
 }
 
 /** Of what the console itself remembers: what the cluster shows may change at any moment, and counts for nothing. */
-function remembered({ ui, data: { plan, draft, restore, repairs, stepRun } }: NightConsole) {
+function remembered({ ui, data: { plan, draft, restore, stepRun } }: NightConsole) {
   // The table of a question holds functions, which cannot be cloned.
-  return structuredClone([{ ...ui, overlay: ui.overlay?.kind }, plan, draft, restore, repairs, stepRun])
+  return structuredClone([{ ...ui, overlay: ui.overlay?.kind }, plan, draft, restore, stepRun])
 }
 
 const BYTES: Readonly<Record<string, string>> = { enter: '\r', space: ' ', esc: '\x1b' }

@@ -1,7 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { findDeployment } from '../../../../src/hosts/supervisors/docker/deployment.js'
-import { NODE_LABEL, OWN_LABEL, POLICY_LABEL } from '../../../../src/hosts/supervisors/docker/own-containers.js'
 import { loadNamedScenario } from '../../../../src/simulator/scenarios/named.js'
 import { ownFolder, recovery } from '../../../cli/harness.js'
 import { played, unwrapped } from '../../../cli/played.js'
@@ -127,67 +126,3 @@ test.each([
     }
   },
 )
-
-describe('repair --run', () => {
-  /** Broker 1 has a failed directory. Its container runs, or is stopped and has this container of the program beside it. */
-  async function failedDirectory(own: 'hold' | 'controller' | null, ...commands: string[]) {
-    const { simulator, server } = await played(loadNamedScenario('failed-directory'))
-    const { brokers } = JSON.parse((await recovery('status', '--json', ...server)).stdout).cluster
-    if (own !== null) await simulator.apply({ brokerDown: 1 })
-    const nodes = brokers.map(({ id, port }: { id: number; port: number }) => {
-      const settings = [`KAFKA_NODE_ID=${id}`, `KAFKA_LISTENERS=PLAINTEXT://:${port}`]
-      const node = container(`kafka-${id}`, '/etc/kafka/docker/run', ...settings)
-      const isStopped = id === 1 && own !== null
-      const RestartPolicy = { Name: isStopped ? 'no' : 'always', MaximumRetryCount: 0 }
-      const State = isStopped ? node.State : { ...node.State, Running: true, Status: 'running' }
-      return { ...node, State, HostConfig: { ...node.HostConfig, RestartPolicy } }
-    })
-    const marker = copyOf(recorded().hold, `kafka-1-recovery-${own}`, '')
-    Object.assign(marker.Config.Labels, { [OWN_LABEL]: own, [NODE_LABEL]: 'kafka-1', [POLICY_LABEL]: 'always' })
-    const calls = replay(own === null ? nodes : [...nodes, marker], { shells: '' })
-    const name = `repair-${own}-${commands.length}`
-    expect(await recovery('profiles', 'add', name, '--docker', 'shop', ...commands)).toMatchObject({ exit: 0 })
-    const target = ['--broker', '1', '--log-dir', '/data/b', '--method', 'keep', '--profile', name]
-    return {
-      repair: (...words: string[]) => recovery('repair', ...target, '--json', ...words),
-      changes: () => calls().filter((call) => /^(update|stop|start|rm kafka-1-recovery-hold)/.test(call)),
-    }
-  }
-
-  test('stop holds the container down, after a dry run that changes nothing', async () => {
-    const { repair, changes } = await failedDirectory(null)
-    const argv = ['docker', 'stop', '-t', '-1', 'kafka-1']
-    const dry = await repair('--run', 'stop', '--dry-run')
-    expect(JSON.parse(dry.stdout)).toEqual({ run: { step: 'stop', argv, dryRun: true } })
-    expect(unwrapped(dry.stderr)).toContain('This sets the restart policy of kafka-1 to "no" until its start.')
-    expect(await repair('--run', 'stop')).toMatchObject({ exit: 4 })
-    expect(changes()).toEqual([])
-    const { exit, stdout } = await repair('--run', 'stop', '--yes')
-    expect([exit, JSON.parse(stdout).run]).toMatchObject([0, { step: 'stop', argv, end: { kind: 'exited', code: 0 } }])
-    expect(changes()).toEqual(['update --restart=no kafka-1', 'stop -t -1 kafka-1'])
-    expect(JSON.parse((await repair()).stdout).repair.runs).toMatchObject([{ step: 'stop', argv }])
-  })
-
-  test.each([[[]], [['--repair-start', 'docker start kafka-{broker}']]])(
-    'start releases a hold first, with the commands %j',
-    async (commands) => {
-      const { repair, changes } = await failedDirectory('hold', ...commands)
-      expect(await repair('--run', 'start', '--yes')).toMatchObject({ exit: 0 })
-      expect(changes()).toEqual(['update --restart=always kafka-1', 'rm kafka-1-recovery-hold', 'start kafka-1'])
-    },
-  )
-
-  test("stop runs neither the operator's command nor the engine's for a node that is a controller only", async () => {
-    const { repair, changes } = await failedDirectory('controller', '--repair-stop', 'docker stop kafka-{broker}')
-    const { exit, stdout } = await repair('--run', 'stop', '--yes')
-    expect(stdout).toContain('broker 1 is down already')
-    expect([exit, changes()]).toEqual([4, []])
-  })
-
-  test('start leaves a node that is set up as a controller only to recover', async () => {
-    const { repair, changes } = await failedDirectory('controller')
-    const { exit, stdout } = await repair('--run', 'start', '--yes')
-    expect(stdout).toContain('as a controller only')
-    expect([exit, changes()]).toEqual([4, []])
-  })
-})

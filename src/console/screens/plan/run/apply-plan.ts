@@ -36,7 +36,7 @@ import type { ConsoleControl } from '../../../app/screen.js'
 import { drive } from '../../../drive/operator.js'
 import { drivePortsIn } from '../../../drive/shift.js'
 import { type ConsoleData, confirmedIn } from '../../../model/console-data.js'
-import { type OpenedPlan, planToElect } from '../../../model/opened-plan.js'
+import { planToElect } from '../../../model/opened-plan.js'
 import { salvageFolderFor } from '../../../model/saving-state.js'
 import type { ConsoleServices } from '../../../model/services.js'
 import { newList } from '../../../state/list-state.js'
@@ -49,10 +49,8 @@ import { REPORT_SCREEN } from './runs.js'
 type Control = ConsoleControl<ConsoleData>
 
 /** The risks of electing these partitions of the open plan. Its confirmation accepts them, and nothing before that. */
-export function termsIn(assessment: Assessment | null, { scope }: OpenedPlan, plan: Plan): ElectionJob['terms'] {
-  // In the plan for a repair, as on the command line, the broker's logs are lost with its directory.
-  const repaired = scope.whileDown === undefined ? [] : [{ broker: scope.whileDown, partitions: scope.partitions }]
-  const isRuledOut = ruledOutBy(assessment, repaired)
+export function termsIn(assessment: Assessment | null, plan: Plan): ElectionJob['terms'] {
+  const isRuledOut = ruledOutBy(assessment)
   const terms = electionTerms(plan, { alarms: assessment?.reading.alarms ?? [], isRuledOut, tool: 'kafka-recovery' })
   return { ...terms, isAccepted: () => false }
 }
@@ -100,7 +98,7 @@ function electionOnScreen(
     return null
   }
   if (opened?.now == null || steps.assessment === null) return refuse('The cluster has not been read yet.')
-  const { target, scope } = opened
+  const { target } = opened
   const problem = nothingToElect(control.data)
   if (problem !== null) return refuse(problem)
   if (target !== null && 'problem' in target) return refuse(target.problem)
@@ -113,8 +111,7 @@ function electionOnScreen(
     capabilities: target?.capabilities ?? ASSUMED,
     method: services.method,
     unfinished,
-    whileDown: scope.whileDown,
-    terms: termsIn(steps.assessment, opened, plan),
+    terms: termsIn(steps.assessment, plan),
     saving: isSaved ? { folder: salvageFolderFor(control.data, plan, services.salvagesFolder, new Date()) } : null,
     recoveryDurationMs: services.recoveryDurationMs,
     read: () => services.live.assessNow(),

@@ -3,7 +3,7 @@ import type { Step } from '../../../../assessment/steps/step.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { STEP_PHASES } from '../../../../assessment/steps/traits.js'
 import type { IncidentTotals } from '../../../../incident/outcome/totals.js'
-import { asSentence, count, counted } from '../../../../lib/text/wording.js'
+import { count, counted } from '../../../../lib/text/wording.js'
 import { uncertainOf } from '../../../../views/cost-facts.js'
 import { type Line, lineWidth, type Span, span, spansOf, type Token, withRight } from '../../../../views/layout/line.js'
 import { clauseWithin, factLines } from '../../../../views/layout/sentence.js'
@@ -17,7 +17,7 @@ import { cursorOf } from '../../../state/list-state.js'
 import { stepNumber } from '../../../steps/step-lines.js'
 import { shownSummary } from '../../summary/follow-summary.js'
 import { hasOfflineFocus } from './offline-rows.js'
-import { endOfStepsText, headline, NEXT, type StepRow, stepRows } from './step-rows.js'
+import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
 type View = AppView<ConsoleData>
 
@@ -125,9 +125,9 @@ export function stepsPanel(view: View, width: number, height: number, withProgre
   }
 }
 
-function stepLine({ summary, step }: StepRow, digits: number, width: number, { data, look, view }: View): Line {
+function stepLine({ summary, step }: StepRow, digits: number, width: number, { data, look }: View): Line {
   if (summary === null) {
-    const end = span(data.steps.isCurrent ? 'ok' : 'muted', asSentence(endOfStepsText({ data, view })))
+    const end = span(data.steps.isCurrent ? 'ok' : 'muted', 'No step is left.')
     return withRight([end], [], width, look.glyphs.ellipsis)
   }
   const [token, note] = step === null ? (['ok', `${look.glyphs.ok} done`] as const) : stepBadge(step, data)

@@ -17,7 +17,7 @@ export function dirNotices({ notices, now }: Pick<ConsoleData, 'notices' | 'now'
     if (reported.has(`${broker} ${path}`)) continue
     reported.add(`${broker} ${path}`)
     if (notice.now === 'failed') {
-      lines.push(`${clockText(at, true)} Log directory ${path} on broker ${broker} FAILED: press 2 for its repair`)
+      lines.push(`${clockText(at, true)} Log directory ${path} on broker ${broker} FAILED: press ! for the steps`)
     } else if (now.getTime() - at.getTime() <= RETURNED_SHOWN_MS) {
       lines.push(`${clockText(at, true)} Log directory ${path} on broker ${broker} is online again.`)
     }

@@ -1,0 +1,28 @@
+import type { Assessment } from '../assessment.js'
+import type { Step } from '../steps/step.js'
+
+/** The kinds of step that a repair can be asked to run. */
+export type RepairStepKind = 'stop' | 'elect' | 'start'
+
+/** These steps only ask, read, save or wait, so a repair takes them on its way to the step that was named. */
+const PREPARING: ReadonlySet<Step['kind']> = new Set(['declare', 'inspect', 'save', 'wait'])
+
+/** The steps that concern the broker, with all that have to come before them. */
+export function stepsUpTo({ steps }: Pick<Assessment, 'steps'>, broker: number): readonly Step[] {
+  return steps.slice(0, steps.findLastIndex((step) => step.broker === broker) + 1)
+}
+
+/** The broker's stop or start, or the first election that has to come before its start. */
+export function namedStepOf(assessment: Assessment, broker: number, kind: RepairStepKind): Step | undefined {
+  return stepsUpTo(assessment, broker).find(
+    (step) => step.kind === kind && (kind === 'elect' || step.broker === broker),
+  )
+}
+
+/** The named step if it is ready, or else one that prepares it. Undefined if none is left, or another change comes first. */
+export function nextStepTowards(assessment: Assessment, broker: number, kind: RepairStepKind): Step | undefined {
+  const named = namedStepOf(assessment, broker, kind)
+  if (named === undefined || named.state === 'ready') return named
+  const [first] = assessment.steps
+  return first !== undefined && PREPARING.has(first.kind) ? first : undefined
+}
