@@ -18,11 +18,11 @@ export function allInMark(partitions: number): Pick<ShownLoss, 'allIn'> {
   return partitions === 0 ? {} : { allIn: partitions }
 }
 
-/** What electing these partitions loses together. */
-export function summedLoss(partitions: readonly PlannedPartition[]): ShownLoss {
-  const atLeast = partitions.reduce((sum, { loss }) => sum + loss.atLeast, 0)
-  const known = partitions.every(({ loss }) => loss.known !== null) ? atLeast : null
-  return { known, atLeast, ...allInMark(partitions.filter(({ loss }) => loss.all).length) }
+/** What the elections of several partitions lose together. Those without a loss have no replica to elect, and are left out. */
+export function summedLoss(partitions: readonly { readonly loss: ShownLoss | null }[]): ShownLoss {
+  const atLeast = partitions.reduce((sum, { loss }) => sum + (loss?.atLeast ?? 0), 0)
+  const known = partitions.some(({ loss }) => loss?.known === null) ? null : atLeast
+  return { known, atLeast, ...allInMark(partitions.filter(({ loss }) => loss?.all).length) }
 }
 
 /** Names the partitions that lose all their records, and the disks that may still hold them. Empty: none does. */

@@ -2,8 +2,10 @@ import type { Declaration } from '../../incident/detectors/declarations.js'
 import type { Reading } from '../../incident/state/reading.js'
 import type { Incident, StepSummary } from '../../incident/state/record.js'
 import { update } from '../../incident/update.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type Blocker, startBlockersOf } from './check-start.js'
 import { withDamageResolved } from './damaged-records.js'
+import { effectsOf } from './effects.js'
 import { groupPartitionsByRiskInSlices } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
 import { type ForecastEnd, forecastEndAfter } from './forecast-end.js'
@@ -42,7 +44,7 @@ const FORECAST_CAP = 'The forecast of further steps has reached its limit here.'
 
 /** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
 export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvice> {
-  const { incident } = lazyWorld.world
+  const { incident, reading } = lazyWorld.world
   const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
   const done: StepSummary[] = results.filter(({ result }) => result === 'done')
   const usedIds = new Set(done.map(({ id }) => id))
@@ -60,10 +62,12 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
     for (const proposed of proposals) {
       const id = freeId(proposed.action, usedIds)
       usedIds.add(id)
-      steps.push(stepOf(withSupervisorRisk(world, proposed), id, state))
       yield
+      const next = worldAfter(world, proposed)
+      const effects = effectsOf(proposed, world, next, steps)
+      steps.push(stepOf({ ...withSupervisorRisk(world, proposed), effects }, id, state))
       nodes = votersAndUnconfirmedStopsAfter(world, nodes, proposed)
-      world = worldAfter(world, proposed)
+      world = next
     }
     for (const { action } of proposals) end ??= forecastEndAfter(world, action)
   }
@@ -72,7 +76,7 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
   const cutShort = end ?? (last === undefined ? 'complete' : 'lastStep')
   return {
     done,
-    steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds])),
+    steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds]), reading),
     ...(cutShort !== 'complete' && { cutShort }),
   }
 }
@@ -92,13 +96,19 @@ export function stepAfter(done: readonly StepSummary[], before: readonly Step[],
  * Moves a question about where a disk is mounted to before the restore phase, which holds the starts and elections.
  * Once another replica leads, the records that only this disk holds can at best be replayed at new offsets.
  */
-function withEarlyQuestions(steps: readonly Step[], asked: ReadonlySet<string>): readonly Step[] {
+function withEarlyQuestions(
+  steps: readonly Step[],
+  asked: ReadonlySet<string>,
+  { snapshot }: Reading,
+): readonly Step[] {
   const first = steps.findIndex((step) => phaseOf(step) === 'restore')
   const moved = new Map<Step, Step>()
   for (const [index, step] of first < 0 ? [] : steps.entries()) {
     const { action, partitions } = step
     if (index < first || action.kind !== 'declare' || action.question !== 'mount') continue
-    const early = { action: { ...action, isEarly: true }, partitions } as const
+    // An early question passes no log over, except in the partitions that have a leader already.
+    const effects = step.effects.filter(({ state }) => findPartition(snapshot.partitions, state)?.leader !== null)
+    const early = { action: { ...action, isEarly: true }, partitions, effects } as const
     const id = stepKey(early.action)
     // Do not move the question past another step about this broker: an earlier question also accepts the mount path,
     // and a start or a stop changes what the disk holds.
@@ -181,7 +191,7 @@ function idWithoutNumber(action: Action): string {
 }
 
 function stepOf(proposed: ProposedStep, id: string, state: Step['state']): Step {
-  const { action, accept = [] } = proposed
+  const { action, accept = [], effects = [] } = proposed
   const { kind } = action
   const { title, reason } = stepTitleAndReason(proposed, state)
   const isRepair = kind === 'stop' && action.cause === 'repair'
@@ -195,6 +205,7 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state']): Step 
     partitions: proposed.partitions,
     action,
     accept,
+    effects,
     args: STEP_TRAITS[kind].needs === 'operator' ? null : ['recover', '--step', id],
     isOptional:
       (STEP_TRAITS[kind].isOptional && stepKey(action) !== 'wait-fenced') ||

@@ -10,7 +10,7 @@ import { rangesOf, unknownLossesOf } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { SharedParts } from '../../kafka/replication/shared-parts.js'
 import { NONE } from '../../lib/shared-lists.js'
-import { committedRanges } from './cost.js'
+import { heldLogsOf } from './cost.js'
 import { mayReturnWithRecords, type Partition } from './partition.js'
 import { withStanding } from './ranking.js'
 import { brokersWithUnknownLoss, unknownLossOn } from './unknown-loss.js'
@@ -60,7 +60,7 @@ function withCommittedEarlier(
 ): PartitionEvidence {
   if (consumed.length === 0 && replicas.every(({ access, held }) => access === 'live' || held === null)) return evidence
   const known = evidence.replicas.flatMap((replica) => knownLog(replica) ?? [])
-  const committed = committedRanges(state, replicas).concat(consumed)
+  const committed = committedIn(state, heldLogsOf(replicas)).concat(consumed)
   const committedEarlier = mergeRanges(withoutRanges(committed, committedIn(state, known)))
   return committedEarlier.length === 0 ? evidence : { ...evidence, committedEarlier }
 }

@@ -9,7 +9,7 @@ import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { addTo } from '../../lib/groups.js'
 import { safetyOfWholeLog, type UnavailableLog, unavailableLogsOf, unreadLogsOf } from './at-stake.js'
 import { type Blocker, brokersToStop, startBlockersOf } from './check-start.js'
-import { isCheaper, truncatedOffsetsIn } from './cost.js'
+import { isCheaper } from './cost.js'
 import { askForDiskOrGiveUp } from './disk-rules.js'
 import { leaderAfterStart, risksOfPartition, unsavedOffsetsLostIfElected } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
@@ -268,7 +268,6 @@ export function startOrRepairStep(world: World, host: BrokerWithDisks): Proposed
       unread,
       ...(unsaved !== null && { unsaved }),
       givenUp: following(logs.filter(({ safety }) => safety.kind === 'givenUp')),
-      truncates: led.reduce((sum, partition) => sum + truncatedOffsetsIn(path.costOf(partition)), 0),
       mayCutSaved: led.some((partition) => {
         const leaders = leadersAfter(partition, broker)
         return (

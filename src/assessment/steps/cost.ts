@@ -1,8 +1,8 @@
 import { rangesLackedBy } from '../../incident/ledger/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
-import { committedIn } from '../../kafka/replication/committed.js'
-import { allRangesOf, byEpoch, distinctOffsets, rangesOf } from '../../kafka/replication/loss.js'
+import { presumedCommittedIn } from '../../kafka/replication/committed.js'
+import { byEpoch, distinctOffsets, rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { hasAllCommitted, isTrusted } from '../../kafka/replication/role-trust.js'
@@ -74,13 +74,6 @@ export function worstHarmOf(cost: RecoveryCost): { readonly harm: HarmKind; read
   const index = cost.findIndex((amount) => amount !== 0)
   const [harm, amount] = [HARMS[index], cost[index]]
   return harm === undefined || amount === undefined ? null : { harm, amount }
-}
-
-const MOVED = (['internalMoved', 'moved', 'tailMoved'] as const).map((harm) => HARMS.indexOf(harm))
-
-/** The number of offsets, committed or not, that are known to be truncated from the best logs at this cost. */
-export function truncatedOffsetsIn(cost: RecoveryCost): number {
-  return Math.ceil(MOVED.reduce((sum, index) => sum + (cost[index] ?? 0), 0))
 }
 
 export function addCosts(cost: RecoveryCost, other: RecoveryCost, times = 1): RecoveryCost {
@@ -160,16 +153,9 @@ function comparedHarms(
   }
 }
 
-/** The offsets that the logs, as they were last seen, show to be committed. */
-export function committedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
-  const logs = replicas.flatMap(({ held }) => held ?? [])
-  return committedIn(state, logs)
-}
-
-/** The committed offsets, and every log whose high watermark is unknown, as after the loss of its checkpoint. */
-export function presumedCommittedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
-  const unmarked = replicas.flatMap(({ held }) => (held?.highWatermark === null ? allRangesOf(held) : []))
-  return committedRanges(state, replicas).concat(unmarked)
+/** The logs that the replicas were last seen with. */
+export function heldLogsOf(replicas: readonly Replica[]): ReplicaLog[] {
+  return replicas.map(({ held }) => held).filter((held) => held !== null)
 }
 
 /**
@@ -181,14 +167,14 @@ export function presumedCommittedRanges(state: PartitionState, replicas: readonl
  * stopped cleanly, 300-423 are uncommitted. If it lost power too, it may have acknowledged them and then lost them.
  */
 function possiblyCommittedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
-  let possible: readonly LostRange[] = replicas.flatMap(({ held }) => (held === null ? [] : rangesOf(held)))
+  let possible: readonly LostRange[] = heldLogsOf(replicas).flatMap(rangesOf)
   for (const { broker, log, access, stop, isFlushed, isSuspect, mayHaveGrown } of replicas) {
     const wasNotKilled = access === 'live' || stop === 'clean' || isFlushed
     if (log === null || mayHaveGrown || !hasAllCommitted({ broker, isSuspect }, state, wasNotKilled)) continue
     const end = (broker === lastLeader(state) ? log.highWatermark : null) ?? log.logEndOffset
     possible = commonRanges(possible, byEpoch(log, log.logStartOffset, end))
   }
-  return possible.concat(presumedCommittedRanges(state, replicas))
+  return possible.concat(presumedCommittedIn(state, heldLogsOf(replicas)))
 }
 
 /**

@@ -6,9 +6,9 @@ import type { Blocker } from './check-start.js'
 import { type LogDirChangedSinceLastRun, type Step, startsOnEmptiedDisk } from './step.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
-export function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
-  const { broker, changed, isFenced, recovers, electable, emptied, unread, givenUp, truncates, mayCutSaved } = action
-  const { unsaved } = action
+export function startWords(action: ActionOf<'start'>, state: Step['state'], effects: Step['effects']): Words {
+  const { broker, changed, isFenced, recovers, electable, emptied, unread, givenUp, mayCutSaved, unsaved } = action
+  const truncates = effects.some((effect) => effect.recovers && effect.lacked.length > 0)
   const change = ({ path, disks }: LogDirChangedSinceLastRun): string => {
     if (path === null) return 'with its empty disks'
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
@@ -40,7 +40,7 @@ export function startWords(action: ActionOf<'start'>, state: Step['state']): Wor
         : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),
       ...gains,
       ...(action.recoversIfKilled === undefined ? [] : [ifKilledText(action)]),
-      ...(truncates === 0 ? [] : ['The leaders after this start lack records that other replicas have.']),
+      ...(truncates ? ['The leaders after this start lack records that other replicas have.'] : []),
       ...(unsaved === undefined
         ? []
         : [`${unsavedText(broker, unsaved)} To check its disk first, use --host-prefix or declare --log-dir.`]),

@@ -1,7 +1,7 @@
 import { NONE } from '../../lib/shared-lists.js'
 import type { PartitionEvidence, ReplicaLog } from '../cluster/replica-log.js'
 import { hasRole, type PartitionState } from '../cluster/snapshot.js'
-import { byEpoch, distinctOffsets, type Loss, lackedElsewhere, rangesOf } from './loss.js'
+import { allRangesOf, byEpoch, distinctOffsets, type Loss, lackedElsewhere, rangesOf } from './loss.js'
 import { commonRanges, type LostRange } from './ranges.js'
 
 /**
@@ -15,6 +15,11 @@ export function committedIn(state: PartitionState, logs: readonly ReplicaLog[]):
   )
   const [first, ...others] = logs.filter(({ broker }) => hasRole(broker, state)).map(rangesOf)
   return first === undefined || others.length === 0 ? below : below.concat(others.reduce(commonRanges, first))
+}
+
+/** The committed offsets, and every log whose high watermark is unknown, as after the loss of its checkpoint. */
+export function presumedCommittedIn(state: PartitionState, logs: readonly ReplicaLog[]): readonly LostRange[] {
+  return committedIn(state, logs).concat(logs.flatMap((log) => (log.highWatermark === null ? allRangesOf(log) : [])))
 }
 
 /** How many of the offsets that `leader` truncates are known to be committed. `logs`: those that `loss` compares. */

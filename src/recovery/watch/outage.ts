@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { allInMark, allMark } from '../../assessment/plan/loss-summary.js'
+import { allMark, summedLoss } from '../../assessment/plan/loss-summary.js'
 import type { VerdictKind } from '../../assessment/plan/plan.js'
 import { isPlanned, type SkipCode } from '../../assessment/plan/plan.js'
 import { planPartition } from '../../assessment/plan/plan-partition.js'
@@ -143,13 +143,5 @@ export function groupsOf(partitions: readonly OfflinePartition[], internalTopics
 
 /** What electing these partitions now loses together. Null: none of them has a replica to elect. */
 export function lossOver(partitions: readonly OfflinePartition[]): ShownLoss | null {
-  let [counted, atLeast, allIn, isKnown] = [0, 0, 0, true]
-  for (const { loss } of partitions) {
-    if (loss === null) continue
-    counted += 1
-    atLeast += loss.atLeast
-    if (loss.all) allIn += 1
-    isKnown &&= loss.known !== null
-  }
-  return counted === 0 ? null : { known: isKnown ? atLeast : null, atLeast, ...allInMark(allIn) }
+  return partitions.every(({ loss }) => loss === null) ? null : summedLoss(partitions)
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { truncatedOffsetsIn } from '../../../src/assessment/steps/cost.js'
+import { costFromHarms, type HarmKind } from '../../../src/assessment/steps/cost.js'
 import { electOrWaitCostsOf } from '../../../src/assessment/steps/outlook.js'
 import { partitionWith } from '../../../src/assessment/steps/partition.js'
 import { partitionClassOf, worldOf } from '../../../src/assessment/steps/world.js'
@@ -20,7 +20,8 @@ test('where the best running replica is suspect, each partition has the cost of 
     const replicas = partition.replicas.map((replica) => ({ ...replica, isSuspect: replica.broker === 2 }))
     const peers = partitionClassOf(world, { ...partition, replicas })
     const { broker, cost } = electOrWaitCostsOf(world, partitionWith(partition, { replicas, peers })).election!
-    return { broker, moved: truncatedOffsetsIn(cost) }
+    const amountOf = (harm: HarmKind) => cost[costFromHarms({ [harm]: 1 }).indexOf(1)]!
+    return { broker, moved: amountOf('moved') + amountOf('tailMoved') }
   })
   expect(elections).toEqual([
     { broker: 3, moved: 3 },

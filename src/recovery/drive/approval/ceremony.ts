@@ -25,17 +25,11 @@ export function canDemoPerform({ action }: Step): boolean {
   )
 }
 
-/** Auto compares a step with its approval, and then previews it. Both need the same forecast. */
-const lastForecasts = new WeakMap<Assessment, ForecastStep>()
-
 /** Forecasts what one step truncates, saves and loses, by a dry run up to it. The step must be one of the assessment's. */
 export async function forecastOfStep(assessment: Assessment, step: Step): Promise<ForecastStep> {
-  const last = lastForecasts.get(assessment)
-  if (last?.step === step) return last
   const { steps } = await runInSlices(dryRunning(assessment, step), sharedSlices)
   const forecast = steps.at(-1)
   if (forecast?.step.id !== step.id) throw new TypeError(`step ${step.id} is not of this assessment`)
-  lastForecasts.set(assessment, forecast)
   return forecast
 }
 

@@ -1,0 +1,101 @@
+import { rangesLackedBy } from '../../incident/ledger/log-ranges.js'
+import { hasBegunAgain } from '../../incident/losses/total-losses.js'
+import { seemsUnwritten } from '../../incident/origin/log-origin.js'
+import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { knownLeader } from '../../kafka/cluster/snapshot.js'
+import { rangesOf } from '../../kafka/replication/loss.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
+import { isEmptyLog } from '../../kafka/replication/rank.js'
+import { NONE } from '../../lib/shared-lists.js'
+import { recordsAtStakeOn } from './at-stake.js'
+import { heldLogsOf } from './cost.js'
+import { type Partition, type Replica, replicaOnBroker } from './partition.js'
+import type { ProposedStep, Step, StepEffect } from './step.js'
+import { brokersWithUnknownLoss, unknownLossOn } from './unknown-loss.js'
+import type { World } from './world.js'
+
+/** The effects of the step that leads from `world` to `next`. */
+export function effectsOf(
+  { action, partitions }: ProposedStep,
+  world: World,
+  next: World,
+  earlier: readonly Step[],
+): StepEffect[] {
+  const named = new PartitionMap<number>()
+  for (const [index, partition] of partitions.entries()) named.set(partition, index)
+  const effects = world.partitions.map((before, place): StepEffect | null => {
+    const { state, replicas } = before
+    const index = named.get(state)
+    const leader = next.partitions[place]?.state.leader
+    switch (action.kind) {
+      case 'elect':
+        if (index === undefined || typeof leader !== 'number') return null
+        return takeover(world, before, replicaOnBroker(replicas, action.leaders[index]?.leader ?? null))
+      case 'start': {
+        if (typeof leader !== 'number') return null
+        if (state.leader === null) return takeover(world, before, replicaOnBroker(replicas, leader))
+        const started = replicaOnBroker(replicas, action.broker)
+        if (started?.access !== 'away') return null
+        const { known, unread } = recordsAtStakeOn(world, before, started)
+        const unknown = unread === 'mayHoldMore' ? [started.broker] : NONE
+        return known.length + unknown.length === 0 ? null : effectOn(before, known, unknown)
+      }
+      case 'recreate': {
+        if (index === undefined) return null
+        const unknown = replicas.flatMap(({ broker, isExact }) => (isExact ? [] : [broker]))
+        const wasReadBlank = replicas.every(({ held }) => held !== null) && seemsUnwritten(before)
+        // What an earlier step finds on a readable disk will be saved.
+        const isToBeRead = ({ broker, fate, held }: Replica): boolean =>
+          fate === 'readable' && held === null && earlier.some((one) => one.kind === 'inspect' && one.broker === broker)
+        const effect = effectOn(before, heldLogsOf(replicas).flatMap(rangesOf), unknown, action.moves[index]?.to[0])
+        return wasReadBlank || replicas.some(isToBeRead) ? effect : beginningEmpty(world, before, effect)
+      }
+      case 'copy': {
+        const log = index === undefined ? undefined : action.logs[index]
+        return log === undefined ? null : effectOn(before, rangesLackedBy(log.source, log.displaced), NONE)
+      }
+      case 'declare':
+      case 'giveUp':
+        if (action.kind === 'declare' && (action.question !== 'mount' || state.leader === null)) return null
+        return index === undefined ? null : effectOn(before, NONE, [action.broker])
+      default:
+        return null
+    }
+  })
+  return effects.filter((effect) => effect !== null)
+}
+
+/** @param elected its new leader, as in `StepEffect`. Absent if the step brings no leader. */
+function effectOn(
+  partition: Partition,
+  lacked: readonly LostRange[],
+  unknown: readonly number[],
+  elected?: number | null,
+): StepEffect {
+  const { state, replicas } = partition
+  const recovers = elected !== undefined
+  const leader = recovers ? elected : knownLeader(state.leader)
+  const leaderLog = replicaOnBroker(replicas, leader)?.log ?? null
+  const unknownOn = unknown.map((broker) => unknownLossOn(partition, broker, leaderLog))
+  return { state, logs: heldLogsOf(replicas), leader, leaderLog, recovers, lacked, unknownOn, beginsEmpty: null }
+}
+
+/** An offline partition gets this leader. Null: the best of replicas that are not read yet. */
+function takeover(world: World, before: Partition, leader: Replica | null): StepEffect {
+  const log = leader?.log ?? null
+  const lacked = heldLogsOf(before.replicas).flatMap((held) =>
+    log === null || held === log ? [] : rangesLackedBy(log, held),
+  )
+  const effect = effectOn(before, lacked, brokersWithUnknownLoss(before, leader), leader?.broker ?? null)
+  const hadRecords = lacked.length > 0 || (leader?.isSuspect === true && !seemsUnwritten(before))
+  return log !== null && isEmptyLog(log) && hadRecords ? beginningEmpty(world, before, effect) : effect
+}
+
+/** A leader that restarts with the empty log of an earlier total loss does not lose those records a second time. */
+function beginningEmpty({ incident }: World, { state, replicas }: Partition, effect: StepEffect): StepEffect {
+  const { leader, unknownOn } = effect
+  const watched = findPartition(incident.progress.partitions, state)
+  return hasBegunAgain(watched) && replicaOnBroker(replicas, leader)?.fate === 'kept'
+    ? { ...effect, beginsEmpty: 'again', unknownOn: unknownOn.filter(({ broker }) => broker !== leader) }
+    : { ...effect, beginsEmpty: 'now' }
+}
