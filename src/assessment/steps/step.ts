@@ -7,7 +7,7 @@ import type { Progress, ReplicaRepair, StepSummary } from '../../incident/state/
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/state/start-faults.js'
 import type { PartitionOffset } from '../../kafka/cluster/consumers.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { ReplicaLog, UnknownLoss } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
@@ -199,8 +199,6 @@ export type Action =
       readonly unread: readonly TopicPartition[]
       /** The partitions in which the broker may follow, and so delete records that the operator has given up. */
       readonly givenUp: readonly TopicPartition[]
-      /** How many offsets of the best logs are known to be missing from the leaders that this start brings. */
-      readonly truncates: number
       /** Whether a replica with an unread log may become leader of a partition that has saved or given-up records. */
       readonly mayCutSaved: boolean
       /**
@@ -326,6 +324,25 @@ export type Action =
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }
   | { readonly kind: 'produce'; readonly folders: readonly string[]; readonly offsets: number }
 
+/** What a step does to one partition. It refers to no `Partition`, so that an assessment does not keep its worlds. */
+export interface StepEffect {
+  /** The partition and its known logs before the step. */
+  readonly state: PartitionState
+  readonly logs: readonly ReplicaLog[]
+  /** The leader that it gets or keeps. Null: the best replica is known only once it has been read. */
+  readonly leader: number | null
+  /** That leader's log. Null: it has not been read. */
+  readonly leaderLog: ReplicaLog | null
+  /** Whether it comes online. */
+  readonly recovers: boolean
+  /** The offsets that its replicas lose, whether or not they are saved or were counted before. */
+  readonly lacked: readonly LostRange[]
+  /** The replicas of which more may be truncated, each with the cause. */
+  readonly unknownOn: readonly UnknownLoss[]
+  /** Set if the leader's log is empty, although the partition may have had records. `again`: an earlier total loss emptied it. */
+  readonly beginsEmpty: 'now' | 'again' | null
+}
+
 /** A step as a rule returns it, before it gets an id, a title and a reason. */
 export interface ProposedStep {
   readonly action: Action
@@ -333,6 +350,7 @@ export interface ProposedStep {
   readonly accept?: readonly StepRiskCode[]
   /** A sentence that ends the reason, if one of the program's caps has shaped this step. */
   readonly reachedCap?: string | undefined
+  readonly effects?: Step['effects']
 }
 
 /** A step that is still to be done. Those after the first are a forecast: each answer and each start can change them. */
@@ -341,6 +359,8 @@ export interface Step extends StepSummary {
   readonly state: 'ready' | 'blocked'
   readonly action: Action
   readonly accept: readonly StepRiskCode[]
+  /** What the forecast expects the step to do to partitions. The dry run adds these up. */
+  readonly effects: readonly StepEffect[]
   /** The arguments of the step's command, without connection options. Null if its `needs` trait is 'operator'. */
   readonly args: readonly string[] | null
   /** Whether the operator may skip this step and continue the recovery. */

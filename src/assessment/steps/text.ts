@@ -19,7 +19,10 @@ function topicsText(topics: readonly string[]): string {
 }
 
 /** The words that the operator sees for a step: a title in the imperative, and the reason for it. */
-export function stepTitleAndReason({ action, partitions }: ProposedStep, state: Step['state'] = 'ready'): Words {
+export function stepTitleAndReason(
+  { action, partitions, effects = [] }: ProposedStep,
+  state: Step['state'] = 'ready',
+): Words {
   const names = partitionsText(partitions)
   switch (action.kind) {
     case 'restoreQuorum':
@@ -74,7 +77,7 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
     case 'stop':
       return withNodeWords(action, stopWords(action, names))
     case 'start':
-      return withNodeWords(action, startWords(action, state))
+      return withNodeWords(action, startWords(action, state, effects))
     case 'remedy':
       return remedyWords(action)
     case 'fix':
