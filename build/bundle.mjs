@@ -80,6 +80,8 @@ const { output } = await build({
       groups: [
         // Alone, since it is loaded before the command is known.
         { name: 'error-text', priority: 2, test: /\/dist\/lib\/text\/error-text/ },
+        // `--version` needs nothing else.
+        { name: 'package-version', priority: 2, test: /\/dist\/lib\/files\/package-version/ },
         // Every command line needs this, for the file of an internal error.
         { name: 'state-folder', priority: 2, test: /\/dist\/kafka\/config\/state-folder/ },
         {
@@ -91,6 +93,8 @@ const { output } = await build({
         { name: 'core', minShareCount: 12, test: /\/dist\/(?!cli\/)|\/kafkajs\/|\/zod\// },
       ],
     },
+    // Doc comments are a sixth of what each start would read.
+    comments: { jsdoc: false },
     // Errors are told apart by the names of their classes, too.
     keepNames: true,
   },

@@ -57,6 +57,13 @@ describe('the bundle', () => {
     expect(first.reduce((sum, name) => sum + texts.get(name)!.length, 0)).toBeLessThan(30_000)
   })
 
+  it('loads no more of itself to print its version', () => {
+    const version = [...texts.keys()].filter((name) => name.startsWith('package-version-'))
+    const loaded = new Set(version.flatMap((name) => [...loadedWith(name)]))
+    expect(version).not.toEqual([])
+    expect([...loaded].reduce((sum, name) => sum + texts.get(name)!.length, 0)).toBeLessThan(5_000)
+  })
+
   it('has the build of React that is fast, and not the other', () => {
     const all = [...texts.values()]
     expect(all.filter((text) => text.includes('react-reconciler.production'))).toHaveLength(1)
