@@ -30,8 +30,8 @@ const KCAT_OTHER = /^\s*(?:Metadata for |\d+ (?:brokers|topics):|broker \d+ at )
 /** What `awk '{print $2, $4}'` leaves of describe output. */
 const TWO_COLUMNS = /^([\w.-]+)[\s,;]+(\d+)[\s,;]*$/
 
-/** A blank line, an empty row, a comment, or the fence of a code block in a chat. */
-const EMPTY_LINE = /^\s*(?:#|```|$)|^[\s,;]*$/
+/** A blank line, an empty row, a comment, the fence of a code block in a chat, or Excel's `sep=;`. */
+const EMPTY_LINE = /^\s*(?:#|```|$)|^(?:sep=)?[\s,;]*$/
 
 /**
  * Reads the output of `kafka-topics --describe` or `kcat -L`, a table, or names as on the command line. Null: the file is meant as JSON.
@@ -132,7 +132,8 @@ function tableReader(heading: string): LineReader | null {
     const [topic = '', digits = ''] = [cells[topicAt], cells[partitionAt]]
     if (digits.toLowerCase() === 'partition') return []
     if (cells.length !== titles.length) return `expected ${titles.length} columns, as the titles have`
-    const partition = partitionOf(topic, digits)
+    // A spreadsheet may write a whole number as 3.0.
+    const partition = partitionOf(topic, digits.replace(/\.0$/, ''))
     if (partition !== null) return [partition]
     return `expected a topic name in column ${topicAt + 1} and a partition number in column ${partitionAt + 1}`
   }

@@ -17,11 +17,14 @@ const MAX_LENGTH = 4096
 const EMPTY = 'it is empty: leave it out, or give a value'
 const TOO_LONG = `at most ${MAX_LENGTH} characters are allowed`
 
-const text = z.string('a text is expected').min(1, EMPTY).max(MAX_LENGTH, TOO_LONG)
+/** Decoding puts U+FFFD in the place of a byte that is not UTF-8. No one could type such a label, or open such a path. */
+const decoded = (expected: string): z.ZodString =>
+  z.string(expected).refine((value) => !value.includes('\uFFFD'), 'a character is not UTF-8: save the file as UTF-8')
+
+const text = decoded('a text is expected').min(1, EMPTY).max(MAX_LENGTH, TOO_LONG)
 
 /** Typed to confirm an election: the question is wrapped, so that it shows no difference between one space and several. */
-const label = z
-  .string('a text is expected')
+const label = decoded('a text is expected')
   .overwrite((value) => value.trim().replace(/\s+/g, ' '))
   .min(1, EMPTY)
   .max(MAX_LENGTH, TOO_LONG)
@@ -39,7 +42,7 @@ const brokerId = z.string().refine((id) => /^(?:0|[1-9][0-9]{0,9})$/.test(id) &&
 
 const WORDS = 'a list of words is expected, the program first'
 const command = z
-  .array(z.string(WORDS).max(MAX_LENGTH, `a word has at most ${MAX_LENGTH} characters`), WORDS)
+  .array(decoded(WORDS).max(MAX_LENGTH, `a word has at most ${MAX_LENGTH} characters`), WORDS)
   .min(1, WORDS)
   .readonly()
   .superRefine((argv, context) => {

@@ -43,3 +43,7 @@ test.each(Object.entries(SAVED_AS))('each form of list in %s gives what a clean 
     expect(parsePartitionList(save(text), 'list.txt')).toEqual(read(text))
   }
 })
+
+test.each(['sep=;\ntopic;partition\norders;3', 'topic,partition\norders,3.0'])('a spreadsheet may write %j', (text) => {
+  expect(read(text)?.names).toEqual([{ topic: 'orders', partition: 3 }])
+})

@@ -1,7 +1,8 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { type Profile, Profiles } from '../../../src/kafka/config/profiles.js'
+import { SAVED_AS } from '../../lib/saved-as.js'
 import { problemsOf, temporaryFolder } from './command-configs.js'
 
 const PROD: Profile = {
@@ -16,6 +17,31 @@ const PROD: Profile = {
 }
 
 describe('profiles', () => {
+  test.each(Object.entries(SAVED_AS))('are read from a file in %s, and kept when one is added', async (_name, save) => {
+    const profiles = new Profiles(temporaryFolder())
+    writeFileSync(profiles.file, save('{"profiles":\n{"a":{"label":"Zürich"}}}'))
+    await profiles.add({ name: 'b' })
+    expect(await profiles.list()).toEqual([{ name: 'a', label: 'Zürich' }, { name: 'b' }])
+  })
+
+  test.each([{ label: 'Zürich' }, { commandConfig: '/ü' }, { hostPrefix: ['ssh', 'jürg@{host}'] }])(
+    'in a Windows code page are refused, not misread: %j',
+    async (a) => {
+      const profiles = new Profiles(temporaryFolder())
+      writeFileSync(profiles.file, JSON.stringify({ profiles: { a } }), 'latin1')
+      await expect(profiles.list()).rejects.toThrow(/profile a: .*: a character is not UTF-8/)
+    },
+  )
+
+  test('are written through a link', async () => {
+    const [profiles, target] = [new Profiles(temporaryFolder()), join(temporaryFolder(), 'dotfile')]
+    writeFileSync(target, '{}')
+    symlinkSync(target, profiles.file)
+    await profiles.add(PROD)
+    expect(lstatSync(profiles.file).isSymbolicLink()).toBe(true)
+    expect(readFileSync(target, 'utf8')).toContain(PROD.name)
+  })
+
   test('are saved for the owner alone, and are there again in the next run', async () => {
     const folder = join(temporaryFolder(), 'new')
     await new Profiles(folder).add(PROD)
