@@ -5,6 +5,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { isoTime } from '../../lib/iso-time.js'
 import { tooLargeText } from '../../lib/limits.js'
 import { isJsonObject, pathText, readStrictJson } from '../../lib/strict-json.js'
+import { decodeText } from '../../lib/text/decode.js'
 import { FOLDER_ROLES } from '../log-dir/folder-names.js'
 import { segmentFlawSchema } from '../log-dir/segment-flaws.js'
 
@@ -143,8 +144,7 @@ export function inspectionFileJson(inspection: Inspection): object {
  * around it. A JSON file that only quotes this text inside a string does not match, as its quotes are escaped.
  */
 export function looksLikeInspection(bytes: Uint8Array): boolean {
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  return text.includes(`"${KIND}"`)
+  return decodeText(bytes).includes(`"${KIND}"`)
 }
 
 /** @throws InputFileError if the file is not an inspection, has a newer format, or was edited */
