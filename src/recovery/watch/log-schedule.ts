@@ -10,12 +10,14 @@ import type { Tracked, Tracker } from './tracker.js'
 /** Reading all logs again may take this share of the time: a sick cluster is not to be loaded. */
 const READING_SHARE = 0.2
 
-/** A log read that has ended. */
-interface Arrived {
-  readonly asked: readonly { readonly tracked: Tracked; readonly version: number }[]
-  /** It was a repeated read of every partition. */
-  readonly isOfAll: boolean
-  readonly logs: readonly PartitionEvidence[]
+/** A log read in progress. */
+interface LogRead {
+  /** It only looks whether all is as it was. */
+  readonly onlyConfirms: boolean
+  /** Never rejects. */
+  readonly logs: Promise<readonly PartitionEvidence[]>
+  /** Gives the tracker what has arrived. @returns whether any of it is new */
+  take(logs: readonly PartitionEvidence[]): Promise<boolean>
 }
 
 export interface ScheduleSources {
@@ -29,7 +31,7 @@ export interface ScheduleSources {
 
 /**
  * Reads the logs of new and changed offline partitions at once, and all of them now and then, less often where that
- * takes long. One read at a time.
+ * takes long.
  */
 export class LogSchedule {
   /** Null: no read is in progress, or one that only looks whether all is as it was. */
@@ -38,10 +40,7 @@ export class LogSchedule {
   confirmedAt: Date | null = null
   /** Of the last read, one line each. */
   problems: readonly string[] = []
-  /** Null: no read is in progress. */
-  underWay: Promise<void> | null = null
 
-  #arrived: Arrived | null = null
   #isAllDue = false
   #allNotBefore = 0
   #areCapabilitiesDue = true
@@ -51,14 +50,9 @@ export class LogSchedule {
   constructor(
     private readonly sources: ScheduleSources,
     private readonly tracker: Tracker,
-    /** A broker has answered, or the read has ended. */
+    /** A broker has answered. */
     private readonly onChange: () => void,
   ) {}
-
-  /** Whether no logs of new or changed partitions are on their way to the tracker. */
-  get isSettled(): boolean {
-    return this.reading === null && this.#arrived === null
-  }
 
   /** Other brokers may offer something else. */
   snapshotSeen({ haveBrokersChanged }: { readonly haveBrokersChanged: boolean }): void {
@@ -75,46 +69,38 @@ export class LogSchedule {
     this.#isAllDue = true
   }
 
-  /** Gives the tracker what has arrived. @returns whether any of it is new */
-  async takeArrived(): Promise<boolean> {
-    if (this.#arrived === null) return false
-    const { asked, isOfAll, logs } = this.#arrived
-    this.#arrived = null
-    const found = byPartition(logs)
-    let isNew = false
-    let isComplete = true
-    await eachInSlices(asked, sharedSlices, 64, ({ tracked, version }) => {
-      const evidence = found.get(tracked)
-      if (evidence === undefined) isComplete = false
-      else if (this.tracker.takeLogs(tracked, version, evidence)) isNew = true
-    })
-    this.#isWaiting ||= !isComplete
-    if (isOfAll && isComplete) this.confirmedAt = logs[0]?.readAt ?? this.confirmedAt
-    return isNew
-  }
-
   /** Begins a read if one is due. */
-  begin(): void {
-    if (this.underWay !== null || this.#arrived !== null || this.#isWaiting) return
+  begin(): LogRead | null {
+    if (this.#isWaiting && !this.#isAllDue) return null
     const { all } = this.tracker
     const changed = all.filter(({ version, readVersion }) => version !== readVersion)
     const isOfAll = this.#isAllDue
     const due = isOfAll ? all : changed
     this.#isAllDue = false
-    if (due.length === 0 && !(this.#areCapabilitiesDue && all.length > 0)) return
+    if (due.length === 0 && !(this.#areCapabilitiesDue && all.length > 0)) return null
     if (changed.length > 0) this.reading = { partitions: due.length, brokers: null }
     const asked = due.map((tracked) => ({ tracked, version: tracked.version }))
     const { timers, rereadMs } = this.sources
     const startedAt = timers.now()
-    this.underWay = this.#read(due).then((logs) => {
+    if (due.length === all.length) this.#allNotBefore = Number.POSITIVE_INFINITY
+    const logs = this.#read(due).finally(() => {
       const now = timers.now()
       if (due.length === all.length) this.#allNotBefore = now + Math.max(rereadMs, (now - startedAt) / READING_SHARE)
-      this.#isWaiting = this.problems.length > 0
-      this.underWay = null
-      this.reading = null
-      this.#arrived = { asked, isOfAll, logs }
-      this.onChange()
     })
+    const take: LogRead['take'] = async (read) => {
+      const found = byPartition(read)
+      let [isNew, isComplete] = [false, true]
+      await eachInSlices(asked, sharedSlices, 64, ({ tracked, version }) => {
+        const evidence = found.get(tracked)
+        if (evidence === undefined) isComplete = false
+        else if (this.tracker.takeLogs(tracked, version, evidence)) isNew = true
+      })
+      this.reading = null
+      this.#isWaiting = !isComplete || this.problems.length > 0
+      if (isOfAll && isComplete) this.confirmedAt = read[0]?.readAt ?? this.confirmedAt
+      return isNew
+    }
+    return { onlyConfirms: isOfAll && changed.length === 0, logs, take }
   }
 
   /** Never rejects. The assessment detects whether a new leader has overtaken these logs. */

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import pLimit from 'p-limit'
 import type { Assessment } from '../../assessment/assessment.js'
 import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
 import { NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
@@ -16,14 +17,12 @@ import type { DirectoryQuery } from '../read/read-directories.js'
 import type { LagCluster } from '../wait/follower-lag.js'
 import type { WaitProgress } from '../wait/wait-meter.js'
 import { assessWhileBusy } from './assess-while-busy.js'
-import { AssessmentTiming } from './assessment-timing.js'
 import { FollowedRecord } from './followed-record.js'
 import { FollowedWait } from './followed-wait.js'
 import { LogSchedule, type ScheduleSources } from './log-schedule.js'
 import { changedBrokers, leftNotices, logDirNotices, type Notice } from './notices.js'
 import { OpenAlarms } from './open-alarms.js'
 import type { Outage } from './outage.js'
-import { SerialQueue } from './serial-queue.js'
 import { Tracker } from './tracker.js'
 
 export interface WatchSources extends ScheduleSources {
@@ -58,10 +57,21 @@ export interface Watched {
 }
 
 const NOTICES_KEPT = 2_000
+/** An assessment is followed by a rest this many times as long, unless something urgent happens. */
+const REST_FACTOR = 4
+/** Caps the rest, because an assessment that only waited for a silent broker has caused no load. */
+const LONGEST_REST_MS = 30_000
+const RETRY_MS = 5_000
+/** The pause between two assessments during a `wait` step while no broker answers, so that no snapshot prompts one. */
+const WAIT_MS = 1_000
+/** Maximum log reads before an assessment. Partitions that keep changing must not hold the alarms back. */
+const MOST_READS = 2
+
+type Urgency = 'now' | 'afterRest'
 
 /**
- * Keeps the assessment of a watched cluster up to date. Snapshots give the offline partitions at once, the log schedule
- * reads their logs, and `readAssessment` is fed with both. Sends nothing that writes.
+ * Keeps the assessment of a watched cluster up to date, in one loop: it takes the newest snapshot, reads the logs that
+ * are due, assesses both, and publishes the result. All other methods only leave a note for it. Sends nothing that writes.
  */
 export class Watch {
   readonly #listeners = new Set<() => void>()
@@ -71,7 +81,6 @@ export class Watch {
   readonly #electing = new Set<string>()
   readonly #wellLed: NonNullable<ReadOptions['wellLed']> = new WeakSet()
   readonly #logSchedule: LogSchedule
-  readonly #timing: AssessmentTiming
   readonly #record: FollowedRecord
   readonly #wait: FollowedWait
   readonly #unsubscribe: () => void
@@ -92,31 +101,34 @@ export class Watch {
   #planning: PlanningContext | null = null
   #methodProblem: string | null = null
 
+  #due: Urgency | null = null
+  /** Null: no rest is in progress. */
+  #cancelRest: (() => void) | null = null
+  /** assessing: the steps are current once the assessment in progress has renewed them. */
+  #steps: 'outdated' | 'assessing' | 'current' = 'outdated'
   #isRecordDue = false
   /** A step has changed the cluster, or an assessment has read it, since the watcher did. */
   #isSnapshotOld = false
   #wasBusy = false
   #isStopped = false
-
-  /** Updates of the tracker run one at a time, and so do assessments. */
-  readonly #updates = new SerialQueue()
-  readonly #assessments = new SerialQueue()
-  #isUpdateQueued = false
-  /** An update arrived during an assessment and could not start the next one, so it is repeated afterwards. */
-  #isUpdateOwed = false
+  /** Resolve the calls of `readNow` that no round has begun yet. */
+  readonly #awaitingRead: (() => void)[] = []
+  #hasNews = true
+  #resume = (): void => {}
+  /** The loop and `assessNow` both write the incident state, which must see readings in their order. */
+  readonly #oneReading = pLimit(1)
   #lastNotified: Watched | null = null
 
   constructor(private readonly sources: WatchSources) {
     this.#record = new FollowedRecord(sources.ports)
     this.#wait = new FollowedWait({ ...sources, hosts: sources.ports.hosts }, () => this.#notify())
     this.#logSchedule = new LogSchedule(sources, this.#tracker, () => this.#wake())
-    this.#timing = new AssessmentTiming(sources.timers, () => this.#wake())
     this.#unsubscribe = sources.watcher.subscribe(() => this.#wake())
-    this.#wake()
+    void this.#loop()
   }
 
   current(): Watched {
-    const isCurrent = this.#timing.isCurrent && !this.#isBusy()
+    const isCurrent = this.#steps === 'current' && !this.#isBusy()
     const steps = { ...this.#wait.shown(this.#advised), isCurrent, problem: this.#problem }
     if (!hasSameFields(steps, this.#shown.steps)) this.#shown = { ...this.#shown, steps }
     return this.#shown
@@ -132,8 +144,7 @@ export class Watch {
   look(): void {
     const advised = this.#isBusy() || this.#isStopped ? null : this.#advised
     this.#wait.poll(advised)
-    if (advised !== null && this.sources.ports.supervision?.hasNewsFor(advised))
-      this.#timing.request({ isUrgent: false })
+    if (advised !== null && this.sources.ports.supervision?.hasNewsFor(advised)) this.#request('afterRest')
     this.#isRecordDue = true
     this.#wake()
   }
@@ -141,16 +152,14 @@ export class Watch {
   /** The cluster may have changed since the last snapshot: it is read and assessed again. */
   outdate(): void {
     this.#isSnapshotOld = true
-    this.#timing.changed({ isUrgent: true })
-    this.#wake()
+    this.#changed('now')
   }
 
   choose(choices: OperatorChoices): void {
     const before = this.#choices.entries
     this.#choices = choices
     if (before === choices.entries || before.size + choices.entries.size === 0) return
-    this.#timing.changed({ isUrgent: true })
-    this.#wake()
+    this.#changed('now')
   }
 
   /** Until it is called with null, each snapshot is assessed, and with the contents of these log directories. */
@@ -158,8 +167,7 @@ export class Watch {
     if (isDeepStrictEqual(directories, this.#directories)) return
     this.#directories = directories
     if (directories === null) return
-    this.#timing.request({ isUrgent: true })
-    this.#wake()
+    this.#request('now')
   }
 
   /** Marks partitions that this program is electing, so that their changes raise no alarm. Call the result to end that. */
@@ -168,21 +176,14 @@ export class Watch {
     for (const name of names) this.#electing.add(name)
     return () => {
       for (const name of names) this.#electing.delete(name)
-      this.#timing.changed({ isUrgent: true })
-      this.#wake()
+      this.#changed('now')
     }
   }
 
   /** Reads the cluster and all logs. Resolves when their assessment is shown. */
   async readNow(): Promise<void> {
-    await this.sources.watcher.readNow()
-    // A log read that is in progress began too early to count.
-    await this.#logSchedule.underWay
-    this.#logSchedule.demandAll()
-    await this.#updates.run(() => this.#update())
-    await this.#logSchedule.underWay
-    await this.#updates.run(() => this.#update())
-    await this.#inTurn(() => this.#assess())
+    this.#wake()
+    if (!this.#isStopped) await new Promise<void>((resolve) => this.#awaitingRead.push(resolve))
   }
 
   /**
@@ -190,7 +191,7 @@ export class Watch {
    * Rejects if the cluster cannot be read.
    */
   assessNow(): Promise<Assessment> {
-    return this.#inTurn(async () => {
+    return this.#oneReading(async () => {
       const assessment = await this.#read({})
       // An automated recovery is busy from its first step to its last, and only these readings show how far it is.
       if (this.#isBusy()) {
@@ -209,18 +210,88 @@ export class Watch {
   stop(): Promise<void> {
     this.#isStopped = true
     this.#unsubscribe()
-    this.#timing.stop()
+    this.#cancelRest?.()
+    this.#wake()
     this.#listeners.clear()
     return this.#record.close()
   }
 
+  async #loop(): Promise<void> {
+    while (await this.#news()) {
+      const awaiting = this.#awaitingRead.splice(0)
+      await this.#round(awaiting.length > 0)
+      for (const resolve of awaiting) resolve()
+    }
+    for (const resolve of this.#awaitingRead) resolve()
+  }
+
+  /** `isForced`: reads and assesses everything, whether or not it is due. */
+  async #round(isForced: boolean): Promise<void> {
+    if (isForced || this.#needsSnapshot()) {
+      this.#isSnapshotOld = false
+      await this.#meanwhile(this.sources.watcher.readNow())
+    }
+    await this.#takeSnapshot()
+    if (isForced) this.#logSchedule.demandAll()
+    for (let reads = 0; reads < MOST_READS && !this.#isStopped; reads += 1) {
+      const read = this.#logSchedule.begin()
+      if (read === null) break
+      // A read that only confirms the logs can wait long for a silent broker, and must not hold up anything urgent.
+      const logs = await this.#meanwhile(read.logs, () => !isForced && read.onlyConfirms && this.#due === 'now')
+      if (logs === undefined) break
+      if (await read.take(logs)) this.#changed('now')
+    }
+    const clusterId = this.#seen.snapshot?.clusterId
+    if (clusterId === undefined || this.#isStopped) return
+    if (this.#mayAssess()) await this.#noteRecord(clusterId)
+    if (isForced || this.#mayAssess()) await this.#assess(isForced)
+    this.#publish()
+  }
+
+  /** Awaits slow work, and keeps showing the snapshots that arrive. Undefined: it was given up, or the watch has stopped. */
+  async #meanwhile<T>(work: Promise<T>, givesUp = (): boolean => false): Promise<T | undefined> {
+    let isSettled = false
+    const settle = (): void => {
+      isSettled = true
+      this.#wake()
+    }
+    work.then(settle, settle)
+    do await this.#takeSnapshot()
+    while (!isSettled && !givesUp() && (await this.#news()))
+    // What has arrived meanwhile may need a round of its own.
+    this.#hasNews = true
+    return isSettled ? work : undefined
+  }
+
+  /** Waits until something may have changed. False: the watch has stopped. */
+  async #news(): Promise<boolean> {
+    if (!this.#hasNews) await new Promise<void>((resolve) => (this.#resume = resolve))
+    this.#hasNews = this.#isStopped
+    return !this.#isStopped
+  }
+
   #wake(): void {
-    if (this.#isUpdateQueued || this.#isStopped) return
-    this.#isUpdateQueued = true
-    void this.#updates.run(() => {
-      this.#isUpdateQueued = false
-      return this.#update()
-    })
+    this.#hasNews = true
+    this.#resume()
+  }
+
+  /** Asks for an assessment without outdating the present steps. */
+  #request(urgency: Urgency): void {
+    if (this.#due !== 'now') this.#due = urgency
+    this.#wake()
+  }
+
+  #changed(urgency: Urgency): void {
+    this.#steps = 'outdated'
+    this.#request(urgency)
+  }
+
+  #mayAssess(): boolean {
+    return this.#due === 'now' || (this.#due === 'afterRest' && this.#cancelRest === null)
+  }
+
+  #needsSnapshot(): boolean {
+    return this.#isSnapshotOld && this.#seen.failure === null && this.#mayAssess()
   }
 
   #isBusy(): boolean {
@@ -233,14 +304,14 @@ export class Watch {
     if (notices.length > 0) this.#notices = [...this.#notices, ...notices].slice(-NOTICES_KEPT)
   }
 
-  async #update(): Promise<void> {
+  async #takeSnapshot(): Promise<void> {
     if (this.#isStopped) return
     const before = this.#seen
     const { snapshot, fullReadAt, failure } = this.sources.watcher.current()
     if (failure !== before.failure) {
       const at = new Date()
       this.#note([failure === null ? { at, kind: 'readWorksAgain' } : { at, kind: 'readFailed', text: failure }])
-      this.#timing.changed({ isUrgent: true })
+      this.#changed('now')
     }
     if (snapshot !== null && snapshot !== before.snapshot) await this.#mergeSnapshot(snapshot, before.snapshot)
     this.#seen = { snapshot, fullReadAt, failure }
@@ -249,26 +320,14 @@ export class Watch {
       // Alarms, doubts, emptied logs and the service depend on partitions with a leader, which only an assessment reads.
       const { alarms = [], doubts = [], service } = this.#live?.reading ?? {}
       const seenEmpty = this.#live?.incident.remembered.seenEmpty ?? []
-      if (alarms.length + doubts.length + seenEmpty.length > 0 || service !== undefined)
-        this.#timing.request({ isUrgent: false })
+      if (alarms.length + doubts.length + seenEmpty.length > 0 || service !== undefined) this.#request('afterRest')
     }
-    if (await this.#logSchedule.takeArrived()) this.#timing.logsArrived()
-    if (this.#wasBusy && !this.#isBusy()) this.#timing.changed({ isUrgent: true })
+    if (this.#wasBusy && !this.#isBusy()) this.#changed('now')
     this.#wasBusy = this.#isBusy()
-    this.#logSchedule.begin()
+    // A reading in progress may be writing the record.
+    if (snapshot !== null && this.#isRecordDue && this.#oneReading.activeCount === 0)
+      await this.#noteRecord(snapshot.clusterId)
     this.#publish()
-    this.#isUpdateOwed = !this.#assessments.isIdle
-    if (snapshot === null || this.#isUpdateOwed) return
-    void this.#inTurn(async () => {
-      if (this.#isRecordDue || this.#timing.isDue) await this.#noteRecord(snapshot.clusterId)
-      if (this.#timing.mayBegin({ awaitsLogs: !this.#logSchedule.isSettled && failure === null })) await this.#assess()
-    })
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    return this.#assessments.run(work).finally(() => {
-      if (this.#isUpdateOwed) this.#wake()
-    })
   }
 
   async #mergeSnapshot(snapshot: ClusterSnapshot, before: ClusterSnapshot | null): Promise<void> {
@@ -292,12 +351,12 @@ export class Watch {
       hasChanged ||
       !isDeepStrictEqual(surroundingsOf(before), surroundingsOf(snapshot))
     ) {
-      this.#timing.changed({ isUrgent: brokers.length > 0 || (this.#live?.reading.alarms.length ?? 0) > 0 })
+      this.#changed(brokers.length > 0 || this.#live?.reading.alarms.length ? 'now' : 'afterRest')
     }
-    if (this.#timing.isDue) return
+    if (this.#due !== null) return
     // The steps also depend on partitions with a leader, and a wait ends with time.
     if (this.#isWaiting() || this.#directories !== null || !isDeepStrictEqual(before?.partitions, snapshot.partitions))
-      this.#timing.request({ isUrgent: false })
+      this.#request('afterRest')
   }
 
   #isWaiting(): boolean {
@@ -311,29 +370,24 @@ export class Watch {
     const change = await this.#record.takeChange(clusterId)
     if (change === null) return
     this.#isSnapshotOld ||= change === 'steps'
-    this.#timing.changed({ isUrgent: true })
-    this.#notify()
+    this.#changed('now')
   }
 
-  /** Never rejects. */
-  async #assess(): Promise<void> {
-    const { watcher, timers } = this.sources
-    if (this.#isStopped) return
-    if (this.#isSnapshotOld && this.#seen.failure === null) {
-      this.#isSnapshotOld = false
-      await watcher.readNow()
-      await this.#updates.run(() => this.#update())
-      await this.#logSchedule.underWay
-    }
-    const { changes, options } = await this.#updates.run(async () => {
-      await this.#update()
-      return { changes: this.#timing.begin(), options: this.#known() }
+  async #assess(isForced: boolean): Promise<void> {
+    const { timers } = this.sources
+    let [startedAt, isBusy] = [0, false]
+    const read = this.#oneReading(() => {
+      // The next round begins with a new snapshot.
+      if (this.#isStopped || (!isForced && this.#needsSnapshot())) return undefined
+      ;[startedAt, isBusy] = [timers.now(), this.#isBusy()]
+      this.#due = null
+      if (this.#steps === 'outdated') this.#steps = 'assessing'
+      return isBusy ? this.#readWhileBusy(this.#known()) : this.#read(this.#known())
     })
-    const startedAt = timers.now()
-    const isBusy = this.#isBusy()
     try {
-      const assessment = await (isBusy ? this.#readWhileBusy(options) : this.#read(options))
-      if (assessment.reading.isLive) await this.#updates.run(() => this.#takeAssessment(assessment))
+      const assessment = await this.#meanwhile(read)
+      if (assessment === undefined) return
+      if (assessment.reading.isLive) await this.#takeAssessment(assessment)
       // The steps stay as they were while one runs, but a check before a write needs the alarms.
       const kept = isBusy ? this.#advised : null
       const { alarms } = assessment.reading
@@ -343,13 +397,21 @@ export class Watch {
     } catch (error) {
       this.#problem = errorText(error)
     }
-    this.#timing.finish({
-      changes: isBusy ? null : changes,
-      durationMs: timers.now() - startedAt,
-      hasFailed: this.#problem !== null,
-      isWaitingWithoutSnapshots: this.#seen.failure !== null && this.#isWaiting(),
+    const hasFailed = this.#problem !== null
+    this.#steps = isBusy || hasFailed || this.#steps === 'outdated' ? 'outdated' : 'current'
+    const repeatMs = hasFailed ? RETRY_MS : this.#seen.failure !== null && this.#isWaiting() ? WAIT_MS : 0
+    if (repeatMs > 0) this.#request('afterRest')
+    this.#rest(Math.max(repeatMs, Math.min((timers.now() - startedAt) * REST_FACTOR, LONGEST_REST_MS)))
+  }
+
+  #rest(ms: number): void {
+    this.#cancelRest?.()
+    this.#cancelRest = null
+    if (ms <= 0 || this.#isStopped) return
+    this.#cancelRest = this.sources.timers.after(ms, () => {
+      this.#cancelRest = null
+      this.#wake()
     })
-    await this.#updates.run(async () => this.#publish())
   }
 
   /** What the watcher and the schedule have read. Nothing while the cluster does not answer. */
@@ -358,6 +420,7 @@ export class Watch {
     const { capabilities } = this.#logSchedule
     if (snapshot === null || failure !== null) return {}
     const known = this.#tracker.beginAssessment()
+    if (this.#isSnapshotOld) return {}
     return { snapshot, known, wellLed: this.#wellLed, ...(capabilities === null ? {} : { capabilities }) }
   }
 

@@ -89,6 +89,19 @@ describe('the steps of a watched cluster', () => {
     expect(live.current().steps.assessment?.steps.map(({ id }) => id)).toContain('declare-2')
   })
 
+  it('do not wait for a read that only confirms the logs', async () => {
+    const { night, live, state, current, intact } = await watched()
+    night.hold = held().promise
+    state.nowMs += 30_000
+    night.show(true)
+    await expect.poll(() => night.logReads.length).toBe(2)
+    night.hold = Promise.resolve()
+    await intact()
+    live.look()
+    await expect.poll(() => live.current().steps.assessment?.steps.map(({ id }) => id)).toContain('start-1')
+    await current()
+  })
+
   it('stay as they are while a step runs, when a new alarm is still raised and remembered', async () => {
     const { night, live, state, current, ports } = await watched()
     const [{ steps }, progress] = [live.current().steps.assessment!, await ports.progress.load('night')]
