@@ -1,36 +1,23 @@
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { byTopicPartition, type ClusterSnapshot, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { clusterContext, type PlanningContext } from '../../kafka/replication/planning-context.js'
+import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { counted } from '../../lib/text/wording.js'
 import { type Alarm, brokersToStopForAlarms } from './alarm.js'
 import { allLogsEmptyAlarmText, emptiedLeaderAlarmText, wipedAlarmText } from './alarm-lines.js'
-import { looksLikeNewCluster } from './all-empty.js'
 import {
   emptyOrShortLogMayLeadAlarms,
   emptyOrShortLogMayLeadAlarmText,
   type PredictedElection,
   possibleLeadersWithUnreadLogs,
 } from './broker-alarms.js'
-import { type BrokersByDeclaration, contradictedDeclarationAlarms, groupBrokersByDeclaration } from './declarations.js'
-import { electionsOfMaybeUnwrittenLogs, possiblyEmptiedLeadersAfterStart } from './doubtful-touches.js'
-import {
-  type EmptiedLeaderEvidence,
-  type EmptiedLeaderFindings,
-  findEmptiedLeaders,
-  type PossiblyEmptiedLeaders,
-} from './led-by-emptied.js'
+import { contradictedDeclarationAlarms } from './declarations.js'
+import type { EmptiedLeaderEvidence, EmptiedLeaderFindings } from './led-by-emptied.js'
 import type { RememberedFacts } from './remembered.js'
-import {
-  type BrokerSeenEmpty,
-  isSurelyEmptied,
-  rememberedEmptyReplicaLookup,
-  seenEmptyLogLookup,
-} from './seen-empty.js'
 import type { WipedPartition } from './seen-partition.js'
 import { costOfStopping } from './stopping-cost.js'
 import { partitionsOpenToUncleanElection, type UncleanElectionRisk, uncleanElectionAlarm } from './unclean-elections.js'
 
-/** The results of the detectors, from which the alarms are built. */
+/** What the detectors have found, as `judgeReading` has judged it. The alarms only put it into words. */
 export interface DetectorResults {
   /** The predicted election of each offline partition in which a running broker may become leader. */
   readonly touches: readonly PredictedElection[]
@@ -48,39 +35,12 @@ export interface ReadingWithAlarmFindings extends Pick<DetectorResults, 'touches
   readonly offline: readonly PartitionEvidence[]
 }
 
-/** Returns the alarms of a reading, and the leaders that may have been emptied but raise no alarm. It is pure. */
-export function alarmsAndPossiblyEmptiedLeaders(
-  { snapshot, touches, offline, led, allEmpty }: ReadingWithAlarmFindings,
-  remembered: DetectorResults['remembered'],
-): { readonly alarms: readonly Alarm[]; readonly unsure: readonly PossiblyEmptiedLeaders[] } {
-  const context = clusterContext(snapshot)
-  const leaders = findEmptiedLeaders(
-    led,
-    offline,
-    context.brokers,
-    remembered.seenEmpty,
-    remembered.declarations,
-    snapshot,
-  )
-  const doubtful = new Set(electionsOfMaybeUnwrittenLogs(touches, offline, snapshot, remembered.seenEmpty))
-  const certain = doubtful.size === 0 ? touches : touches.filter((election) => !doubtful.has(election))
-  const unmounted: typeof allEmpty = allEmpty.size > 0 && looksLikeNewCluster(snapshot, offline) ? new Map() : allEmpty
-  const alarms = alarmsFromFindings(
-    snapshot,
-    { touches: certain, led: leaders, allEmpty: unmounted, remembered },
-    context,
-  )
-  return { alarms, unsure: [...leaders.unsure, ...possiblyEmptiedLeadersAfterStart([...doubtful])] }
-}
-
 /** Turns the findings of the detectors into alarms, the most urgent first. */
 export function alarmsFromFindings(
   snapshot: Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'internalTopics'>,
-  { touches: found, led, allEmpty, remembered }: DetectorResults,
+  { touches, led, allEmpty, remembered }: DetectorResults,
   context: Pick<PlanningContext, 'brokers' | 'topicConfigs'>,
 ): Alarm[] {
-  const declared = groupBrokersByDeclaration(remembered.declarations)
-  const touches = correctedByRememberedLogs(found, remembered.seenEmpty, declared)
   const hosts = new Map(snapshot.brokers.map(({ id, host }) => [id, host]))
   const cost = (...brokers: readonly number[]) =>
     costOfStopping(new Set(brokers), snapshot.partitions, context.topicConfigs)
@@ -112,7 +72,7 @@ export function alarmsFromFindings(
   )
   const named = brokersToStopForAlarms([...leading, ...harmful])
   const nothing = [...allEmpty]
-    .filter(([broker]) => !named.has(broker) && !declared.emptied.has(broker))
+    .filter(([broker]) => !named.has(broker))
     .map(
       ([broker, partitions]): Alarm => ({
         code: 'allLogsEmpty',
@@ -167,31 +127,6 @@ export function withRememberedAlarms(alarms: readonly Alarm[], remembered: Remem
 function uncleanRiskOf({ topic, partition, effect, unclean }: PredictedElection): UncleanElectionRisk[] {
   if (unclean === null) return []
   return [{ topic, partition, leaders: effect.kind === 'leads' ? [effect.broker] : effect.among, risk: unclean }]
-}
-
-/** Corrects `harmful` in the predicted elections, using the remembered empty logs and the declarations. */
-function correctedByRememberedLogs(
-  touches: readonly PredictedElection[],
-  seen: readonly BrokerSeenEmpty[],
-  { withoutRecords }: BrokersByDeclaration,
-): readonly PredictedElection[] {
-  if (seen.length + withoutRecords.size === 0) return touches
-  const seenEmpty = seenEmptyLogLookup(seen)
-  const seenWithNothing = rememberedEmptyReplicaLookup(seen)
-  const hasNothing = (id: number, election: PredictedElection): boolean =>
-    withoutRecords.has(id) || seenWithNothing(id, election)
-  return touches.map((election): PredictedElection => {
-    const { effect, mayHold } = election
-    // An empty leader truncates nothing if no other replica has a record either.
-    const alone =
-      effect.kind === 'leads' && effect.holds === 'nothing' && mayHold.every((id) => hasNothing(id, election))
-    if (alone) return { ...election, harmful: false }
-    if (election.harmful || effect.kind !== 'leads' || !isSurelyEmptied(seenEmpty(effect.broker, election)))
-      return election
-    // The predicted leader was seen with an emptied log. Any records that it has received since have a newer epoch, so
-    // its log ranks as the best although it lacks the old records.
-    return { ...election, harmful: true, effect: { ...effect, holds: 'nothing' } }
-  })
 }
 
 function wipedAlarm(wiped: readonly WipedPartition[]): Alarm[] {

@@ -1,6 +1,6 @@
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import type { BrokerState, ClusterSnapshot, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { isUnanswered } from './emptied-or-unwritten.js'
+import { isUnanswered } from './held-logs.js'
 
 /** Fewer empty logs than this are no sign of a lost disk: their topics may never have been written to. */
 const MIN_EMPTY_LOGS = 5

@@ -15,7 +15,8 @@ import {
   type LeaderEffect,
   unwrittenLog,
 } from '../../kafka/replication/return-effect.js'
-import { addTo } from '../../lib/groups.js'
+import { addTo, groupBy } from '../../lib/groups.js'
+import { sortedIds } from '../../lib/sorted-ids.js'
 import { brokerList, brokerWithHost, count, counted } from '../../lib/text/wording.js'
 import type { StoppingCost } from './stopping-cost.js'
 import { replicasAtRiskOfUncleanElection } from './unclean-elections.js'
@@ -89,7 +90,7 @@ function leaderAfterKilledBrokerStarts(
     if (!unread && !isHarmful(effect, evidence)) continue
     by.push(broker)
     // An ELR member has every committed record, so it is at risk even if its log was not read.
-    found = { ...effect, mayLose: [...new Set([...effect.mayLose, broker])].sort((a, b) => a - b) }
+    found = { ...effect, mayLose: sortedIds([...effect.mayLose, broker]) }
   }
   return found === null ? null : { effect: found, by }
 }
@@ -120,43 +121,20 @@ function predictionOf(
 
 /** Groups the harmful elections into one alarm for each new leader. The one with the most partitions is first. */
 export function emptyOrShortLogMayLeadAlarms(elections: readonly PredictedElection[]): EmptyOrShortLogMayLeadAlarm[] {
-  const found = new Map<number, AlarmParts>()
-  for (const { topic, partition, effect, harmful, ledLast, wokenBy, mayHold } of elections) {
-    if (effect.kind !== 'leads' || !harmful) continue
-    const entry = found.get(effect.broker) ?? newAlarmParts()
-    found.set(effect.broker, entry)
-    entry.partitions.push({ topic, partition })
-    // Under an empty leader, every other replica loses all of its records, whether or not its log was read.
-    for (const loser of effect.holds === 'nothing' ? mayHold : effect.mayLose) entry.wipes.add(loser)
-    entry.empty &&= effect.holds === 'nothing'
-    entry.ledLast &&= ledLast
-    entry.anyMoment ||= wokenBy.length === 0
-    for (const starter of wokenBy) entry.wokenBy.add(starter)
-  }
-  return [...found]
-    .map(([broker, { partitions, wipes, empty, ledLast, wokenBy, anyMoment }]) => ({
+  const harmful = elections.flatMap(({ effect, ...one }) =>
+    effect.kind === 'leads' && one.harmful ? { ...one, ...effect } : [],
+  )
+  return [...groupBy(harmful, ({ broker }) => broker)]
+    .map(([broker, own]) => ({
       broker,
-      partitions: partitions.sort(byTopicPartition),
-      empty,
-      ledLast,
-      wipes: [...wipes].sort((a, b) => a - b),
-      wokenBy: anyMoment ? [] : [...wokenBy].sort((a, b) => a - b),
+      partitions: own.map(({ topic, partition }) => ({ topic, partition })).sort(byTopicPartition),
+      empty: own.every(({ holds }) => holds === 'nothing'),
+      ledLast: own.every(({ ledLast }) => ledLast),
+      // Under an empty leader, every other replica loses all of its records, whether or not its log was read.
+      wipes: sortedIds(own.flatMap(({ holds, mayHold, mayLose }) => (holds === 'nothing' ? mayHold : mayLose))),
+      wokenBy: own.some(({ wokenBy }) => wokenBy.length === 0) ? [] : sortedIds(own.flatMap(({ wokenBy }) => wokenBy)),
     }))
     .sort((a, b) => b.partitions.length - a.partitions.length || a.broker - b.broker)
-}
-
-interface AlarmParts {
-  readonly partitions: TopicPartition[]
-  readonly wipes: Set<number>
-  readonly wokenBy: Set<number>
-  /** Whether Kafka may elect a leader for one of these partitions at any moment, even if no broker starts. */
-  anyMoment: boolean
-  empty: boolean
-  ledLast: boolean
-}
-
-function newAlarmParts(): AlarmParts {
-  return { partitions: [], wipes: new Set(), wokenBy: new Set(), anyMoment: false, empty: true, ledLast: true }
 }
 
 /** Details that the alarm text includes if they are known. */

@@ -1,4 +1,11 @@
-import { type PartitionEvidence, type ReplicaLog, reportedLog, showsDeletion } from '../../kafka/cluster/replica-log.js'
+import {
+  isAway,
+  type PartitionEvidence,
+  type ReplicaLog,
+  type ReplicaRead,
+  reportedLog,
+  showsDeletion,
+} from '../../kafka/cluster/replica-log.js'
 import {
   isCompacted,
   lastLeader,
@@ -105,4 +112,9 @@ export function hasLedWithOriginalRecords(
     if (log === undefined || log.broker === broker || ledLast < seen.leaderEpoch) return false
     return log.epochs.some(({ epoch }) => epoch === ledLast) && hasRecordsBeforeEpoch(seen.leaderEpoch, log)
   })
+}
+
+/** Whether a broker that should serve this log has not reported it. Any of its directories may then have records. */
+export function isUnanswered(replica: ReplicaRead): boolean {
+  return replica.kind === 'notRead' && !isAway(replica.cause)
 }

@@ -7,7 +7,6 @@ import {
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
-import type { DirectoryWithRecords } from './emptied-or-unwritten.js'
 import { type BrokerSeenEmpty, seenEmptyPartitionNames } from './seen-empty.js'
 
 /**
@@ -124,6 +123,13 @@ export interface LogDirsOfBroker {
   readonly broker: number
   /** Null if the broker did not report its directories. */
   readonly logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[] | null
+}
+
+/** A log directory that holds records of partitions which are not suspected of having been emptied. */
+export interface DirectoryWithRecords {
+  readonly broker: number
+  /** Null if any directory of the broker may have records. */
+  readonly logDir: string | null
 }
 
 /**

@@ -3,6 +3,7 @@ import {
   type ClusterSnapshot,
   hasRole,
   isInSyncFollower,
+  knownLeader,
   lastLeader,
   mayElectUncleanly,
   mayHideTopics,
@@ -12,7 +13,7 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import type { Alarm } from './alarm.js'
+import { groupBy } from '../../lib/groups.js'
 import {
   firstEpochOfLog,
   hasLedWithOriginalRecords,
@@ -59,12 +60,12 @@ export interface SeenEmptyLogsUpdate {
  */
 export function updateSeenEmptyLogs(
   before: readonly BrokerSeenEmpty[],
-  { alarms, doubtful }: EmptyLogFindings,
+  shown: EmptyLogFindings,
   snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'controllers' | 'problems'>,
   logs: ReplicaLogLookup,
   now: Date,
 ): SeenEmptyLogsUpdate {
-  const fresh = sightings(alarms, doubtful, logs)
+  const fresh = sightings(shown, logs)
   if (before.length === 0 && fresh.length === 0) return { seenEmpty: [], wiped: [] }
   const states = statesOf(snapshot, before, fresh)
   const found = new Map<number, EmptyLogsOfBroker>()
@@ -286,9 +287,10 @@ function mayLeadOnStart(broker: number, state: PartitionState, unclean: boolean)
   return rolesUnknown || unclean || hasRole(broker, state)
 }
 
-/** The emptied logs, certain or suspected, that one reading shows. */
+/** The emptied logs, certain or suspected, that `judgeReading` has found in one reading. */
 export interface EmptyLogFindings {
-  readonly alarms: readonly Alarm[]
+  /** The brokers that lead these partitions with an emptied log, or would lead them with an empty or shorter one. */
+  readonly emptied: readonly { readonly broker: number; readonly partitions: readonly TopicPartition[] }[]
   /** Partitions whose leader may have been emptied. For an offline partition, this means its last leader. */
   readonly doubtful: readonly TopicPartition[]
 }
@@ -304,79 +306,55 @@ interface Sighting {
 }
 
 /**
- * Collects the empty logs to remember from one reading: the logs that the `EMPTY_LOG_ALARMS` name, the logs of leaders
- * that may have been emptied, and the logs of the in-sync followers of any certainly or possibly emptied leader. It
- * also adds any empty log of an offline partition for which another replica has records, because a change of the ELR or
- * the next election can make that log just as dangerous.
+ * Collects the empty logs to remember from one reading: those that were judged emptied or doubtful, with their in-sync
+ * followers, which have truncated to them. It also adds any empty log of an offline partition for which another replica
+ * has records, because a change of the ELR or the next election can make that log just as dangerous.
  */
-function sightings(
-  alarms: readonly Alarm[],
-  doubtful: readonly TopicPartition[],
-  { evidenceOf, offline }: ReplicaLogLookup,
-): Sighting[] {
+function sightings({ emptied, doubtful }: EmptyLogFindings, { evidenceOf, offline }: ReplicaLogLookup): Sighting[] {
   const found: Sighting[] = []
-  const known = new Set<string>()
-  const add = (sighting: Sighting) => {
-    const name = `${sighting.broker} ${partitionName(sighting.partition)}`
-    if (!known.has(name)) found.push(sighting)
-    known.add(name)
-  }
-  for (const { code, broker, partitions } of alarms) {
-    if (broker === null || !EMPTY_LOG_ALARMS.has(code)) continue
+  for (const { broker, partitions } of emptied) {
     for (const partition of partitions) {
       const evidence = evidenceOf(partition)
       const log = logReadFromBroker(broker, evidence)
+      const own = sightingOf(broker, partition, log, evidence)
+      if (evidence?.state.leader != null) found.push(own, ...followersOf(broker, evidence))
       // If the broker does not lead yet, only a log that it has reported as empty is remembered.
-      if (code !== 'emptyLogLeads' && (log === null || !isEmptyLog(log))) continue
-      add(sightingOf(broker, partition, log, evidence))
-      if (code === 'emptyLogLeads') for (const one of followersOf(broker, partition, evidence)) add(one)
+      else if (log !== null && isEmptyLog(log)) found.push(own)
     }
   }
-  for (const partition of doubtful) {
-    const evidence = evidenceOf(partition)
-    if (evidence === undefined) continue
-    const log =
-      evidence.state.leader === null
-        ? logReadFromBroker(lastLeader(evidence.state) ?? -1, evidence)
-        : logOfLeader(evidence.state, evidence)
+  for (const evidence of doubtful.flatMap((partition) => evidenceOf(partition) ?? [])) {
+    const { state } = evidence
+    const log = logReadFromBroker(knownLeader(state.leader) ?? lastLeader(state) ?? -1, evidence)
     if (log === null) continue
-    add({ ...sightingOf(log.broker, partition, log, evidence), unsure: true })
-    for (const one of followersOf(log.broker, partition, evidence)) add({ ...one, unsure: true })
+    for (const one of [sightingOf(log.broker, state, log, evidence), ...followersOf(log.broker, evidence)])
+      found.push({ ...one, unsure: true })
   }
   for (const evidence of offline()) {
-    const { topic, partition } = evidence.state
     for (const log of evidence.replicas) {
       if (log.kind !== 'read' || log.logEndOffset > 0) continue
-      const sighting = sightingOf(log.broker, { topic, partition }, log, evidence)
-      if (highestEndOfOtherReplicas(sighting) > 0) add(sighting)
+      const sighting = sightingOf(log.broker, evidence.state, log, evidence)
+      if (highestEndOfOtherReplicas(sighting) > 0) found.push(sighting)
     }
   }
-  return found
+  const byLog = groupBy(found, ({ broker, partition }) => `${broker} ${partitionName(partition)}`)
+  return [...byLog.values()].flatMap(([first]) => first ?? [])
 }
 
 function sightingOf(
   broker: number,
   partition: TopicPartition,
   log: ReplicaLog | null,
-  evidence: PartitionEvidence | undefined,
+  evidence?: PartitionEvidence,
 ): Sighting {
   const leaderEpoch = firstEpochOfLog(log)
-  return {
-    broker,
-    partition,
-    leaderEpoch,
-    logDir: log?.logDir ?? null,
-    held: logEndsOfOtherReplicas(broker, evidence, leaderEpoch),
-  }
+  const held = logEndsOfOtherReplicas(broker, evidence, leaderEpoch)
+  return { broker, partition, leaderEpoch, logDir: log?.logDir ?? null, held }
 }
 
-/** Lists the in-sync followers of an emptied leader as emptied too, because they have truncated to its log. */
-function followersOf(leader: number, partition: TopicPartition, evidence: PartitionEvidence | undefined): Sighting[] {
-  if (evidence === undefined) return []
-  return evidence.replicas.flatMap((log) => {
-    if (log.kind !== 'read' || log.broker === leader || !evidence.state.isr.includes(log.broker)) return []
-    return [{ broker: log.broker, partition, leaderEpoch: firstEpochOfLog(log), logDir: log.logDir, held: [] }]
-  })
+function followersOf(leader: number, { state, replicas }: PartitionEvidence): Sighting[] {
+  return replicas.flatMap((log) =>
+    log.kind === 'read' && log.broker !== leader && state.isr.includes(log.broker)
+      ? sightingOf(log.broker, state, log)
+      : [],
+  )
 }
-
-const EMPTY_LOG_ALARMS: ReadonlySet<Alarm['code']> = new Set(['emptyLogMayLead', 'shorterLogMayLead', 'emptyLogLeads'])

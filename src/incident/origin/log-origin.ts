@@ -1,12 +1,18 @@
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import type { PartitionEvidence, ReplicaLog, UnknownLoss, UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import {
+  type PartitionEvidence,
+  type ReplicaLog,
+  replicaLogOf,
+  type UnknownLoss,
+  type UnknownLossCause,
+} from '../../kafka/cluster/replica-log.js'
+import {
+  type ClusterSnapshot,
   hasRole,
   isInIsrOrElr,
   knownLeader,
   lastLeader,
   type PartitionState,
-  type TopicConfig,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
@@ -65,7 +71,13 @@ export class LogOrigins {
   of(broker: number, log: ReplicaLog | null, state: PartitionState, watched: WatchedPartition | undefined): Origin {
     const signs = this.#signs
     // Every member of the ISR has followed an empty leader.
-    if (signs.isLedEmpty(state) && state.isr.includes(broker)) return 'emptied'
+    const ledSince = typeof state.leader === 'number' ? signs.seenEmptyIn(state.leader, state) : undefined
+    if (
+      ledSince !== undefined &&
+      state.isr.includes(broker) &&
+      originAfterSighting(ledSince, signs.leaderLogOf(state)) === 'emptied'
+    )
+      return 'emptied'
     const since = signs.seenEmptyIn(broker, state)
     if (since !== undefined) return originAfterSighting(since, log)
     if (log === null) return signs.declaredEmptied.has(broker) ? 'replaced' : 'unknown'
@@ -219,9 +231,31 @@ export function emptiedAmong(
     .map(({ log }) => log.broker)
 }
 
-/** Whether a log on a stopped broker's disk has records that no new disk can have got as a leader. */
-export function showsOldRecords(log: ReplicaLog, config: TopicConfig | undefined): boolean {
-  return hasUnknownEpochs(log) || !mayHaveBegunAgain(log, config)
+/** A log in a directory of a stopped broker. `offsets` is null if it is unreadable. */
+interface LogInDirectory extends TopicPartition {
+  readonly offsets: (Parameters<typeof replicaLogOf>[2] & { readonly latestEpoch: number | null }) | null
+}
+
+/**
+ * Whether a directory may be a new disk on which the broker has already run. Kafka creates missing logs empty, and
+ * refills only those whose partition has a leader. For example, orders-0 is offline and empty here, and orders-1 has
+ * offsets 0 to 500, all from leader epoch 4 on. That fits a replaced disk, and also a partition that was never written.
+ * A log that is unreadable, starts above offset 0 or has records of leader epoch 0 or 1 is a sign of an old disk.
+ */
+export function mayBeNewDisk(broker: number, logs: readonly LogInDirectory[], snapshot: ClusterSnapshot): boolean {
+  const offline = logs.flatMap((log) => {
+    const state = findPartition(snapshot.partitions, log)
+    return state?.leader === null ? { ...log, state } : []
+  })
+  const ledLast = offline.filter(({ state }) => lastLeader(state) === broker)
+  const isOld = ({ topic, offsets }: LogInDirectory): boolean => {
+    const log = offsets && replicaLogOf(broker, null, offsets)
+    return log === null || hasUnknownEpochs(log) || !mayHaveBegunAgain(log, snapshot.topicConfigs.get(topic))
+  }
+  // A leader records its epoch even in an empty log. If an empty log that this broker led last has no epoch, only
+  // other logs that it led last can prove an old disk. The broker may have copied the remaining logs as a follower.
+  const lacksEpoch = ledLast.some(({ offsets }) => offsets?.logEndOffset === 0 && offsets.latestEpoch === null)
+  return offline.some(({ offsets }) => offsets?.logEndOffset === 0) && !(lacksEpoch ? ledLast : logs).some(isOld)
 }
 
 /**

@@ -8,17 +8,17 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { groupBrokersByDeclaration } from '../detectors/declarations.js'
-import { hasRecordsBeforeEpoch, logReadFromBroker } from '../detectors/held-logs.js'
+import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from '../detectors/held-logs.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from '../detectors/seen-empty.js'
 import type { Reading } from '../state/reading.js'
 import type { Incident, WatchedPartition } from '../state/record.js'
 import { mayHaveBegunAgain } from './log-shapes.js'
 
-/** The evidence from which log-origin.ts concludes: the detectors' findings, the declarations and the controllers' history. */
+/** The evidence from which log-origin.ts concludes: the sightings, the declarations and the controllers' history. */
 export interface OriginSigns {
-  /** Whether an alarm reports that an empty log leads the partition. */
-  isLedEmpty(partition: TopicPartition): boolean
-  /** Whether the detectors cannot tell if its leader, or the replica that would lead, was emptied. */
+  /** The log of the partition's leader. Null if it has none, or that log was not read. */
+  leaderLogOf(state: PartitionState): ReplicaLog | null
+  /** Whether `judgeReading` cannot tell if its leader, or the replica that would lead, was emptied. */
   isDoubted(partition: TopicPartition): boolean
   /** The leader epoch from which the log began again. Undefined: it was not seen emptied. */
   seenEmptyIn(broker: number, partition: TopicPartition): number | undefined
@@ -39,7 +39,10 @@ export interface OriginSigns {
 
 export function originSignsOf(incident: Incident, reading: Reading): OriginSigns {
   const { seenEmpty, declarations = [] } = incident.remembered
-  const { alarms, doubts, snapshot } = reading
+  const { doubts, logs, snapshot } = reading
+  const doubted = new Set(
+    doubts.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions.map(partitionName))),
+  )
   const emptyLog = seenEmptyLogLookup(seenEmpty)
   const { emptied } = groupBrokersByDeclaration(declarations)
   const ranEmptied = groupBrokersByDeclaration(declarations.filter(({ phase }) => phase !== 'down')).emptied
@@ -52,8 +55,8 @@ export function originSignsOf(incident: Incident, reading: Reading): OriginSigns
     return withHistory.has(directoryOf(log, partition))
   }
   return {
-    isLedEmpty: namedBy(alarms.filter(({ code }) => code === 'emptyLogLeads')),
-    isDoubted: namedBy(doubts.filter(({ why }) => why !== 'unread')),
+    leaderLogOf: (state) => logOfLeader(state, logs.get(partitionName(state))),
+    isDoubted: (partition) => doubted.size > 0 && doubted.has(partitionName(partition)),
     seenEmptyIn(broker, partition) {
       const seen = emptyLog(broker, partition)
       return isSurelyEmptied(seen) ? seen?.leaderEpoch : undefined
@@ -75,13 +78,6 @@ export function originSignsOf(incident: Incident, reading: Reading): OriginSigns
       (intact.has(log.broker) && !emptied.has(log.broker)) || hasHistory(log, partition),
     configOf: ({ topic }) => snapshot.topicConfigs.get(topic),
   }
-}
-
-function namedBy(
-  findings: readonly { readonly partitions: readonly TopicPartition[] }[],
-): (partition: TopicPartition) => boolean {
-  const names = new Set(findings.flatMap(({ partitions }) => partitions.map(partitionName)))
-  return (partition) => names.size > 0 && names.has(partitionName(partition))
 }
 
 /** A log that was read from a disk names its own folder, and not the log directory around it. */

@@ -2,7 +2,7 @@ import { byPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, mayHideTopics, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
-import { alarmsAndPossiblyEmptiedLeaders, type ReadingWithAlarmFindings } from '../detectors/alarms.js'
+import { alarmsFromFindings, type ReadingWithAlarmFindings } from '../detectors/alarms.js'
 import { brokersWithOnlyEmptyLogs } from '../detectors/all-empty.js'
 import { type PredictedElection, predictElection } from '../detectors/broker-alarms.js'
 import type { ReplicaLogLookup } from '../detectors/held-logs.js'
@@ -17,6 +17,7 @@ import {
 import { updateSeenEmptyLogs } from '../detectors/seen-empty-now.js'
 import type { WipedPartition } from '../detectors/seen-partition.js'
 import { disksStillUnread } from '../detectors/unread-disks.js'
+import { judgeReading } from '../origin/judge-reading.js'
 import type { Sighted } from '../state/event.js'
 
 /** Offline partitions between two points at which the caller may pause. */
@@ -58,11 +59,24 @@ export function detected(before: RememberedFacts, examined: ReadingWithAlarmFind
   while (!earlier.some((facts) => sameRememberedFacts(facts, remembered))) {
     const last = remembered
     earlier.push(last)
-    const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders(examined, last)
-    const doubtful = unsure.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions))
-    remembered = sighted(last, { shown: { alarms, doubtful }, snapshot, logs })
+    const { led, touches } = judgeReading(examined, last)
+    const emptied = [
+      ...led.emptied,
+      ...touches.flatMap((one) =>
+        one.harmful && one.effect.kind === 'leads' ? { broker: one.effect.broker, partitions: [one] } : [],
+      ),
+    ]
+    const doubtful = led.unsure.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions))
+    remembered = sighted(last, { shown: { emptied, doubtful }, snapshot, logs })
   }
   return remembered
+}
+
+/** The alarms of a reading, and the leaders that may have been emptied but raise no alarm. */
+export function alarmsAndPossiblyEmptiedLeaders(examined: ReadingWithAlarmFindings, remembered: RememberedFacts) {
+  const judged = judgeReading(examined, remembered)
+  const { snapshot } = examined
+  return { alarms: alarmsFromFindings(snapshot, judged, clusterContext(snapshot)), unsure: judged.led.unsure }
 }
 
 export function logsOf(

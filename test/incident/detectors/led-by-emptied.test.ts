@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import type { DirectoryWithRecords } from '../../../src/incident/detectors/emptied-or-unwritten.js'
-import { findEmptiedLeaders } from '../../../src/incident/detectors/led-by-emptied.js'
 import {
+  type DirectoryWithRecords,
   directoriesWithRecords,
   firstRecordEpochKindOfLeader,
   needsAllLogsRead,
   partitionsToCheckForEmptiedLeader,
 } from '../../../src/incident/detectors/led-to-read.js'
 import type { BrokerSeenEmpty } from '../../../src/incident/detectors/seen-empty.js'
+import { findEmptiedLeaders } from '../../../src/incident/origin/judge-leaders.js'
 import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 

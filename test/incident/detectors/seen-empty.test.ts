@@ -2,7 +2,6 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { Alarm } from '../../../src/incident/detectors/alarm.js'
 import type { Declaration } from '../../../src/incident/detectors/declarations.js'
 import type { ReplicaLogLookup } from '../../../src/incident/detectors/held-logs.js'
 import {
@@ -42,9 +41,7 @@ const state = (more: Partial<PartitionState> = {}): PartitionState => ({
   offlineReplicas: [],
   ...more,
 })
-const ALARM: Alarm = {
-  code: 'emptyLogMayLead',
-  text: 'text',
+const JUDGED = {
   broker: 1,
   partitions: [{ topic: 'ledger', partition: 0 }],
 }
@@ -85,7 +82,7 @@ const READING = {
   problems: [],
   readAt: NOW,
 }
-const NOTHING_SHOWN = { alarms: [], doubtful: [] }
+const NOTHING_SHOWN = { emptied: [], doubtful: [] }
 const CONFIGS: ReadonlyMap<string, TopicConfig> = new Map([
   ['ledger', { minInsyncReplicas: 1, uncleanLeaderElection: false, cleanupPolicy: null, remoteStorage: null }],
 ])
@@ -93,12 +90,12 @@ function now(
   before: BrokerSeenEmpty[],
   partition: PartitionState,
   replicas?: PartitionEvidence['replicas'],
-  alarms: Alarm[] = [],
+  emptied: Sighted['shown']['emptied'] = [],
 ) {
   const reading = replicas === undefined ? NO_LOGS : logs(partition, replicas)
   return updateSeenEmptyLogs(
     before,
-    { alarms, doubtful: [] },
+    { emptied, doubtful: [] },
     { partitions: [partition], topicConfigs: CONFIGS, problems: [] },
     reading,
     NOW,
@@ -108,10 +105,10 @@ function now(
 describe('a broker that was seen with an empty log', () => {
   it('is remembered from the alarm, with its directory and what others held, and after it while it has a role', () => {
     const empty = { ...log(1), logDir: '/d1' }
-    expect(now([], state(), [empty, OLD], [ALARM]).seenEmpty).toEqual([{ ...SEEN, seenAt: NOW }])
+    expect(now([], state(), [empty, OLD], [JUDGED]).seenEmpty).toEqual([{ ...SEEN, seenAt: NOW }])
     // Stopped, as the alarm says: no alarm any more.
     expect(now([SEEN], state()).seenEmpty).toEqual([SEEN])
-    expect(now([SEEN], state(), [empty, OLD], [ALARM]).seenEmpty).toEqual([{ ...SEEN, seenAt: NOW }])
+    expect(now([SEEN], state(), [empty, OLD], [JUDGED]).seenEmpty).toEqual([{ ...SEEN, seenAt: NOW }])
   })
 
   it('stays remembered while it copies from another leader: records that came from there do not show its own disk', () => {
@@ -123,9 +120,8 @@ describe('a broker that was seen with an empty log', () => {
   })
 
   it('is remembered for the empty partitions of a mixed alarm, not for those where it has less', () => {
-    const shorter: Alarm = { ...ALARM, code: 'shorterLogMayLead' }
-    expect(now([], state(), [log(1), OLD], [shorter]).seenEmpty).toMatchObject([{ broker: 1 }])
-    expect(now([], state(), [log(1, [0, 0]), OLD], [shorter]).seenEmpty).toEqual([])
+    expect(now([], state(), [log(1), OLD], [JUDGED]).seenEmpty).toMatchObject([{ broker: 1 }])
+    expect(now([], state(), [log(1, [0, 0]), OLD], [JUDGED]).seenEmpty).toEqual([])
   })
 
   it('is remembered without an alarm, too, in whatever directory, where others hold records', () => {
@@ -143,7 +139,7 @@ describe('a broker that was seen with an empty log', () => {
     const seen = (logDir: string) =>
       updateSeenEmptyLogs(
         [],
-        { alarms: [ALARM], doubtful: [] },
+        { emptied: [JUDGED], doubtful: [] },
         { partitions: [state(), other], topicConfigs: CONFIGS, problems: [] },
         reading(logDir),
         NOW,
@@ -209,7 +205,7 @@ describe('a broker that was seen with an empty log', () => {
     const topicConfigs = new Map([['ledger', unclean]])
     const { seenEmpty } = updateSeenEmptyLogs(
       [SEEN],
-      { alarms: [], doubtful: [] },
+      { emptied: [], doubtful: [] },
       { partitions: [partition], topicConfigs, problems: [] },
       NO_LOGS,
       NOW,
@@ -292,7 +288,7 @@ describe('a memory of one cluster', () => {
   it('knows what it saw itself, also where that cannot be kept on a full disk', async () => {
     const full = memoryStore(NOTHING_REMEMBERED, new Error('ENOSPC'))
     const empty = logs(state(), [log(1), OLD])
-    const seen = await remember(full, NOTHING_REMEMBERED, { alarms: [ALARM], doubtful: [] }, reading(), empty)
+    const seen = await remember(full, NOTHING_REMEMBERED, { emptied: [JUDGED], doubtful: [] }, reading(), empty)
     expect(seen.seenEmpty).toHaveLength(1)
     expect(seen.trouble).toContain('cannot be kept: ENOSPC')
     // Stopped, as the alarm says.
@@ -384,7 +380,7 @@ describe('on disk', () => {
       },
     ]
     await rememberedFactsFileStore(folder).update(READING.clusterId, (kept) => ({ ...kept, declarations }))
-    for (const shown of [NOTHING_SHOWN, { alarms: [ALARM], doubtful: [] }]) {
+    for (const shown of [NOTHING_SHOWN, { emptied: [JUDGED], doubtful: [] }]) {
       const empty = logs(state(), [log(1), OLD])
       const seen = await remember(rememberedFactsFileStore(folder), NOTHING_REMEMBERED, shown, READING, empty)
       expect(seen.declarations).toEqual(declarations)
@@ -435,7 +431,7 @@ describe('on disk', () => {
     expect(recalled).toMatchObject({ seenEmpty: [], trouble: expect.stringContaining('Start no broker') })
     // Nor is it replaced by what this run sees: it may hold more.
     const empty = logs(state(), [log(1), OLD])
-    const shown = { alarms: [ALARM], doubtful: [] }
+    const shown = { emptied: [JUDGED], doubtful: [] }
     const seen = await remember(storage, recalled, shown, READING, empty)
     expect(seen).toMatchObject({ seenEmpty: [{ broker: 1 }], trouble: recalled.trouble })
     expect(await readFile(join(folder, name), 'utf8')).toBe(text)

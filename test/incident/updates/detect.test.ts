@@ -22,7 +22,7 @@ const FACTS: RememberedFacts = {
 
 function afterReadingWithoutTopic(problems: readonly ReadProblem[]): RememberedFacts {
   const snapshot = { partitions: [], brokers: [], topicConfigs: new Map(), readAt: new Date(1), problems }
-  return sighted(FACTS, { shown: { alarms: [], doubtful: [] }, snapshot, logs: logsOf([]) })
+  return sighted(FACTS, { shown: { emptied: [], doubtful: [] }, snapshot, logs: logsOf([]) })
 }
 
 describe.each(['seenEmpty', 'wiped', 'unreadDisks'] as const)('the %s facts of an unlisted topic', (kind) => {

@@ -1,13 +1,11 @@
 import type { Assessment } from '../../../assessment/assessment.js'
 import { mayBeForeignDirectory } from '../../../disks/inspection/diagnose.js'
-import { type InspectedLog, inspectedLogsOf } from '../../../disks/inspection/inspection.js'
+import { inspectedLogsOf } from '../../../disks/inspection/inspection.js'
 import type { Declaration } from '../../../incident/detectors/declarations.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import type { IncidentStores } from '../../../incident/incident-stores.js'
-import { showsOldRecords } from '../../../incident/origin/log-origin.js'
+import { mayBeNewDisk } from '../../../incident/origin/log-origin.js'
 import { faultHidesRecords, isRemediable, type StartFault } from '../../../incident/state/start-faults.js'
-import { replicaLogOf } from '../../../kafka/cluster/replica-log.js'
-import { lastLeader, partitionName } from '../../../kafka/cluster/snapshot.js'
 import { whyLogDirsMayBeWrong } from './doubt-of-place.js'
 import { type DiskExamination, type DiskExaminationRequest, mayHaveRecords } from './examine.js'
 
@@ -55,7 +53,9 @@ function diskStateOf(
   examined: DiskExamination & DiskExaminationRequest,
   pending: readonly Declaration[],
 ): DiskVerdict['state'] {
-  if (pending.length === 0 && mayBeReplaced(assessment, examined)) return null
+  const { broker, directories } = examined.inspection
+  if (pending.length === 0 && directories.some(({ logs }) => mayBeNewDisk(broker, logs, assessment.reading.snapshot)))
+    return null
   const logs = inspectedLogsOf(examined.inspection)
   if (logs.some(mayHaveRecords)) return 'intact'
   if (examined.mounts.every((dir) => examined.lost?.includes(dir))) return 'emptied'
@@ -66,30 +66,4 @@ function diskStateOf(
   // Only disks that were all read and have no log at all count as emptied. Empty logs leave the state open: they may be
   // on a new disk on which the broker has run once, or of topics that no one has written to.
   return logs.length === 0 && examined.isComplete ? 'emptied' : null
-}
-
-/**
- * Whether a directory may be a new disk on which the broker has already run. Kafka creates missing logs empty, and
- * refills only those whose partition has a leader. For example, orders-0 is offline and empty here, and orders-1 has
- * offsets 0 to 500, all from leader epoch 4 on. That fits a replaced disk, and also a partition that was never written.
- * A log that is unreadable, starts above offset 0 or has records of leader epoch 0 or 1 is a sign of an old disk.
- */
-function mayBeReplaced({ reading }: Assessment, { inspection }: DiskExamination): boolean {
-  const offline = new Map(
-    reading.snapshot.partitions.flatMap((state) => (state.leader === null ? [[partitionName(state), state]] : [])),
-  )
-  const isOld = ({ topic, folder, offsets }: InspectedLog): boolean =>
-    offsets === null ||
-    showsOldRecords(replicaLogOf(inspection.broker, folder, offsets), reading.snapshot.topicConfigs.get(topic))
-  const ledLast = (log: InspectedLog): boolean => {
-    const state = offline.get(partitionName(log))
-    return state !== undefined && lastLeader(state) === inspection.broker
-  }
-  return inspection.directories.some(({ logs }) => {
-    const empty = logs.filter((log) => !mayHaveRecords(log) && offline.has(partitionName(log)))
-    // A leader records its epoch even in an empty log. If an empty log that this broker led last has no epoch, only
-    // other logs that it led last can prove an old disk. The broker may have copied the remaining logs as a follower.
-    const lacksEpoch = empty.some((log) => ledLast(log) && log.offsets?.latestEpoch === null)
-    return empty.length > 0 && !logs.some((log) => isOld(log) && (!lacksEpoch || ledLast(log)))
-  })
 }

@@ -1,13 +1,7 @@
-import { isAway, type PartitionEvidence, type ReplicaLog, type ReplicaRead } from '../../kafka/cluster/replica-log.js'
-import { hasRecordsBeforeEpoch } from './held-logs.js'
-import { type BrokerSeenEmpty, isSurelyEmptied } from './seen-empty.js'
-
-/** A log directory that holds records of partitions which are not suspected of having been emptied. */
-export interface DirectoryWithRecords {
-  readonly broker: number
-  /** Null if any directory of the broker may have records. */
-  readonly logDir: string | null
-}
+import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { hasRecordsBeforeEpoch, isUnanswered } from '../detectors/held-logs.js'
+import type { DirectoryWithRecords } from '../detectors/led-to-read.js'
+import { type BrokerSeenEmpty, isSurelyEmptied } from '../detectors/seen-empty.js'
 
 /**
  * Tests whether there is evidence that the disk of an empty log has changed.
@@ -58,9 +52,4 @@ export function buildEmptiedLogPredicate(
     if (logDir === null) return !brokers.has(broker)
     return !directories.has(`${broker} ${logDir}`) && !directories.has(`${broker} null`)
   }
-}
-
-/** Whether a broker that should serve this log has not reported it. Any of its directories may then have records. */
-export function isUnanswered(replica: ReplicaRead): boolean {
-  return replica.kind === 'notRead' && !isAway(replica.cause)
 }
