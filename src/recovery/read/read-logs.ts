@@ -104,7 +104,7 @@ export async function readLogs(
     )
     // No later read can show these records, so they are stored before the next one may fail.
     if (proofs.length > 0) {
-      const shown = { alarms: [], doubtful: [] }
+      const shown = { emptied: [], doubtful: [] }
       remembered = await facts.add(remembered, { type: 'sighted', shown, snapshot, logs: logsOf(proofs) })
     }
     const hasMissedBroker =

@@ -1,12 +1,12 @@
-import { alarmsAndPossiblyEmptiedLeaders, type DetectorResults } from '../../../src/incident/detectors/alarms.js'
+import type { DetectorResults } from '../../../src/incident/detectors/alarms.js'
 import { type PredictedElection, predictElection } from '../../../src/incident/detectors/broker-alarms.js'
 import type { ReplicaLogLookup } from '../../../src/incident/detectors/held-logs.js'
-import { NO_EMPTIED_LEADERS } from '../../../src/incident/detectors/led-by-emptied.js'
 import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../../../src/incident/detectors/remembered.js'
 import { emptiedBrokersUnsafeToStart } from '../../../src/incident/detectors/seen-empty.js'
 import { topicsOpenToUncleanElection } from '../../../src/incident/detectors/unclean-elections.js'
 import { unreadLogsToSaveBeforeStart } from '../../../src/incident/detectors/unread-disks-advice.js'
 import { keepFacts, loadFacts } from '../../../src/incident/incident-stores.js'
+import { alarmsAndPossiblyEmptiedLeaders } from '../../../src/incident/updates/detect.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
 import { clusterContext } from '../../../src/kafka/replication/planning-context.js'
@@ -19,7 +19,7 @@ export function touchFindings(evidences: readonly PartitionEvidence[], context: 
 
 /** Where nothing else was read, and nothing is remembered. */
 export function touchesAlone(touches: readonly PredictedElection[]): DetectorResults {
-  return { touches, led: NO_EMPTIED_LEADERS, allEmpty: new Map(), remembered: NOTHING_REMEMBERED }
+  return { touches, led: { emptied: [], unsure: [] }, allEmpty: new Map(), remembered: NOTHING_REMEMBERED }
 }
 
 /** What the detectors make of a cluster, with the safety facts that `memory` keeps from one read to the next. */
