@@ -69,7 +69,8 @@ export class PlaceBits {
     let count = 0
     for (const [epoch, pages] of this.epochs) {
       for (const [number, page] of pages) {
-        for (let bit = 0; bit < PAGE_OFFSETS; bit += 1)
+        // Most bytes of a small partition's page are empty, and are passed over whole.
+        for (let bit = 0; bit < PAGE_OFFSETS; bit += page[bit >> 3] === 0 ? 8 : 1)
           if (isSet(page, bit) && passes({ epoch, offset: number * PAGE_OFFSETS + bit })) count += 1
       }
     }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { closeSync, constants, openSync, read } from 'node:fs'
+import { closeSync, constants, openSync, read, readSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -8,6 +8,7 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn } from '../../kafka/records/read-batches.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { sharedSlices } from '../../lib/slices.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { NOT_READ_YET, type SalvagedFile, type SalvageManifest } from '../manifest.js'
 import type { OpenedSalvage } from './open-salvage.js'
@@ -133,7 +134,16 @@ function byPath(a: SalvagedFile, b: SalvagedFile): number {
 
 /** Read at once; more only for a batch that is larger. Bytes. */
 const PIECE_BYTES = 1024 * 1024
-const readInto = promisify(read)
+/** Up to this size, a turn of the thread pool costs more than the read itself. Bytes. */
+const SMALL_PIECE_BYTES = 64 * 1024
+const readInPool = promisify(read)
+
+/** Fills `into` from this position of the file, and returns the number of bytes read. */
+async function readPiece(file: number, into: Buffer, at: number): Promise<number> {
+  if (into.length > SMALL_PIECE_BYTES) return (await readInPool(file, into, 0, into.length, at)).bytesRead
+  if (sharedSlices.due()) await sharedSlices.pause()
+  return readSync(file, into, 0, into.length, at)
+}
 
 /**
  * The record batches of one saved file in their order, some at a time: memory does not grow with the file. They are views on memory that is not used
@@ -158,7 +168,7 @@ export async function* savedBatches(
       for (let at = 0; at < bytes; ) {
         const buffer = Buffer.allocUnsafe(rest.length + Math.min(pieceBytes, bytes - at))
         rest.copy(buffer)
-        const { bytesRead } = await readInto(file, buffer, rest.length, buffer.length - rest.length, at)
+        const bytesRead = await readPiece(file, buffer.subarray(rest.length), at)
         if (bytesRead === 0) throw new InputFileError(`${whole}: is shorter than its manifest says`)
         const read = buffer.subarray(0, rest.length + bytesRead)
         onBytes(read.subarray(rest.length))
