@@ -84,7 +84,7 @@ export async function performElect(
       ),
       ...problems,
     ],
-    election: { plan, report },
+    election: { report },
   }
 }
 

@@ -239,7 +239,7 @@ export interface StepOutcome {
   readonly undo?: readonly string[]
   /** The events to add to the incident state. */
   readonly events?: readonly IncidentEvent[]
-  readonly election?: { readonly plan: Plan; readonly report: RecoveryReport }
+  readonly election?: { readonly report: RecoveryReport }
   readonly produced?: { readonly plan: ProducePlan; readonly findings: ReturnType<typeof findingsIn> }
 }
 
