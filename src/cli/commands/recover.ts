@@ -24,7 +24,7 @@ import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
-import { approveEarlyHolds, withHeldNodes } from '../tasks/hold-unread-nodes.js'
+import { makeEarlyHolds, withHeldNodes } from '../tasks/hold-unread-nodes.js'
 import { withIncidentFlags } from '../tasks/incident-options.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
@@ -58,7 +58,7 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
     throw new CliError(EXIT.usage, '--take-back changes the incident state, and does not go with --dry-run')
   }
   return withOperator(context, options, async (operator) => {
-    const early = options.step === undefined ? await approveEarlyHolds(context, operator, options) : null
+    const early = options.step === undefined ? await makeEarlyHolds(context, operator, options) : null
     const kind = options.step?.split('.')[0] ?? (options.rewindConsumers ? 'rewind' : undefined)
     const own = {
       groups: new GroupFollower(options.dryRun === true ? 'awaited' : 'background'),

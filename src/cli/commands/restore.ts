@@ -1,15 +1,11 @@
 import { confirmedName } from '../../assessment/plan/election-policy.js'
 import type { FoundJournal } from '../../election/journal/found.js'
 import { planRestore } from '../../election/restore/plan-restore.js'
-import {
-  RESTORE_DEFAULTS,
-  type RestoreOptions,
-  type RestoreReport,
-  restoreReplicaOrder,
-} from '../../election/restore/restore.js'
-import { restoreRefusal } from '../../election/restore/restore-refusal.js'
+import { RESTORE_DEFAULTS, type RestoreOptions, type RestoreReport } from '../../election/restore/restore.js'
 import { type RestoreWait, restoreWaitText } from '../../election/restore/wait-text.js'
 import { systemClock } from '../../lib/clock.js'
+import { restoreStep } from '../../recovery/drive/named/cluster-steps.js'
+import { confirmNamedStep } from '../../recovery/drive/named/named-step.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { nextLines } from '../../views/command-line.js'
@@ -17,12 +13,12 @@ import type { Document } from '../../views/document.js'
 import { documentText } from '../../views/render.js'
 import { notRestoredView, restoredView, restorePreviewView } from '../../views/restore.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
-import { confirm } from '../process/confirm.js'
 import type { CommandHandler } from '../process/context.js'
-import { CliError, EXIT } from '../process/exit.js'
+import { EXIT } from '../process/exit.js'
 import type { Output } from '../process/output.js'
 import { withCluster } from '../tasks/connected.js'
 import { journalsToRestore } from '../tasks/journals.js'
+import { withOperator } from '../tasks/operator.js'
 
 export interface RestoreCommandOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly yes?: boolean
@@ -32,8 +28,9 @@ export const restore: CommandHandler<RestoreCommandOptions> = (context, options)
   withCluster(context, options, async ({ cluster, name, readOnly, requestTimeoutMs, journals: place }) => {
     const { output, interruption } = context
     const all = options.all === true
+    const page = { width: output.stderrColumns, all }
     const note = (view: Document): void => {
-      for (const line of documentText(view, { width: output.stderrColumns, all })) output.note(line)
+      for (const line of documentText(view, page)) output.note(line)
     }
     const [journals, snapshot] = await interruption.whileReading(
       Promise.all([
@@ -49,24 +46,19 @@ export const restore: CommandHandler<RestoreCommandOptions> = (context, options)
       topicConfigs: snapshot.topicConfigs,
     }
     const preview = await interruption.whileReading(planRestore(cluster, journals, systemClock, settings))
-    const number = preview.toRestore.length
-    if (number > 0) {
-      const refusal = restoreRefusal(await interruption.whileReading(cluster.capabilities()), { readOnly })
-      if (refusal !== null) throw new CliError(EXIT.refused, refusal)
-      await interruption.whileReading(cluster.refuseMixedClusters())
-      output.note(clusterHeading(snapshot, name, readOnly))
-      note(restorePreviewView(preview))
-      await confirm(context, `restore ${number} ${confirmedName(name, snapshot.clusterId)}`, options.yes === true)
-    }
-    interruption.deferTo(output.note)
-    // Also where nothing is to be sent: journals whose orders all stand as before are closed.
-    const progress = startProgress(output)
-    const report = await restoreReplicaOrder(
-      cluster,
-      journals,
-      { journals: place, clock: systemClock },
-      { ...settings, onWait: progress.waits },
-    ).finally(progress.end)
+    let progress: ReturnType<typeof startProgress> | undefined
+    const step = restoreStep({ cluster, journals: place, clock: systemClock }, journals, {
+      ...settings,
+      onWait: (wait) => progress?.waits(wait),
+      toRestore: preview.toRestore.length,
+      clusterName: confirmedName(name, snapshot.clusterId),
+    })
+    const shown = [clusterHeading(snapshot, name, readOnly), ...documentText(restorePreviewView(preview), page)]
+    const report = await withOperator(context, { ...options, preview: shown }, async (operator) => {
+      const perform = await confirmNamedStep(step, { readOnly }, operator)
+      progress = startProgress(output)
+      return perform().finally(progress.end)
+    })
     if (output.json) output.document(reportToJson(report))
     else if (journals.length === 0)
       output.text(['nothing to restore: no earlier run has left an assignment re-ordered'])

@@ -4,11 +4,10 @@ import { confirmedName } from '../../assessment/plan/election-policy.js'
 import { deletedRangesOf } from '../../incident/ledger/deletions.js'
 import { NO_PROGRESS } from '../../incident/state/record.js'
 import { systemClock } from '../../lib/clock.js'
-import { systemProcesses } from '../../lib/files/process-table.js'
 import { readOnlyText } from '../../lib/text/wording.js'
-import { recordReplay } from '../../recovery/drive/perform/record-replay.js'
+import { replayStep } from '../../recovery/drive/named/cluster-steps.js'
 import { costsNewerValues, leftWrong } from '../../salvage/produce/findings.js'
-import { findingsIn, type ProduceReport, produceSaved } from '../../salvage/produce/produce.js'
+import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -16,16 +15,15 @@ import { failuresIn, findingsText, pendingReplay, plannedText, producedText } fr
 import { documentText } from '../../views/render.js'
 import { producePlanToJson, produceReportToJson } from '../json/produce-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
-import { confirm } from '../process/confirm.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { noteReported } from '../process/notes.js'
 import type { Output } from '../process/output.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
+import { takeStep } from '../tasks/driving.js'
 import { localStores } from '../tasks/journals.js'
 import { knownSalvages, noteSalvage } from '../tasks/known-salvages.js'
 import { savedSelectionOf } from '../tasks/named-partitions.js'
-import { startProgress } from '../tasks/progress.js'
 
 export interface SalvageProduceOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly topic?: readonly string[]
@@ -48,9 +46,8 @@ const produce: CommandHandler<SalvageProduceOptions> = (context, options, folder
     const { output, interruption } = context
     const { cluster, name, readOnly } = connected
     const isDryRun = options.dryRun === true
-    if (readOnly && !isDryRun) {
-      throw new CliError(EXIT.refused, readOnlyText('nothing is replayed'))
-    }
+    // The driver would refuse this too, but only after the comparison, which can take minutes.
+    if (readOnly && !isDryRun) throw new CliError(EXIT.refused, readOnlyText('nothing is replayed'))
     const snapshot = await interruption.whileReading(
       cluster.snapshot({ logDirs: false, elr: false, configs: false, quorum: false }),
     )
@@ -92,19 +89,13 @@ const produce: CommandHandler<SalvageProduceOptions> = (context, options, folder
       return EXIT.done
     }
     const maySend = plan.routes.some(({ history }) => history !== null)
-    if (maySend) {
-      await interruption.whileReading(cluster.refuseMixedClusters())
-      for (const line of lines) output.note(line)
-      const phrase = `produce ${plan.records} ${confirmedName(name, snapshot.clusterId)}`
-      if (plan.records > 0) await confirm(context, phrase, options.yes === true)
-    }
-    const report = await produceWithProgress(context, connected, plan)
+    const ports = { ...connected, ...localStores(), clock: systemClock }
+    const step = replayStep(ports, plan, confirmedName(name, snapshot.clusterId))
+    if (maySend) for (const line of lines) output.note(line)
+    const report = await takeStep(context, step, { ...options, readOnly })
     for (const { salvage, isNamed } of plan.folders) {
       if (isNamed) await noteSalvage(output, salvage.manifest.clusterId, salvage.folder)
     }
-    await recordReplay(localStores(), plan, report).catch((error: unknown) =>
-      output.note(`warning: the incident summary will not count this replay: ${messageOf(error)}`),
-    )
     const previewed = new Set(maySend ? lines : [])
     for (const line of findingsText(findingsIn(plan, report), options.all === true)) {
       if (!previewed.has(line)) output.note(line)
@@ -137,26 +128,6 @@ const SAY_EACH_MS = 5_000
 function saying<T>(output: Output, line: () => string, work: Promise<T>): Promise<T> {
   const timer = setInterval(() => output.note(line()), SAY_EACH_MS)
   return work.finally(() => clearInterval(timer))
-}
-
-function produceWithProgress(
-  { output, interruption }: CommandContext,
-  { cluster, requestTimeoutMs }: Connected,
-  plan: ProducePlan,
-): Promise<ProduceReport> {
-  let stored = 0
-  const progress = startProgress(output)
-  interruption.deferTo(() => output.note('the batches that are being sent are finished; please wait'))
-  const ports = { clock: systemClock, processes: systemProcesses }
-  const producing = produceSaved(cluster, plan, ports, {
-    requestTimeoutMs,
-    stop: interruption.signal,
-    onStored: (records) => {
-      stored += records
-      progress.count('replay', stored, plan.records)
-    },
-  })
-  return producing.finally(progress.stop)
 }
 
 function showProduced(

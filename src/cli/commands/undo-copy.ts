@@ -2,18 +2,17 @@ import { resolve } from 'node:path'
 import { readHeader } from '../../disks/copy/journal.js'
 import { checkUndo } from '../../disks/copy/undo-copy.js'
 import type { Disks } from '../../hosts/disks.js'
-import { RefusedError } from '../../lib/refused.js'
-import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
-import { copyProblemLines, undoLogCopyAndUpdateIncident } from '../../recovery/drive/perform/perform-copy.js'
+import { counted, shareText } from '../../lib/text/wording.js'
+import { undoCopyStep } from '../../recovery/drive/named/host-steps.js'
+import { copyProblemLines } from '../../recovery/drive/perform/perform-copy.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { namesText } from '../../views/grouping.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
-import { confirm } from '../process/confirm.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { withDisksOf } from '../tasks/disks.js'
+import { takeStep } from '../tasks/driving.js'
 import { localStores } from '../tasks/journals.js'
-import { startProgress } from '../tasks/progress.js'
 
 export interface UndoCopyOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly yes?: boolean
@@ -44,22 +43,8 @@ async function undo(context: CommandContext, options: UndoCopyOptions, folder: s
   )
   if (refused !== undefined)
     output.note(`It leaves ${counted(check.partitions.length - possible.length, 'log')}: ${refused}`)
-  if (options.readOnly === true) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
-  await confirm(context, `undo ${possible.length} broker ${target.broker}`, options.yes === true)
-
-  const progress = startProgress(output)
-  interruption.deferTo(() => output.note('Stopping cleanly, please wait.'))
-  const stores = localStores()
-  const result = await undoLogCopyAndUpdateIncident(
-    stores,
-    folder,
-    { ...check, partitions: possible },
-    {
-      stop: interruption.signal,
-      onProgress: (done, total) => progress.count('undo', done, total, 'byte'),
-    },
-    disks,
-  ).finally(() => progress.stop())
+  const step = undoCopyStep(localStores(), disks, folder, { ...check, partitions: possible })
+  const result = await takeStep(context, step, { ...options, readOnly: options.readOnly === true })
 
   const restored = result.partitions.filter(({ outcome }) => outcome === 'restored').length
   for (const line of copyProblemLines(result)) output.note(line)

@@ -1,16 +1,15 @@
 import { resolve } from 'node:path'
-import { changesToUndo, isInterrupted, readRemedy, undoRemedy } from '../../disks/remedy/remedy.js'
-import { record } from '../../incident/incident-stores.js'
+import { changesToUndo, isInterrupted, readRemedy } from '../../disks/remedy/remedy.js'
 import { hostPath } from '../../lib/files/host-path.js'
-import { counted } from '../../lib/text/wording.js'
+import { undoRemedyStep } from '../../recovery/drive/named/host-steps.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { changesTable, undoWords } from '../../views/inspection.js'
 import { documentText } from '../../views/render.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
-import { confirm } from '../process/confirm.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { withDisksOf } from '../tasks/disks.js'
+import { takeStep } from '../tasks/driving.js'
 import { localStores } from '../tasks/journals.js'
 
 interface UndoRemedyOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -20,7 +19,7 @@ interface UndoRemedyOptions extends ConnectionOptions, JsonOption, AllOption {
 export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (context, options, [path = '']) => {
   const { output, interruption } = context
   const journal = await readRemedy(resolve(path))
-  const { clusterId, broker, faults } = journal
+  const { clusterId, broker } = journal
   return withDisksOf(context, options, [hostPath(broker)], async (disks) => {
     const changes = await interruption.whileReading(changesToUndo(disks, journal))
     const wasInterrupted = await isInterrupted(disks, journal)
@@ -37,20 +36,8 @@ export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (conte
     })) {
       output.note(typeof line === 'string' ? line : line.text)
     }
-    await confirm(context, `undo ${changes.length} broker ${broker}`, options.yes === true)
-    const problem = await undoRemedy(disks, journal)
-    const [stores, at] = [localStores(), new Date()]
-    const text = problem === null ? `Undid ${counted(changes.length, 'change')} on broker ${broker}.` : `${problem}.`
-    const step = { id: `undo-${at.getTime()}`, kind: 'undoRemedy', title: text, reason: '', broker, partitions: [] }
-    if ((await stores.progress.load(clusterId)).id !== null) {
-      const result = problem === null ? 'done' : 'failed'
-      await record(
-        stores,
-        clusterId,
-        { type: 'hostRead', broker, logDir: null, faults, via: null, at },
-        { type: 'step', step, result, text, at },
-      )
-    }
+    const step = undoRemedyStep(localStores(), disks, journal, changes.length)
+    const { problem, text } = await takeStep(context, step, { ...options, readOnly: options.readOnly === true })
     if (output.json) output.document({ clusterId, broker, changes, problem })
     else output.text([text])
     return problem === null ? EXIT.done : EXIT.failed

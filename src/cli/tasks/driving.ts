@@ -1,7 +1,9 @@
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { systemClock } from '../../lib/clock.js'
 import type { DriveSession } from '../../recovery/drive/drive-session.js'
-import { type SavePorts, saveRecordsToBeTruncated } from '../../recovery/drive/perform/election.js'
+import { saveStep } from '../../recovery/drive/named/cluster-steps.js'
+import { type NamedStep, takeNamedStep } from '../../recovery/drive/named/named-step.js'
+import type { SavePorts } from '../../recovery/drive/perform/election.js'
 import type { DrivePorts } from '../../recovery/drive/ports/performing.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import type { PlanToSave } from '../../salvage/take/take.js'
@@ -9,7 +11,7 @@ import { connectionWords, startedAs } from '../../views/command-line.js'
 import type { SalvageOptions } from '../options/salvage.js'
 import type { CommandContext } from '../process/context.js'
 import type { Connected } from './connected.js'
-import { withOperator } from './operator.js'
+import { type OperatorOptions, withOperator } from './operator.js'
 import { recordPortsOf, type Session, type SessionRead } from './session.js'
 
 /** This user's folders. `salvages`: the one that an option names instead. */
@@ -65,6 +67,15 @@ export function drivePortsOf(connected: Connected, { maxBytesPerSecond }: Salvag
   }
 }
 
+/** Hands the driver a step that this command has built. */
+export function takeStep<Result>(
+  context: CommandContext,
+  step: NamedStep<Result>,
+  options: OperatorOptions & { readonly readOnly: boolean },
+): Promise<Result> {
+  return withOperator(context, options, (operator) => takeNamedStep(step, options, operator))
+}
+
 export interface SalvageLimits extends SalvageOptions {
   /** ms */
   readonly timeLimitMs?: number
@@ -79,7 +90,7 @@ export async function saveWithProgress(
   limits: Omit<SalvageLimits, 'maxBytesPerSecond'>,
 ): Promise<SalvageReport> {
   const saving = { folder, readAnyway: limits.readFailingBroker, timeLimitMs: limits.timeLimitMs }
-  const report = await withOperator(context, {}, (operator) => saveRecordsToBeTruncated(ports, plan, saving, operator))
+  const report = await takeStep(context, saveStep(ports, plan, saving), { readOnly: true })
   context.interruption.signal.throwIfAborted()
   return report
 }

@@ -4,7 +4,9 @@ import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { exitCodeOf } from '../../election/apply/report.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { type ElectionJob, runElection } from '../../recovery/drive/perform/election.js'
+import { electionStep } from '../../recovery/drive/named/cluster-steps.js'
+import { takeNamedStep } from '../../recovery/drive/named/named-step.js'
+import type { ElectionJob } from '../../recovery/drive/perform/election.js'
 import { salvageFolderOf } from '../../recovery/drive/ports/performing.js'
 import { type ConsumersRead, impactAfterElection } from '../../recovery/read/read-consumer-impact.js'
 import { planFolderPath } from '../../salvage/folder/plan-folder.js'
@@ -73,7 +75,7 @@ export async function electPlan(
   const confirm = electionDialog(context, connected, election, { ...options, opening, assessment: planned.assessment })
   const { plan, report, salvage, saved, problems } = await beforeElection(
     withOperator(context, options, (operator) =>
-      runElection(drivePortsOf(connected, options), election, { ...operator, confirm }),
+      takeNamedStep(electionStep(drivePortsOf(connected, options), election), connected, { ...operator, confirm }),
     ),
   )
   // A person who was asked has just read why the plan skips partitions.

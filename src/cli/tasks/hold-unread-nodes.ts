@@ -10,13 +10,14 @@ import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/conne
 import { markOf } from '../../kafka/cluster/supervision.js'
 import { systemClock } from '../../lib/clock.js'
 import { commandLines } from '../../lib/text/command-text.js'
-import { type ChangePorts, performChange } from '../../recovery/drive/nodes/perform-change.js'
-import { offerRelease, readMarkedNodes } from '../../recovery/drive/nodes/release-holds.js'
+import { holdStep, releaseStep } from '../../recovery/drive/named/host-steps.js'
+import { takeNamedStep } from '../../recovery/drive/named/named-step.js'
+import type { ChangePorts } from '../../recovery/drive/nodes/perform-change.js'
+import { readMarkedNodes } from '../../recovery/drive/nodes/release-holds.js'
 import type { Operator } from '../../recovery/drive/ports/operator.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { UNTESTED_STRIMZI_TEXT } from '../../views/risks.js'
 import { labelled, screenWidth } from '../../views/steps-text.js'
-import { confirm } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { resolveTarget } from './connected.js'
@@ -38,10 +39,12 @@ interface Hold {
   readonly change: NodeChange
 }
 
-/** The holds that come before the first reading of a cluster. */
+/** The holds that were made before the first reading of a cluster. */
 interface EarlyHolds {
   readonly deployment: Deployment
   readonly holds: readonly Hold[]
+  /** The errors of those that have failed. */
+  readonly failures: readonly unknown[]
 }
 
 /** Holds the restarting nodes that no step can hold, for a command that connects by itself afterwards. */
@@ -50,12 +53,12 @@ export async function holdUnreadNodes(
   operator: Operator,
   options: HoldOptions,
 ): Promise<void> {
-  const early = await approveEarlyHolds(context, operator, options)
+  const early = await makeEarlyHolds(context, operator, options)
   if (early !== null) await withHeldNodes(context, operator, options, early, async () => {})
 }
 
 /**
- * Performs the holds, and opens the session that they make possible. `use` gets the reading that they were recorded with.
+ * Opens the session that the holds make possible. `use` gets the reading that they were recorded with.
  *
  * A step needs the node's id, and a reading that names the cluster. Example: the only pod of a cluster is in a crash
  * loop. No broker answers, and no container runs that could give a shell. So there is no incident state, and these
@@ -65,14 +68,12 @@ export async function withHeldNodes<T>(
   context: CommandContext,
   operator: Operator,
   options: HoldOptions,
-  { deployment, holds }: EarlyHolds,
+  { deployment, holds, failures }: EarlyHolds,
   use: (session: Session, first: SessionRead) => Promise<T>,
   own?: OwnPorts,
 ): Promise<T> {
   // The holds may show ids and generated settings, so the cluster is searched again whatever their result.
   forgetDeployment(context)
-  const hosts = new Hosts(null, false, null, deployment.supervisor)
-  const ports = { operator, disks: hosts.disks(), clock: systemClock, timeLimitMs: options.timeLimitMs }
   let isHandedOver = false
   const handOver = async (session: Session): Promise<T> => {
     const first = await recordHolds(session, holds)
@@ -80,40 +81,36 @@ export async function withHeldNodes<T>(
     return use(session, first)
   }
   try {
-    await performHolds(context, holds, ports).finally(() => hosts.close())
+    if (failures.length > 0) throw new CliError(context.interruption.exit ?? EXIT.failed, messageOf(failures[0]))
+    operator.progress({ type: 'result', isDone: true, text: 'The holds are in effect until a step starts each node.' })
     return await withSession(context, options, handOver, undefined, own)
   } catch (error) {
     if (isHandedOver) throw error
     const isInterrupted = context.interruption.exit !== null
     const found = (isInterrupted ? null : await deploymentOf(context, options).catch(nullIfUnreadable)) ?? deployment
-    await offerRelease(messageOf(error), { ...ports, read: () => readMarkedNodes(found, localDisks) })
+    const read = () => readMarkedNodes(found, localDisks)
+    await withChangePorts(deployment, options, (ports) =>
+      takeNamedStep(releaseStep({ ...ports, read }, messageOf(error)), { readOnly: false }, operator),
+    )
     await noteHolds(context, found.supervisor, localDisks, error)
     throw error
   }
 }
 
-/** Has the holds of the restarting nodes that no step can hold confirmed. Null if there is none to perform. */
-export async function approveEarlyHolds(
+/**
+ * Tests the holds of the restarting nodes that no step can hold, and hands them to the driver. Null if none was made.
+ * @throws CliError, RefusedError, ConfigError
+ */
+export async function makeEarlyHolds(
   context: CommandContext,
   operator: Operator,
   options: HoldOptions,
 ): Promise<EarlyHolds | null> {
   const deployment = await deploymentOf(context, options)
   if (!deployment?.supervisor.holdGivesShell) return null
-  const holds = await approvedHolds(context, operator, deployment, options)
-  return holds.length === 0 ? null : { deployment, holds }
-}
-
-/** The holds that are needed, tested and confirmed. @throws CliError, RefusedError, ConfigError */
-async function approvedHolds(
-  context: CommandContext,
-  operator: Operator,
-  deployment: Deployment,
-  options: HoldOptions,
-): Promise<readonly Hold[]> {
   const { interruption } = context
   const possible = await interruption.whileReading(possibleHolds(deployment))
-  if (possible.length === 0) return []
+  if (possible.length === 0) return null
   // This refuses a login that fits no listener, and a cluster that is only a guess, as it does for every command.
   const target = await resolveTarget(context, options)
   const needed = async (holds: readonly Hold[]): Promise<readonly Hold[]> => {
@@ -125,10 +122,10 @@ async function approvedHolds(
     return unnamed
   }
   try {
-    const holds = target.readOnly ? [] : await needed(possible)
-    if (holds.length === 0) return []
+    let holds = target.readOnly ? [] : await needed(possible)
+    if (holds.length === 0) return null
     showHolds(context, holds, deployment)
-    if (options.dryRun === true) return []
+    if (options.dryRun === true) return null
     const { risk } = deployment.supervisor
     if (risk !== undefined && options.yes === true && !options.accept?.includes(risk))
       throw new CliError(EXIT.refused, `these holds need --accept ${risk}; nothing was sent`)
@@ -137,9 +134,14 @@ async function approvedHolds(
       context,
       ...(await interruption.whileReading(verifyBeforeHolds(deployment.supervisor, target.hosts.disks(), nodes))),
     )
-    await context.output.flushed()
-    await confirm(context, risk === undefined ? 'hold' : 'hold strimzi', options.yes === true)
-    return operator.takesTimeToAnswer ? await needed(holds) : holds
+    const stillNeeded = async (): Promise<NodeChange[]> => {
+      if (operator.takesTimeToAnswer) holds = await needed(holds)
+      return holds.map(({ change }) => change)
+    }
+    const failures = await withChangePorts(deployment, options, (ports) =>
+      takeNamedStep(holdStep(ports, risk === undefined ? 'hold' : 'hold strimzi', stillNeeded), target, operator),
+    )
+    return holds.length === 0 ? null : { deployment, holds, failures }
   } finally {
     target.hosts.close()
   }
@@ -170,13 +172,13 @@ function showHolds(context: CommandContext, holds: readonly Hold[], { supervisor
   if (supervisor.risk !== undefined) tell(context, UNTESTED_STRIMZI_TEXT)
 }
 
-async function performHolds(context: CommandContext, holds: readonly Hold[], ports: ChangePorts): Promise<void> {
-  // Two nodes that restart together can form a quorum, so no hold waits for another.
-  const results = await Promise.allSettled(holds.map(({ change }) => performChange('stop', change, ports)))
-  const failure = results.find((result) => result.status === 'rejected')
-  if (failure !== undefined) throw new CliError(context.interruption.exit ?? EXIT.failed, messageOf(failure.reason))
-  const text = 'The holds are in effect until a step starts each node.'
-  ports.operator.progress({ type: 'result', isDone: true, text })
+function withChangePorts<T>(
+  { supervisor }: Deployment,
+  { timeLimitMs }: HoldOptions,
+  use: (ports: Omit<ChangePorts, 'operator'>) => Promise<T>,
+): Promise<T> {
+  const hosts = new Hosts(null, false, null, supervisor)
+  return use({ disks: hosts.disks(), clock: systemClock, timeLimitMs }).finally(() => hosts.close())
 }
 
 /** @throws NoBrokerReachableError if the holds have not made the cluster readable */

@@ -24,7 +24,7 @@ import { type KeptNumbers, keptNumbers, stepNumbers } from '../../views/step-num
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice, labelled, screenWidth } from '../../views/steps-text.js'
 import { releaseView } from '../../views/supervised-nodes.js'
-import { ask } from '../process/confirm.js'
+import { ask, confirm } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
 import { askForm, askHost } from './form.js'
@@ -41,6 +41,8 @@ export interface OperatorOptions {
    * and a repeated step that writes nothing only its title.
    */
   readonly isCompact?: boolean
+  /** What a named step changes. It is shown before the confirmation, and so not if the step is refused. */
+  readonly preview?: readonly TextLine[]
 }
 
 /**
@@ -106,11 +108,17 @@ export function dryRunLines(view: DryRunView, output: Output, all: boolean, deta
 async function decide(
   context: CommandContext,
   request: ConfirmationRequest,
-  { yes = false, accept = [], all = false, isCompact = false }: OperatorOptions,
+  { yes = false, accept = [], all = false, isCompact = false, preview = [] }: OperatorOptions,
   isAsked: boolean,
   numbers: KeptNumbers | null,
 ): Promise<ConfirmationAnswer> {
   const { output } = context
+  if (request.kind === 'named') {
+    for (const line of preview) output.note(line)
+    await output.flushed()
+    await confirm(context, request.phrase, yes)
+    return 'yes'
+  }
   if (request.kind === 'dryRun') {
     const view = dryRunView(request, numbers)
     const width = screenWidth(output.columns)
@@ -228,6 +236,9 @@ class Printer {
         return
       case 'performing':
         this.#performing = event.step
+        interruption.deferTo(() => output.note('Stopping cleanly, please wait.'))
+        return
+      case 'writing':
         interruption.deferTo(() => output.note('Stopping cleanly, please wait.'))
         return
       case 'electing':

@@ -2,12 +2,10 @@ import { type MountedLogDir, openLogDirs } from '../../disks/log-dir/mounted-log
 import type { Disks } from '../../hosts/disks.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
-import { systemProcesses } from '../../lib/files/process-table.js'
-import { recordWholeDisks } from '../../recovery/drive/perform/record-salvage.js'
+import { saveDisksStep } from '../../recovery/drive/named/cluster-steps.js'
 import { saveInPasses } from '../../salvage/from-disk/save-in-passes.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report.js'
-import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { type DiskTopic, topicsOn } from '../../salvage/whole-disks/disk-topics.js'
 import { fileOfOtherHistory, wholeLogs } from '../../salvage/whole-disks/whole-logs.js'
 import type { Remark } from '../../views/grouping.js'
@@ -15,11 +13,11 @@ import { wholeDisksReport } from '../../views/new-cluster.js'
 import { documentText } from '../../views/render.js'
 import { incompleteIn } from '../../views/taken-text.js'
 import type { CommandContext } from '../process/context.js'
-import { CliError, EXIT, messageOf } from '../process/exit.js'
+import { CliError, EXIT } from '../process/exit.js'
 import { noteReported } from '../process/notes.js'
+import { takeStep } from './driving.js'
 import { localStores } from './journals.js'
 import { noteSalvage } from './known-salvages.js'
-import { withOperator } from './operator.js'
 import { type DiskOptions, notCompared, noteWarnings, withServers } from './take-from-disks.js'
 
 type WholeDiskOptions = DiskOptions & { readonly topic?: readonly string[] }
@@ -77,20 +75,8 @@ async function saveBestLogs(
     throw new CliError(EXIT.usage, `${what}: name all disks in one command, and a new folder`)
   }
 
-  const ports = { clock: systemClock, processes: systemProcesses }
-  const limits = { maxBytesPerSecond: null, requestTimeoutMs: 0, timeLimitMs: timeLimitMs ?? null, stop }
-  const taken = await withOperator(context, {}, async ({ progress }) => {
-    const taking = { ...limits, acceptedBrokers: new Set<number>() }
-    const report = await takeSalvage(whole.disk, whole.plan, options.output, ports, taking, (event) =>
-      // The opening line speaks of what partitions lose, and is not printed for none.
-      progress({ type: 'salvage', event: event.type === 'started' ? { ...event, partitions: 0 } : event }),
-    )
-    progress({ type: 'saved', report })
-    return report
-  })
-  await recordWholeDisks(localStores(), taken.folder).catch((error: unknown) =>
-    output.note(`warning: the incident summary will not count ${taken.folder}: ${messageOf(error)}`),
-  )
+  const step = saveDisksStep(localStores(), whole, options.output, timeLimitMs ?? null)
+  const taken = await takeStep(context, step, { readOnly: true })
   stop.throwIfAborted()
   await noteSalvage(output, clusterId, taken.folder)
   return { topics, whole, taken }

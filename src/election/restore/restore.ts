@@ -5,6 +5,7 @@ import { chunks } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
 import { LATE_WRITE_MS, type RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { readOnlyText } from '../../lib/text/wording.js'
 import type { OrderResult, OrderToRestore, RestoreDeps } from '../apply/order-to-restore.js'
 import type { OrderLeft } from '../apply/outcome.js'
 import { DEFAULT_VISIBLE_WITHIN_MS, MAX_BATCH, type OrdersOfCluster } from '../apply/ports.js'
@@ -15,7 +16,6 @@ import type { JournalEntry } from '../journal/entry.js'
 import { type FoundJournal, findRestorable } from '../journal/found.js'
 import { type Journal, type JournalPlace, startJournal, takeOverJournal } from '../journal/journal.js'
 import { sortOut, type Usable } from './restore-journals.js'
-import { READ_ONLY } from './restore-refusal.js'
 import type { RestoreWait } from './wait-text.js'
 
 export interface RestorePorts {
@@ -68,7 +68,7 @@ export async function restoreReplicaOrder(
   ports: RestorePorts,
   options: RestoreOptions,
 ): Promise<RestoreReport> {
-  if (options.readOnly) throw new RefusedError('readOnly', READ_ONLY)
+  if (options.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is restored'))
   const place: JournalPlace = { ...ports.journals, now: () => ports.clock.now() }
   const seen = sortOut(journals, options.clusterId)
   if (seen.usable.length === 0) return reportOn(seen)

@@ -1,9 +1,13 @@
 import { planRestore } from '../../../election/restore/plan-restore.js'
-import { RESTORE_DEFAULTS, type RestoreOptions, restoreReplicaOrder } from '../../../election/restore/restore.js'
-import { restoreRefusal } from '../../../election/restore/restore-refusal.js'
+import { RESTORE_DEFAULTS, type RestoreOptions } from '../../../election/restore/restore.js'
 import { systemClock } from '../../../lib/clock.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { counted } from '../../../lib/text/wording.js'
+import { restoreStep } from '../../../recovery/drive/named/cluster-steps.js'
+import { confirmNamedStep } from '../../../recovery/drive/named/named-step.js'
+import { DeclinedError } from '../../../recovery/drive/perform/election.js'
+import type { Operator } from '../../../recovery/drive/ports/operator.js'
+import type { Document } from '../../../views/document.js'
 import { restorePreviewView } from '../../../views/restore.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { RestoreState } from '../../model/console-data.js'
@@ -41,30 +45,26 @@ async function readPreview(control: Control, services: ConsoleServices): Promise
 export async function confirmRestore(control: Control, services: ConsoleServices): Promise<void> {
   const { restore, place, unfinished } = control.data
   if (restore?.kind !== 'preview') return
-  const number = restore.preview.toRestore.length
-  const unknown = { mayElect: null }
-  // A cluster that cannot be asked may allow it: the request will tell. Where nothing is to be sent it need not be asked.
-  const asked = number === 0 || place.readOnly ? unknown : await services.cluster.capabilities().catch(() => unknown)
-  const refusal = restoreRefusal(asked, place)
-  if (refusal !== null) return control.notice(refusal, 'danger')
-  if (number > 0) {
-    const expected = `restore ${number} ${confirmedIn(control.data)}`
-    const sentence = `This restores ${counted(number, 'assignment')}. ${number === 1 ? 'It' : 'Each'} is checked again first.`
-    const body = [{ sentence }, ...restorePreviewView(restore.preview)]
-    const typed = await control.ask({ label: `Type: ${expected}`, expected, body })
-    if (typed === null) return
-  }
   const options = optionsFor(control, services)
   if (options === null) return
+  const toRestore = restore.preview.toRestore.length
+  const step = restoreStep({ ...services, clock: systemClock }, unfinished, {
+    ...options,
+    toRestore,
+    clusterName: confirmedIn(control.data),
+    onWait: (waiting) => set(control, { kind: 'running', waiting }),
+  })
+  const sentence = `This restores ${counted(toRestore, 'assignment')}. ${toRestore === 1 ? 'It' : 'Each'} is checked again first.`
+  const operator = askingOperator(control, [{ sentence }, ...restorePreviewView(restore.preview)])
+  const perform = await confirmNamedStep(step, place, operator).catch((error: unknown) => {
+    if (!(error instanceof DeclinedError)) control.notice(errorText(error), 'danger')
+    return null
+  })
+  if (perform === null) return
   await services.runs.hold(control, async (over) => {
     set(control, { kind: 'running', waiting: null })
     try {
-      const report = await restoreReplicaOrder(
-        services.cluster,
-        unfinished,
-        { journals: services.journals, clock: systemClock },
-        { ...options, onWait: (waiting) => set(control, { kind: 'running', waiting }) },
-      )
+      const report = await perform()
       over()
       set(control, { kind: 'done', report })
       const text = `Restored ${counted(report.restored.length, 'assignment')} that an earlier run had left re-ordered; ${report.left.length} left, ${report.unknown.length} unknown.`
@@ -79,6 +79,22 @@ export async function confirmRestore(control: Control, services: ConsoleServices
   })
   await findLeftOrders(control, services)
   await services.live.readNow()
+}
+
+/** Asks for the phrase below this preview. A restore cannot be stopped, and reports its waits by itself. */
+function askingOperator(control: Control, body: Document): Operator {
+  return {
+    isPresent: true,
+    takesTimeToAnswer: true,
+    stop: new AbortController().signal,
+    ask: async () => null,
+    async confirm(request) {
+      if (request.kind !== 'named') return 'no'
+      const expected = request.phrase
+      return (await control.ask({ label: `Type: ${expected}`, expected, body })) === null ? 'no' : 'yes'
+    },
+    progress() {},
+  }
 }
 
 function optionsFor({ data }: Control, { requestTimeoutMs, readOnly }: ConsoleServices): RestoreOptions | null {

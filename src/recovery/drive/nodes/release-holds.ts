@@ -11,7 +11,7 @@ import { HOST_PATIENCE_MS } from '../../supervision/supervision-reader.js'
 import type { MarkedNode } from '../ports/operator.js'
 import { type ChangePorts, performChange } from './perform-change.js'
 
-interface ReleasePorts extends ChangePorts {
+export interface ReleasePorts extends ChangePorts {
   read(): Promise<readonly MarkedNode[]>
   /** Absent while nothing names the cluster, which then has no incident state. */
   readonly record?: (event: IncidentEvent) => Promise<unknown>

@@ -112,7 +112,7 @@ export interface CompletedElection {
   readonly problems: readonly string[]
 }
 
-/** Thrown when the operator declines the election. */
+/** Thrown when the operator declines an election or another named step. */
 export class DeclinedError extends RefusedError {}
 
 type ElectionOperator = Pick<Operator, 'takesTimeToAnswer' | 'stop' | 'confirm' | 'progress'>

@@ -160,6 +160,8 @@ export type ConfirmationRequest =
   | { readonly kind: 'step'; readonly step: Step; readonly phrase: string | null; readonly changes: boolean }
   /** The dry run of all steps. `phrase` is null if none has a risk. `beyond` says why the last approval no longer suffices. */
   | (DryRunPreview & { readonly kind: 'dryRun'; readonly phrase: string | null; readonly beyond: string | null })
+  /** A step that a command has built. That command shows its preview. */
+  | { readonly kind: 'named'; readonly phrase: string }
   | (ReleaseOffer & { readonly kind: 'release'; readonly phrase: string })
   /** A risk that is known only after saving. `others` counts the partitions that are still elected if these are skipped. */
   | { readonly kind: 'risk'; readonly wanted: WantedAcknowledgement; readonly others: number; readonly phrase: string }
@@ -252,6 +254,8 @@ export type DriveEvent =
   | { readonly type: 'reading'; readonly text: string }
   | ({ readonly type: 'preview' } & StepPreview)
   | { readonly type: 'performing'; readonly step: Step }
+  /** A named step begins its writes. */
+  | { readonly type: 'writing' }
   | { readonly type: 'running'; readonly command: HostCommand }
   /** One line that the running command has printed, not escaped. */
   | { readonly type: 'output'; readonly line: string }
@@ -283,8 +287,8 @@ export type DriveEvent =
   | { readonly type: 'election'; readonly event: RecoveryEvent }
   | {
       readonly type: 'count'
-      /** A preparatory phase with its own total and rate. Absent while the step copies, replays or changes things. */
-      readonly phase?: 'read disk' | 'check segments' | 'compare'
+      /** A phase with its own total and rate. Absent while a step of the recovery copies, replays or changes things. */
+      readonly phase?: 'read disk' | 'check segments' | 'compare' | 'replay' | 'undo'
       readonly done: number
       readonly total: number
       readonly unit: 'record' | 'partition' | 'byte' | 'file'
