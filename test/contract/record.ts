@@ -48,6 +48,7 @@ for (const { name } of listNamedScenarios()) scenarios[name] = loadNamedScenario
 
 const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   '--accept': [codes],
+  '--disks': ['1=intact,2=gone'],
   '--host-log-dirs': ['/data/a,/data/b', '/data/{broker}'],
   '--host-prefix': ["'ssh {host} sudo -n'", `'["docker","exec","-i","kafka-{broker}"]'`],
   '--kubernetes': ['shop', 'shop/kafka'],

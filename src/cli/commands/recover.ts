@@ -23,6 +23,7 @@ import { type PerformedJson, performedToJson, type StepJson, stepsToJson } from 
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
+import { type BrokerAnswer, withDiskAnswers } from '../tasks/disk-answers.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
 import { makeEarlyHolds, withHeldNodes } from '../tasks/hold-unread-nodes.js'
 import { withIncidentFlags } from '../tasks/incident-options.js'
@@ -36,6 +37,7 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   readonly dryRun?: boolean
   readonly yes?: boolean
   readonly accept?: readonly StepRiskCode[]
+  readonly disks?: readonly BrokerAnswer[]
   readonly step?: string
   readonly skip?: boolean
   readonly takeBack?: boolean
@@ -94,7 +96,8 @@ async function drive(
   const driven = { ...driveSession(session, limits), isUnattended }
   const driver = new Driver(driven, operator)
   if (options.takeBack === true) say(output, await takeBackGivingUp(opening.assessment, session.ports))
-  const first = await withIncidentFlags(session, options.takeBack === true ? await session.read() : opening, options)
+  const flagged = await withIncidentFlags(session, options.takeBack === true ? await session.read() : opening, options)
+  const first = await withDiskAnswers(context, session, flagged, options)
   say(output, ...headingOf(first.assessment.reading.snapshot, session.target, width))
   if (first.assessment.steps.length > 0) say(output, ...lossLines(first.assessment, width))
   if (first.connected === null) say(output, 'No broker answers. These steps come from the incident state.')

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { Argument, type Command, Help, type Option } from 'commander'
+import { Argument, type Command, Help, InvalidArgumentError, type Option } from 'commander'
 import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.js'
 import { DISK_ANSWERS } from '../../incident/detectors/declarations.js'
 import { namedRiskText } from '../../views/risks.js'
@@ -7,6 +7,7 @@ import { withAll, withConnection, withJson } from '../options/connection.js'
 import { maxBytesOption, replayRateOption } from '../options/salvage.js'
 import { codesAmong, integer, milliseconds, option, repeatable, topicName } from '../options/values.js'
 import type { Run } from '../process/context.js'
+import type { BrokerAnswer } from '../tasks/disk-answers.js'
 import { type Item, section } from './help.js'
 
 const RECOVER_HELP = `
@@ -59,6 +60,15 @@ export function salvageBelowOption(): Option {
   )
 }
 
+function parseDiskAnswers(text: string): BrokerAnswer[] {
+  return text.split(',').map((word) => {
+    const [, broker = '', state] = /^(.*?)=(.*)$/.exec(word.trim()) ?? []
+    const disks = DISK_ANSWERS.find((known) => known === state)
+    if (disks !== undefined) return { broker: integer(0, 2_147_483_647)(broker), disks }
+    throw new InvalidArgumentError(`BROKER=STATE is expected, with one of the states ${DISK_ANSWERS.join(', ')}.`)
+  })
+}
+
 function parseTopics(text: string, before: readonly string[] | undefined): readonly string[] {
   return [...(before ?? []), ...text.split(',').map((name) => topicName(name.trim()))]
 }
@@ -81,6 +91,12 @@ export function guideCommands(program: Command, run: Run): void {
           '--rewind-consumers',
           'move consumer groups back even if that step was skipped, or the incident is older than 12 hours',
         ),
+      )
+      .addOption(
+        option(
+          '--disks <broker=state>',
+          "answer the question about a broker's disks with a state of declare, as in 3=intact; repeatable, or a comma list",
+        ).argParser(parseDiskAnswers),
       )
       .addOption(option('--step <step-id>', 'do only this step, if it is ready'))
       .addOption(option('--skip', 'with --step: skip this optional step'))

@@ -1,0 +1,65 @@
+import type { DiskAnswer } from '../../incident/detectors/declarations.js'
+import { brokerDisksLookup } from '../../incident/disks/disks.js'
+import { record } from '../../incident/incident-stores.js'
+import type { IncidentEvent } from '../../incident/state/event.js'
+import { update } from '../../incident/update.js'
+import { declarationOf } from '../../recovery/drive/declarations/declare.js'
+import type { CommandContext } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
+import { say } from './operator.js'
+import { type Session, type SessionRead, withIncident } from './session.js'
+
+/** One answer of `recover --disks`. */
+export interface BrokerAnswer {
+  readonly broker: number
+  readonly disks: DiskAnswer
+}
+
+/**
+ * Declares what `recover --disks` answers, and returns a reading that has it. A dry run does not store it.
+ *
+ * An answer counts only while a step asks about that broker's stopped disks or its failed directory, because the same
+ * command is run again after each interruption. Example: broker 3 was declared emptied, has started, and has copied the
+ * records back. Declaring it emptied again would give those up.
+ */
+export async function withDiskAnswers(
+  { output }: CommandContext,
+  session: Session,
+  read: SessionRead,
+  { disks: answers = [], dryRun = false }: { readonly disks?: readonly BrokerAnswer[]; readonly dryRun?: boolean },
+): Promise<SessionRead> {
+  const { assessment } = read
+  const { clusterId, brokers } = assessment.reading.snapshot
+  const events: IncidentEvent[] = []
+  const texts: string[] = []
+  for (const [index, { broker, disks }] of answers.entries()) {
+    if (!brokers.some(({ id }) => id === broker))
+      throw new CliError(EXIT.usage, `--disks: the cluster has no broker ${broker}`)
+    if (answers.findIndex((other) => other.broker === broker) < index)
+      throw new CliError(EXIT.usage, `--disks: broker ${broker} is given twice`)
+    const asked = assessment.steps.filter(
+      ({ action }) =>
+        action.kind === 'declare' && action.broker === broker && ['down', 'directory'].includes(action.question),
+    )
+    if (asked.length > 0) {
+      const stated = await declarationOf(
+        assessment,
+        { broker, disks, logDirs: [], isOldDiskBack: false },
+        session.ports,
+        asked,
+      )
+      events.push(...stated.events)
+      texts.push(stated.text)
+    } else if (!brokerDisksLookup(assessment.incident)(broker).pending.some((fact) => fact.disks === disks)) {
+      output.note(
+        `warning: --disks ${broker}=${disks} is not used, since no step asks for it. To state it anyway, use declare`,
+      )
+    }
+  }
+  if (events.length === 0) return read
+  if (dryRun) return withIncident(read, events.reduce(update, assessment.incident))
+  const incident = await record(session.ports, clusterId, ...events)
+  say(output, ...texts)
+  // A reading assumes that disks are intact, so that answer changes nothing that it has found.
+  return answers.every(({ disks }) => disks === 'intact') ? withIncident(read, incident) : session.read()
+}
