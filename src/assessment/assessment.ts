@@ -1,11 +1,9 @@
-import { logOfLeader } from '../incident/detectors/held-logs.js'
 import type { Reading } from '../incident/state/reading.js'
 import type { Incident } from '../incident/state/record.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import { fromControllersText, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../lib/slices.js'
 import { adviseSteps } from './steps/advise.js'
-import { possiblyEmptiedBrokers } from './steps/check-start.js'
 import { NO_CHOICES, type OperatorChoices } from './steps/choices.js'
 import type { RecoveryAdvice } from './steps/step.js'
 import { Verdicts } from './steps/verdicts.js'
@@ -52,15 +50,4 @@ export function rankedEvidenceOf(
   partition: TopicPartition,
 ): PartitionEvidence | undefined {
   return verdicts.of(partition)?.evidence ?? reading.logs.get(partitionName(partition))
-}
-
-/** Whether a running broker endangers records, or may. The question about it can wait behind other steps. */
-export function isAnyRunningBrokerDangerous({ reading, incident, choices, steps }: Assessment): boolean {
-  if (steps.some(({ state, kind, isUrgent }) => state === 'ready' && kind === 'stop' && isUrgent)) return true
-  const { world, describe } = lazyWorldOf(reading, incident, choices)
-  return [...reading.logs.values()].some(
-    (evidence) =>
-      world.origins.mayBeLedByEmptiedLog(evidence.state, logOfLeader(evidence.state, evidence)) &&
-      possiblyEmptiedBrokers(world, describe(evidence.state)).length > 0,
-  )
 }

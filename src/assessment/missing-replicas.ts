@@ -12,7 +12,7 @@ import { mayHoldMoreThan, type Replica, replicaOnBroker } from './steps/partitio
 // A plan lists its missing replicas from the roles and the logs alone. This file adds what the incident shows about them.
 
 /** The logs on one broker. */
-export interface BrokerLogs {
+interface BrokerLogs {
   readonly broker: number
   readonly partitions: readonly TopicPartition[]
 }
@@ -52,13 +52,11 @@ function lookupOf(logs: readonly BrokerLogs[]): IsRuledOut {
   return (planned, broker) => names.get(broker)?.has(partitionName(planned)) === true
 }
 
-/** Rules out the replicas that the steps rule out, those that were seen empty, and those that are `repaired` with an empty disk. */
-export function ruledOutBy(assessment: Assessment | null, repaired: readonly BrokerLogs[] = []): IsRuledOut {
-  const isRepaired = lookupOf(repaired)
-  if (assessment === null) return isRepaired
+/** Rules out the replicas that the steps rule out, and those that were seen empty. */
+export function ruledOutBy(assessment: Assessment | null): IsRuledOut {
+  if (assessment === null) return () => false
   const findingOf = findingsIn(assessment)
-  return (planned, broker) =>
-    isRepaired(planned, broker) || !['mayHoldMore', 'cannotReturn'].includes(findingOf(planned, broker))
+  return (planned, broker) => !['mayHoldMore', 'cannotReturn'].includes(findingOf(planned, broker))
 }
 
 /** Builds the function that replaces a plan's `betterMissing` warning by what the incident shows. */

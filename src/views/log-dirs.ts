@@ -116,12 +116,12 @@ export function standingText({ broker, path, standing }: Pick<Directory, 'broker
 }
 
 /** "LABEL: orders-0 orders-1". Null: there are no such partitions. */
-export function naming(label: string, partitions: readonly TopicPartition[], all: boolean): string | null {
+function naming(label: string, partitions: readonly TopicPartition[], all: boolean): string | null {
   return partitions.length === 0 ? null : `${label}: ${namesText(partitions, all)}`
 }
 
 /** Replicas that the broker has created again, or leads from a failed directory. */
-export function rebuiltReplicas({ broker, path, madeAnew, ledFromFailed }: Directory, all: boolean): Document {
+function rebuiltReplicas({ broker, path, madeAnew, ledFromFailed }: Directory, all: boolean): Document {
   const from = [...new Set(madeAnew.map((one) => one.from))].join(', ')
   const rebuilt = `${counted(madeAnew.length, 'replica')} that ${madeAnew.length === 1 ? 'was' : 'were'} in ${from}`
   const led = `Led by broker ${broker} from a failed directory, though the metadata shows no error`

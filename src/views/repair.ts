@@ -1,7 +1,7 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { stepsUpTo } from '../assessment/repair/broker-steps.js'
+import { diskWorkTexts } from '../assessment/repair/disk-work.js'
 import type { ReplicaProgress, ReturnProgress } from '../assessment/repair/progress.js'
-import { diskWorkTexts } from '../assessment/steps/disk-work.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { count, counted, durationText } from '../lib/text/wording.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'

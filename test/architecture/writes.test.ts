@@ -21,17 +21,20 @@ const CLUSTER_WRITES = [
 /** `writerOf` gives a shell that may change a host, and `perform` makes a supervisor's change or a named step. */
 const WRITING_METHODS = new Set([...CLUSTER_WRITES, 'writerOf', 'perform'])
 
-/** A copy or a remedy may also change a log directory on this machine, and the operator's commands may do anything. */
+/** These write through an object of `PROVIDERS` or to a log directory on this machine, or run the operator's commands. */
 const WRITING_FUNCTIONS = [
-  'src/disks/copy/held-dirs.ts withHold',
+  'src/disks/copy/held-dirs.ts withHold', 'src/salvage/produce/produce.ts produceSaved',
   'src/recovery/drive/nodes/watched-command.ts runWatchedCommand',
 ]
 
 /** The driver's two entries, with the named steps that only it performs. */
 const DRIVER = /^src\/recovery\/drive\/(driver\.ts Driver$|named\/)/
 
-/** These build the objects that have the writing methods, and call none of them by themselves. */
-const PROVIDERS = /^src\/(kafka|simulator|hosts)\//
+/** The assessment is pure, as layers.test.ts shows. Its `elect` plays an election on a forecast. */
+const PURE = 'src/assessment/'
+
+/** These build the objects that have the writing methods. Readers use the same objects. */
+const PROVIDERS = /^src\/(kafka\/|simulator\/|hosts\/|disks\/copy\/host-machine|salvage\/produce\/target\.)/
 
 /** Where a write must not begin. */
 const CALLERS = /^src\/(cli|console|views|recovery\/(?!drive))/
@@ -49,7 +52,7 @@ function* nodesOf(value: unknown): Generator<Node> {
 
 const nameOf = (node: unknown): string => (node as { name?: string } | undefined)?.name ?? ''
 
-/** Each top-level declaration as `PATH NAME`, with those that it names, and whether it uses a writing method. */
+/** Each top-level declaration as `PATH NAME`, with those that it names, and whether it calls a writing method. */
 function declarationsIn(path: string, text: string) {
   const { program, module } = parseSync(path, text, { lang: path.endsWith('x') ? 'tsx' : 'ts' })
   const imported = new Map(
@@ -69,32 +72,34 @@ function declarationsIn(path: string, text: string) {
     return {
       key: `${path} ${nameOf(declared.id)}`,
       uses: new Set(names.map((name) => imported.get(name) ?? `${path} ${name}`)),
-      writes: nodes.some(({ type, property }) => type === 'MemberExpression' && WRITING_METHODS.has(nameOf(property))),
+      writes: nodes.some(
+        ({ type, callee }) => type === 'CallExpression' && WRITING_METHODS.has(nameOf((callee as Node).property)),
+      ),
     }
   })
 }
 
 const sources = parseBelow('src')
 const declarations = [...sources].flatMap(([path, { text }]) =>
-  PROVIDERS.test(path) ? [] : declarationsIn(path, text),
+  PROVIDERS.test(path) || path.startsWith(PURE) ? [] : declarationsIn(path, text),
 )
 
-/** The first declarations outside the driver's folder from which a write is reached without the driver. */
-function bypassesIn(all: typeof declarations): string[] {
-  const writers = new Set(
-    all.filter(({ key, writes }) => writes || WRITING_FUNCTIONS.includes(key)).map(({ key }) => key),
+/** The declarations outside the driver's folder that reach a write without the driver, each with its trail to the write. */
+function bypassesIn(all: typeof declarations): Record<string, string> {
+  const trails = new Map(
+    all.flatMap(({ key, writes }) => (writes || WRITING_FUNCTIONS.includes(key) ? [[key, key]] : [])),
   )
-  for (const writer of writers) {
+  for (const [writer, trail] of trails) {
     if (DRIVER.test(writer) || CALLERS.test(writer)) continue
-    for (const { key, uses } of all) if (uses.has(writer)) writers.add(key)
+    for (const { key, uses } of all) if (uses.has(writer) && !trails.has(key)) trails.set(key, `${key} > ${trail}`)
   }
-  return [...writers].filter((key) => CALLERS.test(key)).sort()
+  return Object.fromEntries([...trails].filter(([key]) => CALLERS.test(key)))
 }
 
 const PLAN_SCREEN = 'src/console/screens/plan/run/apply-plan.ts applyPlan'
 
 test('only the driver writes to a cluster or a host, apart from the Plan screen', () => {
-  expect(bypassesIn(declarations)).toEqual([PLAN_SCREEN])
+  expect(bypassesIn(declarations)).toEqual({ [PLAN_SCREEN]: expect.stringContaining('runElection') })
 })
 
 test.each([
@@ -111,7 +116,7 @@ test.each([
   ['the undo of a copy', "import { undoCopy } from '../disks/copy/undo-copy.js'", 'undoCopy()'],
 ])('a command that makes %s by itself is found', (_, imports, call) => {
   const added = declarationsIn('src/cli/new.ts', `${imports}\nexport const command = () => ${call}`)
-  expect(bypassesIn([...declarations, ...added])).toEqual(['src/cli/new.ts command', PLAN_SCREEN])
+  expect(Object.keys(bypassesIn([...declarations, ...added]))).toContain('src/cli/new.ts command')
 })
 
 test('every request that writes has its method in the list', () => {

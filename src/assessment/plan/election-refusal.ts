@@ -1,5 +1,5 @@
 import type { Capabilities } from '../../kafka/cluster/cluster.js'
-import type { BrokerState, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import type { RefusalReason } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import type { MethodChoice } from './election-method.js'
@@ -12,22 +12,19 @@ export interface ElectionRefusal {
     | 'methodNotNamed'
     | 'mixedClusters'
     | 'noQuorum'
-    | 'notDown'
   /** One line: what, and what to do. */
   readonly text: string
 }
 
 /** What of a cluster, of earlier runs, and of how this program was started, forbids every election; null: nothing does. */
 export function electionRefusal(
-  { problems, brokers }: Pick<ClusterSnapshot, 'problems' | 'brokers'>,
+  { problems }: Pick<ClusterSnapshot, 'problems'>,
   { method, mayElect }: Pick<Capabilities, 'method' | 'mayElect'>,
   asked: {
     readonly readOnly: boolean
     readonly method: MethodChoice
     /** The description of an unfinished journal of this cluster; null: there is none. */
     readonly unfinished: string | null
-    /** The broker under repair, whose partitions are elected without it; null: none is. */
-    readonly whileDown: number | null
   },
 ): ElectionRefusal | null {
   if (asked.readOnly) {
@@ -52,16 +49,5 @@ export function electionRefusal(
   if (mixed !== undefined) return { reason: 'mixedClusters', text: mixed.text }
   if (asked.unfinished !== null) return { reason: 'unfinishedJournal', text: asked.unfinished }
   const noQuorum = problems.find(({ code }) => code === 'noQuorum')
-  if (noQuorum !== undefined) return { reason: 'noQuorum', text: noQuorum.text }
-  const repaired = brokers.find(({ id }) => id === asked.whileDown)
-  const up = repaired === undefined ? null : upRefusal(repaired.id, repaired.state)
-  return up === null ? null : { reason: 'notDown', text: up }
-}
-
-/**
- * Why nothing may be elected without a broker that is not down, one line; null: it is down. What it led last could otherwise come back to it in the
- * middle.
- */
-export function upRefusal(broker: number, state: BrokerState): string | null {
-  return state === 'down' ? null : `broker ${broker} is ${state}: stop it first, and wait until it is down`
+  return noQuorum === undefined ? null : { reason: 'noQuorum', text: noQuorum.text }
 }

@@ -32,7 +32,7 @@ export function voterRunModesOf(evidence: Evidence): VoterRunModes {
 }
 
 /** The ids of the running voters, and how many voters are needed for a majority. */
-export function countVoters(voters: VoterRunModes): { readonly running: readonly number[]; readonly needed: number } {
+function countVoters(voters: VoterRunModes): { readonly running: readonly number[]; readonly needed: number } {
   const running = [...voters].filter(([, runs]) => runs !== 'stopped').map(([id]) => id)
   return { running, needed: Math.floor(voters.size / 2) + 1 }
 }

@@ -122,7 +122,7 @@ export function consumersOption() {
 }
 
 /** --accept, for every command that elects or plans. */
-export function acceptOption() {
+function acceptOption() {
   return option('--accept <code,...>', `accept these risks: ${ACKNOWLEDGED_CODES.join(', ')}`).argParser(
     codesAmong(ACKNOWLEDGED_CODES),
   )

@@ -30,7 +30,7 @@ export interface Advised {
   readonly readvise?: (fresh: Assessment) => Promise<Assessment>
 }
 
-export function sessionOf(
+function sessionOf(
   data: ConsoleData,
   services: ConsoleServices,
   { readvise }: Partial<Advised>,

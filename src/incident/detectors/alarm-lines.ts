@@ -76,7 +76,7 @@ function heldText({ held, seenAt }: WipedPartition): string {
  * whether any are left. A hard link outlives both Kafka's delayed deletion and a restart, so no broker has to stop
  * (measured on 4.4.0 by test/real-brokers/log-dirs-wiped.test.ts).
  */
-export const TRUNCATED_SEGMENTS_ADVICE: string = [
+const TRUNCATED_SEGMENTS_ADVICE: string = [
   'Look for *.log.deleted files in the partition folders on every follower, and hard-link each (ln FILE FILE.keep).',
   'No broker needs to stop. Whether any exist is unknown: a log with one segment from offset 0 leaves none.',
   'Kafka deletes them file.delete.delay.ms after the truncation (60 s by default), or when a stopped broker starts.',

@@ -65,13 +65,3 @@ export function brokersToStopForAlarms(alarms: readonly Alarm[]): ReadonlySet<nu
     ),
   )
 }
-
-/** Whether starting any broker may trigger an election that one of these alarms warns about. */
-export function anyStartMayLoseRecords(alarms: readonly Alarm[]): boolean {
-  return alarms.some(({ code, partitions }) => code !== 'wiped' && partitions.length > 0)
-}
-
-/** Whether all starts are forbidden: one may lose records, there is no quorum, or the incident state is unusable. */
-export function alarmsForbidStarts(alarms: readonly Alarm[]): boolean {
-  return anyStartMayLoseRecords(alarms) || alarms.some(({ code }) => code === 'noQuorum' || code === 'memoryFails')
-}

@@ -171,17 +171,8 @@ export function uncleanElectionAlarm(
   }
 }
 
-export function distinctTopicNames(partitions: readonly TopicPartition[]): string[] {
+function distinctTopicNames(partitions: readonly TopicPartition[]): string[] {
   return [...new Set(partitions.map(({ topic }) => topic))].sort()
-}
-
-/** Advises the operator to switch unclean election off before any start or stop, where no alarm gives that advice. */
-export function uncleanElectionWarningLines(topics: readonly string[], brokers: readonly Broker[]): string[] {
-  if (topics.length === 0) return []
-  return [
-    `${SETTING} is on for ${topicList(topics)}: Kafka elects whichever replica is up first there, and the others lose what it lacks. Switch it off before you start or stop any broker:`,
-    ...switchOffCommands(topics, brokers).map((command) => `  ${command}`),
-  ]
 }
 
 /** Maximum number of topics that each get their own command. With more topics, one shell loop handles all of them. */

@@ -59,21 +59,6 @@ function saveInPlaceText(one: boolean): string {
   return `${together} Where ${one ? 'the' : 'a'} disk is still in its host, run the command there, with a copy of the report, while ${one ? 'the' : 'its'} broker is stopped.`
 }
 
-/**
- * Builds the advice and the command for saving the records of an old disk that a repair replaces. This is not urgent,
- * because no broker will start on that disk and truncate its logs.
- */
-export function adviceToSaveReplacedDisks(
-  disks: readonly UnreadDisk[],
-): Pick<UnreadDiskSaveAdvice, 'text' | 'words'>[] {
-  return [...groupBy(disks, ({ report }) => report)].map(([report, some]) => {
-    const names = partitionsOf(some)
-    const save = report === null ? 'copy its log directory' : 'save them, if it can still be read'
-    const text = `Only the old disk may hold records of ${counted(names.length, 'partition')}, not read when other replicas were elected: ${someNames(names)}. Mount the old disk elsewhere, read-only, and ${save}.`
-    return { text, words: salvageArguments(report) }
-  })
-}
-
 /** Advice for partitions whose known logs were all empty: the unread disk holds either nothing or the only copy. */
 function stepForMaybeUnwritten(disks: readonly UnreadDisk[], report: string | null): UnreadDiskSaveAdvice {
   const brokers = disks.map(({ broker }) => broker)

@@ -56,7 +56,7 @@ export interface Directory extends ListedDirectory {
   readonly madeAnew: readonly (TopicPartition & { readonly from: string })[]
 }
 
-export interface HeldPartitions {
+interface HeldPartitions {
   /**
    * told: its broker reports them. derived: it failed, and they are in no online directory of its broker.
    * noted: they were recorded when it failed or went. seen: they were recorded while it was online.

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { diskWorkTexts } from '../../assessment/steps/disk-work.js'
+import { diskWorkTexts } from '../../assessment/repair/disk-work.js'
 import { inspectsHost, type Step } from '../../assessment/steps/step.js'
 import { AutoApproval } from './approval/auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'

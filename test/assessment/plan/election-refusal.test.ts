@@ -7,10 +7,7 @@ import type { ReadProblem } from '../../../src/kafka/cluster/snapshot.js'
 
 const problem = (code: ReadProblem['code']): ReadProblem => ({ code, broker: null, text: `a ${code}` })
 const all = { method: 'reorder', mayElect: true } as const
-const asked = { readOnly: false, method: 'auto', unfinished: null, whileDown: null } as const
-const brokers = (['up', 'fenced', 'down', 'unreachable'] as const).map((state, index) => {
-  return { id: index + 1, host: 'h', port: 1, rack: null, state, error: null }
-})
+const asked = { readOnly: false, method: 'auto', unfinished: null } as const
 const journal: FoundJournal = { name: 'a', path: '/a', contents: null, problem: 'EACCES', holder: 'unknown' }
 
 it.each([
@@ -23,12 +20,8 @@ it.each([
   ['ZooKeeper mode, the method named', [], { ...all, method: null }, { ...asked, method: 'reorder' }, null],
   ['an unfinished journal', [], all, { ...asked, unfinished: describeUnfinished(journal) }, 'unfinishedJournal'],
   ['no quorum', [problem('noQuorum')], all, asked, 'noQuorum'],
-  ['a broker under repair that is down', [], all, { ...asked, whileDown: 3 }, null],
-  ['a broker under repair that is up', [], all, { ...asked, whileDown: 1 }, 'notDown'],
-  ['a broker under repair that is fenced', [], all, { ...asked, whileDown: 2 }, 'notDown'],
-  ['a broker under repair that does not answer', [], all, { ...asked, whileDown: 4 }, 'notDown'],
 ] as const)('%s', (_name, problems, capabilities, options, reason) => {
-  const refusal = electionRefusal({ problems, brokers }, capabilities, options)
+  const refusal = electionRefusal({ problems }, capabilities, options)
   expect(refusal?.reason ?? null).toBe(reason)
   expect(refusal?.text ?? '').not.toContain('\n')
 })

@@ -1,6 +1,4 @@
-import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { BrokerState, ClusterSnapshot, LogDir, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
-import { notRead, replicaLog } from '../../recovery/scenario-evidence.js'
 
 /** Snapshots of small clusters, with only what a test is about. */
 
@@ -72,22 +70,5 @@ export function snapshotOf(part: {
     topicConfigs: new Map(),
     quorum: part.quorum ?? null,
     problems: part.problems ?? [],
-  }
-}
-
-/** Logs from 0, of one epoch; null: not read. */
-export function evidenceOf(
-  state: PartitionState,
-  ends: Readonly<Record<number, number | null>>,
-  epoch = 0,
-): PartitionEvidence {
-  return {
-    state,
-    readAt: new Date(0),
-    replicas: state.replicas.map((broker) => {
-      const end = ends[broker]
-      if (end === null || end === undefined) return notRead(broker, 'down')
-      return replicaLog(broker, { logStartOffset: 0, logEndOffset: end, epochs: end === 0 ? [] : [[epoch, 0]] })
-    }),
   }
 }

@@ -22,7 +22,7 @@ async function outage() {
   }
   const planned = async (...args: string[]) => {
     const { steps } = JSON.parse((await night.run('recover', '--dry-run', '--json', ...args)).stdout)
-    return steps.flatMap(({ state, id }: { state: string; id: string }) => (state === 'done' ? [] : id))
+    return steps.flatMap(({ state, title }: { state: string; title: string }) => (state === 'done' ? [] : title))
   }
   return { ...night, declared, planned }
 }

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { alarmsForbidStarts, brokersToStopForAlarms } from '../../../src/incident/detectors/alarm.js'
+import { brokersToStopForAlarms } from '../../../src/incident/detectors/alarm.js'
 import { alarmsFromFindings } from '../../../src/incident/detectors/alarms.js'
 import {
   mayElectUncleanlyByControllerSetting,
   mayElectUncleanlyByUnknownSetting,
-  uncleanElectionWarningLines,
 } from '../../../src/incident/detectors/unclean-elections.js'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
@@ -87,7 +86,6 @@ describe('unclean elections while the last leader is down', () => {
     expect(alarm!.commands).toEqual([
       'kafka-configs.sh --bootstrap-server kafka-2:9092 --alter --entity-type topics --entity-name t --add-config unclean.leader.election.enable=false',
     ])
-    expect(alarmsForbidStarts([alarm!])).toBe(true)
     expect(brokersToStopForAlarms([alarm!]).size).toBe(0)
   })
 
@@ -156,7 +154,6 @@ describe('unclean elections while the last leader is down', () => {
     await night.apply({ brokerDown: 1 })
     const stopped = await night.situation(night.snapshot())
     expect(stopped.uncleanTopics).toEqual(['whole'])
-    expect(uncleanElectionWarningLines(stopped.uncleanTopics, night.snapshot().brokers)).toHaveLength(2)
     night.configure('whole', 'unclean.leader.election.enable', 'false')
     expect((await night.situation(night.snapshot())).uncleanTopics).toEqual([])
   })

@@ -145,7 +145,6 @@ export async function runNight(night: BadNight, world: World): Promise<NightRun>
         readOnly: false,
         method: night.method,
         unfinished: null,
-        whileDown: null,
       })
       if (refusal !== null) throw new Error(refusal.text)
       report = await runPlan(

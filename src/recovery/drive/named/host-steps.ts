@@ -36,7 +36,7 @@ export function holdStep(
 
 /** Offers a person to release the holds of a run that cannot go on. The offer has its own preview and confirmation. */
 export function releaseStep(ports: Omit<ReleasePorts, 'operator'>, cause: string): NamedStep<boolean> {
-  return { write: { refused, phrase: null }, perform: (operator) => offerRelease(cause, { ...ports, operator }) }
+  return { perform: (operator) => offerRelease(cause, { ...ports, operator }) }
 }
 
 /** `check` lists only the logs that the preview has shown. */

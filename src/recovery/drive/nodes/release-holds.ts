@@ -53,7 +53,7 @@ export async function offerRelease(cause: string, ports: ReleasePorts): Promise<
   const kindsOf = ({ marks }: MarkedNode): string => marks.map(({ kind }) => kind).join()
   // Another run may have gone on meanwhile, and started a temporary controller that the preview did not show.
   for (const node of shown)
-    await release(
+    await releaseNode(
       node,
       now.some((other) => other.name === node.name && kindsOf(other) === kindsOf(node)),
       ports,
@@ -61,7 +61,7 @@ export async function offerRelease(cause: string, ports: ReleasePorts): Promise<
   return true
 }
 
-async function release({ broker, name, release }: MarkedNode, isAsShown: boolean, ports: ReleasePorts): Promise<void> {
+async function releaseNode({ broker, name, release }: MarkedNode, isAsShown: boolean, ports: ReleasePorts): Promise<void> {
   const { operator, clock } = ports
   const title = `Release ${name}.`
   const step = {

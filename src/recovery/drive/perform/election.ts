@@ -216,7 +216,7 @@ export function whyElectionIsRefused(readOnly: boolean, preconditions: ElectionP
   if (plan.partitions.length + unfinished.length === 0) return null
   const journal = unfinished.find(isUnfinished)
   const left = journal === undefined ? null : describeUnfinished(journal)
-  return electionRefusal(snapshot, capabilities, { readOnly, method, unfinished: left, whileDown: null })
+  return electionRefusal(snapshot, capabilities, { readOnly, method, unfinished: left })
 }
 
 function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, preconditions: ElectionPreconditions): void {

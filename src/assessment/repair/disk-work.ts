@@ -1,8 +1,8 @@
 import { hasRole, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { Assessment } from '../assessment.js'
-import type { LogDirChangedSinceLastRun, Step } from './step.js'
-import { partitionsText } from './words.js'
+import type { LogDirChangedSinceLastRun, Step } from '../steps/step.js'
+import { partitionsText } from '../steps/words.js'
 
 /** What a step says about a failed log directory: its diagnosis at the question, and the work on its host at the start. */
 export function diskWorkTexts({ action, accept }: Step, assessment: Assessment): string[] {
