@@ -23,7 +23,8 @@ const WRITING_METHODS = new Set([...CLUSTER_WRITES, 'writerOf', 'perform'])
 
 /** These write through an object of `PROVIDERS` or to a log directory on this machine, or run the operator's commands. */
 const WRITING_FUNCTIONS = [
-  'src/disks/copy/held-dirs.ts withHold', 'src/salvage/produce/produce.ts produceSaved',
+  'src/disks/copy/held-dirs.ts withHold',
+  'src/salvage/produce/produce.ts produceSaved',
   'src/recovery/drive/nodes/watched-command.ts runWatchedCommand',
 ]
 

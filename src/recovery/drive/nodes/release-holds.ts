@@ -61,7 +61,11 @@ export async function offerRelease(cause: string, ports: ReleasePorts): Promise<
   return true
 }
 
-async function releaseNode({ broker, name, release }: MarkedNode, isAsShown: boolean, ports: ReleasePorts): Promise<void> {
+async function releaseNode(
+  { broker, name, release }: MarkedNode,
+  isAsShown: boolean,
+  ports: ReleasePorts,
+): Promise<void> {
   const { operator, clock } = ports
   const title = `Release ${name}.`
   const step = {

@@ -116,8 +116,8 @@ export interface ReleaseOffer {
   readonly nodes: readonly MarkedNode[]
 }
 
-/** A step whose command runs on a host. It has no action if the operator has named it out of turn, for a repair. */
-export type HostStep = StepSummary & Pick<Step, 'accept'> & Partial<Pick<Step, 'action'>>
+/** The part of a step that its command on a host needs. */
+export type HostStep = StepSummary & Pick<Step, 'accept' | 'action'>
 
 /** What a step runs on the hosts: one of the operator's commands with its placeholders filled in, or a supervisor's. */
 export interface HostCommand {
