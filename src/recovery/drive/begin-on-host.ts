@@ -97,7 +97,7 @@ async function verifyBeforeFirstHold<R extends AssessedCluster>(
 }
 
 /** A confirmed command, with the watch of the start that it brings. */
-export function hostJobOf<R extends AssessedCluster>(
+function hostJobOf<R extends AssessedCluster>(
   { session, awaited }: DriveRun<R>,
   step: HostStep,
   assessed: R,

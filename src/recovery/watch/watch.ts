@@ -13,7 +13,6 @@ import { errorText } from '../../lib/text/error-text.js'
 import { pendingStopOrStartCommand } from '../drive/nodes/host-command.js'
 import { assessFromRecord } from '../read/from-record.js'
 import { type ClusterToRead, type ReadOptions, type RecordPorts, readAssessment } from '../read/read-assessment.js'
-import type { DirectoryQuery } from '../read/read-directories.js'
 import type { LagCluster } from '../wait/follower-lag.js'
 import type { WaitProgress } from '../wait/wait-meter.js'
 import { assessWhileBusy } from './assess-while-busy.js'
@@ -93,7 +92,6 @@ export class Watch {
   }
   #notices: readonly Notice[] = []
   #choices: OperatorChoices = NO_CHOICES
-  #directories: DirectoryQuery | null = null
   #advised: Assessment | null = null
   #problem: string | null = null
   /** The last assessment for which brokers answered. */
@@ -160,14 +158,6 @@ export class Watch {
     this.#choices = choices
     if (before === choices.entries || before.size + choices.entries.size === 0) return
     this.#changed('now')
-  }
-
-  /** Until it is called with null, each snapshot is assessed, and with the contents of these log directories. */
-  follow(directories: DirectoryQuery | null): void {
-    if (isDeepStrictEqual(directories, this.#directories)) return
-    this.#directories = directories
-    if (directories === null) return
-    this.#request('now')
   }
 
   /** Marks partitions that this program is electing, so that their changes raise no alarm. Call the result to end that. */
@@ -355,8 +345,7 @@ export class Watch {
     }
     if (this.#due !== null) return
     // The steps also depend on partitions with a leader, and a wait ends with time.
-    if (this.#isWaiting() || this.#directories !== null || !isDeepStrictEqual(before?.partitions, snapshot.partitions))
-      this.#request('afterRest')
+    if (this.#isWaiting() || !isDeepStrictEqual(before?.partitions, snapshot.partitions)) this.#request('afterRest')
   }
 
   #isWaiting(): boolean {
@@ -428,10 +417,8 @@ export class Watch {
     const { cluster, requestTimeoutMs: durationMs } = this.sources
     const ports = { ...this.sources.ports, ...stores, choices: async () => this.#choices }
     const previous = this.#live === null ? {} : { previous: this.#live }
-    // While a step runs, the followed directories are not read again, just as the steps are not renewed.
-    const followed = this.#directories === null || stores !== this.#record ? {} : { directories: this.#directories }
     try {
-      const assessment = await readAssessment(cluster, ports, { durationMs, ...known, ...previous, ...followed })
+      const assessment = await readAssessment(cluster, ports, { durationMs, ...known, ...previous })
       // The incident state must not see an older snapshot after a newer one, or it would detect the same wipe again.
       this.#isSnapshotOld ||= assessment.reading.snapshot.readAt !== known.snapshot?.readAt
       return assessment

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import { checkStarts } from '../../../src/assessment/comparison/starts.js'
-import { type GateHold, gateLines } from '../../../src/assessment/repair/gate.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { lossText } from '../../../src/lib/text/wording.js'
@@ -67,15 +66,4 @@ it('Compare forbids starting the only holder with a new disk', () => {
       },
     ])
   }
-})
-
-it('a write-off says that all records are given up, and which partition has no other copy', () => {
-  const writtenOff = (['no', 'yes', 'unknown'] as const).map(
-    (otherCopies, partition): GateHold => ({ topic: 'notes', partition, reason: 'named', namedIn: [], otherCopies }),
-  )
-  const gate = { open: true, holds: [], writtenOff, heldUnknown: false, blockers: [], noGoAhead: null }
-  expect(gateLines(gate, 1).slice(1, 3)).toEqual([
-    'ALL records of notes-0 are given up: the only copy is on the failed disk',
-    expect.stringMatching(/^ALL records of notes-1 and notes-2 are given up: .* every other copy is deleted$/),
-  ])
 })

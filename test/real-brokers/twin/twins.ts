@@ -190,11 +190,11 @@ export class Twins {
   }
 
   /** What `repair` says of a broker's directory on both, once the real brokers have settled. What it has seen it remembers. */
-  async sameRepair(broker: number, disk: string, writtenOff: readonly TopicPartition[] = []): Promise<RepairView> {
+  async sameRepair(broker: number, disk: string): Promise<RepairView> {
     const topics = new Set(this.#partitions.map(({ topic }) => topic))
     const read = (twin: Twin, memory: Memory, frozen: boolean) => {
       memory.frozen = frozen
-      return readView(twin.runningPorts(), { broker, path: twin.pathOf(broker, disk), topics, writtenOff }, memory)
+      return readView(twin.runningPorts(), { broker, path: twin.pathOf(broker, disk), topics }, memory)
     }
     const { simulated, real } = this.#seen
     const readReal = () => read(this.real, real, true)
