@@ -41,7 +41,7 @@ export const HISTORY_COLUMNS: readonly Column<HistoryRow>[] = [
     align: 'right',
     cell: ({ report }) => {
       if (report === null) return span('unknown', '?')
-      return report.lost.elected === 0 ? '-' : lossText(report.lost.measured ?? report.lost.predicted, 'cell')
+      return report.elected === 0 ? '-' : lossText(report.truncated, 'cell')
     },
   },
   {

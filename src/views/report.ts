@@ -1,24 +1,25 @@
-import { totalLossLines } from '../assessment/plan/loss-summary.js'
+import { summedLoss, totalLossLines } from '../assessment/plan/loss-summary.js'
 import { type DecidedPartition, isPlanned } from '../assessment/plan/plan.js'
 import { choiceReason } from '../assessment/plan/rank-reason.js'
 import type { PartitionOutcome, RecoveryReport } from '../election/apply/outcome.js'
 import { PHASES } from '../election/apply/progress.js'
-import {
-  countsInWords,
-  incompleteIn,
-  isDone,
-  type LossSums,
-  lossSums,
-  outcomeLossText,
-  RESULT_WORDS,
-} from '../election/apply/report.js'
+import { countsInWords, electedIn, isDone, RESULT_WORDS } from '../election/apply/report.js'
 import { restoredByToolText } from '../election/apply/restore-guard.js'
 import { electedOf } from '../election/note-election.js'
 import type { UnreadDisk } from '../incident/detectors/unread-disks.js'
 import { adviceToSaveUnreadDisks } from '../incident/detectors/unread-disks-advice.js'
 import { knownLog, type ReplicaRead } from '../kafka/cluster/replica-log.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
-import { count, counted, durationText, lossText, lostOffsetsText, secondsText, utcText } from '../lib/text/wording.js'
+import {
+  count,
+  counted,
+  durationText,
+  lossText,
+  lostOffsetsText,
+  type ShownLoss,
+  secondsText,
+  utcText,
+} from '../lib/text/wording.js'
 import { foldersOf, type KeptRun } from '../recovery/history/kept-run.js'
 import { salvageTotals, savedText } from '../salvage/report.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
@@ -38,15 +39,14 @@ export function reportView(run: Run, all: boolean, failures: readonly Remark[]):
 }
 
 function reportTotals({ report, plan, salvage }: Run): Document {
-  const elected = electedOf(plan.partitions, report)
-  const names = new Set(report.outcome.filter(({ result }) => result === 'elected').map(partitionName))
-  const sums = lossSums(report.outcome, incompleteIn(plan))
+  const elected = electedIn(plan, report)
+  const committed = elected.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0)
   const totals = salvage === null ? null : salvageTotals(salvage)
   return [
-    ...sentences(totalLossLines(plan.partitions.filter((planned) => names.has(partitionName(planned)))), 'danger'),
+    ...sentences(totalLossLines(elected), 'danger'),
     ...facts(
-      sums.elected === 0 ? null : truncatedFact(sums),
-      sums.committed === 0 ? null : ['Committed', `at least ${count(sums.committed)} of them`, 'danger'],
+      elected.length === 0 ? null : truncatedFact(summedLoss(elected)),
+      committed === 0 ? null : ['Committed', `at least ${count(committed)} of them`, 'danger'],
       salvage === null || totals === null
         ? null
         : [
@@ -54,25 +54,15 @@ function reportTotals({ report, plan, salvage }: Run): Document {
             `${savedText(totals)}, in ${foldersOf(salvage).join(', ')}`,
             totals.saved < totals.lost ? 'warning' : 'ok',
           ],
-      unknownFact(elected, 'may have lost'),
+      unknownFact(electedOf(plan.partitions, report), 'may have lost'),
     ),
   ]
 }
 
-function truncatedFact(sums: LossSums): Fact {
-  const { elected, predicted, measured, measuredIn } = sums
-  const isUncounted = predicted.known === null && predicted.atLeast + (measured?.atLeast ?? 0) === 0
-  if (isUncounted && predicted.allIn === undefined) return ['Truncated', 'nothing in the logs that were read']
-  const isAsPredicted = measuredIn === elected && measured?.atLeast === predicted.atLeast
-  const measurement = measured === null ? 'not measured' : `${measuredText(sums)} measured`
-  const text = `${lostOffsetsText(predicted)}${isAsPredicted ? ', as predicted' : ` predicted, ${measurement}`}`
-  return ['Truncated', text, predicted.known === 0 && isAsPredicted ? 'ok' : 'warning']
-}
-
-/** Never 0 for what was not measured. */
-function measuredText({ measured, measuredIn, elected }: LossSums): string {
-  if (measured === null) return '-'
-  return `${lossText(measured)}${measuredIn < elected ? ` (in ${count(measuredIn)} of ${count(elected)})` : ''}`
+function truncatedFact(loss: ShownLoss): Fact {
+  const isUncounted = loss.known === null && loss.atLeast === 0 && loss.allIn === undefined
+  if (isUncounted) return ['Truncated', 'nothing in the logs that were read']
+  return ['Truncated', `${lostOffsetsText(loss)}, by the plan`, loss.known === 0 ? 'ok' : 'warning']
 }
 
 /** "37 elected, 2 failed in 0.3 s". Scripts read this line, so its form stays. */
@@ -93,16 +83,18 @@ const RESULTS: readonly PartitionOutcome['result'][] = [
 ]
 
 function outcomesView({ report, plan, salvage }: Run, all: boolean, failures: readonly Remark[]): Document {
-  const incomplete = incompleteIn(plan)
+  const elected = new Map(electedIn(plan, report).map((planned) => [partitionName(planned), planned]))
   const saved = new Map(salvage?.partitions.map((partition) => [partitionName(partition), count(partition.records)]))
-  const loss = (which: 'predicted' | 'measured') => (outcome: PartitionOutcome) =>
-    outcomeLossText(outcome, which, incomplete.has(partitionName(outcome)))
+  const truncated = (some: readonly PartitionOutcome[]): string => {
+    const planned = some.flatMap((outcome) => elected.get(partitionName(outcome)) ?? [])
+    const [first, second] = planned
+    return first === undefined ? '-' : lossText(second === undefined ? first.loss : summedLoss(planned))
+  }
   const columns: Column<PartitionOutcome>[] = [
     { title: 'PARTITION', cut: 'middle', cell: partitionName },
     { title: 'RESULT', cell: (outcome) => span(isDone(outcome) ? 'ok' : 'danger', RESULT_WORDS[outcome.result]) },
     { title: 'LEADER', align: 'right', cell: ({ leader }) => String(leader ?? '-') },
-    { title: 'LOSS PREDICTED', align: 'right', drop: 2, cell: loss('predicted') },
-    { title: 'MEASURED', align: 'right', cell: loss('measured') },
+    { title: 'TRUNCATED', align: 'right', cell: (outcome) => truncated([outcome]) },
   ]
   if (salvage !== null) {
     columns.push({
@@ -115,7 +107,7 @@ function outcomesView({ report, plan, salvage }: Run, all: boolean, failures: re
   const topics: Column<readonly [string, PartitionOutcome[]]>[] = [
     { title: 'TOPIC', cut: 'middle', cell: ([topic]) => topic },
     { title: 'RESULTS', cell: ([, some]) => codesText(some.map(({ result }) => ({ code: RESULT_WORDS[result] }))) },
-    { title: 'LOSS MEASURED', align: 'right', cell: ([, some]) => measuredText(lossSums(some, incomplete)) },
+    { title: 'TRUNCATED', align: 'right', cell: ([, some]) => truncated(some) },
   ]
   // A row would only repeat the name of a skipped partition.
   const rows = report.outcome
@@ -170,10 +162,11 @@ export function keptReportView(
   all = true,
 ): Document {
   const { report, plan, by, clusterName, endedAt } = run
-  const elected = new Set(report.outcome.filter(({ result }) => result === 'elected').map(partitionName))
-  const choices = plan.partitions
-    .filter((planned) => elected.has(partitionName(planned)))
-    .map((planned) => ({ ...planned, code: 'leader', text: choiceReason(planned, plan.strategy) }))
+  const choices = electedIn(plan, report).map((one) => ({
+    ...one,
+    code: 'leader',
+    text: choiceReason(one, plan.strategy),
+  }))
   return [
     { heading: `Election of ${utcText(endedAt)}: ${resultText(report)}` },
     ...reportTotals(run),

@@ -114,10 +114,10 @@ test('elect --salvage saves what brokers serve, and the steps then save the rest
   )
   expect(ran.stderr).toMatch(/^Saves +5 offsets on broker 3 first/m)
   const { outcome, salvage } = documentOf(ran)
-  expect(outcome[0].loss).toMatchObject({ predicted: 25, measured: 25 })
+  expect(outcome[0].loss).toMatchObject({ predicted: 25 })
   expect(salvage.partitions[0]).toMatchObject({ lost: 25, saved: 5, notRead: [], onDisks: [1], incomplete: null })
   const report = (await recovery('history', 'show', 'last')).stdout
-  expect(report).toMatch(/Truncated +25 offsets, as predicted/)
+  expect(report).toMatch(/Truncated +25 offsets, by the plan/)
   expect(report).toContain('read from its disk; loses 20 offsets')
   const totals = async () => documentOf(await recovery('incident', 'show', '--json')).totals
   expect(await totals()).toMatchObject({ cut: 25, saved: 5, unknown: 0 })
@@ -132,7 +132,7 @@ test('a plan with disk logs applies without the record, and that machine remembe
   rmSync(folder.path('home'), { recursive: true })
   const results = async (...accept: string[]) => (await json('elect', '--plan', plan, '--yes', ...accept)).outcome
   expect(await results()).toMatchObject([{ result: 'skipped' }, { result: 'elected' }])
-  expect((await results(...ACCEPT_LOSS))[0]).toMatchObject({ result: 'elected', loss: { predicted: 25, measured: 25 } })
+  expect((await results(...ACCEPT_LOSS))[0]).toMatchObject({ result: 'elected', loss: { predicted: 25 } })
   const ofElections = (await json('status')).unreadDisks.filter(({ report }: { report: unknown }) => report !== null)
   expect(ofElections).toMatchObject([{ broker: 1, partitions: [{ topic: 't', partition: 0 }] }])
 })

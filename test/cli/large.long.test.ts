@@ -79,7 +79,7 @@ describe('1,200 of 1,800 partitions offline', () => {
     )
     expect(linesOf(stdout).length).toBeLessThanOrEqual(30)
     const lines = linesOf(stdout)
-    expect(lines[0]).toMatch(/^Truncated +[\d,]+ \+ \? offsets, as predicted$/)
+    expect(lines[0]).toMatch(/^Truncated +[\d,]+ \+ \? offsets, by the plan$/)
     expect(lines[1]).toMatch(/^Committed +at least [1-9][\d,]* of them$/)
     expect(lines[2]).toMatch(
       /^Unknown +1,150 partitions may have lost more \(\?\): the logs on brokers 1, 2 and 3 were not read/,

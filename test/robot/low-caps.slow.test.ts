@@ -55,7 +55,6 @@ test('the caps on memory and on work at once change nothing', async () => {
     'detect STRIDE': 1,
     'shared-parts MOST': 1,
     'replica-log SHARED_EPOCHS': 0,
-    'measure MEASURED_AT_ONCE': 1,
     'look HOSTS_AT_ONCE': 1,
   }
   for (const [incident, { steps, cost, kinds }] of usual) {

@@ -126,7 +126,7 @@ describe('a rack outage', () => {
     expect(started.writes()).toEqual([])
     screen.send('elect 650 partitions\r')
     await screen.waitFor('650 elected')
-    await screen.waitFor(`${lost(first)} + ? offsets, as predicted`)
+    await screen.waitFor(`${lost(first)} + ? offsets, by the plan`)
     await screen.waitFor(' 250 OFFLINE')
 
     // Then what changed, once it was looked at: 8 is read now, and would lose records.
@@ -139,7 +139,7 @@ describe('a rack outage', () => {
     await acknowledge(screen, 'elect 240 partitions')
     screen.send('elect 240 partitions\r')
     await screen.waitFor('240 elected')
-    await screen.waitFor(`${lost(second)} offsets, as predicted`)
+    await screen.waitFor(`${lost(second)} offsets, by the plan`)
     await screen.waitFor(' 10 OFFLINE')
     screen.send('q')
     expect((await screen.exited).code).toBe(0)

@@ -56,6 +56,6 @@ function interruptedToJson({ startedAt, ...run }: InterruptedRun) {
   return { ...run, startedAt: startedAt.toISOString() }
 }
 
-function runToJson({ endedAt, lost, ...run }: EarlierRun) {
-  return { ...run, endedAt: endedAt.toISOString(), lost }
+function runToJson({ endedAt, ...run }: EarlierRun) {
+  return { ...run, endedAt: endedAt.toISOString() }
 }

@@ -7,7 +7,6 @@ import { errorText } from '../../lib/text/error-text.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import { type Journal, startJournal } from '../journal/journal.js'
 import { runBatch } from './batch.js'
-import { type Elected, type Losses, measureLosses, withLosses } from './measure.js'
 import type {
   OrderLeft,
   OrderReplaced,
@@ -67,17 +66,13 @@ export async function runPlan(
   const ordersLeft: OrderLeft[] = []
   const ordersReplaced: OrderReplaced[] = []
   let openJournal: string | null = null
-  let losses: Losses = new Map()
   if (journal !== null) {
     const run = runOf(cluster, plan, ports, options, journal, batches.length, started, tell, ordersLeft, ordersReplaced)
-    const { ordersOpen, elected, lastBatch } = await runBatches(run, batches, finishOutcomes)
-    openJournal = await finishJournal(run, ordersOpen)
-    // After the journal: nothing of ours is left in the cluster while this reads.
-    losses = await measureLosses(run, elected, lastBatch)
+    openJournal = await finishJournal(run, await runBatches(run, batches, finishOutcomes))
   }
   const durationMs = Math.round(ports.clock.monotonicMs() - started)
   const { clusterId } = plan
-  const report = reportOf(withLosses(outcomes, losses), {
+  const report = reportOf(outcomes, {
     clusterId,
     phases,
     durationMs,
@@ -193,23 +188,14 @@ function runOf(
   }
 }
 
-interface BatchesDone {
-  /** Of some order it is not known where it stands. */
-  readonly ordersOpen: boolean
-  /** None where the cluster was lost: then nothing can be measured. */
-  readonly elected: readonly Elected[]
-  readonly lastBatch: number
-}
-
+/** @returns whether it is unknown where some order stands */
 async function runBatches(
   run: Run,
   batches: readonly (readonly PlannedPartition[])[],
   finishOutcomes: (outcomes: readonly PartitionOutcome[]) => void,
-): Promise<BatchesDone> {
+): Promise<boolean> {
   let stop: { code: string; text: string } | null = null
   let ordersOpen = false
-  let elected: Elected[] = []
-  let lastBatch = 0
   for (const [index, batch] of batches.entries()) {
     if (stop === null) {
       stop = run.stopReason()
@@ -223,8 +209,6 @@ async function runBatches(
     const result = await runBatch(run, batch, index + 1)
     finishOutcomes(result.outcomes)
     ordersOpen ||= result.ordersOpen
-    lastBatch = index + 1
-    elected = result.lost === null ? elected.concat(result.elected) : []
     if (result.lost !== null) {
       stop = { code: 'clusterLost', text: `not attempted, the cluster was lost: ${result.lost}` }
       run.emit({ type: 'stopping', reason: result.lost })
@@ -235,7 +219,7 @@ async function runBatches(
       if (index + 1 < batches.length) run.emit({ type: 'stopping', reason: text })
     }
   }
-  return { ordersOpen, elected, lastBatch }
+  return ordersOpen
 }
 
 /** The path of the journal if it stays open. */

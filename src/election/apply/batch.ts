@@ -3,7 +3,6 @@ import { errorText } from '../../lib/text/error-text.js'
 import { Candidate, undecided, type Verdict } from './candidate.js'
 import { electStep } from './elect-step.js'
 import { correctByLaterState, findLeadersOfStale } from './later-state.js'
-import { type Elected, electedAmong } from './measure.js'
 import { judgeOtherLeaders } from './other-leaders.js'
 import type { PartitionOutcome } from './outcome.js'
 import { outcomeOf } from './partition-outcome.js'
@@ -17,8 +16,6 @@ import { lookNow, type Run } from './run.js'
 export interface BatchResult {
   /** One for each partition of the batch. */
   readonly outcomes: readonly PartitionOutcome[]
-  /** Their losses are not measured yet. */
-  readonly elected: readonly Elected[]
   /** The cluster was lost, or something unforeseen happened: no further batch may begin. Null: go on. */
   readonly lost: string | null
   /** Of some order it is not known where it stands: the journal has to stay open. */
@@ -55,7 +52,6 @@ export async function runBatch(run: Run, planned: readonly PlannedPartition[], b
   }
   return {
     outcomes: candidates.map((one) => outcomeOf(one, orders.results.get(one.name))),
-    elected: electedAmong(candidates),
     lost,
     ordersOpen: [...orders.results.values()].some(({ kind }) => kind === 'open'),
   }

@@ -1,5 +1,6 @@
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { knownLog } from '../../kafka/cluster/replica-log.js'
 import {
   knownLeader,
   leaderText,
@@ -7,8 +8,8 @@ import {
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
+import { lossOf } from '../../kafka/replication/loss.js'
 import type { Candidate } from './candidate.js'
-import { measuredLoss } from './measure.js'
 import type { Run } from './run.js'
 
 /** A planned partition, and a state of it in which another broker than the designated one leads. */
@@ -44,8 +45,8 @@ export async function ledWithoutLoss(
   const logs = new Map(read.map(({ state, replicas: [log] }) => [partitionName(state), log]))
   const harmless = partitions.filter(({ planned: { evidence, designatedLeader }, state }) => {
     const log = logs.get(partitionName(state))
-    const designated = evidence.replicas.filter(({ broker }) => broker === designatedLeader)
-    return log?.kind === 'read' && measuredLoss({ ...evidence, replicas: designated }, log) === 0
+    const designated = evidence.replicas.flatMap((one) => (one.broker === designatedLeader && knownLog(one)) || [])
+    return log?.kind === 'read' && designated.some((wanted) => lossOf(log, wanted).offsets === 0)
   })
   return new Set(harmless.map(({ state }) => partitionName(state)))
 }

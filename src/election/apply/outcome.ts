@@ -39,8 +39,8 @@ export interface PartitionOutcome {
     readonly predicted: number | null
     /** Of these, lower bound of what had been committed; null as `predicted`. */
     readonly committed: number | null
-    /** Worked out after the election; null: not measured. */
-    readonly measured: number | null
+    /** Only in the reports of earlier releases. The ledger has what an election has really truncated. */
+    readonly measured?: number | null
     /** As the plan has it: with the designated leader, the partition loses all its records. */
     readonly all?: true
   }
@@ -88,6 +88,7 @@ export interface RecoveryReport {
   readonly openJournal: string | null
 }
 
+/** Only earlier releases had the phase `verify`. */
 export type RecoveryPhase = 'read logs' | 'journal' | 're-order' | 'elect' | 'verify' | 'restore'
 
 type WritePurpose = 're-order' | 'elect' | 'restore'
@@ -101,7 +102,6 @@ export type RecoveryEvent =
   | { readonly type: 'progress'; readonly done: number; readonly total: number }
   /** A writing request is sent now. What is not known to have left counts, too. */
   | { readonly type: 'request'; readonly purpose: WritePurpose; readonly partitions: number }
-  /** Its loss is measured after the last batch, and stands in the report alone. */
   | { readonly type: 'outcome'; readonly outcome: PartitionOutcome }
   | { readonly type: 'retry'; readonly attempt: number; readonly of: number; readonly reason: string }
   | { readonly type: 'notice'; readonly text: string }

@@ -30,8 +30,8 @@ export function outcomeOf(candidate: Candidate, order: OrderResult | undefined):
     attempts: candidate.attempts,
     loss:
       verdict.kind === 'alreadyHasLeader'
-        ? { predicted: null, committed: null, measured: null }
-        : { predicted: loss.atLeast, committed: committedAtLeast, measured: null, ...allMark(loss) },
+        ? { predicted: null, committed: null }
+        : { predicted: loss.atLeast, committed: committedAtLeast, ...allMark(loss) },
     ...leaderLogOf(candidate, verdict),
   }
 }
@@ -82,7 +82,7 @@ export function outcomeNotAttempted(planned: PlannedPartition, why: { code: stri
     leader: null,
     designatedLeader,
     attempts: 0,
-    loss: { predicted: loss.atLeast, committed: committedAtLeast, measured: null, ...allMark(loss) },
+    loss: { predicted: loss.atLeast, committed: committedAtLeast, ...allMark(loss) },
   }
 }
 
@@ -101,7 +101,7 @@ export function outcomeOfSkipped(planned: SkippedPartition, now?: PartitionState
     partition,
     designatedLeader: other ? (chosenByHand ?? insteadOf) : null,
     attempts: 0,
-    loss: { predicted: null, committed: null, measured: null },
+    loss: { predicted: null, committed: null },
   }
   if (code === 'hasLeader' && now?.leader === null) {
     const error = 'it had a leader when the plan was made, and has none now: make a new plan'

@@ -24,7 +24,7 @@ export const NOT_STARTED: RunProgress = {
 }
 
 /** In the order in which a batch goes through them; it may leave some out. */
-export const PHASES: readonly RecoveryPhase[] = ['read logs', 'journal', 're-order', 'elect', 'restore', 'verify']
+export const PHASES: readonly RecoveryPhase[] = ['read logs', 'journal', 're-order', 'elect', 'restore']
 
 export function progressAfter(progress: RunProgress, event: RecoveryEvent): RunProgress {
   switch (event.type) {

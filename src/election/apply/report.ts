@@ -1,7 +1,5 @@
-import { allInMark, allMark } from '../../assessment/plan/loss-summary.js'
-import type { Plan } from '../../assessment/plan/plan.js'
+import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
 import { byTopicPartition, partitionName } from '../../kafka/cluster/snapshot.js'
-import { lossText, type ShownLoss } from '../../lib/text/wording.js'
 import type {
   OrderLeft,
   OrderReplaced,
@@ -89,49 +87,8 @@ const RESULTS: readonly OutcomeResult[] = [
   'skipped',
 ]
 
-/** What was lost by those that were elected: both sums are over the same partitions, so that they compare. Offsets. */
-export interface LossSums {
-  readonly elected: number
-  /** `known` null: some replica was not read, or has no epochs. */
-  readonly predicted: ShownLoss
-  /** Of the predicted, what had been committed; at least. */
-  readonly committed: number
-  /** Null: none was measured. */
-  readonly measured: ShownLoss | null
-  /** In so many it was measured. */
-  readonly measuredIn: number
-}
-
-/** Sums what was lost by the elected among these outcomes. `incomplete`: partitionName of those whose planned loss is a lower bound. */
-export function lossSums(outcomes: readonly PartitionOutcome[], incomplete: ReadonlySet<string>): LossSums {
-  const elected = outcomes.filter(({ result }) => result === 'elected')
-  const measured = elected.flatMap(({ loss }) => loss.measured ?? [])
-  const whole = !elected.some((one) => incomplete.has(partitionName(one)))
-  const total = allInMark(elected.filter(({ loss }) => loss.all).length)
-  const sumOf = (offsets: readonly number[]) => {
-    const atLeast = offsets.reduce((sum, one) => sum + one, 0)
-    return { known: whole && offsets.length === elected.length ? atLeast : null, atLeast, ...total }
-  }
-  return {
-    elected: elected.length,
-    predicted: sumOf(elected.flatMap(({ loss }) => loss.predicted ?? [])),
-    committed: elected.reduce((sum, { loss }) => sum + (loss.committed ?? 0), 0),
-    measured: measured.length === 0 ? null : sumOf(measured),
-    measuredIn: measured.length,
-  }
-}
-
-/** partitionName of those whose planned loss is a lower bound. */
-export function incompleteIn({ partitions }: Pick<Plan, 'partitions'>): ReadonlySet<string> {
-  return new Set(partitions.filter(({ loss }) => loss.known === null).map(partitionName))
-}
-
-/** One outcome's loss for a table; "-": there is no such number. `incomplete`: its planned loss is a lower bound. */
-export function outcomeLossText(
-  { loss }: PartitionOutcome,
-  which: 'predicted' | 'measured',
-  incomplete: boolean,
-): string {
-  const offsets = loss[which]
-  return offsets === null ? '-' : lossText({ known: incomplete ? null : offsets, atLeast: offsets, ...allMark(loss) })
+/** The planned partitions that a run has elected. Their planned loss is what it has entered into the ledger. */
+export function electedIn({ partitions }: Pick<Plan, 'partitions'>, { outcome }: RecoveryReport): PlannedPartition[] {
+  const names = new Set(outcome.filter(({ result }) => result === 'elected').map(partitionName))
+  return partitions.filter((planned) => names.has(partitionName(planned)))
 }

@@ -64,7 +64,7 @@ export const reportFromJson = z.object({
       leader: id.nullable(),
       designatedLeader: id.nullable(),
       attempts: whole,
-      loss: z.object({ predicted: loss, committed: loss.default(null), measured: loss }),
+      loss: z.object({ predicted: loss, committed: loss.default(null), measured: loss.exactOptional() }),
       leaderLog: leaderLog.exactOptional(),
     }),
   ),

@@ -1,9 +1,11 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { incompleteIn, isDone, type LossSums, lossSums } from '../../election/apply/report.js'
+import { summedLoss } from '../../assessment/plan/loss-summary.js'
+import { electedIn, isDone } from '../../election/apply/report.js'
 import { readRegularFile } from '../../lib/files/input-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorText } from '../../lib/text/error-text.js'
+import type { ShownLoss } from '../../lib/text/wording.js'
 import { salvageTotals } from '../../salvage/report.js'
 import { foldersOf, type KeptRun, keptRunFromJson } from './kept-run.js'
 
@@ -19,7 +21,7 @@ export interface EarlierRun extends Pick<KeptRun, 'endedAt' | 'by' | 'clusterNam
   readonly elected: number
   /** Neither elected nor led before. */
   readonly notElected: number
-  readonly lost: LossSums
+  readonly truncated: ShownLoss
   /** Records that were saved before; null: nothing was to be saved. */
   readonly saved: number | null
 }
@@ -152,7 +154,7 @@ function summaryOf(id: string, path: string, { endedAt, by, clusterName, report,
     partitions: outcome.length,
     elected: summary.elected ?? 0,
     notElected: outcome.filter((one) => !isDone(one)).length,
-    lost: lossSums(outcome, incompleteIn(plan)),
+    truncated: summedLoss(electedIn(plan, report)),
     saved: salvage === null ? null : salvageTotals(salvage).records,
   }
 }

@@ -14,8 +14,8 @@ async function figuresOf({ run, json }: OnePartition) {
   const plan = (await json('plan', 't-0', ...ACCEPT)).partitions[0].loss.atLeast
   const dryRun = (await json('recover', '--dry-run')).dryRun.truncated
   await run(...RECOVER)
-  const { predicted, measured } = (await lastElection()).lost
-  return [plan, dryRun, predicted.atLeast, measured.atLeast, (await json('incident', 'show')).totals.cut]
+  const { truncated } = await lastElection()
+  return [plan, dryRun, truncated.atLeast, (await json('incident', 'show')).totals.cut]
 }
 
 test('all commands count the records that were saved from a broker that is gone since', async () => {
@@ -25,7 +25,7 @@ test('all commands count the records that were saved from a broker that is gone 
   await night.run(...RECOVER, '--step', 'save')
   await night.simulator.apply({ brokerDown: 1 })
   await night.run('declare', '--broker', '1', '--disks', 'gone')
-  expect(await figuresOf(night)).toEqual([20, 20, 20, 20, 20])
+  expect(await figuresOf(night)).toEqual([20, 20, 20, 20])
 })
 
 test.each([
@@ -106,14 +106,14 @@ test('no command counts again what an earlier incident has replayed from a disk'
   await expect.poll(() => contentsOf(simulator)[0]?.isr.length).toBe(2)
   for (const event of [{ brokerDown: 1 }, { brokerDown: 2 }, { brokerUp: 1 }]) await simulator.apply(event)
   await run('declare', '--broker', '2', '--disks', 'gone')
-  expect(await figuresOf(night)).toEqual([0, 0, 0, 0, 0])
+  expect(await figuresOf(night)).toEqual([0, 0, 0, 0])
 })
 
 test('the history reports no total loss of a partition that the steps take for unwritten', async () => {
   const { run } = await onePartition({ 1: logTo(0, {}), 2: logTo(0, {}), 3: logTo(0, {}) })
   await run('declare', '--broker', '3', '--disks', 'gone')
   await run(...RECOVER)
-  expect((await lastElection()).lost.predicted).toEqual({ known: null, atLeast: 0 })
+  expect((await lastElection()).truncated).toEqual({ known: null, atLeast: 0 })
 })
 
 test('a plan wants no acknowledgement for a partition that the steps take for unwritten', async () => {

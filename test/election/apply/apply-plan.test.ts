@@ -9,7 +9,7 @@ import { OPTIONS, offlinePartition, outcomeFor, planOf, portsFor, RESTORE_OPTION
 import { VirtualClock } from './virtual-clock.js'
 
 // Calls of a run of one batch, as the faults are numbered: 1 which cluster; 2, 3 states and reassignments; 4 logs; 5, 6 again;
-// 7 re-order; 8, 9 again; 10 elect; 11 look for the leader; 12, 13 again; 14 restore; 15, 16 verify; 17 measure.
+// 7 re-order; 8, 9 again; 10 elect; 11 look for the leader; 12, 13 again; 14 restore; 15, 16 verify.
 const REORDER = 7
 const BEFORE_ELECT = 8
 const ELECT = 10
@@ -30,7 +30,7 @@ async function runWith(faults: [number, Fault][], lagMs = 0, electionAttempts = 
 }
 
 describe('when nothing goes wrong', () => {
-  test('the best replica is elected, the order is as before, the loss is measured, the journal closed', async () => {
+  test('the best replica is elected, the order is as before, the journal closed', async () => {
     const { report, fake, storage, outcome, events } = await runWith([])
     expect(outcome).toEqual({
       topic: 't',
@@ -41,7 +41,7 @@ describe('when nothing goes wrong', () => {
       leader: 3,
       designatedLeader: 3,
       attempts: 1,
-      loss: { predicted: 0, committed: 0, measured: 0 },
+      loss: { predicted: 0, committed: 0 },
       leaderLog: {
         leaderEpoch: 5,
         topicId: 'AAAAAAAAAAAAAAAAAAAAAA',
@@ -59,7 +59,7 @@ describe('when nothing goes wrong', () => {
     expect(exitCodeOf(report)).toBe(0)
     expect(await findUnfinished(storage, new FakeProcesses())).toEqual([])
     const phases = events.flatMap((event) => (event.type === 'phase' ? [event.phase] : []))
-    expect(phases).toEqual(['read logs', 'journal', 're-order', 'elect', 'restore', 'verify'])
+    expect(phases).toEqual(['read logs', 'journal', 're-order', 'elect', 'restore'])
     expect(events.at(-1)).toEqual({ type: 'finished', report })
   })
 
@@ -96,13 +96,8 @@ describe('when nothing goes wrong', () => {
       fake,
       names.map((n) => `t-${n}`),
     )
-    const { report, events } = await run(fake, plan, { options: { batchSize: 2 } })
+    const { report } = await run(fake, plan, { options: { batchSize: 2 } })
     expect(report.summary).toEqual({ elected: 5 })
-    // The losses of all batches are measured at once.
-    expect(report.outcome.map(({ loss }) => loss.measured)).toEqual([0, 0, 0, 0, 0])
-    const phases = events.flatMap((event) => (event.type === 'phase' ? [`${event.phase} ${event.batch}`] : []))
-    expect(phases.filter((phase) => phase.startsWith('verify'))).toEqual(['verify 3'])
-    expect(phases.at(-1)).toBe('verify 3')
     expect(fake.writes.map(({ api, partitions }) => `${api} ${partitions.length}`)).toEqual(
       [2, 2, 1].flatMap((n) => [`reorder ${n}`, `elect ${n}`, `reorder ${n}`]),
     )
@@ -538,15 +533,11 @@ describe('the cluster is lost', () => {
     expect(report.outcome.map(({ result }) => result)).toEqual(['unknown', 'notAttempted'])
   })
 
-  test('what was elected before is reported, and its loss is not measured', async () => {
-    // The calls of the first batch but the measuring, then as many as lead to the election of the second.
+  test('what was elected before is reported', async () => {
+    // The calls of the first batch, then as many as lead to the election of the second.
     const fake = cluster([[16 + ELECT - 1, { kind: 'gone' }]], [offlinePartition(0), offlinePartition(1)])
-    const { report, events } = await run(fake, await planOf(fake, ['t-0', 't-1']), { options: { batchSize: 1 } })
-    expect(report.outcome.map(({ result, loss }) => [result, loss.measured])).toEqual([
-      ['elected', null],
-      ['unknown', null],
-    ])
-    expect(events).not.toContainEqual(expect.objectContaining({ phase: 'verify' }))
+    const { report } = await run(fake, await planOf(fake, ['t-0', 't-1']), { options: { batchSize: 1 } })
+    expect(report.outcome.map(({ result }) => result)).toEqual(['elected', 'unknown'])
   })
 })
 

@@ -63,7 +63,7 @@ function planOf(night: PlayedNight): Plan {
 
 function outcomeOf(one: PlannedPartition, leader: number | null): PartitionOutcome {
   const { topic, partition, designatedLeader } = one
-  const loss = { predicted: 0, committed: 0, measured: null }
+  const loss = { predicted: 0, committed: 0 }
   const rest = { code: null, error: null, attempts: 1, loss }
   return { topic, partition, result: leader === null ? 'failed' : 'elected', leader, designatedLeader, ...rest }
 }

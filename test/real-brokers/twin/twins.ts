@@ -315,9 +315,9 @@ function electing(kind: 'preferred' | 'unclean', { topic, partition }: TopicPart
  * killed broker of Kafka has from its last checkpoint, up to 5 s old.
  */
 function withoutTexts(outcomes: readonly PartitionOutcome[]): object[] {
-  return outcomes.map(({ error, leaderLog, loss: { predicted, measured }, ...rest }) => ({
+  return outcomes.map(({ error, leaderLog, loss: { predicted }, ...rest }) => ({
     ...rest,
-    loss: { predicted, measured },
+    loss: { predicted },
     // The current leader epoch also counts changes that wrote nothing, which the twins are not compared by.
     ...(leaderLog === undefined ? {} : { leaderLog: { ...leaderLog, topicId: null, leaderEpoch: null } }),
     hasError: error !== null,

@@ -69,7 +69,7 @@ describe('over an SSH login', () => {
     await third.waitFor('Type: read 3')
     third.send('read 3\r')
     await third.waitFor('8 elected')
-    await third.waitFor('1,833 + ? offsets, as predicted')
+    await third.waitFor('1,833 + ? offsets, by the plan')
     await third.waitFor(' 8 OFFLINE')
     third.send('q')
     expect((await third.exited).code).toBe(0)

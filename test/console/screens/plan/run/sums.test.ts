@@ -4,15 +4,15 @@ import { farewellLines } from '../../../../../src/console/farewell.js'
 import type { FinishedRun, RunUnderWay } from '../../../../../src/console/model/run-progress.js'
 import { sentOfPlan } from '../../../../../src/console/screens/plan/run/runs.js'
 import type { OutcomeResult, PartitionOutcome } from '../../../../../src/election/apply/outcome.js'
-import { lossSums, reportOf } from '../../../../../src/election/apply/report.js'
+import { reportOf } from '../../../../../src/election/apply/report.js'
 import type { Alarm } from '../../../../../src/incident/detectors/alarm.js'
 import { loadNamedScenario } from '../../../../../src/simulator/scenarios/named.js'
 import { dataOf } from '../../shown-scenario.js'
 import { EMPTY_PLAN } from './empty-plan.js'
 
-// What is said of things sent, offline and lost is true at every moment, and sums are over the same partitions.
+// What is said of things sent, offline and lost is true at every moment.
 
-function outcome(partition: number, result: OutcomeResult, predicted: number | null, measured: number | null) {
+function outcome(partition: number, result: OutcomeResult, predicted: number | null) {
   return {
     topic: 't',
     partition,
@@ -22,7 +22,7 @@ function outcome(partition: number, result: OutcomeResult, predicted: number | n
     leader: result === 'elected' ? 1 : null,
     designatedLeader: 1,
     attempts: 0,
-    loss: { predicted, committed: predicted === null ? null : Math.floor(predicted / 2), measured },
+    loss: { predicted, committed: predicted === null ? null : Math.floor(predicted / 2) },
   } satisfies PartitionOutcome
 }
 
@@ -35,7 +35,7 @@ describe('what was sent', () => {
   const electing: RunUnderWay = { plan: EMPTY_PLAN, salvage: null }
 
   it('is told of each plan alone', () => {
-    const finished = finishedWith([outcome(0, 'elected', 0, 0)], new Date(0))
+    const finished = finishedWith([outcome(0, 'elected', 0)], new Date(0))
     expect(sentOfPlan({ run: null, finished }, 'another')).toBe('Nothing of this plan has been sent.')
     expect(sentOfPlan({ run: null, finished }, 'p')).toContain('3 requests')
     expect(sentOfPlan({ run: electing, finished: null }, 'p')).toContain('being applied')
@@ -68,7 +68,7 @@ describe('what is left on leaving', () => {
     const lineAt = (finished: FinishedRun | null) => farewellLines({ ...data, finished }, data.now)[0]
     expect(lineAt(null)).toContain(`: ${offline.length} of `)
     const elected = offline.slice(0, 7).map(({ topic, partition }) => ({
-      ...outcome(partition, 'elected', 0, 0),
+      ...outcome(partition, 'elected', 0),
       topic,
     }))
     const { readAt } = data.watched.snapshot!
@@ -84,29 +84,4 @@ it('a console that has lost the connection says of when its last count is', asyn
   expect(farewellLines(data, data.now)[0]).toMatch(/partitions offline$/)
   const [line] = farewellLines({ ...data, watched: { ...watched, failure: 'no broker could be reached' } }, data.now)
   expect(line).toMatch(/partitions offline at \d\d:\d\d; the connection was lost after that$/)
-})
-
-describe('predicted and measured losses', () => {
-  it('are of the same partitions: what was not attempted counts in neither', () => {
-    const outcomes = [
-      outcome(0, 'elected', 10, 10),
-      outcome(1, 'notAttempted', 1000, null),
-      outcome(2, 'stale', 50, null),
-      outcome(3, 'skipped', null, null),
-    ]
-    expect(lossSums(outcomes, new Set())).toEqual({
-      elected: 1,
-      predicted: { known: 10, atLeast: 10 },
-      committed: 5,
-      measured: { known: 10, atLeast: 10 },
-      measuredIn: 1,
-    })
-  })
-
-  it('are not 0 where nothing was elected or measured', () => {
-    expect(lossSums([outcome(0, 'skipped', null, null)], new Set()).measured).toBeNull()
-    expect(lossSums([outcome(0, 'elected', 3, null)], new Set()).measured).toBeNull()
-    const part = lossSums([outcome(0, 'elected', 3, 2), outcome(1, 'elected', 3, null)], new Set())
-    expect(part).toMatchObject({ measured: { known: null, atLeast: 2 }, measuredIn: 1, elected: 2 })
-  })
 })
