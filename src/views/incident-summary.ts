@@ -4,11 +4,9 @@ import { isDuring } from '../incident/outcome/lifecycle.js'
 import { earlierOutcomesOf, type Outcome, outcomeOf } from '../incident/outcome/outcome.js'
 import { totalsOf } from '../incident/outcome/totals.js'
 import type { Progress, StepResult, TimelineEntry } from '../incident/state/record.js'
-import { withReportedElections } from '../incident/updates/elections.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { count } from '../lib/text/wording.js'
 import type { KeptReport } from '../recovery/history/list-runs.js'
-import { reportedElectionsOf } from '../recovery/history/reported-elections.js'
 
 export interface TimelineRow {
   readonly at: Date
@@ -44,7 +42,7 @@ export interface IncidentSummary extends Outcome {
   readonly folders: readonly string[]
 }
 
-/** What other commands and the console have kept of the same cluster. What lies outside the incident is ignored. */
+/** What other commands and the console have kept of the same cluster, for the timeline. What lies outside the incident is ignored. */
 export interface KeptElsewhere {
   readonly reports?: readonly KeptReport[]
   readonly repairs?: readonly { readonly at: Date; readonly text: string }[]
@@ -56,30 +54,25 @@ export function incidentSummaryOf(
   { reports = [], repairs = [] }: KeptElsewhere = {},
   now = new Date(),
 ): IncidentSummary {
-  const elections = reports.filter(({ run }) => isDuring(progress, run.endedAt))
-  const whole = withReportedElections(
-    progress,
-    elections.flatMap(({ run }) => reportedElectionsOf(run)),
-  )
   const timeline = [
     ...recordedEntries(progress.timeline),
-    ...elections.map(electionEntry),
+    ...reports.filter(({ run }) => isDuring(progress, run.endedAt)).map(electionEntry),
     ...repairs
       .filter(({ at }) => isDuring(progress, at))
       .map(({ at, text }): TimelineRow => ({ at, source: 'repair', text, result: null, report: null })),
   ]
-  const offline = new Set(whole.partitions.filter(({ state }) => state?.leader === null).map(partitionName))
+  const offline = new Set(progress.partitions.filter(({ state }) => state?.leader === null).map(partitionName))
   const startedAt = progress.id === null ? null : new Date(progress.id)
   return {
-    cameOnline: (whole.ledAgain ?? []).flatMap(({ partitions }) => partitions).filter((name) => !offline.has(name))
+    cameOnline: (progress.ledAgain ?? []).flatMap(({ partitions }) => partitions).filter((name) => !offline.has(name))
       .length,
     stillOffline: offline.size,
     startedAt,
     knownSince: progress.lastOutageAt ?? startedAt,
-    ...outcomeOf(whole, totalsOf(whole, missingFolders), now),
+    ...outcomeOf(progress, totalsOf(progress, missingFolders), now),
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
     earlier: earlierOutcomesOf(progress, missingFolders, now),
-    folders: salvageFoldersIn(whole),
+    folders: salvageFoldersIn(progress),
   }
 }
 

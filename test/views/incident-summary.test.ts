@@ -1,8 +1,10 @@
 import { marked } from 'marked'
 import { expect, test } from 'vitest'
 import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/state/record.js'
+import { withReportedElections } from '../../src/incident/updates/elections.js'
 import { utcText } from '../../src/lib/text/wording.js'
 import type { KeptReport } from '../../src/recovery/history/list-runs.js'
+import { reportedElectionsOf } from '../../src/recovery/history/reported-elections.js'
 import { type IncidentSummary, incidentSummaryOf } from '../../src/views/incident-summary.js'
 import { closingSummary, summaryDocument } from '../../src/views/incident-summary-parts.js'
 import { plainText } from '../../src/views/lines.js'
@@ -24,6 +26,12 @@ async function reportAt(minutes: number): Promise<KeptReport> {
   const loss = { known: null, atLeast: 20, perReplica: [{ broker: 2, offsets: 20, ranges: CUT }] }
   const plan = { ...run.plan, partitions: run.plan.partitions.map((planned) => ({ ...planned, loss })) }
   return { path: `/reports/${minutes}.json`, run: { ...run, plan, by: null, endedAt: minutesIn(minutes) } }
+}
+
+/** The summary of an earlier release's incident, once it has taken in its reports. */
+function migrated(progress: Progress, reports: readonly KeptReport[]) {
+  const elections = reports.flatMap(({ run }) => reportedElectionsOf(run))
+  return incidentSummaryOf(withReportedElections(progress, elections), new Set())
 }
 
 test('the summary gives the totals, what is unknown and where records are saved', () => {
@@ -156,7 +164,7 @@ test('what a replay has withheld or left overwritten stays in the summary', () =
 test('an election that the record has not seen counts, and one that it has seen counts once', async () => {
   const report = await reportAt(7)
   const { evidence } = report.run.plan.partitions[0]!
-  expect(incidentSummaryOf(OPEN, new Set(), { reports: [report] }).totals.partitions).toEqual([
+  expect(migrated(OPEN, [report]).totals.partitions).toEqual([
     {
       topic: 't',
       partition: 0,
@@ -172,7 +180,7 @@ test('an election that the record has not seen counts, and one that it has seen 
   ])
   const state = { ...evidence.state, leaderEpoch: evidence.state.leaderEpoch + 1 }
   const seen = watchedPartition('t', { state, cut: CUT, saved: [{ folder: '/saved', leaderEpoch: 1, ranges: CUT }] })
-  const { totals } = incidentSummaryOf({ ...OPEN, partitions: [seen] }, new Set(), { reports: [report] })
+  const { totals } = migrated({ ...OPEN, partitions: [seen] }, [report])
   expect(totals).toMatchObject({ cut: 20, saved: 20, unknown: 0 })
 })
 
@@ -183,17 +191,15 @@ test.each([
   const report = await reportAt(7)
   const at = new Date(report.run.plan.partitions[0]!.evidence.readAt.getTime() + ms)
   const progress = { ...OPEN, ledAgain: [{ at, partitions: ['t-0'] }] }
-  expect(incidentSummaryOf(progress, new Set(), { reports: [report] }).totals.unknown).toBe(unknown)
+  expect(migrated(progress, [report]).totals.unknown).toBe(unknown)
 })
 
 test("a disk that a step has read whole answers what an election's report left unknown", async () => {
   const reports = [await reportAt(7)]
   const step = { ...START_STEP, kind: 'inspect', broker: 1, result: 'done' as const }
   const read = { ...OPEN, timeline: [{ at: minutesIn(5), text: '', step }] }
-  expect(incidentSummaryOf(read, new Set(), { reports }).totals.unknown).toBe(0)
-  expect(
-    incidentSummaryOf({ ...read, nodes: [{ id: 1, isUnread: true }] }, new Set(), { reports }).totals.unknown,
-  ).toBe(1)
+  expect(migrated(read, reports).totals.unknown).toBe(0)
+  expect(migrated({ ...read, nodes: [{ id: 1, isUnread: true }] }, reports).totals.unknown).toBe(1)
 })
 
 test('the beginning of a step shows only where the step has no result', () => {

@@ -4,6 +4,7 @@ import { serializeRememberedFacts } from '../../incident/detectors/seen-empty-fi
 import { exportText, type IncidentExport } from '../../incident/files/export-file.js'
 import { progressText } from '../../incident/files/record-file.js'
 import { seenPlacementsText } from '../../incident/files/seen-placements-file.js'
+import { salvageFoldersIn } from '../../incident/ledger/ledger.js'
 import { isDuring } from '../../incident/outcome/lifecycle.js'
 import { repairRunsOf } from '../../incident/state/repair-runs.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
@@ -11,9 +12,7 @@ import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { counted } from '../../lib/text/wording.js'
 import { reportContents, runByThisUser } from '../../recovery/history/kept-run.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
-import { hasSalvageOnDisk, missingFoldersOf } from '../../recovery/read/missing-salvages.js'
 import { formatCommand } from '../../views/command-line.js'
-import { incidentSummaryOf } from '../../views/incident-summary.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import type { Output } from '../process/output.js'
@@ -54,7 +53,7 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
     const what = counted(reordered, 'reordered assignment')
     output.note(`warning: journals are not exported: run kafka-recovery restore on this machine for ${what}`)
   }
-  const { folders } = incidentSummaryOf(progress, await missingFoldersOf(progress, hasSalvageOnDisk), kept)
+  const folders = salvageFoldersIn(progress)
   if (output.json) {
     output.document({ file: resolve(file), clusterId, reports: reports.map(({ path }) => path), folders })
     return EXIT.done

@@ -8,6 +8,7 @@ import { type IncidentExport, parseExport } from '../../incident/files/export-fi
 import { progressOf } from '../../incident/files/record-file.js'
 import { seenPlacementsOf } from '../../incident/files/seen-placements-file.js'
 import { loadIncident, record } from '../../incident/incident-stores.js'
+import { salvageFoldersIn } from '../../incident/ledger/ledger.js'
 import type { Incident, Progress } from '../../incident/state/record.js'
 import { addRepairRuns, type RunRecord, runRecordOf } from '../../incident/state/repair-runs.js'
 import type { SeenCluster } from '../../incident/state/seen-placements.js'
@@ -25,7 +26,6 @@ import { CliError, EXIT } from '../process/exit.js'
 import { importInspection } from '../tasks/import-inspection.js'
 import { type Candidates, candidateClusters, type IncidentOptions } from '../tasks/incident-cluster.js'
 import { localStores, seenFolder } from '../tasks/journals.js'
-import { readSummary } from '../tasks/read-summary.js'
 
 interface Parts {
   readonly remembered: RememberedFacts
@@ -52,8 +52,10 @@ export const incidentImport: CommandHandler<IncidentOptions> = async (context, o
   const parts = partsOf(exported, file)
   const candidates = await candidateClusters(context, options)
   checkCluster(file, clusterId, parts, candidates)
-  const { changed, remembered, progress } = await merge(exported, parts, candidates.servers)
-  const { folders } = await readSummary(output, clusterId, progress)
+  const { changed, remembered } = await merge(exported, parts, candidates.servers)
+  // The export of an earlier release takes in its reports when it is loaded.
+  const progress = await localStores().progress.load(clusterId)
+  const folders = salvageFoldersIn(progress)
   const missingFolders = await missingAmong(folders, hasSalvageOnDisk)
   const warnings = [
     ...contradictedDeclarationAlarms(remembered.declarations).map(({ text }) => text),

@@ -1,3 +1,4 @@
+import { stateFolders } from '../../kafka/config/state-folder.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
 import { summaryDocument } from '../../views/incident-summary-parts.js'
 import { documentMarkdown, documentText } from '../../views/render.js'
@@ -5,8 +6,8 @@ import { outcomeToJson } from '../json/outcome-json.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
-import { localStores } from '../tasks/journals.js'
-import { readSummary } from '../tasks/read-summary.js'
+import { localStores, seenFolder } from '../tasks/journals.js'
+import { summaryIn } from '../tasks/read-summary.js'
 
 interface ShowOptions extends IncidentOptions {
   readonly markdown?: boolean
@@ -22,7 +23,12 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
       `no incident of cluster ${clusterId} is recorded; kafka-recovery history lists elections`,
     )
   }
-  const summary = await readSummary(output, clusterId, progress)
+  const { summary, problems } = await summaryIn(
+    { reports: stateFolders().reports, seen: seenFolder() },
+    clusterId,
+    progress,
+  )
+  for (const problem of problems) output.note(`warning: ${problem}`)
   if (output.json) {
     output.document(summaryToJson(clusterId, summary))
   } else {

@@ -5,11 +5,11 @@ import { rememberedWarningLines } from '../../incident/detectors/alarm-lines.js'
 import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import { loadRememberedFactsByServers, rememberedFactsFileStore } from '../../incident/detectors/seen-empty-file.js'
 import { nodeDirectoriesStore } from '../../incident/files/seen-placements-file.js'
-import { nodeProgressStore } from '../../incident/files/store.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { systemProcesses } from '../../lib/files/process-table.js'
+import { migratingProgressStore } from '../../recovery/history/migrating-store.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { formatCommand } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
@@ -30,7 +30,11 @@ export function seenEmptyIn(servers: readonly string[], journals?: string): Reme
 /** This user's incident records, for commands that ask no cluster. */
 export function localStores(): Required<Omit<IncidentStores, 'runs'>> {
   const folder = seenFolder()
-  return { memory: seenEmptyIn([]), progress: nodeProgressStore(folder), directories: nodeDirectoriesStore(folder) }
+  return {
+    memory: seenEmptyIn([]),
+    progress: migratingProgressStore(folder),
+    directories: nodeDirectoriesStore(folder),
+  }
 }
 
 /** What is remembered about clusters at these servers, while no broker of them answers. */

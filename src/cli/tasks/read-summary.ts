@@ -2,22 +2,11 @@ import { commandExitText } from '../../hosts/run-command.js'
 import { isDuring } from '../../incident/outcome/lifecycle.js'
 import type { Progress } from '../../incident/state/record.js'
 import { repairRunsOf } from '../../incident/state/repair-runs.js'
-import { stateFolders } from '../../kafka/config/state-folder.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
 import { hasSalvageOnDisk, missingFoldersOf } from '../../recovery/read/missing-salvages.js'
 import { type IncidentSummary, incidentSummaryOf } from '../../views/incident-summary.js'
-import type { Output } from '../process/output.js'
-import { seenFolder } from './journals.js'
 
-/** The summary of an incident, with the reports and repair runs that this machine has kept. */
-export async function readSummary(output: Output, clusterId: string, progress: Progress): Promise<IncidentSummary> {
-  const folders = { reports: stateFolders().reports, seen: seenFolder() }
-  const { summary, problems } = await summaryIn(folders, clusterId, progress)
-  for (const problem of problems) output.note(`warning: ${problem}`)
-  return summary
-}
-
-/** The same from these folders. `problems`: reports that cannot be read, one line each. */
+/** The summary of an incident, with the reports and repair runs in these folders. `problems`: reports that cannot be read. */
 export async function summaryIn(
   folders: { readonly reports: string; readonly seen: string },
   clusterId: string,

@@ -1,4 +1,3 @@
-import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { type LostRange, mergeRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
@@ -37,14 +36,10 @@ export function withElectionFacts(
 }
 
 /**
- * Adds the elections that no reading has followed yet. To an incident that release 0.6 or earlier has begun it adds all,
- * since those kept the cost of an election only in its report. Offsets that the record has too count once.
+ * Adds the elections of an incident that release 0.6 or earlier has begun, since those kept their cost only in a report.
+ * Offsets that the record has too count once.
  */
-export function withReportedElections(progress: Progress, reported: readonly ReportedElection[]): Progress {
-  const isUnobserved = ({ state }: ReportedElection): boolean =>
-    findPartition(progress.partitions, state)?.state?.leaderEpoch === state.leaderEpoch
-  const elections = progress.recordsElections ? reported.filter(isUnobserved) : reported
-  if (elections.length === 0) return progress
+export function withReportedElections(progress: Progress, elections: readonly ReportedElection[]): Progress {
   // The record takes up each offline partition of a disk that it reads, and drops it only once nothing is lost or unknown.
   const readBrokers = new Set(
     progress.timeline.flatMap(({ step }) =>
@@ -69,5 +64,5 @@ export function withReportedElections(progress: Progress, reported: readonly Rep
     }
     return withUnknownLossOn(elected, unknownOn, 'unread')
   })
-  return { ...progress, partitions }
+  return { ...progress, partitions, recordsElections: true }
 }

@@ -17,7 +17,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { SavedFolder } from '../../model/saved-state.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { openRow } from '../listing/open-row.js'
-import { shownSummary, useSummary } from '../summary/follow-summary.js'
+import { shownSummary } from '../summary/follow-summary.js'
 import { manifestOf, readFolders, SAVED_FILES_SCREEN, SAVED_SCREEN } from './read-saved.js'
 
 interface FolderRow extends SavedFolder {
@@ -40,7 +40,7 @@ export function savedScreen(services: ConsoleServices): Screen<ConsoleData> {
     all: ({ data: { saved } }) => rows([saved.folders], () => (saved.folders ?? []).map(folderRow)),
     columns: ({ length }) => (length === 0 ? [] : COLUMNS),
     headTitle: () => 'This incident',
-    head: ({ data }) => summary([data.steps.assessment, data.saved.summary], () => lossesIn(data)),
+    head: ({ data }) => summary([data.steps.assessment], () => lossesIn(data)),
     empty({ data: { saved } }) {
       if (saved.folders === null) return 'Reading the folders.'
       return saved.folders.length === 0 ? 'No records are saved for this cluster.' : 'No folder matches the filter.'
@@ -68,9 +68,8 @@ export function savedScreen(services: ConsoleServices): Screen<ConsoleData> {
   }
 }
 
-/** Draws nothing, and keeps the folders and the totals current while the screen shows. */
+/** Draws nothing, and keeps the folders current while the screen shows. */
 function FollowFolders({ data, services }: { data: ConsoleData; services: ConsoleServices }): ReactElement | null {
-  useSummary(data, services)
   // Each save adds to the timeline, whichever program makes it.
   const events = data.steps.assessment?.incident.progress.timeline.length
   // biome-ignore lint/correctness/useExhaustiveDependencies: the folders are read again after each event
