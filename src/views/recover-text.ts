@@ -19,14 +19,10 @@ import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } f
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
 import { heldSentences } from './supervised-nodes.js'
 
-export function offlineIn({ reading }: Assessment): number {
-  return reading.snapshot.partitions.filter(({ leader }) => leader === null).length
-}
-
 /** The state of the cluster once no step is left, and what the incident has cost. */
 export function endLines(assessment: Assessment, summary: IncidentSummary, width: number): string[] {
   const { partitions } = assessment.reading.snapshot
-  const offline = offlineIn(assessment)
+  const offline = partitions.filter(({ leader }) => leader === null).length
   const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
   const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
   const led = `${all} a leader${behind === 0 ? '' : `. ${counted(behind, 'partition is', 'partitions are')} still under-replicated`}.`

@@ -70,7 +70,7 @@ const ON_HOSTS: Run = { line: `${RECOVER.line} ${HOSTS}` }
 /** It stops where someone has to start or stop a broker. */
 const UNTIL_NEEDED: Run = { ...ON_HOSTS, exit: 1 }
 /** Without `--yes` it looks at the disks, and stops before the remedy. */
-const LOOK: Run = { ...run(`recover ${HOSTS}`), exit: 4 }
+const LOOK: Run = { ...run(`recover ${HOSTS}`), exit: 1 }
 const START_3: ClusterEvent = { startFrom: [3, '/d', '$WORK/disks/3'] }
 const UNDO_REMEDY = `undo-remedy $REMEDY ${HOSTS}`
 

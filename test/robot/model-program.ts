@@ -206,7 +206,7 @@ export async function modelProgram(
       const hasBroker = world.brokers.some(({ isUp }) => isUp)
       return {
         printed: turn === 'next' ? endLines(last, summary, screenWidth(null)).join('\n') : '',
-        exit: recoverExit({ last, turn, summary, hasBroker, hasFailedStep: false }, { yes: true }),
+        exit: recoverExit({ last, turn, summary, hasBroker, hasFailedStep: false }, {}),
         shown: documentText(stored, { width: null, all: true }).map(plainText).join('\n'),
       }
     },

@@ -1,8 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { areLeadersServing } from '../../assessment/status.js'
+import { shortfallOf } from '../../incident/outcome/outcome.js'
 import type { StepAttemptResult } from '../../recovery/drive/drive-session.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
-import { offlineIn } from '../../views/recover-text.js'
 import { EXIT } from '../process/exit.js'
 
 /** One run of `recover`, at its end. */
@@ -18,24 +17,17 @@ interface FinishedRun {
 
 interface ExitOptions {
   readonly dryRun?: boolean
-  readonly yes?: boolean
   readonly step?: string
 }
 
-/** The exit code of `recover`. */
+/** The exit code of `recover`. Every stop before the last step is 1, also one that needs a decision. */
 export function recoverExit(run: FinishedRun, options: ExitOptions): number {
+  if (failsForOutcome(run, options)) return EXIT.failed
   // An election that another broker has won is failed, and no longer a step.
-  const isFailedStep = options.step !== undefined && run.turn === 'next' && run.hasFailedStep
-  return isFailedStep || failsForOutcome(run, options) ? EXIT.failed : exitOfLastReading(run, options)
-}
-
-function exitOfLastReading({ last, turn, hasBroker }: FinishedRun, options: ExitOptions): number {
-  if (turn === 'next' && options.step !== undefined) return EXIT.done
-  if (!hasBroker) return EXIT.unreachable
-  if (turn === 'decision' && options.yes !== true && last.steps[0]?.kind !== 'declare') return EXIT.refused
-  return turn === 'next' && (options.dryRun === true || (offlineIn(last) === 0 && areLeadersServing(last.reading)))
-    ? EXIT.done
-    : EXIT.failed
+  if (run.turn === 'next' && options.step !== undefined) return run.hasFailedStep ? EXIT.failed : EXIT.done
+  if (!run.hasBroker) return EXIT.unreachable
+  // A loss fails only one run, so the other shortfalls count through `failsForOutcome`.
+  return run.turn === 'next' && (options.dryRun || shortfallOf(run.last) !== 'unserved') ? EXIT.done : EXIT.failed
 }
 
 /** Whether the run has found no step left, and fails for the outcome of this incident or of an earlier one. */

@@ -1,3 +1,6 @@
+import { faultyPartitionsOf } from '../../kafka/cluster/service.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { reachabilityOf } from '../../kafka/replication/reachability.js'
 import { maySkipRecords } from '../consumers/consumer-report.js'
 import type { Reading } from '../state/reading.js'
 import type { Incident, Progress } from '../state/record.js'
@@ -30,13 +33,6 @@ export type OutcomeKind =
   | 'servesDeleted'
   | 'leftOut'
   | 'recovered'
-
-/** The kinds for which `recover` fails at least once. */
-export type FailureKind = Extract<OutcomeKind, 'failed' | 'blocked'>
-
-export function isFailure(kind: OutcomeKind): kind is FailureKind {
-  return kind === 'failed' || kind === 'blocked'
-}
 
 /** The result of one incident. Every command and screen displays it, and looking never changes it. */
 export interface Outcome {
@@ -115,4 +111,22 @@ export function shownOutcomes({ incident, reading }: { incident: Incident; readi
   }
   shown.set(reading, { progress, outcomes })
   return outcomes
+}
+
+/** The partitions that have a leader, and fail their clients or are not known to serve them. One may be listed twice. */
+export function unservedPartitionsOf({ snapshot, service }: Reading): TopicPartition[] {
+  const { unserved, ledByUnreachable } = reachabilityOf(snapshot)
+  return [...unserved, ...ledByUnreachable, ...faultyPartitionsOf(service)]
+}
+
+/** Why a recovery has not succeeded. `unserved`: a partition is offline or fails its clients. `workLeft`: see `needsAction`. */
+export type Shortfall = 'unserved' | 'failed' | 'blocked' | 'workLeft'
+
+/** What keeps a recovery without further steps from being a success, for every front end. Null: it is one. */
+export function shortfallOf(assessed: { incident: Incident; reading: Reading }): Shortfall | null {
+  const { snapshot, service } = assessed.reading
+  const isOffline = snapshot.partitions.some(({ leader }) => leader === null)
+  if (isOffline || service?.faults.length || unservedPartitionsOf(assessed.reading).length > 0) return 'unserved'
+  const { kind, needsAction } = shownOutcomes(assessed).current
+  return kind === 'failed' || kind === 'blocked' ? kind : needsAction ? 'workLeft' : null
 }

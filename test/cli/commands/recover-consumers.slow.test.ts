@@ -95,7 +95,7 @@ test('a move that is refused, not confirmed or skipped fails the run, and can be
   await elect(night)
   expect((await documentOf(night, 'status')).steps.at(-1)).toMatchObject({ id: 'rewind', state: 'ready' })
   await expect(night.run(...YES, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
-  expect((await night.run('recover')).exit).toBe(4)
+  expect((await night.run('recover')).exit).toBe(1)
   await night.run('recover', '--step', 'rewind', '--skip')
   const { exit, stdout } = await night.run(...YES)
   expect(exit).toBe(1)

@@ -48,7 +48,7 @@ describe('without a terminal', () => {
     const night = await played(DIVERGED)
     await night.run(...GONE)
     const { exit, stdout } = await night.run('recover')
-    expect(exit).toBe(4)
+    expect(exit).toBe(1)
     expect(unwrapped(stdout)).toMatch(/not confirmed.* --step .*elect .*--yes/)
     await expect(night.run('recover', '--yes', '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
     expect(night.writes).toEqual([])
@@ -122,7 +122,7 @@ describe("a profile's commands", () => {
   test('run only once confirmed, never read-only, and a failure stops the walk', async () => {
     const night = await played(loadNamedScenario('emptied-leader'))
     const ran = await withProfile(night, 7)
-    expect((await recover()).exit).toBe(4)
+    expect((await recover()).exit).toBe(1)
     expect(JSON.parse((await recover('--yes', '--read-only')).stdout).stopped).toBe('byHand')
     expect(await ran()).toBe('')
     const { exit, stdout } = await recover('--yes')

@@ -47,7 +47,7 @@ describe.each(PREFIXES)('with %s on the host', (tools, prefix) => {
     )
     expect(served).toHaveLength(fault.reaction === 'exits' ? 0 : 1)
 
-    expect((await run('recover')).exit).toBe(4)
+    expect((await run('recover')).exit).toBe(1)
     if (accept !== undefined) expect((await run('recover', '--yes')).exit).toBe(1)
     expect(dirs()).toEqual(damaged)
     const { stopped, performed } = await json('recover', '--yes', ...(accept === undefined ? [] : ['--accept', accept]))

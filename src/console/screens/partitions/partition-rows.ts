@@ -1,4 +1,4 @@
-import { unservedPartitionsOf } from '../../../assessment/status.js'
+import { unservedPartitionsOf } from '../../../incident/outcome/outcome.js'
 import type { Reading } from '../../../incident/state/reading.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import {

@@ -1,9 +1,7 @@
-import { hasClosingWork } from '../../../../assessment/closing/closing-steps.js'
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
-import { areLeadersServing } from '../../../../assessment/status.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { worstOutageText } from '../../../../assessment/steps/stop-outage.js'
-import { type FailureKind, isFailure, type OutcomeKind, shownOutcomes } from '../../../../incident/outcome/outcome.js'
+import { type Shortfall, shortfallOf, shownOutcomes } from '../../../../incident/outcome/outcome.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
 import { earlierIncidentLine, totalLossLine } from '../../../../views/cost-facts.js'
@@ -133,10 +131,11 @@ const TURNS = {
   failed: span('alarm', ' FAILED '),
 }
 
-/** The headings of the outcomes for which `recover` fails. */
-const FAILURES: Readonly<Record<FailureKind, string>> = {
-  failed: 'Online, but records are lost',
-  blocked: 'Online, but clients are blocked',
+const SHORTFALLS: Readonly<Record<Shortfall, Omit<Explained, 'texts'>>> = {
+  unserved: { heading: 'No step can help', tone: 'warning' },
+  failed: { heading: 'Online, but records are lost', tone: 'offline' },
+  blocked: { heading: 'Online, but clients are blocked', tone: 'offline' },
+  workLeft: { heading: 'Online, but work is left', tone: 'offline' },
 }
 
 /** Whose turn it is, whichever step the cursor is on. Empty: the steps are not known, or there was nothing to do. */
@@ -146,48 +145,27 @@ function turnOf(data: ConsoleData): Span[] {
   if (stepRun?.state === 'running') return [stepRun.isByHand === true ? TURNS.you : TURNS.program, ' ']
   if (!isCurrent || assessment === null) return []
   const [next] = assessment.steps
-  if (next === undefined && outage?.partitions.length === 0) {
-    const kind = endedAs(data)
-    return kind === null
-      ? []
-      : [
-          isFailure(kind) || hasClosingWork(assessment) || !areLeadersServing(assessment.reading)
-            ? TURNS.failed
-            : TURNS.finished,
-          ' ',
-        ]
-  }
+  if (next === undefined && outage?.partitions.length === 0)
+    return hasEnded(data) ? [shortfallOf(assessment) === null ? TURNS.finished : TURNS.failed, ' '] : []
   if (stepRun?.state === 'failed') return [TURNS.failed, ' ']
   return [next !== undefined && endsByItself(next) ? TURNS.cluster : TURNS.you, ' ']
 }
 
-/** The outcome, once no step is left. Null: some step is, or no step was done and no record was lost. */
-function endedAs({ steps: { assessment } }: ConsoleData): OutcomeKind | null {
-  if (assessment === null || assessment.steps.length > 0) return null
-  const { kind } = shownOutcomes(assessment).current
-  return kind === 'recovered' && assessment.done.length === 0 ? null : kind
+/** Whether no step is left of an incident in which a step was done, or a record was lost. */
+function hasEnded({ steps: { assessment } }: ConsoleData): boolean {
+  if (assessment === null || assessment.steps.length > 0) return false
+  return assessment.done.length > 0 || shownOutcomes(assessment).current.kind !== 'recovered'
 }
 
 /** At the end the panel has the whole summary, which lacks only the total losses and the earlier incidents. */
 function lossTexts(data: ConsoleData): string[] {
   const { assessment } = data.steps
   if (assessment === null) return []
-  if (endedAs(data) === null) return shownOutcomeLines(assessment)
+  if (!hasEnded(data)) return shownOutcomeLines(assessment)
   const { current, earlier } = shownOutcomes(assessment)
   return [totalLossLine(current.totals.lostEntirely), ...earlier.map(earlierIncidentLine)].filter(
     (line) => line !== null,
   )
-}
-
-function endingOf(data: ConsoleData, isOnline: boolean): Omit<Explained, 'texts'> {
-  if (!isOnline) return { heading: 'No step can help', tone: 'warning' }
-  const kind = endedAs(data)
-  if (kind === null) return { heading: 'Nothing to recover', tone: 'ok' }
-  if (isFailure(kind)) return { heading: FAILURES[kind], tone: 'offline' }
-  const { assessment } = data.steps
-  return assessment !== null && hasClosingWork(assessment)
-    ? { heading: 'Online, but work is left', tone: 'offline' }
-    : { heading: 'Recovered', tone: 'ok' }
 }
 
 function underWay({ title, step, text, lines }: StepRun, data: ConsoleData): Explained {
@@ -228,14 +206,16 @@ function nextStep(data: ConsoleData): Explained {
   const [next] = assessment.steps
   if (next === undefined) {
     const offline = outage.partitions.length
-    const summary = endedAs(data) === null ? null : shownSummary(data)
-    const isWell = offline === 0 && areLeadersServing(assessment.reading)
+    const summary = hasEnded(data) ? shownSummary(data) : null
+    const shortfall = shortfallOf(assessment)
     const state =
       offline === 0 ? everyLeader(snapshot) : `No step recovers the ${counted(offline, 'offline partition')}.`
     return {
-      ...endingOf(data, isWell),
+      ...(shortfall === null
+        ? { heading: hasEnded(data) ? 'Recovered' : 'Nothing to recover', tone: 'ok' }
+        : SHORTFALLS[shortfall]),
       texts: [
-        [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(outage)}`],
+        [shortfall === 'unserved' ? 'warning' : 'ok', `${state} ${alarmsSentence(outage)}`],
         ['offline', serviceFaultTexts(assessment).join(' ')],
         ['warning', [...serviceNoteTexts(assessment), nearlyFullText(snapshot) ?? []].flat().join(' ')],
         ...(summary === null ? [] : closingSummary({ ...summary, folders: [] })),
