@@ -322,7 +322,7 @@ describe("the profile's inspect command", () => {
     expect(await night.next()).toMatchObject({ id: 'inspect-3', args: ['recover', '--step', 'inspect-3'] })
     expect((await night.next('--read-only')).kind).not.toBe('inspect')
     const unconfirmed = await night.run('recover')
-    expect([unconfirmed.exit, await night.seen()]).toEqual([4, undefined])
+    expect([unconfirmed.exit, await night.seen()]).toEqual([1, undefined])
     expect(unwrapped(unconfirmed.stdout)).toMatch(/This program runs, on this machine: .* inspect .*--log-dir/)
     const { stdout } = await night.run('recover', '--step', 'inspect-3', '--yes')
     expect(stdout).toContain('Done: Read 2 logs from the inspection of broker 3.')

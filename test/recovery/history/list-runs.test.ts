@@ -46,7 +46,7 @@ describe('the report of an election', () => {
   it('says why each leader was chosen, what each log held, and what was lost and saved', async () => {
     const run = await readRun(await kept('parts', 'plan', '2026-12-17T02:00:00.000Z'))
     const text = markdown(run, [])
-    expect(text).toContain('| t-0 | elected | 3 | 0 + ? | 0 + ? | 18 |\n| t-1 | skipped | - | - | - | - |')
+    expect(text).toContain('| t-0 | elected | 3 | 0 + ? | 18 |\n| t-1 | skipped | - | - | - |')
     expect(text).toContain('t-1: skipped: no replica can be elected')
     expect(text).toContain('t-0: leader: Rank: 3 before 2: its log goes further, in the same epoch.')
     expect(text).toContain('| t-0 | 1 | ? | ? | ? | ELR | not read: ')
@@ -60,9 +60,7 @@ describe('the report of an election', () => {
 it('gives neither a loss nor a reason for a leader that was there before the election', async () => {
   const run = await elected((cluster) => cluster.brokerUp(1))
   const text = markdown({ ...run, by: null, endedAt: new Date(0) }, [])
-  expect(text).toContain(
-    '| t-0 | already had a leader | 1 | - | - | 18 |\n| t-1 | already had a leader | 1 | - | - | - |',
-  )
+  expect(text).toContain('| t-0 | already had a leader | 1 | - | 18 |\n| t-1 | already had a leader | 1 | - | - |')
   expect(text).not.toMatch(/designated|loses|Why these leaders/)
 })
 

@@ -119,9 +119,9 @@ describe('the first screen of the default night', () => {
       ...newlyWatched({ topic, partition: 0 }),
       unknownLosses: [{ broker: 6, cause: 'unread' as const }],
     })
-    const progress = { ...assessment.incident.progress, partitions: [lost('ledger')] }
-    // An election's report knows of one more than the record.
-    const summary = incidentSummaryOf({ ...progress, partitions: [lost('audit'), lost('ledger')] }, new Set())
+    const progress = { ...assessment.incident.progress, partitions: [lost('audit'), lost('ledger')] }
+    const summary = incidentSummaryOf(progress, new Set())
+    const reading = { ...assessment.reading, snapshot: { ...assessment.reading.snapshot, partitions: [] } }
     const outage = data.outage!
     const over: ConsoleData = {
       ...data,
@@ -132,6 +132,7 @@ describe('the first screen of the default night', () => {
           ...assessment,
           done: assessment.steps,
           steps: [],
+          reading,
           incident: { ...assessment.incident, progress },
         },
       },
