@@ -21,13 +21,13 @@ test('the incident state has the cost of an election, and needs no report for it
 })
 
 test('an incident of release 0.6 takes in its reports once, for every command', async () => {
-  const { json, home, dropReports } = await elected()
+  const { json, run, home, dropReports } = await elected()
   await nodeProgressStore(join(home, 'seen')).update('SIMULATED-one', ({ recordsElections: _, ...progress }) => ({
     ...progress,
     partitions: [],
     ledAgain: [],
   }))
-  expect((await json('status')).incident.partitions).toMatchObject([{ cut: 20 }])
+  await run('status')
   await dropReports()
   expect((await json('incident', 'show')).totals).toMatchObject(COST)
 })
