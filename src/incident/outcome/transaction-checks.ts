@@ -11,7 +11,8 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { mayLackRecords } from '../ledger/ledger.js'
-import type { Progress, TransactionFinding } from '../state/record.js'
+import type { TransactionFinding } from '../state/findings.js'
+import type { Progress } from '../state/record.js'
 
 const STATE_TOPIC = '__transaction_state'
 /** Batches that could not be read are tried again after this time, since each attempt can fetch megabytes. ms */

@@ -6,6 +6,7 @@ import type { Declaration } from '../detectors/declarations.js'
 import type { ReplicaLogLookup } from '../detectors/held-logs.js'
 import type { EmptyLogFindings } from '../detectors/seen-empty-now.js'
 import type { ElectionWithEvidence, SavedLog } from '../detectors/unread-disks.js'
+import type { ReplicaCheck, ReplicaRepair, TransactionFinding } from './findings.js'
 import type { GroupMove, GroupsReading, TornAt } from './group-events.js'
 import type { DirectoriesRead } from './observe-directories.js'
 import type { Reading } from './reading.js'
@@ -16,11 +17,8 @@ import type {
   Incident,
   Progress,
   RecoveryOptions,
-  ReplicaCheck,
-  ReplicaRepair,
   StepResult,
   StepSummary,
-  TransactionFinding,
   WatchedPartition,
 } from './record.js'
 

@@ -9,7 +9,8 @@ import {
   partitionsToCheckForMarkers,
 } from '../../incident/outcome/transaction-checks.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
-import type { Progress, TransactionFinding } from '../../incident/state/record.js'
+import type { TransactionFinding } from '../../incident/state/findings.js'
+import type { Progress } from '../../incident/state/record.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import {
   type BatchesCluster,
