@@ -17,8 +17,8 @@ describe('kafka-unclean-recovery', () => {
     expect(ran.exit).toBe(0)
     expect(ran.stdout).toContain('SIMULATED')
     expect(ran.stdout).toMatch(/salvage produce \S+\/salvages\/\S+ /)
-    // Broker 3 was not read: neither loss may look complete.
-    expect(ran.stdout).toMatch(/orders-0 +elected +2 +80 \+ \? +80 \+ \?/)
+    // Broker 3 was not read: the loss must not look complete.
+    expect(ran.stdout).toMatch(/orders-0 +elected +2 +80 \+ \?/)
     expect(simulator.inspect().partition('orders', 0)).toMatchObject({ leader: 2, replicas: [3, 1, 2] })
   })
 })

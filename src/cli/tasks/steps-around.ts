@@ -31,13 +31,14 @@ export async function printStepAfterElection(
   before: Assessment,
   rest: NextStep | null = null,
 ): Promise<void> {
-  if (output.json) return
   const { connection } = connected
   const { columns } = output
   interruption.deferTo(null)
+  // This reading also gives the ledger the new leaders' logs.
   const assessment = interruption.signal.aborted
     ? null
     : await interruption.whileReading(assessmentFor(connected, { previous: before })).catch(() => null)
+  if (output.json) return
   const width = screenWidth(columns)
   const dangerOf = (read: Assessment): string[] => dangerLines(read, width).map(plainText)
   const shown =

@@ -59,6 +59,8 @@ export function withReportedElections(progress: Progress, elections: readonly Re
     const elected = {
       ...(isEmptied && !isRecorded && { lost: { at, leaderEpoch, brokers: [] } }),
       ...withElectionFacts(watched, election),
+      // A reading keeps only those truncated offsets that a replica is known to have held.
+      held: mergeRanges(watched.held.concat(election.cut)),
       state: watched.state ?? state,
       saved: isNewSalvage ? [...watched.saved, { ...salvage, leaderEpoch }] : watched.saved,
     }

@@ -9,7 +9,7 @@ const COST = { cut: 20, saved: 20, unknown: 1 }
 async function elected() {
   const newer = logTo(110, { 0: 0, 5: 100 })
   const night = await onePartition({ 1: logTo(120), 2: newer, 3: newer })
-  await night.run('elect', '--leader', 't-0=2', '--yes', ...ACCEPT)
+  await night.run('elect', '--leader', 't-0=2', '--yes', '--json', ...ACCEPT)
   const home = join(night.folder, 'home')
   return { ...night, home, dropReports: () => rm(join(home, 'reports'), { recursive: true }) }
 }
