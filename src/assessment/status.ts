@@ -1,13 +1,7 @@
 import type { Alarm } from '../incident/detectors/alarm.js'
 import type { Reading } from '../incident/state/reading.js'
 import { faultyPartitionsOf } from '../kafka/cluster/service.js'
-import {
-  type ClusterSnapshot,
-  type LogDir,
-  type PartitionState,
-  partitionName,
-  type TopicPartition,
-} from '../kafka/cluster/snapshot.js'
+import type { ClusterSnapshot, LogDir, PartitionState } from '../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, isUnderReplicated } from '../kafka/replication/in-sync.js'
 import { type Reachability, reachabilityOf } from '../kafka/replication/reachability.js'
 
@@ -51,21 +45,6 @@ export function statusOf({ snapshot, alarms, doubts, ordersLeft, service, leftOu
       snapshot.problems.every(({ code }) => code === 'controllers') &&
       snapshot.brokers.every(({ state }) => state === 'up'),
   }
-}
-
-/** The partitions that have a leader, and fail their clients or are not known to serve them. */
-export function unservedPartitionsOf({ snapshot, service }: Pick<Reading, 'snapshot' | 'service'>): TopicPartition[] {
-  const { unserved, ledByUnreachable } = reachabilityOf(snapshot)
-  return [
-    ...new Map(
-      [...unserved, ...ledByUnreachable, ...faultyPartitionsOf(service)].map((one) => [partitionName(one), one]),
-    ).values(),
-  ]
-}
-
-/** Whether each leader answers for its partitions, and no check of the service has found a fault. */
-export function areLeadersServing(reading: Reading): boolean {
-  return !reading.service?.faults.length && unservedPartitionsOf(reading).length === 0
 }
 
 /** A log directory fails once its disk is full. */

@@ -4,9 +4,9 @@ import type { JournalPlace } from '../election/journal/journal.js'
 import type { Hosts } from '../hosts/hosts.js'
 import type { RememberedFactsStore } from '../incident/detectors/remembered.js'
 import { nodeDirectoriesStore } from '../incident/files/seen-placements-file.js'
-import { nodeProgressStore } from '../incident/files/store.js'
 import type { DiskDeclarationPorts } from './drive/declarations/statement.js'
 import { brokerDiskAccess } from './drive/ports/performing.js'
+import { migratingProgressStore } from './history/migrating-store.js'
 import { HostFinder } from './read/host-finder.js'
 import { hasSalvageOnDisk } from './read/missing-salvages.js'
 import type { RecordPorts } from './read/read-assessment.js'
@@ -34,7 +34,7 @@ export function localPorts({
   const finder = hosts && HostFinder.of(hosts, folder)
   return {
     memory,
-    progress: nodeProgressStore(folder),
+    progress: migratingProgressStore(folder),
     directories: nodeDirectoriesStore(folder),
     servers,
     ...(hosts && { hosts, strayFolders: new StrayFolderReader(hosts) }),

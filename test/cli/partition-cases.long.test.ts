@@ -41,7 +41,7 @@ describe('--path-to-json-file', () => {
     const { server } = await simulated('longer-log-older-epoch')
     const ran = await unclean('--path-to-json-file', file(name), '--automated-recovery', '--json', ...server)
     expect(documentOf(ran)).toMatchObject({
-      outcome: [{ topic: 'orders', partition: 0, result: 'elected', leader: 2, loss: { predicted: 80, measured: 80 } }],
+      outcome: [{ topic: 'orders', partition: 0, result: 'elected', leader: 2, loss: { predicted: 80 } }],
       summary: { elected: 1 },
     })
     expect(ran.exit).toBe(0)

@@ -7,6 +7,15 @@ interface Correction {
 
 export const CORRECTIONS: readonly Correction[] = [
   {
+    reason: 'A stop that needs a decision had exit code 1 with --yes, and 4 without it.',
+    matches: /: kafka-recovery recover(?!.* --yes).*: exit 1, was 4$/,
+  },
+  {
+    reason:
+      'An election measured its loss beside the ledger, and `history` added it up again. Both were second answers.',
+    matches: /: \$[\w.*]*(\.loss\.measured|\.runs\.\*\.lost|\.phases\.\*\.phase=verify)\b/,
+  },
+  {
     reason: 'Without re-ordering, a broker that returns during the election could win it.',
     matches: /^22750e41: (planning and electing|the tool of KIP-1275): .*\.partitions\.\*\.method=unclean$/,
   },

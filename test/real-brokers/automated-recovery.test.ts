@@ -108,7 +108,7 @@ describe('three different logs', () => {
     const { summary, outcome } = documentOf(ran)
     expect(summary).toEqual({ elected: 3 })
     for (const entry of outcome) {
-      expect(entry).toMatchObject({ result: 'elected', leader: 2, designatedLeader: 2, loss: { measured: 0 } })
+      expect(entry).toMatchObject({ result: 'elected', leader: 2, designatedLeader: 2, loss: { predicted: 0 } })
     }
     const after = await stateOf(topics)
     expect(after.map((described) => described.map(({ replicas, leader }) => [replicas, leader]))).toEqual(
@@ -159,7 +159,7 @@ describe('a longer log on an older epoch', () => {
     expect(documentOf(ran).outcome[0]).toMatchObject({
       result: 'elected',
       leader: 2,
-      loss: { predicted: 20, committed: expect.any(Number), measured: 20 },
+      loss: { predicted: 20, committed: expect.any(Number) },
     })
     expect((await kafka.describe('older'))[0]?.replicas).toEqual(assignment[0])
     await expectRecords(partitions, 2)

@@ -70,7 +70,7 @@ describe('the whole job', () => {
       screen.send('read 3\r')
       await screen.waitFor('8 elected')
       await screen.waitFor('saved 1,833')
-      await screen.waitFor('1,833 + ? offsets, as predicted')
+      await screen.waitFor('1,833 + ? offsets, by the plan')
       expect(started.assignments()).toEqual(before)
       expect(started.leaderOf('orders', 0)).toBe(4)
       // The others see it too, at once.

@@ -1,12 +1,13 @@
 import { join } from 'node:path'
 import type { Assessment } from '../../assessment/assessment.js'
 import { statusOf } from '../../assessment/status.js'
+import { shortfallOf } from '../../incident/outcome/outcome.js'
 import { totalsOf } from '../../incident/outcome/totals.js'
 import { Driver } from '../../recovery/drive/driver.js'
 import type { Operator } from '../../recovery/drive/ports/operator.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
-import { endLines, offlineIn } from '../../views/recover-text.js'
+import { endLines } from '../../views/recover-text.js'
 import { factLines } from '../../views/status-screen.js'
 import { labelled, screenWidth } from '../../views/steps-text.js'
 import { statusToJson } from '../json/status-json.js'
@@ -57,7 +58,7 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
   else tell('The demo cannot do this step, and stops here.')
   if (scenario.teaches !== undefined) tell(`Lesson: ${scenario.teaches}.`)
   if (output.json) output.document(demoToJson(before, after))
-  return turn === 'next' && offlineIn(after) === 0 ? EXIT.done : EXIT.failed
+  return turn === 'next' && shortfallOf(after) === null ? EXIT.done : EXIT.failed
 }
 
 function demoToJson(before: Assessment, after: Assessment): object {

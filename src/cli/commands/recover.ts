@@ -13,6 +13,7 @@ import { HOST_PATIENCE_MS } from '../../recovery/supervision/supervision-reader.
 import { costsNewerValues, leftWrong } from '../../salvage/produce/findings.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { dryRunView } from '../../views/dry-run.js'
+import { incidentSummaryOf } from '../../views/incident-summary.js'
 import type { TextLine } from '../../views/lines.js'
 import { endLines, stoppedLines } from '../../views/recover-text.js'
 import { headingOf, lossLines } from '../../views/status-screen.js'
@@ -28,7 +29,6 @@ import { driveSession, ownFolders } from '../tasks/driving.js'
 import { makeEarlyHolds, withHeldNodes } from '../tasks/hold-unread-nodes.js'
 import { withIncidentFlags } from '../tasks/incident-options.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
-import { readSummary } from '../tasks/read-summary.js'
 import { failsForOutcome, recoverExit } from '../tasks/recover-exit.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
 import { noteHolds } from '../tasks/unreached-nodes.js'
@@ -116,7 +116,7 @@ async function drive(
   const { assessment } = ended.lastAssessed
   const [step] = assessment.steps
   const { clusterId } = assessment.reading.snapshot
-  const summary = await readSummary(output, clusterId, assessment.incident.progress)
+  const summary = incidentSummaryOf(assessment.incident.progress, assessment.reading.missingFolders)
   const closing =
     step === undefined ? endLines(assessment, summary, width) : closingLines(context, ended, step, options)
   if (closing.length > 0) say(output, '', ...closing)

@@ -1,10 +1,8 @@
 import { z } from 'zod'
-import { type ReplicaLog, UNKNOWN_LOSS_CAUSES } from '../../kafka/cluster/replica-log.js'
-import type { Broker, PartitionState } from '../../kafka/cluster/snapshot.js'
+import type { Broker } from '../../kafka/cluster/snapshot.js'
 import type { Stored } from '../../lib/files/node-cluster-store.js'
 import { chunks } from '../../lib/groups.js'
 import { isoTime } from '../../lib/iso-time.js'
-import { brokerLists, orNone } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { isJsonObject } from '../../lib/strict-json.js'
 import type { Hold, Voter } from '../state/node-records.js'
@@ -16,35 +14,29 @@ import {
   type HostRead,
   type Progress,
   type RecoveryOptions,
-  type ReplicaCheck,
-  type SavedRanges,
-  type SeenLog,
   STEP_RESULTS,
   type StepSummary,
   type TimelineEntry,
   type WatchedPartition,
-  WITHHELD_CAUSES,
 } from '../state/record.js'
 import { startFaultSchema } from '../state/start-faults.js'
-import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from '../state/truncation.js'
-import { keysOfLosses, lossesOfKeys, lossListOf, type UnknownLossKeys } from '../state/unknown-loss-list.js'
 import { type NodeLists, withNodeLists, withNodeRecords } from './node-lists.js'
 import { MAX_PLAIN_PARTITIONS, packed, unpacked } from './packed-partitions.js'
+import {
+  check,
+  date,
+  type Fields,
+  flag,
+  ids,
+  storedPartition,
+  topicPartition,
+  watched,
+  watchedOf,
+} from './stored-partition.js'
 
 /** Format 2 differs from format 1 only in that its partitions are packed. */
 export const PROGRESS_FORMAT = 2
 const PLAIN_FORMAT = 1
-
-/** A schema for every field of T. Zod drops unknown keys, so a forgotten optional field has to be a type error. */
-type Fields<T> = Record<keyof T, z.ZodType>
-
-const date = isoTime.transform((at) => new Date(at))
-const ids = z.array(z.int())
-const flag = z.literal(true).exactOptional()
-const ranges = z.array(
-  z.object({ from: z.int().min(0), to: z.int(), epoch: z.int().nullable() }).refine(({ from, to }) => from <= to),
-)
-const topicPartition = { topic: z.string(), partition: z.int() }
 
 const broker = z.object({
   id: z.int(),
@@ -54,139 +46,6 @@ const broker = z.object({
   state: z.enum(['up', 'fenced', 'down', 'unreachable']),
   error: z.string().nullable(),
 } satisfies Fields<Broker>)
-
-const state = z.object({
-  ...topicPartition,
-  topicId: z.string().nullable(),
-  leader: z.union([z.int(), z.literal('notOnListener'), z.null()]),
-  leaderEpoch: z.int(),
-  replicas: ids,
-  isr: ids,
-  elr: ids.nullable(),
-  lastKnownElr: ids.nullable(),
-  offlineReplicas: ids,
-} satisfies Fields<PartitionState>)
-
-const log = z.object({
-  kind: z.literal('read'),
-  broker: z.int(),
-  logStartOffset: z.int(),
-  logEndOffset: z.int(),
-  lastWrittenEpoch: z.discriminatedUnion('kind', [
-    z.object({ kind: z.literal('epoch'), epoch: z.int() }),
-    z.object({ kind: z.literal('none') }),
-    z.object({ kind: z.literal('unknown') }),
-  ]),
-  epochs: z.array(z.object({ epoch: z.int(), startOffset: z.int() })),
-  epochCoverage: z.enum(['whole', 'partial', 'none']),
-  historyStart: z.int().nullable().exactOptional(),
-  hasMissingSegments: flag,
-  highWatermark: z.int().nullable(),
-  sizeBytes: z.number().nullable(),
-  logDir: z.string().nullable(),
-} satisfies Fields<ReplicaLog>)
-
-const seenLog = z.object({
-  log,
-  leaderEpoch: z.int(),
-  source: z.enum(['broker', 'disk']),
-  isGrowing: flag,
-  hasShrunk: flag,
-  isDamaged: flag,
-  isPartlyChecked: flag,
-  salvageable: log.exactOptional(),
-  formerEnd: z.int().exactOptional(),
-  isEndIntact: flag,
-} satisfies Fields<SeenLog>)
-
-const commit = z.object({
-  group: z.string(),
-  offset: z.int().min(0),
-  leaderEpoch: z.int().nullable(),
-  metadata: z.string().exactOptional(),
-  isActive: z.boolean(),
-  shareStart: z.int().min(0).exactOptional(),
-} satisfies Fields<Commit>)
-
-const followedGroup = z.object({
-  ...commit.shape,
-  outcome: z.enum(GROUP_OUTCOMES),
-  committed: z.int().min(0).nullable(),
-  movedFrom: commit.exactOptional(),
-} satisfies Fields<FollowedGroup>)
-
-const truncation = z.object({
-  leaderEpoch: z.int(),
-  offset: z.int().min(0).nullable(),
-  isUnclean: z.boolean(),
-  isChecked: z.boolean(),
-  isOfEarlierIncident: flag,
-  logStartOffset: z.int().min(0).exactOptional(),
-  groups: z.array(followedGroup),
-  coordinated: z.array(z.string()).exactOptional(),
-} satisfies Fields<Truncation>)
-
-const saved = z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges } satisfies Fields<SavedRanges>))
-
-const check = z.object({
-  leaderEpoch: z.int(),
-  compared: ids,
-  pending: ids,
-  differences: z.array(z.object({ broker: z.int(), from: z.int(), to: z.int(), isDamaged: flag })),
-} satisfies Fields<ReplicaCheck>)
-
-const unknownLoss = z.union([
-  z.object({ broker: z.int(), cause: z.enum(UNKNOWN_LOSS_CAUSES) }),
-  z.object({ broker: z.null(), cause: z.literal('unseenElection'), leader: z.int(), at: date }),
-])
-
-const watched = z.object({
-  ...topicPartition,
-  state: state.nullable(),
-  logs: z.array(seenLog),
-  held: ranges,
-  cut: ranges,
-  saved,
-  earlier: z.object({ cut: ranges, replayed: ranges, saved }).exactOptional(),
-  damaged: z.array(z.object({ broker: z.int(), ranges })).exactOptional(),
-  givenUp: ranges,
-  writtenOff: ranges.exactOptional(),
-  deleted: ranges.exactOptional(),
-  ofUnknownBranch: ranges.exactOptional(),
-  ofDroppedEpochs: ranges.exactOptional(),
-  servedAgain: z
-    .object({
-      from: z.int(),
-      end: z.int().nullable(),
-      provenEnd: z.int().exactOptional(),
-      likelyEnd: z.int().exactOptional(),
-    })
-    .exactOptional(),
-  deletionEvidence: z.object({ proven: ranges, likely: ranges }).exactOptional(),
-  produced: ranges,
-  leftOut: z.object({ deleted: ranges, expired: ranges }).exactOptional(),
-  replayedElsewhere: ranges.exactOptional(),
-  producedRecords: z.int().min(0),
-  leftWrong: z
-    .object({
-      withheld: z.int().min(0),
-      causes: z.array(z.enum(WITHHELD_CAUSES)).exactOptional(),
-      overwritten: z.int().min(0),
-      maybeOverwritten: z.int().min(0).exactOptional(),
-    })
-    .exactOptional(),
-  unknownOn: ids,
-  unknownLosses: z.array(unknownLoss).exactOptional(),
-  shownByCommits: z.int().min(0).exactOptional(),
-  lostOn: ids.exactOptional(),
-  lost: z.object({ at: date, leaderEpoch: z.int(), brokers: ids }).exactOptional(),
-  mayDiffer: flag,
-  check: check.exactOptional(),
-  wasAcknowledgedRead: flag,
-  isUnwritten: flag,
-  commits: z.array(commit).exactOptional(),
-  truncations: z.array(truncation).exactOptional(),
-} satisfies Fields<WatchedPartition & UnknownLossKeys>)
 
 const step = z.object({
   id: z.string(),
@@ -376,11 +235,6 @@ function withStoredPartitions(incident: Pick<EarlierIncident, 'partitions'>): ob
   return { ...incident, partitions: isPacked ? [...chunks(stored, PARTITIONS_IN_A_LINE)].map(packed) : stored }
 }
 
-/** Earlier releases read only the keys that follow from the unknown losses. */
-function storedPartition(partition: WatchedPartition): object {
-  return { ...partition, ...keysOfLosses(partition) }
-}
-
 export function progressText(clusterId: string, progress: Progress): string {
   return [...progressLines(clusterId, progress, false)].join('')
 }
@@ -427,29 +281,6 @@ let compiled: typeof progressFields.partitions | undefined
 function watchedList(): typeof progressFields.partitions {
   compiled ??= z.compile(progressFields.partitions)
   return compiled
-}
-
-/** Parsing gives each partition its own copy of lists that most have in common, so those are shared again. */
-function watchedOf(stored: z.infer<typeof watched>): WatchedPartition {
-  const { unknownOn: _, lostOn: __, ...parsed } = stored
-  const { state: seen } = parsed
-  const brokers = (list: readonly number[] | null): readonly number[] | null => list && brokerLists.of(list)
-  return {
-    ...parsed,
-    state: seen && {
-      ...seen,
-      replicas: brokerLists.of(seen.replicas),
-      isr: brokerLists.of(seen.isr),
-      elr: brokers(seen.elr),
-      lastKnownElr: brokers(seen.lastKnownElr),
-      offlineReplicas: brokerLists.of(seen.offlineReplicas),
-    },
-    cut: orNone(parsed.cut),
-    saved: orNone(parsed.saved),
-    givenUp: orNone(parsed.givenUp),
-    produced: orNone(parsed.produced),
-    unknownLosses: lossListOf(parsed.unknownLosses ?? lossesOfKeys(stored)),
-  }
 }
 
 function storedOf(json: unknown): Stored<Progress> | null {

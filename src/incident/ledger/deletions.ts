@@ -5,15 +5,9 @@ import { rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { hasLeadershipStayedInIsr } from '../detectors/led-to-read.js'
+import type { DeletionEvidence, ServedAgain } from '../state/findings.js'
 import type { Reading } from '../state/reading.js'
-import {
-  type DeletionEvidence,
-  type Incident,
-  logsSeenIn,
-  type Progress,
-  type ServedAgain,
-  type WatchedPartition,
-} from '../state/record.js'
+import { type Incident, logsSeenIn, type Progress, type WatchedPartition } from '../state/record.js'
 import { olderThan, rangesLackedBy, rangesOfUnknownBranch } from './log-ranges.js'
 
 /**

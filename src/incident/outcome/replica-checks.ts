@@ -14,14 +14,13 @@ import { epochsKnownFrom } from '../../kafka/replication/truncation.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { changed } from '../state/change-watched.js'
 import type {
-  Progress,
   ReplicaCheck,
   ReplicaDifference,
   ReplicaRepair,
   ServedAgain,
   TransactionFinding,
-  WatchedPartition,
-} from '../state/record.js'
+} from '../state/findings.js'
+import type { Progress, WatchedPartition } from '../state/record.js'
 
 // Kafka calls a replica in sync by its end offset alone. After a recovery, the batches show whether it has the same records.
 

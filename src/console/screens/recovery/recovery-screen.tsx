@@ -14,7 +14,6 @@ import { groupPlanActions } from '../listing/list-actions.js'
 import { openPartitions } from '../listing/open-partitions.js'
 import { OFFLINE_LIST, RECOVERY_SCREEN } from '../listing/open-recovery.js'
 import { changeDraft } from '../plan/draft/change-draft.js'
-import { useSummary } from '../summary/follow-summary.js'
 import { alarmActions } from './alarm-actions.js'
 import { dashboard } from './panels/dashboard.js'
 import { nowPanel } from './panels/now-panel.js'
@@ -35,7 +34,7 @@ export function recoveryScreen(services: ConsoleServices): Screen<ConsoleData> {
     },
     filters: false,
     whole: (view) => nowPanel(view, view.body.columns).lines,
-    render: (view) => <Dashboard view={view} services={services} />,
+    render: (view) => <Dashboard view={view} />,
     actions: [
       ...focusActions(),
       ...stepActions(RECOVERY_SCREEN, services),
@@ -47,14 +46,7 @@ export function recoveryScreen(services: ConsoleServices): Screen<ConsoleData> {
   }
 }
 
-function Dashboard({
-  view,
-  services,
-}: {
-  readonly view: AppView<ConsoleData>
-  readonly services: ConsoleServices
-}): ReactElement {
-  useSummary(view.data, services)
+function Dashboard({ view }: { readonly view: AppView<ConsoleData> }): ReactElement {
   return <Panels rows={dashboard(view)} />
 }
 
