@@ -22,7 +22,7 @@ export interface Fates {
   readonly duplicated: number
   /** Served, below the stopped group's commit, and never handed to that group. */
   readonly skipped: number
-  /** All saved records, if each in-sync replica holds every one of them. Otherwise 0. */
+  /** The saved records that the topic serves, if each in-sync replica holds every saved one. Otherwise 0. */
   readonly needlesslySaved: number
   /** The offsets at which an in-sync follower differs from the leader. */
   readonly differing: number
@@ -68,6 +68,9 @@ export function fatesOf(evidence: PartitionEvidence, takenAt: number, isEnded: b
   // The operator's summary need not count what a colleague has replayed since.
   const ownReplays = replays.length - without(replays, evidence.seenByEnding).length
   const returned = new Set((served ?? []).filter((value) => deleted.get(value) === true))
+  // A segment keeps the records below the log start for a while, but no one can read them there.
+  const servedNow = new Set(served)
+  const savedAndServed = saved.filter(({ value }) => servedNow.has(value!))
   const servedBefore = new Set(evidence.servedBefore)
   const aborted = new Set(evidence.aborted)
   return {
@@ -80,7 +83,7 @@ export function fatesOf(evidence: PartitionEvidence, takenAt: number, isEnded: b
     provenDeleted: provenDeletions(evidence, leaderLog ?? []).filter((value) => returned.has(value)).length,
     duplicated: duplicates(evidence, replays, leaderLog ?? []),
     skipped: skippedRecords(evidence, leaderLog ?? []),
-    needlesslySaved: isEnded && isHeldInSync(evidence, saved) ? without(saved, []).length : 0,
+    needlesslySaved: isEnded && isHeldInSync(evidence, saved) ? without(savedAndServed, []).length : 0,
     abortedButServed: (served ?? []).filter((value) => aborted.has(value) && !servedBefore.has(value)).length,
     differing: leaderLog === null ? 0 : differingOffsets(evidence, leaderLog),
     truncated: {
