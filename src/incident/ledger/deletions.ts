@@ -92,15 +92,22 @@ function evidenceWith(
   return likely.length === 0 ? undefined : { proven: mergeRanges(proven), likely: mergeRanges(likely) }
 }
 
+/**
+ * An empty log has no epoch that shows its branch, and Kafka keeps none across a restart. Its log start still shows that
+ * every record below it was deleted, unless the other log has begun again at offset 0 since. Example: broker 1 starts and
+ * ends at offset 200. Offsets 0-189 of broker 2 count as deleted if they begin in epoch 0, and not if they begin in epoch 5.
+ * The last leader's log is the newest one, so it speaks for every other.
+ */
 function deletionsShownBy(
   witness: ReplicaLog,
   logs: readonly ReplicaLog[],
   state: PartitionState,
 ): readonly LostRange[] {
-  // An empty log has no epoch that shows its branch, so it speaks only for a partition that its broker led last.
+  if (witness.hasMissingSegments) return NONE
   const showsBranch = witness.epochs.length > 0 || (state.leader === null && lastLeader(state) === witness.broker)
-  if (!showsBranch || witness.hasMissingSegments) return NONE
-  return logs.flatMap((log) => rangesDeletedBy(witness, log).concat(deletedBeyond(log, witness)))
+  return logs
+    .filter((log) => showsBranch || log.logStartOffset > 0 || log.epochs[0]?.epoch === 0)
+    .flatMap((log) => rangesDeletedBy(witness, log).concat(deletedBeyond(log, witness)))
 }
 
 /** The offsets that the witness has deleted before a stale log could copy them. No replay has to look for those. */

@@ -24,6 +24,23 @@ test.each([
   expect(night.writes.includes('DeleteRecords')).toBe(start > 0)
 })
 
+test.each([
+  ['from epoch 0', { 0: 0 }, 0, true],
+  ['of several epochs', { 0: 0, 2: 20 }, 0, true],
+  ['after retention', { 2: 10 }, 10, true],
+  ['but not in a log that has begun again', { 5: 0 }, 0, false],
+])('a replica that has deleted all its records shows the deletion of those %s', async (_, epochs, start, isDeleted) => {
+  const night = await onePartition(
+    { 1: deleted(40, epochs, start), 2: deleted(50, epochs, start), 3: deleted(60, {}, 60) },
+    { down: {}, state: { elr: [], lastKnownElr: [] } },
+  )
+  await night.run('status')
+  expect(await night.run(...ELECT)).toMatchObject({ exit: 0 })
+  const text = await night.text(...RECOVER)
+  expect(text.includes('records again that seem to have been deleted')).toBe(isDeleted)
+  expect(night.simulator.inspect().partition('t', 0)?.logs.get(1)?.logEndOffset).toBe(isDeleted ? 40 : 50)
+})
+
 test('a proven deletion fails every run until it is done, also if it is skipped', async () => {
   const night = await outage(logTo(50), deleted(49, { 0: 30 }, 30))
   const exits = async () => [(await night.run('status', '--exit-code')).exit, (await night.run('recover')).exit]
