@@ -9,8 +9,9 @@ import { handledBy } from './action.js'
 import { withHelp } from './help.js'
 
 const SAVING_HELP = `
---automated-recovery asks nothing and needs no --accept. It first saves the
-records that it truncates, and does not elect a partition whose save fails.`
+--automated-recovery asks nothing. It first saves the records that it truncates.
+It skips a partition whose save fails, and one whose best log is in doubt; for
+that one it names the --accept that elects it anyway.`
 
 /** The tool that KIP-1275 describes, flag for flag, with what is beyond the KIP from options/recovery.ts. */
 export const kafkaUncleanRecovery: BuildProgram = (context, finish) =>

@@ -335,7 +335,7 @@ function logEndOf(files: LogFiles, scan: SegmentScan | undefined, checkpoints: L
   const end = { offset: further?.endOffset ?? intactEnd, doubt: null, warning: null }
   const unknown = (cause: string) => ({
     ...end,
-    doubt: `offsets from ${count(end.offset)} on may be missing: ${cause}`,
+    doubt: `offsets from ${count(intactEnd)} on may be missing: ${cause}`,
   })
   if (segment === undefined || scan === undefined) return unknown(`${files.folder} has no segment`)
   const { isCleanShutdown, recoveryPoint } = checkpoints

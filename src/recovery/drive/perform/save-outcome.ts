@@ -43,7 +43,7 @@ export function saveOutcome(
   const records = report.partitions.reduce((sum, partition) => sum + partition.records, 0)
   const parts = [
     `Saved ${counted(records, 'record')} to ${report.folder}`,
-    ...amountText(isGivenUp ? 'gave up' : 'found', 'damaged offset', damaged),
+    ...amountText(isGivenUp ? 'gave up' : 'found', 'damaged or vanished offset', damaged),
     ...amountText(isStopped ? 'stopped before' : 'could not read', 'offset', unread),
   ]
   const retry = `What was not read is not given up: run the step again to save it. To go on without it, run "recover --step ${step.id} --skip --accept salvageIncomplete".`
