@@ -4,16 +4,12 @@ import { readingDanger } from './failed-directories.js'
 import { fetchRecords } from './fetch-records.js'
 import { fetchStretches, stretchLimits } from './fetch-stretches.js'
 import { type BrokerReadOptions, type ReplicaLogResults, remainingTime } from './log-reading.js'
+import { NO_OLDER_EPOCHS, OlderEpochSearch, type OlderEpochs, type ShortLog, withOlderEpochs } from './older-epochs.js'
 import { readLogDirs } from './read-log-dirs.js'
-import { type EpochStretch, RecordEpochSearch } from './record-epoch-search.js'
-import type { EpochStart, ReplicaLog } from './replica-log.js'
 import { type PartitionState, partitionName } from './snapshot.js'
 
-/** A log that starts below its epoch history. */
-interface ShortHistory {
+interface ShortHistory extends ShortLog {
   readonly state: PartitionState
-  readonly log: ReplicaLog
-  readonly first: EpochStart
   /** Names the replica. */
   readonly key: string
   /** While this stays the same, so do the records below the history. */
@@ -28,8 +24,8 @@ interface ShortHistory {
  * "epoch 2 from 890". Its batches show that epoch 2 began at 300, so a replica with epoch 0 up to 500 has diverged.
  */
 export class ForgottenEpochs {
-  /** A search reads segments, so it is made once. An empty list means that no record with an epoch lies below the history. */
-  readonly #found = new Map<string, { readonly version: string; readonly epochs: readonly EpochStart[] }>()
+  /** A search reads segments, so it is made once. */
+  readonly #found = new Map<string, OlderEpochs & { readonly version: string }>()
 
   /** Completes these logs in `results`. One whose batches cannot be read in half of the remaining time stays as it is. */
   async complete(
@@ -52,12 +48,12 @@ export class ForgottenEpochs {
     } catch (error) {
       if (!(error instanceof TransportError)) throw error
     }
-    for (const one of logs) results.set(one.state, withOlderEpochs(one, this.#epochsOf(one) ?? []))
+    for (const one of logs) results.set(one.state, withOlderEpochs(one, this.#epochsOf(one) ?? NO_OLDER_EPOCHS))
   }
 
-  #epochsOf({ key, version }: ShortHistory): readonly EpochStart[] | undefined {
+  #epochsOf({ key, version }: ShortHistory): OlderEpochs | undefined {
     const found = this.#found.get(key)
-    return found?.version === version ? found.epochs : undefined
+    return found?.version === version ? found : undefined
   }
 
   async #search(link: BrokerLink, logs: readonly ShortHistory[], options: BrokerReadOptions): Promise<void> {
@@ -77,48 +73,10 @@ export class ForgottenEpochs {
         if (typeof next === 'number') asked.offset = next
         else {
           ended.add(asked.one)
-          if (next !== null) this.#found.set(asked.one.key, { version: asked.one.version, epochs: next })
+          if (next !== null) this.#found.set(asked.one.key, { ...next, version: asked.one.version })
         }
       }
       wanted = wanted.filter(({ one }) => !ended.has(one))
     }
   }
-}
-
-/** Begins at the log start, because the follower of a compacted log has no batch below its history. */
-class OlderEpochSearch {
-  #search: RecordEpochSearch | null = null
-
-  constructor(private readonly short: ShortHistory) {}
-
-  /** Returns the next offset to fetch, or the epochs. Null: the batches could not be read, or have changed meanwhile. */
-  accept(stretches: readonly EpochStretch[]): number | readonly EpochStart[] | null {
-    const { log, first } = this.short
-    const [oldest] = stretches
-    if (oldest === undefined) return null
-    if (this.#search === null) {
-      const isBelowHistory = isStartHidden(oldest, first)
-        ? oldest.from <= log.logStartOffset
-        : oldest.from < first.startOffset
-      if (!isBelowHistory || oldest.epoch < 0) return []
-      if (first.epoch === 0) return [first]
-      this.#search = new RecordEpochSearch(log.logStartOffset, first.startOffset)
-    } else this.#search.accept(stretches)
-    // A compacted gap counts to the batch behind it, which can be of a later epoch than the history's first.
-    return this.#search.moved
-      ? null
-      : (this.#search.probe() ?? this.#search.result().epochs.filter(({ epoch }) => epoch <= first.epoch))
-  }
-}
-
-function withOlderEpochs({ log, first }: ShortHistory, older: readonly EpochStart[]): ReplicaLog {
-  const last = older.at(-1)
-  if (last === undefined) return log
-  const epochs = older.concat(log.epochs.filter(({ epoch }) => epoch > last.epoch))
-  return { ...log, epochs, epochCoverage: 'whole', historyStart: isStartHidden(last, first) ? null : first.startOffset }
-}
-
-/** A broker never says where epoch 0 starts. Below epoch 1, it answers the same whether or not its history has epoch 0. */
-function isStartHidden(older: { readonly epoch: number }, first: EpochStart): boolean {
-  return older.epoch === 0 && first.epoch <= 1
 }

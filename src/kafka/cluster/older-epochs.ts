@@ -1,0 +1,68 @@
+import { type EpochStretch, RecordEpochSearch } from './record-epoch-search.js'
+import type { EpochStart, ReplicaLog } from './replica-log.js'
+
+/** A log that starts below its epoch history, and the first entry of that history. */
+export interface ShortLog {
+  readonly log: ReplicaLog
+  readonly first: EpochStart
+}
+
+/** What the batches below a log's history show. */
+export interface OlderEpochs {
+  /** Empty if no record with an epoch lies there. */
+  readonly epochs: readonly EpochStart[]
+  /** Whether the first batch lies above the log start, as after compaction. */
+  readonly beginsWithGap: boolean
+}
+
+export const NO_OLDER_EPOCHS: OlderEpochs = { epochs: [], beginsWithGap: false }
+
+/** Begins at the log start, because the follower of a compacted log has no batch below its history. */
+export class OlderEpochSearch {
+  #search: RecordEpochSearch | null = null
+  #beginsWithGap = false
+  /** The latest epoch of which a batch was seen below the history. */
+  #latestEpoch = -1
+
+  constructor(private readonly short: ShortLog) {}
+
+  /** Returns the next offset to fetch, or the epochs. Null: the batches could not be read, or have changed meanwhile. */
+  accept(stretches: readonly EpochStretch[]): number | OlderEpochs | null {
+    const { log, first } = this.short
+    const [oldest] = stretches
+    if (oldest === undefined) return null
+    for (const { epoch, from } of stretches)
+      if (from < first.startOffset) this.#latestEpoch = Math.max(this.#latestEpoch, epoch)
+    if (this.#search === null) {
+      const beginsWithGap = oldest.from > log.logStartOffset
+      if (oldest.epoch === 0 && first.epoch === 0) return { epochs: [first], beginsWithGap }
+      if (oldest.from >= first.startOffset || oldest.epoch < 0) return NO_OLDER_EPOCHS
+      this.#beginsWithGap = beginsWithGap
+      this.#search = new RecordEpochSearch(log.logStartOffset, first.startOffset)
+    } else this.#search.accept(stretches)
+    if (this.#search.moved) return null
+    const probe = this.#search.probe()
+    if (probe !== null) return probe
+    // A compacted gap counts to the batch behind it, which can lie within the history, and then proves nothing.
+    const epochs = this.#search.result().epochs.filter(({ epoch }) => epoch <= Math.min(first.epoch, this.#latestEpoch))
+    return { epochs, beginsWithGap: this.#beginsWithGap }
+  }
+}
+
+/**
+ * The epochs count in any case, since they show which records the log has. But a history that starts somewhere in epoch
+ * 0 shows no deletion if the log begins with a gap: the follower of a compacted log notes epoch 0 at its first batch.
+ */
+export function withOlderEpochs({ log, first }: ShortLog, { epochs: older, beginsWithGap }: OlderEpochs): ReplicaLog {
+  const last = older.at(-1)
+  if (last === undefined) return log
+  const epochs = older.concat(log.epochs.filter(({ epoch }) => epoch > last.epoch))
+  const whole = { ...log, epochs, epochCoverage: 'whole' } as const
+  if (!isStartHidden(last, first)) return { ...whole, historyStart: first.startOffset }
+  return beginsWithGap ? whole : { ...whole, historyStart: null }
+}
+
+/** A broker never says where epoch 0 starts. Below epoch 1, it answers the same whether or not its history has epoch 0. */
+function isStartHidden(older: { readonly epoch: number }, first: EpochStart): boolean {
+  return older.epoch === 0 && first.epoch <= 1
+}
