@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { EARLIEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
@@ -58,6 +60,9 @@ test('recover elects a log with a shortened epoch history, and repairs what had 
     await write(topic, 10, 'of 3 and 2')
     acknowledged.set(topic, await kafka.consume(topic, 0))
     await kafka.deleteRecords(topic, 0, 12, 3)
+    // Kafka writes the shortened history in the background, so a kill can come first.
+    const history = join(kafka.broker(2).logDirOf(topic, 0), `${topic}-0`, 'leader-epoch-checkpoint')
+    await expect.poll(() => readFileSync(history, 'utf8'), { timeout: 30_000 }).toMatch(/^0\n1\n\d+ 12\n$/)
   }
   await lose(2)
   await lose(3)
