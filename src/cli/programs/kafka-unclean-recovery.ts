@@ -9,8 +9,9 @@ import { handledBy } from './action.js'
 import { withHelp } from './help.js'
 
 const SAVING_HELP = `
---automated-recovery asks nothing and needs no --accept. It first saves the
-records that it truncates, and does not elect a partition whose save fails.`
+--automated-recovery asks nothing. It first saves the records that it truncates.
+It skips a partition whose save fails, and one whose best log is in doubt; for
+that one it names the --accept that elects it anyway.`
 
 const OF_AN_ELECTION = ['salvage', 'noSalvage', 'maxBytesPerSecond', 'readFailingBroker', 'timeLimitMs']
 
