@@ -473,6 +473,8 @@ it('a missing Write is named before the election, keeps nothing offline, and onl
 
   await cluster.runAcls(missing[0]?.fix ?? '', 'all')
   await expect.poll(() => obstaclesOf(robot)).toEqual([])
-  await robot.succeed('recover', '--yes')
+  const replayed = await robot.run('recover', '--yes')
   expect(await kafka.consume('open', 0)).toHaveLength(18)
+  // This user may not read every group, so one of them may skip records after the truncation.
+  expect([replayed.exit, replayed.stdout]).toEqual([1, expect.stringMatching(/needs\s+Describe\s+on\s+the\s+group/)])
 })
