@@ -45,8 +45,10 @@ export interface SalvageReport {
 /** What a take wanted of one replica, and got from none. */
 export interface UnsavedReplica extends TopicPartition {
   readonly broker: number
-  /** Offsets that the replica has lost, or holds in a form that cannot be saved. */
+  /** Offsets that the replica holds in a form that cannot be saved. */
   readonly damaged: readonly LostRange[]
+  /** Offsets that the replica has deleted since the plan was made. */
+  readonly deleted: readonly LostRange[]
   /** All the others. The replica may hold them intact. */
   readonly unread: readonly LostRange[]
 }

@@ -29,7 +29,7 @@ export function saveWords(
       records.length > places.length ? ` The step's preview lists all ${counted(records.length, 'partition')}.` : ''
     return {
       title: `Give up ${counted(wanted, 'damaged offset')} of ${names}.`,
-      reason: `The last save found these damaged or deleted: ${places.join('; ')}.${more} The step reads them again, and saves what it can.`,
+      reason: `The last save found these damaged: ${places.join('; ')}.${more} The step reads them again, and saves what it can.`,
     }
   }
   const precaution =

@@ -90,8 +90,14 @@ export class PartitionSalvage {
     return this.served
       .flatMap((replica) => this.notSaved(NONE, [replica]))
       .map(({ broker, ranges }) => {
-        const found = this.logs.flatMap(({ wanted, damaged }) => (wanted.broker === broker ? damaged : []))
-        return { topic, partition, broker, damaged: commonRanges(ranges, found), unread: withoutRanges(ranges, found) }
+        const logs = this.logs.filter(({ wanted }) => wanted.broker === broker)
+        const found = (kind: 'damaged' | 'deleted') =>
+          commonRanges(
+            ranges,
+            logs.flatMap((log) => log[kind]),
+          )
+        const [damaged, deleted] = [found('damaged'), found('deleted')]
+        return { topic, partition, broker, damaged, deleted, unread: withoutRanges(ranges, damaged.concat(deleted)) }
       })
   }
 

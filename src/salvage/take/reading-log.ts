@@ -33,10 +33,12 @@ const NOTHING: Taken = { batches: [], search: false }
 /** One replica's log while it is read: what an answer about it means. Sends and writes nothing. */
 export class ReadingLog {
   /**
-   * Wanted offsets that the replica was seen not to have in a usable form. Whatever else is missing was merely not read,
+   * Wanted offsets that the replica holds in a form that cannot be saved. Whatever else is missing was merely not read,
    * so a new kind of failure can never pass for damage.
    */
   readonly damaged: LostRange[] = []
+  /** Wanted offsets that the log start has passed since the plan was made, through retention or DeleteRecords. */
+  readonly deleted: LostRange[] = []
   private readonly cursor: LogCursor
   private tries = 0
   private failure: string | null = null
@@ -128,12 +130,12 @@ export class ReadingLog {
     if (next === null || rangeEnd === null) return
     if (bounds === null) this.retry('has nothing at this offset, and does not report where its log begins')
     else if (bounds.logEndOffset <= rangeEnd) {
-      this.damaged.push(...within(this.wanted.ranges, Math.max(next, bounds.logEndOffset), Number.POSITIVE_INFINITY))
       this.giveUp(
         `the log of ${this.broker} ends at ${count(bounds.logEndOffset)}, and went beyond ${count(rangeEnd)} when the plan was made`,
       )
     } else if (bounds.logStartOffset > next) {
-      this.skipDamaged(
+      this.deleted.push(...within(this.wanted.ranges, next, bounds.logStartOffset))
+      this.skipTo(
         bounds.logStartOffset,
         `${this.broker} has deleted its records up to offset ${count(bounds.logStartOffset)} since the plan was made`,
       )

@@ -109,6 +109,7 @@ describe('what no replica gives', () => {
     expect([...(await savedValues(folder)).get(0)!].sort()).toEqual(values(3, 10, 40).sort())
     expect(report.partitions[0]).toMatchObject({ lost: 36, saved: 30 })
     expect(report.partitions[0]!.incomplete).toContain('has deleted its records up to offset 10')
+    expect(report.unsaved).toMatchObject([{ damaged: [], deleted: [{ from: 4, to: 9 }], unread: [] }])
   })
 
   it('is what a log lacks that was cut since the plan was made', async () => {
@@ -116,6 +117,7 @@ describe('what no replica gives', () => {
     const { report } = await take(new PlayedCluster([[log(3, 4), log(3, 20), log(3, 20)]]), plan, salvageFolder())
     expect(report.partitions[0]).toMatchObject({ lost: 36, saved: 16 })
     expect(report.partitions[0]!.incomplete).toContain('ends at 20, and went beyond 39 when the plan was made')
+    expect(report.unsaved[0]).toMatchObject({ damaged: [], deleted: [], unread: [{ from: 20, to: 39 }] })
   })
 })
 

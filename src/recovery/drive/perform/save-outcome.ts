@@ -22,7 +22,8 @@ const NAMED_RANGES = 10
 
 /**
  * What a save step has achieved. It gives up an offset only if the operator confirmed a step that named it as damaged,
- * and this take has found it damaged again on every replica. All other missing offsets stay to be saved.
+ * and this take has found it damaged again on every replica. Offsets that retention has deleted meanwhile are no longer at
+ * stake on that replica. All other missing offsets stay to be saved.
  */
 export function saveOutcome(
   { step, action }: StepJob<'save'>,
@@ -36,6 +37,9 @@ export function saveOutcome(
   const damaged = mergeRangesByPartition(replicas)
     .map((one) => ({ ...one, ranges: withoutRanges(one.ranges, unreadOf.get(partitionName(one)) ?? []) }))
     .filter(hasRanges)
+  const deleted = mergeRangesByPartition(report.unsaved.map((one) => ({ ...one, ranges: one.deleted }))).filter(
+    hasRanges,
+  )
   const isGivenUp = damaged.length > 0 && action.isDamaged === true && !isStopped
   const events: IncidentEvent[] = []
   if (replicas.length > 0) events.push({ type: 'damageFound', replicas, at })
@@ -43,7 +47,8 @@ export function saveOutcome(
   const records = report.partitions.reduce((sum, partition) => sum + partition.records, 0)
   const parts = [
     `Saved ${counted(records, 'record')} to ${report.folder}`,
-    ...amountText(isGivenUp ? 'gave up' : 'found', 'damaged or vanished offset', damaged),
+    ...amountText(isGivenUp ? 'gave up' : 'found', 'damaged offset', damaged),
+    ...amountText('the broker had already deleted', 'offset', deleted),
     ...amountText(isStopped ? 'stopped before' : 'could not read', 'offset', unread),
   ]
   const retry = `What was not read is not given up: run the step again to save it. To go on without it, run "recover --step ${step.id} --skip --accept salvageIncomplete".`
