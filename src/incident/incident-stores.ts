@@ -25,7 +25,10 @@ export interface IncidentStores {
 }
 
 /** The part that `loadIncident` leaves out. Rejects with one line if it is damaged. */
-export async function loadDirectories(stores: IncidentStores, clusterId: string): Promise<SeenCluster> {
+export async function loadDirectories(
+  stores: Pick<IncidentStores, 'directories'>,
+  clusterId: string,
+): Promise<SeenCluster> {
   return (await stores.directories?.load(clusterId)) ?? NOTHING_SEEN
 }
 

@@ -8,6 +8,7 @@ import type { DiskDeclarationPorts } from './drive/declarations/statement.js'
 import { brokerDiskAccess } from './drive/ports/performing.js'
 import { migratingProgressStore } from './history/migrating-store.js'
 import { HostFinder } from './read/host-finder.js'
+import { LeftOutDirSearch } from './read/left-out-dirs.js'
 import { hasSalvageOnDisk } from './read/missing-salvages.js'
 import type { RecordPorts } from './read/read-assessment.js'
 import { StrayFolderReader } from './read/stray-folders.js'
@@ -32,10 +33,12 @@ export function localPorts({
   hosts,
 }: LocalState): RecordPorts & DiskDeclarationPorts {
   const finder = hosts && HostFinder.of(hosts, folder)
+  const directories = nodeDirectoriesStore(folder)
   return {
     memory,
     progress: migratingProgressStore(folder),
-    directories: nodeDirectoriesStore(folder),
+    directories,
+    leftOutDirs: new LeftOutDirSearch({ directories }, hosts),
     servers,
     ...(hosts && { hosts, strayFolders: new StrayFolderReader(hosts) }),
     ...(finder && { findHosts: finder.complete.bind(finder), nameHost: finder.name.bind(finder) }),

@@ -2,63 +2,108 @@ import { join } from 'node:path'
 import { findLeftOutLogDirs, type LeftOutLogDir } from '../../disks/inspection/former-dirs.js'
 import { listLogFiles } from '../../disks/log-dir/log-files.js'
 import type { Disks } from '../../hosts/disks.js'
+import type { Hosts } from '../../hosts/hosts.js'
 import { isLateEnoughToBeEmptied } from '../../incident/detectors/led-to-read.js'
+import { isStrayStepSkipped, mayHaveLeftOutDirs } from '../../incident/disks/stray-logs.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
+import type { Reading } from '../../incident/state/reading.js'
+import type { Incident } from '../../incident/state/record.js'
 import type { SeenCluster, SeenDirectory } from '../../incident/state/seen-placements.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { byPartition } from '../../kafka/cluster/partition-map.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import {
   type ClusterSnapshot,
+  hasRole,
   isCompacted,
   type PartitionState,
   partitionName,
   sameTopic,
 } from '../../kafka/cluster/snapshot.js'
-import { answeredWithin } from '../../lib/deadline.js'
 import { hostPath } from '../../lib/files/host-path.js'
+import { HostListings } from './host-listings.js'
+import { loadOrNothing } from './read-directories.js'
 
-type LogsCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'topicConfigs'>
+type LeftOutCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'topicConfigs'>
 
-/** A partition whose log starts at offset 0, in a leader epoch that an emptied log can have. */
-type LateLog = PartitionState & { readonly firstEpoch: number }
+/** A partition whose log Kafka may have created again on these brokers. `firstEpoch` is null if that log is offline and empty. */
+type NewLog = PartitionState & { readonly brokers: readonly number[]; readonly firstEpoch: number | null }
 
-/** How long the brokers, and then each host, are waited for. */
+/** How long the brokers are waited for. */
 const ANSWER_MS = 5_000
 
 /**
- * Finds the directories that these running brokers have started without, although they hold records that the leaders lack.
+ * Finds the directories that running brokers have started without, although they hold records that the partitions lack.
  *
- * Example: /data2 is taken out of the log.dirs of broker 1, which creates the only replica of orders-0 again, and leads
- * with it. Nothing is offline, and the log looks like one that was first written in epoch 2. Only the old folder on the
- * host, or its size in an earlier reading, shows that there were records before.
- * @param disks null if no host is reached
+ * Example: /data2 is taken out of the log.dirs of broker 1, which creates the only replica of orders-0 again. The
+ * partition is offline with an empty log, or Kafka elects that log, which then looks like one that was first written in
+ * epoch 2. Only the old folder on the host, or its size in an earlier reading, shows that there were records before.
  */
-export async function leftOutDirsOfLeaders(
-  cluster: LogsCluster,
-  snapshot: ClusterSnapshot,
-  brokers: readonly number[],
-  disks: Disks | null,
-  seen: SeenCluster,
-): Promise<Map<number, LeftOutLogDir[]>> {
-  const pathsOf = (id: number) => (snapshot.logDirs ?? []).flatMap(({ broker, path }) => (broker === id ? path : []))
-  const missing = seen.directories.filter(
-    ({ broker, path }) => pathsOf(broker).length > 0 && !pathsOf(broker).includes(path),
-  )
-  if (disks === null && missing.length === 0) return new Map()
-  const led = snapshot.partitions.filter(({ leaderEpoch }) => isLateEnoughToBeEmptied(leaderEpoch))
+export class LeftOutDirSearch {
+  readonly #listings = new HostListings<LeftOutLogDir[]>()
+  /** The sum of the leader epochs at which no leader lacked a directory. No empty log begins to lead without raising it. */
+  #epochsWithAllDirs: number | null = null
+
+  constructor(
+    private readonly stores: Pick<IncidentStores, 'directories'>,
+    private readonly hosts: Hosts | undefined,
+  ) {}
+
+  /** Adds `leftOutDirs` to a reading. Leaders are checked only once no partition is offline, so that they delay no election. */
+  async complete(cluster: LeftOutCluster, reading: Reading, incident: Incident): Promise<Reading> {
+    const { snapshot } = reading
+    const isOnline = snapshot.partitions.every(({ leader }) => leader !== null)
+    const epochs = snapshot.partitions.reduce((sum, { leaderEpoch }) => sum + leaderEpoch, 0)
+    if (isOnline && epochs === this.#epochsWithAllDirs) return reading
+    const hosts = this.hosts?.key == null ? null : this.hosts
+    const missing = isOnline ? unreportedDirs(snapshot, await loadOrNothing(this.stores, snapshot, [])) : []
+    const mayFind = hosts !== null || missing.length > 0
+    const logs = !mayFind ? [] : isOnline ? await lateLogsOfLeaders(cluster, snapshot) : emptyOfflineLogs(reading)
+    const found = snapshot.brokers
+      .filter(({ id, state }) => state === 'up' && mayHaveLeftOutDirs(id, incident.remembered.declarations))
+      .filter(({ id }) => !isStrayStepSkipped(incident, { broker: id, isKnown: true, leftOutDirs: [] }))
+      .map(async ({ id, host }): Promise<[number, LeftOutLogDir[]]> => {
+        const own = logs.filter(({ brokers }) => brokers.includes(id))
+        const disks = own.length === 0 ? undefined : hosts?.disks(() => host, snapshot.clusterId)
+        const onHost = disks && (await this.#listings.of(id, () => dirsOnHost(disks, id, snapshot.clusterId, own)))
+        const remembered = missing.filter(({ broker }) => broker === id)
+        const dirs = onHost?.length
+          ? onHost
+          : await Promise.all(remembered.map((dir) => withShrunkLogs(cluster, dir, own)))
+        return [id, dirs.filter(({ partitions }) => partitions.length > 0)]
+      })
+    const leftOutDirs = new Map((await Promise.all(found)).filter(([, dirs]) => dirs.length > 0))
+    if (leftOutDirs.size > 0) return { ...reading, leftOutDirs }
+    if (isOnline) this.#epochsWithAllDirs = epochs
+    return reading
+  }
+}
+
+/** The directories of an earlier reading that their brokers no longer report. */
+function unreportedDirs({ logDirs }: ClusterSnapshot, seen: SeenCluster): SeenDirectory[] {
+  const pathsOf = (id: number) => (logDirs ?? []).flatMap(({ broker, path }) => (broker === id ? path : []))
+  return seen.directories.filter(({ broker, path }) => pathsOf(broker).length > 0 && !pathsOf(broker).includes(path))
+}
+
+/** The offline partitions in which the cluster counts on a running broker whose log has never had a record. */
+function emptyOfflineLogs({ logs }: Reading): NewLog[] {
+  return [...logs.values()].flatMap(({ state, replicas }) => {
+    const brokers = (state.leader === null ? replicas : [])
+      .filter((log) => log.kind === 'read' && log.logEndOffset === 0 && hasRole(log.broker, state))
+      .map(({ broker }) => broker)
+    return brokers.length === 0 ? [] : { ...state, brokers, firstEpoch: null }
+  })
+}
+
+/** The partitions whose leader's log starts at offset 0, in a leader epoch that an emptied log can have. */
+async function lateLogsOfLeaders(cluster: LeftOutCluster, { partitions }: ClusterSnapshot): Promise<NewLog[]> {
+  const led = partitions.filter(({ leaderEpoch }) => isLateEnoughToBeEmptied(leaderEpoch))
   const starts = await cluster.leaderStarts(led, ANSWER_MS)
-  const late = led.flatMap((state): LateLog | [] => {
+  return led.flatMap((state) => {
     const { offset, epoch = null } = starts.get(state) ?? {}
-    return offset === 0 && epoch !== null && isLateEnoughToBeEmptied(epoch) ? { ...state, firstEpoch: epoch } : []
+    const isLate = offset === 0 && epoch !== null && isLateEnoughToBeEmptied(epoch)
+    return isLate ? { ...state, brokers: state.replicas, firstEpoch: epoch } : []
   })
-  const found = brokers.map(async (broker): Promise<[number, LeftOutLogDir[]]> => {
-    const own = late.filter(({ replicas }) => replicas.includes(broker))
-    const onHost = disks && (await answeredWithin(ANSWER_MS, dirsOnHost(disks, broker, snapshot.clusterId, own)))
-    const remembered = onHost?.length ? [] : missing.filter((dir) => dir.broker === broker)
-    const dirs = [...(onHost ?? []), ...(await Promise.all(remembered.map((dir) => withShrunkLogs(cluster, dir, own))))]
-    return [broker, dirs.filter(({ partitions }) => partitions.length > 0)]
-  })
-  return new Map((await Promise.all(found)).filter(([, dirs]) => dirs.length > 0))
 }
 
 /** A folder that begins in the same epoch as the leader's log is only a leftover of a copy. */
@@ -66,7 +111,7 @@ async function dirsOnHost(
   disks: Disks,
   broker: number,
   clusterId: string,
-  logs: readonly LateLog[],
+  logs: readonly NewLog[],
 ): Promise<LeftOutLogDir[]> {
   const dirs = await findLeftOutLogDirs(disks, { broker, clusterId }, logs)
   const older = dirs.map(async ({ path, partitions }) => {
@@ -74,19 +119,20 @@ async function dirsOnHost(
     const checked = logs
       .filter((log) => held.has(log))
       .map(async (log) => {
+        if (log.firstEpoch === null) return log
         const { epochs } = await listLogFiles(disks, join(hostPath(broker, path), partitionName(log)), () => {})
         return (epochs[0]?.epoch ?? log.firstEpoch) < log.firstEpoch ? log : []
       })
     return { path, partitions: (await Promise.all(checked)).flat() }
   })
-  return (await Promise.all(older)).filter(({ partitions }) => partitions.length > 0)
+  return Promise.all(older)
 }
 
 /** A log that starts at offset 0 has lost nothing to retention. Unless it is compacted, it cannot have become smaller. */
 async function withShrunkLogs(
-  cluster: LogsCluster,
+  cluster: LeftOutCluster,
   { path, replicas }: SeenDirectory,
-  logs: readonly LateLog[],
+  logs: readonly NewLog[],
 ): Promise<LeftOutLogDir> {
   const earlier = new Map((replicas ?? []).map((replica) => [partitionName(replica), replica]))
   const sizeBefore = (state: PartitionState): number => {

@@ -43,6 +43,7 @@ import { type CheckedCluster, withCheckedReplicas } from './check-replicas.js'
 import { configuredVoters } from './configured-voters.js'
 import { GroupFollower } from './group-follower.js'
 import { ledToRead } from './led-logs.js'
+import type { LeftOutDirSearch } from './left-out-dirs.js'
 import { withLoggedTears } from './logged-tears.js'
 import { missingFoldersOf } from './missing-salvages.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
@@ -63,8 +64,6 @@ export interface ServiceChecks {
   withZookeeper(cluster: ClusterToRead, snapshot: ClusterSnapshot): Promise<ClusterSnapshot>
   /** Without `mayWait`, a suspect is left to the next reading. */
   read(cluster: ClusterToRead, snapshot: ClusterSnapshot, progress: Progress, mayWait: boolean): Promise<Service>
-  /** The directories that brokers have started without, and whose empty logs Kafka has elected already. */
-  leftOutDirs(cluster: ClusterToRead, stores: IncidentStores, advice: Assessment): Promise<Reading['leftOutDirs']>
 }
 
 /** What the nodes' supervisors and hosts show, from reading to reading. */
@@ -97,6 +96,7 @@ export interface RecordPorts extends IncidentStores {
   readonly findHosts?: (reading: Reading, progress: Progress) => Promise<Reading>
   /** Absent: no host is searched for the stray logs of KRaft brokers. */
   readonly strayFolders?: StrayFolderReader
+  readonly leftOutDirs?: LeftOutDirSearch
   /** Absent where no node is stopped, started or shown, so that no host is waited for. */
   readonly supervision?: Supervision
   /** Absent in commands that do not say whether the cluster is well. */
@@ -188,9 +188,10 @@ export async function readAssessment(
     ...voters,
     missingFolders,
   }
+  const before = { remembered, progress: stored.progress }
   const assessed = await observeAndAssess(
-    reading,
-    { remembered, progress: stored.progress },
+    (await ports.leftOutDirs?.complete(cluster, reading, before)) ?? reading,
+    before,
     ports,
     stored.trouble,
     (advice) => withService(cluster, ports, advice),
@@ -212,9 +213,8 @@ async function withService(cluster: ClusterToRead, ports: RecordPorts, advice: A
   const isDue = action === undefined || (action.kind === 'wait' && ['minIsr', 'caughtUp'].includes(action.until))
   if (ports.service === undefined || !isDue || isNoBrokerUp(snapshot)) return advice
   const service = await ports.service.read(cluster, snapshot, incident.progress, action === undefined)
-  const leftOutDirs = action === undefined ? await ports.service.leftOutDirs(cluster, ports, advice) : undefined
-  const reading = { ...advice.reading, service, ...(leftOutDirs && { leftOutDirs }) }
-  return service.faults.length === 0 && leftOutDirs === undefined
+  const reading = { ...advice.reading, service }
+  return service.faults.length === 0
     ? { ...advice, reading }
     : runInSlices(assessing(reading, incident, choices), sharedSlices)
 }

@@ -77,7 +77,7 @@ export async function withFailedDirectories(
 }
 
 export function loadOrNothing(
-  stores: IncidentStores,
+  stores: Pick<IncidentStores, 'directories'>,
   { clusterId }: ClusterSnapshot,
   problems: string[],
 ): Promise<SeenCluster> {

@@ -1,93 +1,42 @@
 import { join } from 'node:path'
-import { findLeftOutLogDirs, type LeftOutLogDir } from '../../disks/inspection/former-dirs.js'
 import { foldersOf, parseFolder, withoutSuffix } from '../../disks/log-dir/folder-names.js'
 import { readTopicIdOfFolder } from '../../disks/log-dir/log-copies.js'
 import { listLogFiles } from '../../disks/log-dir/log-files.js'
 import type { Disks } from '../../hosts/disks.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
-import { brokersWithPossiblyNewIds, mayHaveLeftOutDirs } from '../../incident/disks/stray-logs.js'
+import { brokersWithPossiblyNewIds } from '../../incident/disks/stray-logs.js'
 import type { Reading } from '../../incident/state/reading.js'
 import {
   type Broker,
   type ClusterSnapshot,
-  hasRole,
   type PartitionState,
   type StrayLogs,
   sameTopic,
 } from '../../kafka/cluster/snapshot.js'
-import { answeredWithin } from '../../lib/deadline.js'
-import { addTo, groupBy } from '../../lib/groups.js'
-
-/** How long a reading waits for a host's listing. ms */
-const LISTING_PATIENCE_MS = 5_000
+import { groupBy } from '../../lib/groups.js'
+import { HostListings } from './host-listings.js'
 
 /**
- * Finds the logs on the hosts of running brokers that no answer reports. A KRaft broker renames each log that is not
- * assigned to it to a -stray folder as it starts, and no broker knows a directory that was taken out of its log.dirs.
+ * Finds the stray logs on the hosts of running brokers. A KRaft broker renames each log that is not assigned to it to a
+ * -stray folder as it starts, and no answer reports those.
  */
 export class StrayFolderReader {
-  readonly #strays = new Listings<StrayLogs>()
-  readonly #leftOut = new Listings<LeftOutLogDir[]>()
+  readonly #listings = new HostListings<StrayLogs>()
 
   constructor(private readonly hosts: Hosts) {}
 
-  /** Adds `strayFolders` and `leftOutDirs` to a reading. It never rejects. */
+  /** Adds `strayFolders` to a reading. It never rejects. */
   async complete(reading: Reading, declarations: readonly Declaration[] = []): Promise<Reading> {
-    if (this.hosts.key === null) return reading
     const { snapshot } = reading
-    const { clusterId } = snapshot
-    const disksOf = ({ host }: Broker): Disks => this.hosts.disks(() => host, clusterId)
+    if (this.hosts.key === null || snapshot.quorum === null) return reading
     const offline = snapshot.partitions.filter(({ leader }) => leader === null)
-    const empty = emptyLogsWithRoles(reading)
-    const [strays, dirs] = await Promise.all([
-      this.#strays.of(snapshot.quorum === null ? [] : brokersToSearch(snapshot, offline, declarations), (broker) =>
-        readStrayFolders(disksOf(broker), broker.id, offline),
-      ),
-      this.#leftOut.of(
-        snapshot.brokers.filter(({ id }) => empty.has(id) && mayHaveLeftOutDirs(id, declarations)),
-        (broker) => findLeftOutLogDirs(disksOf(broker), { broker: broker.id, clusterId }, empty.get(broker.id) ?? []),
-      ),
-    ])
-    const leftOut = dirs.flatMap(([id, found]) => (found === null || found.length === 0 ? [] : [[id, found] as const]))
-    if (strays.length + leftOut.length === 0) return reading
-    return {
-      ...reading,
-      ...(strays.length > 0 && { strayFolders: new Map(strays) }),
-      ...(leftOut.length > 0 && { leftOutDirs: new Map(leftOut) }),
-    }
-  }
-}
-
-/** The listings that have not ended, by broker. A host that hangs therefore delays only one reading. */
-class Listings<Found> {
-  readonly #pending = new Map<number, Promise<Found | null>>()
-
-  /** A broker's result is null if its listing has failed, or takes too long. */
-  of(brokers: readonly Broker[], list: (broker: Broker) => Promise<Found>): Promise<[number, Found | null][]> {
-    const listings = brokers.map(async (broker): Promise<[number, Found | null]> => {
-      const { id } = broker
-      const listing =
-        this.#pending.get(id) ??
-        answeredWithin(
-          LISTING_PATIENCE_MS,
-          list(broker).finally(() => this.#pending.delete(id)),
-        )
-      this.#pending.set(id, listing)
-      return [id, await listing]
+    const listings = brokersToSearch(snapshot, offline, declarations).map(async ({ id, host }) => {
+      const disks = () => this.hosts.disks(() => host, snapshot.clusterId)
+      return [id, await this.#listings.of(id, () => readStrayFolders(disks(), id, offline))] as const
     })
-    return Promise.all(listings)
+    return listings.length === 0 ? reading : { ...reading, strayFolders: new Map(await Promise.all(listings)) }
   }
-}
-
-/** The offline partitions in which the cluster counts on a running broker whose log has never had a record, by broker. */
-function emptyLogsWithRoles({ logs }: Reading): Map<number, PartitionState[]> {
-  const empty = new Map<number, PartitionState[]>()
-  for (const { state, replicas } of logs.values()) {
-    for (const log of state.leader === null ? replicas : [])
-      if (log.kind === 'read' && log.logEndOffset === 0 && hasRole(log.broker, state)) addTo(empty, log.broker, state)
-  }
-  return empty
 }
 
 /**

@@ -1,10 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Assessment } from '../../assessment/assessment.js'
 import { repeatedErrorIn } from '../../disks/inspection/repeated-error.js'
 import type { Disks } from '../../hosts/disks.js'
 import type { Hosts } from '../../hosts/hosts.js'
-import { isStrayStepSkipped, mayHaveLeftOutDirs } from '../../incident/disks/stray-logs.js'
-import type { IncidentStores } from '../../incident/incident-stores.js'
 import type { Progress } from '../../incident/state/record.js'
 import type { BrokerConfigRead } from '../../kafka/cluster/answers.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
@@ -16,9 +13,7 @@ import { answeredWithin } from '../../lib/deadline.js'
 import { groupBy } from '../../lib/groups.js'
 import { readServerLogEnd } from '../drive/inspection/read-last-start.js'
 import type { ClusterToRead, ServiceChecks } from '../read/read-assessment.js'
-import { loadOrNothing } from '../read/read-directories.js'
 import { faultsFoundBy, searchesAtKnownDamage } from './blocking-batches.js'
-import { leftOutDirsOfLeaders } from './left-out-dirs.js'
 import { laggingFollowers, type Suspects, unloadedCoordinators } from './suspects.js'
 import { isZookeeperUp } from './zookeeper.js'
 
@@ -39,8 +34,6 @@ export class ServiceReader implements ServiceChecks {
   #suspects = new Map<string, { readonly sinceMs: number; damage?: readonly ServiceFault[] }>()
   #config: BrokerConfigRead | null = null
   #zookeeper: { readonly isUp: boolean | null; readonly atMs: number } | null = null
-  /** The sum of the leader epochs at which no directory was left out. No empty log begins to lead without raising it. */
-  #epochsWithAllDirs: number | null = null
 
   constructor(private readonly hosts: Hosts | undefined) {}
 
@@ -90,21 +83,6 @@ export class ServiceReader implements ServiceChecks {
         ...new Set(lasting.notChecked),
       ],
     }
-  }
-
-  async leftOutDirs(cluster: ClusterToRead, stores: IncidentStores, { reading: { snapshot }, incident }: Assessment) {
-    const epochs = snapshot.partitions.reduce((sum, { leaderEpoch }) => sum + leaderEpoch, 0)
-    if (epochs === this.#epochsWithAllDirs) return undefined
-    const brokers = snapshot.brokers
-      .flatMap(({ id, state }) =>
-        state === 'up' && mayHaveLeftOutDirs(id, incident.remembered.declarations) ? id : [],
-      )
-      .filter((broker) => !isStrayStepSkipped(incident, { broker, isKnown: true, leftOutDirs: [] }))
-    const seen = await loadOrNothing(stores, snapshot, [])
-    const found = await leftOutDirsOfLeaders(cluster, snapshot, brokers, this.#disks(snapshot), seen)
-    if (found.size > 0) return found
-    this.#epochsWithAllDirs = epochs
-    return undefined
   }
 
   async #configOf(cluster: ClusterToRead, { brokers }: ClusterSnapshot) {
