@@ -113,7 +113,10 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     case 'diskRead':
       return applyDiskRead(incident, event)
     case 'tearsFound':
-      return { remembered, progress: withEarlierTears(progress, event.broker, event.partitions) }
+      return {
+        remembered,
+        progress: withTruncationsByStart(withEarlierTears(progress, event.broker, event.partitions), event.reused),
+      }
     case 'hostRead':
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':
@@ -154,8 +157,6 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       })
     case 'transactionsChecked':
       return { remembered, progress: withTransactionFindings(progress, event.partitions, event.findings, event.at) }
-    case 'truncationsFound':
-      return { remembered, progress: withTruncationsByStart(progress, event.partitions) }
     case 'groupsRead':
       return { remembered, progress: observeGroups(progress, event.reading) }
     case 'groupMoves':

@@ -1,12 +1,12 @@
 import { affectedGroup, type ConsumerReport, consumerReportOf } from '../../incident/consumers/consumer-report.js'
 import { concernsGroups } from '../../incident/consumers/observe-groups.js'
 import { earlierTruncationsIn, truncationOffset } from '../../incident/consumers/observe-truncations.js'
-import { unmatchedIn } from '../../incident/ledger/log-ranges.js'
 import type { Progress } from '../../incident/state/record.js'
 import { groupInOldLog, refersToOldLog } from '../../incident/state/truncation.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
+import { unmatchedIn } from '../../kafka/replication/log-ranges.js'
 import { mayYieldRecords } from '../../kafka/replication/unknown-losses.js'
 import type { DryRun, PartitionEffect } from '../dry-run.js'
 

@@ -1,4 +1,3 @@
-import { rangesLackedBy } from '../../incident/ledger/log-ranges.js'
 import {
   forbidsTruncation,
   type RecordSafety,
@@ -8,6 +7,7 @@ import {
 } from '../../incident/ledger/record-safety.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { isCountedOn, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
 import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'

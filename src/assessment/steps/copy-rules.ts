@@ -1,6 +1,6 @@
-import { rangesLackedBy } from '../../incident/ledger/log-ranges.js'
 import type { CopyTarget } from '../../incident/state/record.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import { addTo } from '../../lib/groups.js'

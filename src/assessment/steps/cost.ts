@@ -1,7 +1,7 @@
-import { rangesLackedBy } from '../../incident/ledger/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { presumedCommittedIn } from '../../kafka/replication/committed.js'
+import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { byEpoch, distinctOffsets, rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'

@@ -1,11 +1,11 @@
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { hasRole, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import {
   olderThan,
   rangesLackedBy,
   rangesOfReusedEpochs,
   rangesOfUnknownBranch,
-} from '../../incident/ledger/log-ranges.js'
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { hasRole, type PartitionState } from '../../kafka/cluster/snapshot.js'
+} from '../../kafka/replication/log-ranges.js'
 import { byEpoch, rangesOf } from '../../kafka/replication/loss.js'
 import { predictedWinner, winnerOrNull } from '../../kafka/replication/predicted-winner.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'

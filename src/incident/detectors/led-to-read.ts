@@ -38,9 +38,7 @@ function isUnavailable(id: number, { isr, offlineReplicas }: PartitionState, bro
 export function mayHaveEmptiedLeaderAndUnavailableReplica(state: PartitionState, brokers: BrokerStates): boolean {
   const { leader, leaderEpoch, replicas } = state
   return (
-    leader !== null &&
-    leaderEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER &&
-    replicas.some((id) => isUnavailable(id, state, brokers))
+    leader !== null && isLateEnoughToBeEmptied(leaderEpoch) && replicas.some((id) => isUnavailable(id, state, brokers))
   )
 }
 
@@ -108,7 +106,7 @@ export function firstRecordEpochKindOfLeader(
 /** Classifies a log that starts at offset 0 (see `FirstRecordEpochKind`). A first epoch of 0 or 1 is never `late`. */
 export function firstRecordEpochKind(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
   if (firstEpoch >= leaderEpoch) return 'begins'
-  return firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'
+  return isLateEnoughToBeEmptied(firstEpoch) && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'
 }
 
 /**

@@ -1,14 +1,15 @@
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type ReplicaLog, showsDeletion } from '../../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS, lastLeader, type PartitionState, sameTopic } from '../../kafka/cluster/snapshot.js'
+import { olderThan, rangesLackedBy, rangesOfUnknownBranch } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { hasLeadershipStayedInIsr } from '../detectors/led-to-read.js'
+import { showsOriginalStart } from '../origin/log-origin.js'
 import type { DeletionEvidence, ServedAgain } from '../state/findings.js'
 import type { Reading } from '../state/reading.js'
 import { type Incident, logsSeenIn, type Progress, type WatchedPartition } from '../state/record.js'
-import { olderThan, rangesLackedBy, rangesOfUnknownBranch } from './log-ranges.js'
 
 /**
  * Notes the offsets that one replica has deleted while another log still holds them, and those that the leader serves.
@@ -100,7 +101,7 @@ function deletionsShownBy(
   if (witness.hasMissingSegments) return NONE
   const showsBranch = witness.epochs.length > 0 || (state.leader === null && lastLeader(state) === witness.broker)
   return logs
-    .filter((log) => showsBranch || log.logStartOffset > 0 || log.epochs[0]?.epoch === 0)
+    .filter((log) => showsBranch || showsOriginalStart(log))
     .flatMap((log) => rangesDeletedBy(witness, log).concat(deletedBeyond(log, witness)))
 }
 

@@ -1,10 +1,10 @@
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
+import { unmatchedIn } from '../../kafka/replication/log-ranges.js'
 import { allRangesOf, rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import type { Progress, SavedRanges, WatchedPartition } from '../state/record.js'
-import { unmatchedIn } from './log-ranges.js'
 
 /**
  * The fate of each offset that a partition's leader lacks. No offset is in two of the lists.

@@ -2,14 +2,14 @@ import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-
 import { sameTopic } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
-import type { SavedRanges, WatchedPartition } from '../state/record.js'
+import { mayReplicasDiffer, type SavedRanges, type WatchedPartition } from '../state/record.js'
 import { ledgerOf } from './ledger.js'
 
 /** The salvages of a partition of which no record is known to be truncated. They were saved as a precaution. */
 export function precautionsOf(watched: WatchedPartition): SavedRanges[] {
   // Epochs prove nothing where replicas may differ, and a replay that is still owed can need the records around its own.
-  const isInDoubt = watched.mayDiffer === true || (watched.check?.differences.length ?? 0) > 0
-  if (isInDoubt || watched.leftWrong !== undefined || ledgerOf(watched, new Set()).saved.length > 0) return []
+  if (mayReplicasDiffer(watched) || watched.leftWrong !== undefined || ledgerOf(watched, new Set()).saved.length > 0)
+    return []
   const truncated = watched.cut.concat(watched.earlier?.cut ?? [], watched.ofUnknownBranch ?? [])
   return watched.saved.filter(({ ranges }) => commonRanges(ranges, truncated).length === 0)
 }

@@ -15,14 +15,14 @@ import {
   type PartitionState,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
+import { olderThan } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { hasUnknownEpochs } from '../../kafka/replication/truncation.js'
 import { hasRecordsBeforeEpoch, isTrimmed, logReadFromBroker } from '../detectors/held-logs.js'
-import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../detectors/led-to-read.js'
+import { firstRecordEpochKind, isLateEnoughToBeEmptied } from '../detectors/led-to-read.js'
 import type { BrokerDisks, ReplicaDataFate } from '../disks/disks.js'
 import { lookAt } from '../disks/host-reads.js'
-import { olderThan } from '../ledger/log-ranges.js'
 import type { Reading } from '../state/reading.js'
 import type { Incident, Progress, SeenLog, WatchedPartition } from '../state/record.js'
 import { isUnknownOn } from '../state/unknown-loss-list.js'
@@ -53,6 +53,11 @@ export type Origin = 'emptied' | 'replaced' | 'suspect' | 'unknown' | 'original'
 /** Whether the replica's place in the ISR or ELR is from before its log was lost, and so proves nothing about that log. */
 export function hasLostItsLog(origin: Origin): boolean {
   return origin === 'emptied' || origin === 'replaced'
+}
+
+/** Whether the log itself shows that it never began again at offset 0: it was trimmed, or has records of the first leader epochs. */
+export function showsOriginalStart(log: ReplicaLog): boolean {
+  return !mayHaveBegunAgain(log, undefined)
 }
 
 /** Answers every question about emptied and unwritten logs, for one reading. The steps and the ledger both ask here. */
@@ -195,7 +200,7 @@ function fitsDeclaredLoss(
   if (lacksHistory && watched.logs.some(isOfEmptied)) return true
   // An emptied leader may have written the whole log, if that begins shortly before the last leader's epoch.
   const beginsLate =
-    firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstRecordEpochKind(firstEpoch, state.leaderEpoch - 1) !== 'older'
+    isLateEnoughToBeEmptied(firstEpoch) && firstRecordEpochKind(firstEpoch, state.leaderEpoch - 1) !== 'older'
   if (!beginsLate || !state.replicas.some((id) => declaredEmptied.has(id))) return false
   // A topic whose first record came late looks the same. It is one if no replica has an older record, and no new disk has run.
   const isCompared = (id: number): boolean =>

@@ -21,6 +21,7 @@ import type {
   TransactionFinding,
 } from '../state/findings.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
+import { mayReplicasDiffer } from '../state/record.js'
 
 // Kafka calls a replica in sync by its end offset alone. After a recovery, the batches show whether it has the same records.
 
@@ -38,10 +39,8 @@ export interface PartitionToCheck {
 
 /** The truncated partitions whose in-sync replicas are not yet known to agree. */
 export function partitionsToCompare({ partitions }: Progress, snapshot: ClusterSnapshot): PartitionToCheck[] {
-  const isSuspect = ({ mayDiffer, check }: WatchedPartition): boolean =>
-    mayDiffer ?? (check?.differences.length ?? 0) > 0
-  const sample = partitions.filter((one) => one.cut.length > 0 && !isSuspect(one)).slice(0, SAMPLED_PARTITIONS)
-  return [...partitions.filter(isSuspect), ...sample].flatMap((watched) => {
+  const sample = partitions.filter((one) => one.cut.length > 0 && !mayReplicasDiffer(one)).slice(0, SAMPLED_PARTITIONS)
+  return [...partitions.filter(mayReplicasDiffer), ...sample].flatMap((watched) => {
     const state = findPartition(snapshot.partitions, watched)
     if (state === undefined || state.leader === null) return []
     const brokers = watched.mayDiffer ? state.replicas.filter((id) => !state.offlineReplicas.includes(id)) : state.isr

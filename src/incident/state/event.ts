@@ -140,11 +140,14 @@ export type IncidentEvent = { readonly at: Date } & (
     }
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
   | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
-  /** The broker had lost the ends of these logs before its last start. */
-  | { readonly type: 'tearsFound'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  /** The broker had lost the ends of these logs before its last start. From `reused` on, leaders have used the offsets again. */
+  | {
+      readonly type: 'tearsFound'
+      readonly broker: number
+      readonly partitions: readonly TopicPartition[]
+      readonly reused: readonly TornAt[]
+    }
   | ({ readonly type: 'hostRead' } & HostRead)
-  /** Leaders have used these offsets again after a start had truncated their logs. */
-  | { readonly type: 'truncationsFound'; readonly partitions: readonly TornAt[] }
   /** The broker's disks were changed, so no look at its host holds. */
   | { readonly type: 'hostChanged'; readonly broker: number }
   | { readonly type: 'diskGivenUp'; readonly broker: number; readonly partitions: readonly TopicPartition[] }

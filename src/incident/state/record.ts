@@ -289,7 +289,7 @@ export interface WatchedPartition extends TopicPartition {
     readonly replayed: readonly LostRange[]
     readonly saved: readonly SavedRanges[]
   }
-  /** Offsets that a save has found damaged or deleted on a replica, so that no retry brings them. Absent: none. */
+  /** Offsets that a save has found damaged on a replica, so that no retry brings them. Absent: none. */
   readonly damaged?: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
   /** Offsets that could not be saved, and that the operator has given up. */
   readonly givenUp: readonly LostRange[]
@@ -395,4 +395,9 @@ export function operatorFacts({ timeline, settings, disks, partitions }: Progres
     disks,
     partitions.flatMap(({ saved }) => saved),
   ]
+}
+
+/** Whether the partition's replicas were found to differ, or may hold different records under the same leader epochs. */
+export function mayReplicasDiffer({ mayDiffer, check }: WatchedPartition): boolean {
+  return mayDiffer === true || (check?.differences.length ?? 0) > 0
 }

@@ -12,6 +12,7 @@ import {
   sameTopic,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
+import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { allRangesOf, rangesBelowHistories, rangesOf, rangesOfDroppedEpochs } from '../../kafka/replication/loss.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
@@ -23,7 +24,6 @@ import { partitionAtEpoch, type WipedPartition } from '../detectors/seen-partiti
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from '../detectors/unread-disks.js'
 import { withDeletions } from '../ledger/deletions.js'
 import { ofThisIncident, securedRangesOf } from '../ledger/ledger.js'
-import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy } from '../ledger/log-ranges.js'
 import { brokersWithHarmlessDamage, brokersWithHarmlessTears } from '../losses/torn-logs.js'
 import { totalLossOf, unseenWipe } from '../losses/total-losses.js'
 import { leaderShortenedByCommits, passedOver } from '../losses/unknown-losses.js'

@@ -1,8 +1,8 @@
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { byEpoch, lossOf, rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
-import { epochsKnownFrom, hasUnknownEpochs } from '../../kafka/replication/truncation.js'
 import { NONE } from '../../lib/shared-lists.js'
+import type { ReplicaLog } from '../cluster/replica-log.js'
+import { byEpoch, lossOf, rangesOf } from './loss.js'
+import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from './ranges.js'
+import { epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
 
 /** The offsets of `other` that `leader` lacks. A log without any epoch can only be compared by its end offset. */
 export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {

@@ -49,11 +49,7 @@ export async function loggedTearEvents(
   })
   const torn = await endsThatNoLogContinues(assessment, ends, cluster, onDisk)
   const [at, partitions] = [snapshot.readAt, torn.map(({ topic, partition }) => ({ topic, partition }))]
-  if (torn.length === 0) return []
-  return [
-    { type: 'tearsFound', broker, partitions, at },
-    { type: 'truncationsFound', partitions: torn, at },
-  ]
+  return torn.length === 0 ? [] : [{ type: 'tearsFound', broker, partitions, reused: torn, at }]
 }
 
 /** Those of the ends at which the partition itself was truncated, because no replica has kept the later records. */

@@ -7,13 +7,13 @@ import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { lookAt } from '../../../incident/disks/host-reads.js'
 import { type IncidentStores, record } from '../../../incident/incident-stores.js'
 import { leftBehindOnDisk } from '../../../incident/ledger/deletions.js'
-import { rangesLackedBy, rangesOfReusedEpochs } from '../../../incident/ledger/log-ranges.js'
 import { isRecent } from '../../../incident/outcome/lifecycle.js'
 import type { DiskLog, IncidentEvent } from '../../../incident/state/event.js'
 import type { StepSummary } from '../../../incident/state/record.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../../incident/state/start-faults.js'
 import type { Cluster } from '../../../kafka/cluster/cluster.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { rangesLackedBy, rangesOfReusedEpochs } from '../../../kafka/replication/log-ranges.js'
 import type { Clock } from '../../../lib/clock.js'
 import { parseHostPath } from '../../../lib/files/host-path.js'
 import { RefusedError } from '../../../lib/refused.js'
@@ -124,8 +124,13 @@ async function noteTearsOfLeader(
     ports,
     reading.snapshot.clusterId,
     ...(isUnrecorded ? [{ type: 'observed', reading, servers: progress.servers, at } as const] : []),
-    { type: 'tearsFound', broker, partitions, at },
-    { type: 'truncationsFound', partitions: await endsThatNoLogContinues(assessment, ends, ports.cluster), at },
+    {
+      type: 'tearsFound',
+      broker,
+      partitions,
+      reused: await endsThatNoLogContinues(assessment, ends, ports.cluster),
+      at,
+    },
   )
   return `Broker ${broker} has started since this inspection, with torn logs of ${partitionsText(partitions)}. They may have lost their newest records.`
 }

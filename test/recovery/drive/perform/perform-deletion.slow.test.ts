@@ -27,6 +27,7 @@ test.each([
 test.each([
   ['from epoch 0', { 0: 0 }, 0, true],
   ['of several epochs', { 0: 0, 2: 20 }, 0, true],
+  ['in a log that was first written after one change of leader', { 1: 0 }, 0, true],
   ['after retention', { 2: 10 }, 10, true],
   ['but not in a log that has begun again', { 5: 0 }, 0, false],
 ])('a replica that has deleted all its records shows the deletion of those %s', async (_, epochs, start, isDeleted) => {
@@ -45,7 +46,7 @@ test('a proven deletion fails every run until it is done, also if it is skipped'
   const night = await outage(logTo(50), deleted(49, { 0: 30 }, 30))
   const exits = async () => [(await night.run('status', '--exit-code')).exit, (await night.run('recover')).exit]
   await night.run('recover', '--yes', '--step', 'elect')
-  expect(await exits()).toEqual([1, 4])
+  expect(await exits()).toEqual([1, 1])
   await expect(night.run(...RECOVER, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
   await night.run('recover', '--step', 'repeatDeletion', '--skip')
   expect([await exits(), startOf(night)]).toEqual([[1, 1], 0])
