@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { replaceFile } from '../../lib/files/cluster-file.js'
-import { realPathOf } from '../../lib/files/log-directories.js'
+import { homeFolder } from '../../lib/files/home-folder.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readStrictJson } from '../../lib/strict-json.js'
 import { codeOf } from '../../lib/text/error-text.js'
@@ -9,7 +8,7 @@ import { ConfigError, fileFailure } from './config-error.js'
 import { printable } from './printable.js'
 import { problemsOfProfile, readStoredProfiles, type StoredProfile } from './profile-schema.js'
 import { maskedCommand } from './repair-command.js'
-import { ensureFolder } from './state-folder.js'
+import { ensureFolder, FILE_MODE } from './state-folder.js'
 
 /** A saved cluster. Never holds a secret: those stay in the properties file that `commandConfig` names. */
 export type Profile = StoredProfile & { readonly name: string }
@@ -123,8 +122,13 @@ export class Profiles {
   async #write(profiles: Readonly<Record<string, StoredProfile>>): Promise<void> {
     ensureFolder(this.#folder)
     try {
-      // The file may be a link into a user's dotfiles, which must stay one.
-      await replaceFile(realPathOf(this.file), JSON.stringify({ profiles }, null, '\t'))
+      // conf cannot be loaded without a home directory, although it is given its folder.
+      if (homeFolder() === null) process.env.HOME = this.#folder
+      // Loaded here, since conf is slow to load and listens to every signal. Only the `profiles` command writes.
+      const { default: Conf } = await import('conf')
+      // The file was read and checked before, and is replaced whole.
+      const options = { configName: 'profiles', configFileMode: FILE_MODE, deserialize: () => ({}) }
+      new Conf({ cwd: this.#folder, ...options }).store = { profiles }
     } catch (error) {
       throw new ConfigError(`${printable(this.file)} ${fileFailure(error)}`)
     }
