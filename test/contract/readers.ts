@@ -8,6 +8,8 @@ import { parseRememberedFacts, serializeRememberedFacts } from '../../src/incide
 import { parseExport } from '../../src/incident/files/export-file.js'
 import { progressOf, progressText } from '../../src/incident/files/record-file.js'
 import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/files/seen-placements-file.js'
+import type { WatchedPartition } from '../../src/incident/state/record.js'
+import { keysOfLosses } from '../../src/incident/state/unknown-loss-list.js'
 import { type Entry, ProducedBefore } from '../../src/salvage/produce/produce-journal.js'
 import { unpackedPartitions } from './packed-incident.js'
 
@@ -17,7 +19,10 @@ type Reader = (file: string) => object | null | Promise<object | null>
 
 function progress(bytes: Buffer): object {
   const { clusterId, value } = progressOf(bytes)!
-  return JSON.parse(progressText(clusterId, value))
+  // Formats 1 and 2 also list the unknown losses by broker, which follows from what is kept.
+  const withBrokers = (key: string, part: WatchedPartition[]) =>
+    key === 'partitions' ? part.map((one) => (one.unknownLosses ? { ...one, ...keysOfLosses(one) } : one)) : part
+  return { ...JSON.parse(progressText(clusterId, value), withBrokers), format: JSON.parse(bytes.toString()).format }
 }
 
 function remembered(bytes: Buffer): object {

@@ -3,7 +3,7 @@ import { constants, deflateSync, inflateSync } from 'node:zlib'
 // A watched partition takes more than 1 kB of JSON, most of it the same in each. A large incident state is written after
 // every step, so its list of partitions holds strings instead: each is a list of partitions, deflated and in base64.
 
-/** A state with more partitions is packed. A smaller one stays readable, also for earlier releases. */
+/** A state with more partitions is packed. A smaller one stays readable for people. */
 export const MAX_PLAIN_PARTITIONS = 10_000
 /** A damaged string must not fill the memory. */
 const MAX_UNPACKED_BYTES = 256 * 1024 * 1024

@@ -3,6 +3,7 @@ import type { Broker } from '../../kafka/cluster/snapshot.js'
 import type { Stored } from '../../lib/files/node-cluster-store.js'
 import { chunks } from '../../lib/groups.js'
 import { isoTime } from '../../lib/iso-time.js'
+import { parseJson } from '../../lib/json.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { isJsonObject } from '../../lib/strict-json.js'
 import type { Hold, Voter } from '../state/node-records.js'
@@ -22,21 +23,10 @@ import {
 import { startFaultSchema } from '../state/start-faults.js'
 import { type NodeLists, withNodeLists, withNodeRecords } from './node-lists.js'
 import { MAX_PLAIN_PARTITIONS, packed, unpacked } from './packed-partitions.js'
-import {
-  check,
-  date,
-  type Fields,
-  flag,
-  ids,
-  storedPartition,
-  topicPartition,
-  watched,
-  watchedOf,
-} from './stored-partition.js'
+import { check, date, type Fields, flag, ids, topicPartition, watched, watchedOf } from './stored-partition.js'
 
-/** Format 2 differs from format 1 only in that its partitions are packed. */
-export const PROGRESS_FORMAT = 2
-const PLAIN_FORMAT = 1
+/** From format 2 on, partitions may be packed. From format 3 on, a partition has `unknownLosses` without `unknownOn` and `lostOn`. */
+export const PROGRESS_FORMAT = 3
 
 const broker = z.object({
   id: z.int(),
@@ -197,7 +187,7 @@ const progressFields = {
 const earlierIncident = z.object({ ...progressFields, partitions: z.preprocess(unpacked, progressFields.partitions) })
 
 const contents = z.object({
-  format: z.literal([PLAIN_FORMAT, PROGRESS_FORMAT]),
+  format: z.literal([1, 2, PROGRESS_FORMAT]),
   clusterId: z.string(),
   ...progressFields,
   earlier: z.array(earlierIncident).exactOptional(),
@@ -216,23 +206,21 @@ export function* progressLines(
 ): Generator<string> {
   const rest = {
     ...withNodeLists(own),
-    ...(earlier && { earlier: earlier.map(withNodeLists).map(withStoredPartitions) }),
+    ...(earlier && { earlier: earlier.map(withNodeLists).map(withPackedPartitions) }),
   }
-  const head = JSON.stringify({ format: isPacked ? PROGRESS_FORMAT : PLAIN_FORMAT, clusterId, ...rest, partitions: [] })
+  const head = JSON.stringify({ format: PROGRESS_FORMAT, clusterId, ...rest, partitions: [] })
   yield head.slice(0, -LAST_LINE.length)
   let separator = '\n'
   for (const some of chunks(partitions, PARTITIONS_IN_A_LINE)) {
-    const stored = some.map(storedPartition)
-    yield separator + JSON.stringify(isPacked ? [packed(stored)] : stored).slice(1, -1)
+    yield separator + JSON.stringify(isPacked ? [packed(some)] : some).slice(1, -1)
     separator = ',\n'
   }
   yield `\n${LAST_LINE}\n`
 }
 
-function withStoredPartitions(incident: Pick<EarlierIncident, 'partitions'>): object {
-  const stored = incident.partitions.map(storedPartition)
-  const isPacked = stored.length > MAX_PLAIN_PARTITIONS
-  return { ...incident, partitions: isPacked ? [...chunks(stored, PARTITIONS_IN_A_LINE)].map(packed) : stored }
+function withPackedPartitions(incident: Pick<EarlierIncident, 'partitions'>): object {
+  if (incident.partitions.length <= MAX_PLAIN_PARTITIONS) return incident
+  return { ...incident, partitions: [...chunks(incident.partitions, PARTITIONS_IN_A_LINE)].map(packed) }
 }
 
 export function progressText(clusterId: string, progress: Progress): string {
@@ -246,7 +234,7 @@ export function progressOf(bytes: Uint8Array): Stored<Progress> | null {
 
 /** `progressOf`, yielding where a caller can pause. */
 export function* parsingProgress(bytes: Uint8Array): Generator<void, Stored<Progress> | null> {
-  return (yield* parsingLines(bytes)) ?? storedOf(jsonOrNull(new TextDecoder().decode(bytes)))
+  return (yield* parsingLines(bytes)) ?? storedOf(parseJson(new TextDecoder().decode(bytes)))
 }
 
 /** Null: it is damaged, or not laid out as `progressLines` does it. */
@@ -260,13 +248,13 @@ function* parsingLines(bytes: Uint8Array): Generator<void, Stored<Progress> | nu
     return line
   }
   const first = nextLine()
-  const head = first.endsWith(',"partitions":[') ? storedOf(jsonOrNull(first + LAST_LINE)) : null
+  const head = first.endsWith(',"partitions":[') ? storedOf(parseJson(first + LAST_LINE)) : null
   if (head === null) return null
   const partitions: WatchedPartition[] = []
   for (let goesOn = true; goesOn; ) {
     const line = nextLine()
     goesOn = line.endsWith(',')
-    const some = watchedList().safeParse(unpacked(jsonOrNull(`[${goesOn ? line.slice(0, -1) : line}]`)))
+    const some = watchedList().safeParse(unpacked(parseJson(`[${goesOn ? line.slice(0, -1) : line}]`)))
     if (!some.success || some.data.length === 0) return null
     for (const partition of some.data) partitions.push(watchedOf(partition))
     yield
@@ -292,12 +280,4 @@ function storedOf(json: unknown): Stored<Progress> | null {
 
 function incidentOf(stored: z.infer<typeof earlierIncident>): EarlierIncident {
   return { ...withNodeRecords(stored), partitions: stored.partitions.map(watchedOf) }
-}
-
-function jsonOrNull(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
 }

@@ -6,7 +6,7 @@ import { brokerLists, orNone } from '../../lib/shared-lists.js'
 import type { ReplicaCheck } from '../state/findings.js'
 import { type SavedRanges, type SeenLog, type WatchedPartition, WITHHELD_CAUSES } from '../state/record.js'
 import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from '../state/truncation.js'
-import { keysOfLosses, lossesOfKeys, lossListOf, type UnknownLossKeys } from '../state/unknown-loss-list.js'
+import { lossesOfKeys, lossListOf, type UnknownLossKeys } from '../state/unknown-loss-list.js'
 
 // One watched partition, as the file of an incident stores it.
 
@@ -141,7 +141,7 @@ export const watched = z.object({
       maybeOverwritten: z.int().min(0).exactOptional(),
     })
     .exactOptional(),
-  unknownOn: ids,
+  unknownOn: ids.exactOptional(),
   unknownLosses: z.array(unknownLoss).exactOptional(),
   shownByCommits: z.int().min(0).exactOptional(),
   lostOn: ids.exactOptional(),
@@ -152,12 +152,7 @@ export const watched = z.object({
   isUnwritten: flag,
   commits: z.array(commit).exactOptional(),
   truncations: z.array(truncation).exactOptional(),
-} satisfies Fields<WatchedPartition & UnknownLossKeys>)
-
-/** Earlier releases read only the keys that follow from the unknown losses. */
-export function storedPartition(partition: WatchedPartition): object {
-  return { ...partition, ...keysOfLosses(partition) }
-}
+} satisfies Fields<WatchedPartition & Partial<UnknownLossKeys>>)
 
 /** Parsing gives each partition its own copy of lists that most have in common, so those are shared again. */
 export function watchedOf(stored: z.infer<typeof watched>): WatchedPartition {

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { clusterFileName, readIfThere } from '../../lib/files/cluster-file.js'
 import { isoTime } from '../../lib/iso-time.js'
+import { parseJson } from '../../lib/json.js'
 
 /** A profile's command that an earlier release has run for a repair. The timeline now has such commands as steps. */
 export interface RunRecord {
@@ -75,11 +76,5 @@ function runKey({ broker, path, step, startedAt }: RunRecord): string {
 }
 
 function recordsIn(text: string): RunRecord[] {
-  return text.split('\n').flatMap((one) => {
-    try {
-      return runRecordOf(JSON.parse(one)) ?? []
-    } catch {
-      return []
-    }
-  })
+  return text.split('\n').flatMap((one) => runRecordOf(parseJson(one)) ?? [])
 }

@@ -33,7 +33,7 @@ export function isUnknownOn(watched: WithLosses, broker: number): boolean {
 
 /** The brokers whose logs may hold, or have held, more than is known. */
 export function brokersUnknownIn(watched: WithLosses): readonly number[] {
-  return keysOfLosses(watched).unknownOn
+  return brokersOf(watched.unknownLosses.filter(isOfLog))
 }
 
 export function unseenElectionOf({ unknownLosses }: WithLosses): UnseenElection | undefined {
@@ -60,7 +60,7 @@ export function lossesLeftBy(
   return unknownLosses.every(isLeft) ? unknownLosses : lossListOf(unknownLosses.filter(isLeft))
 }
 
-/** What the released keys of files and JSON say of the list. */
+/** The list by broker, as the JSON of `incident show` has it. */
 export interface UnknownLossKeys {
   /** Brokers that may have held more than is known. */
   readonly unknownOn: readonly number[]
@@ -68,20 +68,13 @@ export interface UnknownLossKeys {
   readonly lostOn?: readonly number[]
 }
 
-/** Each write of a large incident state asks for the same few lists. */
-const keysByList = new WeakMap<readonly RecordedLoss[], UnknownLossKeys>()
-
 export function keysOfLosses({ unknownLosses }: WithLosses): UnknownLossKeys {
-  const known = keysByList.get(unknownLosses)
-  if (known !== undefined) return known
   const ofLogs = unknownLosses.filter(isOfLog)
   const lostOn = brokersOf(ofLogs.filter(isDiskLost))
-  const keys = { unknownOn: brokersOf(ofLogs), ...(lostOn.length > 0 && { lostOn }) }
-  keysByList.set(unknownLosses, keys)
-  return keys
+  return { unknownOn: brokersOf(ofLogs), ...(lostOn.length > 0 && { lostOn }) }
 }
 
-/** The list of a file that has only the released keys. */
-export function lossesOfKeys({ unknownOn, lostOn = NONE }: UnknownLossKeys): RecordedLoss[] {
+/** The list of a file from before `unknownLosses` was stored. */
+export function lossesOfKeys({ unknownOn = NONE, lostOn = NONE }: Partial<UnknownLossKeys>): RecordedLoss[] {
   return unknownOn.map((broker) => ({ broker, cause: lostOn.includes(broker) ? 'diskLost' : 'unread' }))
 }

@@ -159,7 +159,7 @@ test.each<[string, (text: string) => string, string]>([
     'with a newer part',
     (text) => {
       const exported = parseExport(Buffer.from(text), '')
-      return exportText({ ...exported, incident: { ...exported.incident, format: 3 } })
+      return exportText({ ...exported, incident: { ...exported.incident, format: 4 } })
     },
     'a newer kafka-recovery',
   ],

@@ -59,7 +59,7 @@ test.each([
     'is damaged',
   ],
   ['of another cluster', progressText('d', SAMPLE_PROGRESS), 'is damaged'],
-  ['of a newer format', GOOD.replace('"format":1', '"format":3'), 'has format 3'],
+  ['of a newer format', GOOD.replace('"format":3', '"format":4'), 'has format 4'],
 ])('a file %s is reported and kept', async (_, text, problem) => {
   const path = join(folder, 'incident-c.json')
   await writeFile(path, text)

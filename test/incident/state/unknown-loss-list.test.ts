@@ -11,12 +11,8 @@ const incident = { ...NO_PROGRESS, partitions: [{ ...newlyWatched({ topic: 'orde
 const progress = { ...incident, earlier: [incident] }
 const opened = (text: string) => progressOf(Buffer.from(text))?.value
 
-test('a file keeps every cause, beside the keys that earlier releases read', () => {
-  const text = progressText('cluster', progress)
-  expect(opened(text)).toEqual(progress)
-  const { partitions, earlier } = JSON.parse(text)
-  for (const stored of [partitions[0], earlier[0].partitions[0]])
-    expect(stored).toMatchObject({ unknownOn: [0, 1, 2, 3, 4, 5], lostOn: [0] })
+test('a file keeps every cause', () => {
+  expect(opened(progressText('cluster', progress))).toEqual(progress)
 })
 
 test('a file of an earlier release gives its lost disks and unread logs', () => {
