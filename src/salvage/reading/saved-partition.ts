@@ -8,7 +8,6 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn } from '../../kafka/records/read-batches.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import { sharedSlices } from '../../lib/slices.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { NOT_READ_YET, type SalvagedFile, type SalvageManifest } from '../manifest.js'
 import type { OpenedSalvage } from './open-salvage.js'
@@ -141,7 +140,6 @@ const readInPool = promisify(read)
 /** Fills `into` from this position of the file, and returns the number of bytes read. */
 async function readPiece(file: number, into: Buffer, at: number): Promise<number> {
   if (into.length > SMALL_PIECE_BYTES) return (await readInPool(file, into, 0, into.length, at)).bytesRead
-  if (sharedSlices.due()) await sharedSlices.pause()
   return readSync(file, into, 0, into.length, at)
 }
 
