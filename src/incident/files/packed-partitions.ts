@@ -1,4 +1,5 @@
 import { constants, deflateSync, inflateSync } from 'node:zlib'
+import { sameList } from '../../kafka/cluster/same-reads.js'
 
 // A watched partition takes more than 1 kB of JSON, most of it the same in each. A large incident state is written after
 // every step, so its list of partitions holds strings instead: each is a list of partitions, deflated and in base64.
@@ -8,8 +9,16 @@ export const MAX_PLAIN_PARTITIONS = 10_000
 /** A damaged string must not fill the memory. */
 const MAX_UNPACKED_BYTES = 256 * 1024 * 1024
 
+/** The last list that began with each partition. Most writes change few partitions, and a step's beginning changes none. */
+const lastPacked = new WeakMap<object, { readonly partitions: readonly object[]; readonly text: string }>()
+
 export function packed(partitions: readonly object[]): string {
-  return deflateSync(JSON.stringify(partitions), { level: constants.Z_BEST_SPEED }).toString('base64')
+  const [first = partitions] = partitions
+  const last = lastPacked.get(first)
+  if (last !== undefined && sameList(last.partitions, partitions)) return last.text
+  const text = deflateSync(JSON.stringify(partitions), { level: constants.Z_BEST_SPEED }).toString('base64')
+  lastPacked.set(first, { partitions, text })
+  return text
 }
 
 /** A parsed list, with each packed string replaced by its partitions. Null if it is no list, or a string is damaged. */

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
-import { sameRead, sameState } from '../../kafka/cluster/same-reads.js'
+import { sameList, sameRead, sameState } from '../../kafka/cluster/same-reads.js'
 import {
   byTopicPartition,
   hasRole,
@@ -199,25 +199,21 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     (before.state === null || after.state === null
       ? before.state === after.state
       : sameState(before.state, after.state)) &&
-    sameLists(before.logs, after.logs, isSameSeen) &&
-    sameLists(before.held, after.held, isSameRange) &&
-    sameLists(before.cut, after.cut, isSameRange) &&
-    sameLists(before.writtenOff ?? NONE, after.writtenOff ?? NONE, isSameRange) &&
+    sameList(before.logs, after.logs, isSameSeen) &&
+    sameList(before.held, after.held, isSameRange) &&
+    sameList(before.cut, after.cut, isSameRange) &&
+    sameList(before.writtenOff ?? NONE, after.writtenOff ?? NONE, isSameRange) &&
     before.replayedElsewhere === after.replayedElsewhere &&
-    sameLists(before.produced, after.produced, isSameRange) &&
-    sameLists(before.unknownLosses, after.unknownLosses, isDeepStrictEqual) &&
-    sameLists(before.deleted ?? NONE, after.deleted ?? NONE, isSameRange) &&
+    sameList(before.produced, after.produced, isSameRange) &&
+    sameList(before.unknownLosses, after.unknownLosses, isDeepStrictEqual) &&
+    sameList(before.deleted ?? NONE, after.deleted ?? NONE, isSameRange) &&
     isDeepStrictEqual(before.servedAgain, after.servedAgain) &&
     before.mayDiffer === after.mayDiffer &&
     before.isUnwritten === after.isUnwritten &&
     before.commits === after.commits &&
-    sameLists(before.truncations ?? NONE, after.truncations ?? NONE, Object.is) &&
+    sameList(before.truncations ?? NONE, after.truncations ?? NONE) &&
     isDeepStrictEqual(before.lost, after.lost)
   )
-}
-
-function sameLists<T>(a: readonly T[], b: readonly T[], isSame: (a: T, b: T) => boolean): boolean {
-  return a.length === b.length && a.every((member, index) => isSame(member, b[index] as T))
 }
 
 function isSameRange(a: LostRange, b: LostRange): boolean {

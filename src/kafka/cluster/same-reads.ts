@@ -18,10 +18,14 @@ export function sameState(a: PartitionState, b: PartitionState): boolean {
   )
 }
 
-function sameList(a: readonly number[] | null, b: readonly number[] | null): boolean {
+export function sameList<T>(
+  a: readonly T[] | null,
+  b: readonly T[] | null,
+  isSame: (a: T, b: T) => boolean = Object.is,
+): boolean {
   if (a === b) return true
   if (a === null || b === null || a.length !== b.length) return false
-  return a.every((member, index) => member === b[index])
+  return a.every((member, index) => isSame(member, b[index] as T))
 }
 
 /** A broker's log in an earlier reading. Of another topic of the same name nothing is known. */
