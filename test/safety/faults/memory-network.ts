@@ -147,9 +147,9 @@ export class MemoryServer extends EventEmitter {
     this.#onConnection = onConnection
   }
 
-  listen(port: number, _host: string, onListening: () => void): this {
+  listen(port: number): this {
     this.#port = this.#network.bind(port, this)
-    process.nextTick(onListening)
+    process.nextTick(() => this.emit('listening'))
     return this
   }
 
