@@ -142,7 +142,7 @@ test('taken out of log.dirs by the printed steps while records are written: noth
   })
   expect(taken.filter((name) => /^(stop|start)/.test(name))).toEqual(['stop 1', 'start 1'])
   // What was written off has no leader, or Kafka made the empty replica leader with the registration. Both were seen.
-  await kafka.untilAlive([1])
+  await kafka.untilAlive([1, 2, 3])
   const watched = await repair('--watch')
   expect([0, 1], watched.stdout + watched.stderr).toContain(watched.exit)
   if (watched.exit === 0)
