@@ -116,7 +116,7 @@ test.runIf(RECORDING)('records one example of each message', async () => {
     await connected
       .elect({ kind: 'unclean', partitions: [{ topic: 'payments', partition: 0 }] }, 10_000)
       .catch(() => [])
-    await connected.reassignments([{ topic: 'orders', partition: 1 }])
+    await connected.pendingMoves([{ topic: 'orders', partition: 1 }])
   } finally {
     await connected.close()
   }

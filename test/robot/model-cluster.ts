@@ -157,7 +157,6 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
       }
     },
     topicConfigs: (topics) => askAnyBroker().then(() => configsOf(world, topics)),
-    reassignments: (partitions) => askAnyBroker().then(() => new Set(pending(partitions).map(([name]) => name))),
     pendingMoves: (partitions) => askAnyBroker().then(() => new Map(pending(partitions))),
     async uncleanOverrides(topics) {
       await askAnyBroker()

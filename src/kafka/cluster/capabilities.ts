@@ -2,7 +2,7 @@ import { ALL_RPCS } from '../protocol/rpc/all.js'
 import { DescribeQuorum } from '../protocol/rpc/describe-quorum.js'
 import { ElectLeaders } from '../protocol/rpc/elect-leaders.js'
 import type { BrokerConnection } from '../protocol/transport/connection.js'
-import { TransportError } from '../protocol/transport/transport-error.js'
+import { nullIfUnanswered } from '../protocol/transport/transport-error.js'
 import type { ReplicaLogInfoState } from './answers.js'
 import type { BrokerLink } from './broker-link.js'
 import type { BrokerCapabilities, Capabilities } from './cluster.js'
@@ -74,12 +74,7 @@ function methodOf(mode: Capabilities['mode'], brokers: readonly BrokerCapabiliti
 }
 
 async function connect(session: ClusterSession, id: number): Promise<BrokerConnection | null> {
-  try {
-    return (await session.connections.link(id)?.connection(session.requestTimeoutMs)) ?? null
-  } catch (error) {
-    if (error instanceof TransportError) return null
-    throw error
-  }
+  return (await session.connections.link(id)?.connection(session.requestTimeoutMs).catch(nullIfUnanswered)) ?? null
 }
 
 /** Asks the brokers that offer it about one partition each, if any is known: only an answer counts. */

@@ -66,9 +66,7 @@ export interface Cluster {
     replicas: readonly (TopicPartition & { readonly broker: number })[],
     durationMs: number,
   ): Promise<TransactionsRead>
-  /** Reassignments in progress among these partitions, by partitionName. */
-  reassignments(partitions: readonly TopicPartition[]): Promise<ReadonlySet<string>>
-  /** The same reassignments with what each adds and removes, as the controller reports them. */
+  /** Reassignments in progress among these partitions, by partitionName, with what each adds and removes, as the controller reports them. */
   pendingMoves(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, PendingMove>>
   /** Which brokers offer what; asks every broker for its versions. */
   capabilities(): Promise<Capabilities>

@@ -89,7 +89,6 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
     deleteRecords: (leader, offsets, timeoutMs) => deleteRecords(session, leader, offsets, timeoutMs),
     abortTransaction: (open, timeoutMs) => abortTransaction(session, open, timeoutMs),
     transactions: (replicas, durationMs) => readTransactions(session, cluster, replicas, durationMs),
-    reassignments: async (partitions) => new Set((await pendingMoves(session, partitions)).keys()),
     pendingMoves: (partitions) => pendingMoves(session, partitions),
     capabilities: () => readCapabilities(session),
     permissions: (topics) => readPermissions(session, topics),

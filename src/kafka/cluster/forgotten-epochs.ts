@@ -1,4 +1,4 @@
-import { TransportError } from '../protocol/transport/transport-error.js'
+import { nullIfUnanswered } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import { readingDanger } from './failed-directories.js'
 import { fetchRecords } from './fetch-records.js'
@@ -42,12 +42,8 @@ export class ForgottenEpochs {
       return [{ state, log, first, key: `${log.broker} ${partitionName(state)}`, version }]
     })
     const unread = logs.filter((one) => this.#epochsOf(one) === undefined)
-    try {
-      if (unread.length > 0)
-        await this.#search(link, unread, { ...options, deadline: options.deadline - remainingTime(options) / 2 })
-    } catch (error) {
-      if (!(error instanceof TransportError)) throw error
-    }
+    const deadline = options.deadline - remainingTime(options) / 2
+    if (unread.length > 0) await this.#search(link, unread, { ...options, deadline }).catch(nullIfUnanswered)
     for (const one of logs) results.set(one.state, withOlderEpochs(one, this.#epochsOf(one) ?? NO_OLDER_EPOCHS))
   }
 

@@ -1,7 +1,8 @@
 import { ErrorCode } from '../protocol/error-codes.js'
-import { BROKER_RESOURCE, DescribeConfigs } from '../protocol/rpc/describe-configs.js'
+import { BROKER_RESOURCE } from '../protocol/rpc/describe-configs.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
+import { describeConfigs } from './describe-configs.js'
 import { readMetadata } from './read-metadata.js'
 
 /**
@@ -25,19 +26,7 @@ export async function identify(
 ): Promise<Identity> {
   const [metadata, configs] = await Promise.all([
     readMetadata(link, [], timeoutMs),
-    link.request(
-      DescribeConfigs,
-      {
-        resources: [
-          {
-            resourceType: BROKER_RESOURCE,
-            resourceName: String(brokerId),
-            configurationKeys: ['broker.id', 'node.id'],
-          },
-        ],
-      },
-      { timeoutMs },
-    ),
+    describeConfigs(link, BROKER_RESOURCE, [String(brokerId)], ['broker.id', 'node.id'], timeoutMs),
   ]).catch(async (error: unknown) => {
     if (!(error instanceof TransportError && error.failure === 'unsupported')) throw error
     return [await readMetadata(link, [], timeoutMs), null] as const
@@ -54,7 +43,7 @@ export async function identify(
       text: `the identity of broker ${brokerId} is not confirmed: it does not offer DescribeConfigs`,
     }
   }
-  const result = configs.body.results[0]
+  const [result] = configs
   if (result?.errorCode === 0) return { kind: 'confirmed' }
   if (result?.errorCode === ErrorCode.INVALID_REQUEST) {
     return {

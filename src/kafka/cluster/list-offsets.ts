@@ -14,6 +14,8 @@ export interface ListedOffset {
   readonly partition: TopicPartition
   readonly errorCode: number
   readonly offset: bigint
+  /** Of the record at that offset, if a time was asked for; otherwise negative. */
+  readonly timestamp: bigint
   /** Of the record at that offset; negative: none is kept. */
   readonly leaderEpoch: number
 }
@@ -45,8 +47,8 @@ export async function listOffsets(
       },
     )
     for (const topic of body.topics) {
-      for (const { partitionIndex, errorCode, offset, leaderEpoch } of topic.partitions) {
-        onAnswer({ partition: { topic: topic.name, partition: partitionIndex }, errorCode, offset, leaderEpoch })
+      for (const { partitionIndex: partition, errorCode, offset, timestamp, leaderEpoch } of topic.partitions) {
+        onAnswer({ partition: { topic: topic.name, partition }, errorCode, offset, timestamp, leaderEpoch })
       }
     }
   })

@@ -1,11 +1,11 @@
-import { chunks } from '../../lib/groups.js'
 import { errorName, isRetriable } from '../protocol/error-codes.js'
-import { DescribeConfigs, TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
+import { TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
 import { IncrementalAlterConfigs } from '../protocol/rpc/incremental-alter-configs.js'
 import type { RequestInput, ResponseOf } from '../protocol/schema/rpc.js'
 import type { BrokerLink } from './broker-link.js'
 import type { OverrideRead, TopicAnswer } from './cluster.js'
-import { booleanSetting, TOPICS_PER_REQUEST } from './read-topic-configs.js'
+import { describeConfigs } from './describe-configs.js'
+import { booleanSetting } from './read-topic-configs.js'
 import type { ClusterSession } from './session.js'
 import { write } from './write.js'
 
@@ -25,19 +25,12 @@ export async function readOverrides(
   timeoutMs: number,
 ): Promise<ReadonlyMap<string, OverrideRead>> {
   const found = new Map<string, OverrideRead>(topics.map((topic) => [topic, { error: 'no answer' }]))
-  for (const some of chunks([...found.keys()], TOPICS_PER_REQUEST)) {
-    const resources = some.map((resourceName) => ({
-      resourceType: TOPIC_RESOURCE,
-      resourceName,
-      configurationKeys: [UNCLEAN_SETTING],
-    }))
-    const { body } = await link.request(DescribeConfigs, { resources }, { timeoutMs })
-    for (const { resourceName, errorCode, configs } of body.results) {
-      const own = configs.find(
-        ({ name, configSource }) => name === UNCLEAN_SETTING && configSource === DYNAMIC_TOPIC_CONFIG,
-      )
-      found.set(resourceName, errorCode === 0 ? { value: booleanSetting(own?.value) } : { error: errorName(errorCode) })
-    }
+  const results = await describeConfigs(link, TOPIC_RESOURCE, [...found.keys()], [UNCLEAN_SETTING], timeoutMs)
+  for (const { resourceName, errorCode, configs } of results) {
+    const own = configs.find(
+      ({ name, configSource }) => name === UNCLEAN_SETTING && configSource === DYNAMIC_TOPIC_CONFIG,
+    )
+    found.set(resourceName, errorCode === 0 ? { value: booleanSetting(own?.value) } : { error: errorName(errorCode) })
   }
   return found
 }

@@ -1,8 +1,9 @@
 import { listOf } from '../config/java-properties.js'
 import { errorName } from '../protocol/error-codes.js'
-import { BROKER_RESOURCE, DescribeConfigs } from '../protocol/rpc/describe-configs.js'
+import { BROKER_RESOURCE } from '../protocol/rpc/describe-configs.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerConfigRead } from './answers.js'
+import { describeConfigs } from './describe-configs.js'
 import type { ClusterSession } from './session.js'
 
 const KEYS = [
@@ -27,14 +28,7 @@ export async function readBrokerConfig(session: ClusterSession, broker: number):
   const link = session.connections.link(broker)
   if (link === null) return notRead(`the configuration of broker ${broker} is not known: its address is in no list`)
   try {
-    const { body } = await link.request(
-      DescribeConfigs,
-      {
-        resources: [{ resourceType: BROKER_RESOURCE, resourceName: String(broker), configurationKeys: [...KEYS] }],
-      },
-      { timeoutMs: session.requestTimeoutMs },
-    )
-    const result = body.results[0]
+    const [result] = await describeConfigs(link, BROKER_RESOURCE, [String(broker)], KEYS, session.requestTimeoutMs)
     if (result === undefined || result.errorCode !== 0) {
       const why = result === undefined ? 'no answer for it' : errorName(result.errorCode)
       return notRead(

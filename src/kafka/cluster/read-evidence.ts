@@ -2,7 +2,7 @@ import { DeadlineError, withDeadline } from '../../lib/deadline.js'
 import { addTo, chunks } from '../../lib/groups.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { TransportError } from '../protocol/transport/transport-error.js'
+import { nullIfUnanswered, TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import type { ReplicaLogOptions } from './cluster.js'
 import type { BrokerReadOptions, OwnRead, ReplicaLogResults } from './log-reading.js'
@@ -238,13 +238,9 @@ async function readPlacements(
   partitions: readonly PartitionState[],
   deadline: number,
 ): Promise<readonly LogDir[]> {
-  try {
-    const read = await readLogDirs(link, broker, partitions, true, Math.max(1, deadline - performance.now()))
-    return read.kind === 'read' ? read.logDirs : []
-  } catch (error) {
-    if (!(error instanceof TransportError)) throw error
-    return []
-  }
+  const timeoutMs = Math.max(1, deadline - performance.now())
+  const read = await readLogDirs(link, broker, partitions, true, timeoutMs).catch(nullIfUnanswered)
+  return read?.kind === 'read' ? read.logDirs : []
 }
 
 function notePlacements(results: ReplicaLogResults, logDirs: readonly LogDir[]): void {

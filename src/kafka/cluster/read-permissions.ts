@@ -1,10 +1,11 @@
 import { ErrorCode } from '../protocol/error-codes.js'
 import { DescribeCluster } from '../protocol/rpc/describe-cluster.js'
-import { BROKER_RESOURCE, DescribeConfigs } from '../protocol/rpc/describe-configs.js'
+import { BROKER_RESOURCE } from '../protocol/rpc/describe-configs.js'
 import { Metadata } from '../protocol/rpc/metadata.js'
-import { TransportError } from '../protocol/transport/transport-error.js'
+import { nullIfUnanswered } from '../protocol/transport/transport-error.js'
 import type { AclOperation, AllowedOperations, Permissions } from './answers.js'
 import type { BrokerLink } from './broker-link.js'
+import { describeConfigs } from './describe-configs.js'
 import type { ClusterSession } from './session.js'
 
 /** Kafka's AclOperation codes (org.apache.kafka.common.acl.AclOperation), as bits of an authorized-operations field. */
@@ -36,19 +37,14 @@ export const NOBODYS_TOPIC = '__kafka-recovery.no-such-topic'
 export async function readPermissions(session: ClusterSession, topics: readonly string[]): Promise<Permissions> {
   const { link } = await session.freshView()
   const timeoutMs = session.requestTimeoutMs
+  const asked = {
+    topics: [...topics, NOBODYS_TOPIC].map((name) => ({ name })),
+    allowAutoTopicCreation: false,
+    includeTopicAuthorizedOperations: true,
+  }
   const [cluster, metadata] = await Promise.all([
     readClusterOperations(link, timeoutMs),
-    answerOrNull(
-      link.request(
-        Metadata,
-        {
-          topics: [...topics, NOBODYS_TOPIC].map((name) => ({ name })),
-          allowAutoTopicCreation: false,
-          includeTopicAuthorizedOperations: true,
-        },
-        { timeoutMs },
-      ),
-    ),
+    link.request(Metadata, asked, { timeoutMs }).catch(nullIfUnanswered),
   ])
   const reported = new Map(metadata?.body.topics.map((topic) => [topic.name ?? '', topicOperations(topic)]))
   return {
@@ -64,21 +60,15 @@ export async function readPermissions(session: ClusterSession, topics: readonly 
  * one broker setting: it may be there anyway.
  */
 export async function readClusterOperations(link: BrokerLink, timeoutMs: number): Promise<AllowedOperations> {
-  const reported = await answerOrNull(readClusterBits(link, timeoutMs))
+  const reported = await readClusterBits(link, timeoutMs).catch(nullIfUnanswered)
   if (reported === null) return NOTHING_REPORTED
   if (reported.bits !== 0) return operationsOf(reported.bits, reported.operations)
   const missing = new Map<AclOperation, boolean>([
     ['DESCRIBE', false],
     ['ALTER', false],
   ])
-  const configs = await answerOrNull(
-    link.request(
-      DescribeConfigs,
-      { resources: [{ resourceType: BROKER_RESOURCE, resourceName: '', configurationKeys: [] }] },
-      { timeoutMs },
-    ),
-  )
-  const code = configs?.body.results[0]?.errorCode
+  const configs = await describeConfigs(link, BROKER_RESOURCE, [''], [], timeoutMs).catch(nullIfUnanswered)
+  const code = configs?.[0]?.errorCode
   if (code === undefined) return missing
   return missing.set('DESCRIBE_CONFIGS', code !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
 }
@@ -114,15 +104,6 @@ function topicOperations({
     ])
   }
   return operationsOf(topicAuthorizedOperations)
-}
-
-async function answerOrNull<T>(asked: Promise<T>): Promise<T | null> {
-  try {
-    return await asked
-  } catch (error) {
-    if (error instanceof TransportError) return null
-    throw error
-  }
 }
 
 export function operationsOf(bits: number, operations: readonly AclOperation[] = OPERATIONS): AllowedOperations {

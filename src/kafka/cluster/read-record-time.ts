@@ -1,15 +1,16 @@
 import { chunks } from '../../lib/groups.js'
 import { errorName } from '../protocol/error-codes.js'
-import { DEBUGGING_REPLICA_ID, ListOffsets, MAX_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
+import { ListOffsets, MAX_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
 import type { BrokerLink } from './broker-link.js'
 import type { LastRecordTime } from './cluster.js'
 import { readingDanger } from './failed-directories.js'
 import { identityDoubt } from './identity-doubt.js'
+import { type ListedOffset, listOffsets } from './list-offsets.js'
 import { knownOffsetFromWire } from './offset.js'
 import { PartitionMap } from './partition-map.js'
 import { readLogDirs } from './read-log-dirs.js'
 import type { ClusterSession } from './session.js'
-import { groupByTopic, type TopicPartition } from './snapshot.js'
+import type { TopicPartition } from './snapshot.js'
 
 /** The first version that knows timestamp -3 (KIP-734), and the one that was measured to answer from the local log. */
 const VERSION = 7
@@ -54,19 +55,9 @@ async function askFor(
   partitions: readonly TopicPartition[],
   timeoutMs: number,
 ): Promise<LastRecordTime[]> {
-  const topics = [...groupByTopic(partitions)].map(([name, some]) => ({
-    name,
-    partitions: some.map(({ partition }) => ({ partitionIndex: partition, timestamp: MAX_TIMESTAMP })),
-  }))
-  const { body } = await link.request(
-    ListOffsets,
-    { replicaId: DEBUGGING_REPLICA_ID, topics },
-    { timeoutMs, maxVersion: VERSION },
-  )
-  const answers = new PartitionMap<(typeof body.topics)[number]['partitions'][number]>()
-  for (const { name: topic, partitions: answered } of body.topics) {
-    for (const answer of answered) answers.set({ topic, partition: answer.partitionIndex }, answer)
-  }
+  const answers = new PartitionMap<ListedOffset>()
+  const keep = (answer: ListedOffset): void => void answers.set(answer.partition, answer)
+  await listOffsets(link, partitions, MAX_TIMESTAMP, () => timeoutMs, keep)
   return partitions.map((partition): LastRecordTime => {
     const answer = answers.get(partition)
     if (answer === undefined)

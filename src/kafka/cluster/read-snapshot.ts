@@ -3,7 +3,7 @@ import { systemClock } from '../../lib/clock.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
 import { ErrorCode, errorName, isNotAllowed } from '../protocol/error-codes.js'
-import { TransportError } from '../protocol/transport/transport-error.js'
+import { nullIfUnanswered, TransportError } from '../protocol/transport/transport-error.js'
 import { askLeaders } from './ask-leaders.js'
 import type { BrokerLink } from './broker-link.js'
 import type { SnapshotOptions } from './cluster.js'
@@ -413,11 +413,6 @@ async function hiddenTopicsProblem(
 }
 
 async function refusedTopics(link: BrokerLink, names: readonly string[], timeoutMs: number): Promise<string[]> {
-  try {
-    const { topics } = await readMetadata(link, names, timeoutMs)
-    return topics.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED).map(({ name }) => name)
-  } catch (error) {
-    if (error instanceof TransportError) return []
-    throw error
-  }
+  const topics = (await readMetadata(link, names, timeoutMs).catch(nullIfUnanswered))?.topics ?? []
+  return topics.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED).map(({ name }) => name)
 }

@@ -1,7 +1,6 @@
-import { chunks } from '../../lib/groups.js'
-import { BROKER_RESOURCE, DescribeConfigs, TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
-import { TransportError } from '../protocol/transport/transport-error.js'
-import { TOPICS_PER_REQUEST } from './read-topic-configs.js'
+import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
+import { nullIfUnanswered } from '../protocol/transport/transport-error.js'
+import { describeConfigs } from './describe-configs.js'
 import type { ClusterSession } from './session.js'
 import type { CopyingReplica, ReplicationThrottle } from './throttles.js'
 
@@ -59,16 +58,8 @@ async function describe(
 ) {
   const link = session.connections.link(broker)
   if (link === null) return null
-  const results = []
-  try {
-    for (const some of chunks(names, TOPICS_PER_REQUEST)) {
-      const resources = some.map((resourceName) => ({ resourceType, resourceName, configurationKeys }))
-      const { body } = await link.request(DescribeConfigs, { resources }, { timeoutMs: session.requestTimeoutMs })
-      results.push(...body.results)
-    }
-  } catch (error) {
-    if (error instanceof TransportError) return null
-    throw error
-  }
-  return results.every(({ errorCode }) => errorCode === 0) ? results : null
+  const results = await describeConfigs(link, resourceType, names, configurationKeys, session.requestTimeoutMs).catch(
+    nullIfUnanswered,
+  )
+  return results?.every(({ errorCode }) => errorCode === 0) ? results : null
 }

@@ -1,6 +1,7 @@
-import { chunks, countUp } from '../../lib/groups.js'
-import { DescribeConfigs, TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
+import { countUp } from '../../lib/groups.js'
+import { TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
 import type { BrokerLink } from './broker-link.js'
+import { describeConfigs } from './describe-configs.js'
 import type { TimestampLimit, TopicLimits } from './records.js'
 import type { TopicConfig } from './snapshot.js'
 
@@ -14,8 +15,6 @@ const KEYS = [
 ] as const
 /** ConfigSource of KIP-226: set dynamically for this broker alone, in its server.properties, or in no file. */
 const SOURCES_OF_ONE_BROKER = [2, 4, 5]
-/** Topics asked for in one request: some 250 bytes each come back. */
-export const TOPICS_PER_REQUEST = 2000
 
 export interface TopicConfigsRead {
   readonly configs: ReadonlyMap<string, TopicConfig>
@@ -31,28 +30,20 @@ export async function readTopicConfigs(
 ): Promise<TopicConfigsRead> {
   const configs = new Map<string, TopicConfig>()
   const errors = new Map<number, number>()
-  for (const some of chunks(topics, TOPICS_PER_REQUEST)) {
-    const resources = some.map((name) => ({
-      resourceType: TOPIC_RESOURCE,
-      resourceName: name,
-      configurationKeys: [...KEYS],
-    }))
-    const { body } = await link.request(DescribeConfigs, { resources }, { timeoutMs })
-    for (const result of body.results) {
-      if (result.errorCode !== 0) {
-        countUp(errors, result.errorCode)
-        continue
-      }
-      const value = (key: (typeof KEYS)[number]) => result.configs.find(({ name }) => name === key)?.value ?? null
-      const minInsync = value('min.insync.replicas')
-      configs.set(result.resourceName, {
-        minInsyncReplicas: minInsync === null ? null : Number(minInsync),
-        uncleanLeaderElection: booleanSetting(value('unclean.leader.election.enable')),
-        ...(isSetForAll(result.configs) ? {} : { uncleanLeaderElectionOfBroker: true }),
-        cleanupPolicy: value('cleanup.policy'),
-        remoteStorage: value('confluent.tier.enable') === 'true' || booleanSetting(value('remote.storage.enable')),
-      })
+  for (const result of await describeConfigs(link, TOPIC_RESOURCE, topics, KEYS, timeoutMs)) {
+    if (result.errorCode !== 0) {
+      countUp(errors, result.errorCode)
+      continue
     }
+    const value = (key: (typeof KEYS)[number]) => result.configs.find(({ name }) => name === key)?.value ?? null
+    const minInsync = value('min.insync.replicas')
+    configs.set(result.resourceName, {
+      minInsyncReplicas: minInsync === null ? null : Number(minInsync),
+      uncleanLeaderElection: booleanSetting(value('unclean.leader.election.enable')),
+      ...(isSetForAll(result.configs) ? {} : { uncleanLeaderElectionOfBroker: true }),
+      cleanupPolicy: value('cleanup.policy'),
+      remoteStorage: value('confluent.tier.enable') === 'true' || booleanSetting(value('remote.storage.enable')),
+    })
   }
   return { configs, errors }
 }
@@ -82,14 +73,9 @@ export async function readTopicLimits(
   topics: readonly string[],
   timeoutMs: number,
 ): Promise<ReadonlyMap<string, TopicLimits>> {
-  const resources = topics.map((name) => ({
-    resourceType: TOPIC_RESOURCE,
-    resourceName: name,
-    configurationKeys: [...LIMIT_KEYS],
-  }))
-  const { body } = await link.request(DescribeConfigs, { resources }, { timeoutMs })
+  const results = await describeConfigs(link, TOPIC_RESOURCE, topics, LIMIT_KEYS, timeoutMs)
   const limits = new Map<string, TopicLimits>()
-  for (const { errorCode, resourceName, configs } of body.results) {
+  for (const { errorCode, resourceName, configs } of results) {
     if (errorCode !== 0) continue
     const value = (key: (typeof LIMIT_KEYS)[number]) => configs.find(({ name }) => name === key)?.value ?? null
     const number = (key: (typeof LIMIT_KEYS)[number]) => {

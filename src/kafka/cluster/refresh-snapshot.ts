@@ -1,5 +1,5 @@
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
-import { TransportError } from '../protocol/transport/transport-error.js'
+import { nullIfUnanswered, TransportError } from '../protocol/transport/transport-error.js'
 import type { LogDirsRead, RefreshedSnapshot } from './answers.js'
 import type { BrokerLink } from './broker-link.js'
 import { readLogDirs } from './read-log-dirs.js'
@@ -61,13 +61,7 @@ const SMALL_READ_MS = 3_000
 const ACCEPTS_WITHIN_MS = 300
 
 async function accepts(link: BrokerLink): Promise<boolean> {
-  try {
-    await link.connection(ACCEPTS_WITHIN_MS)
-    return true
-  } catch (error) {
-    if (error instanceof TransportError) return false
-    throw error
-  }
+  return (await link.connection(ACCEPTS_WITHIN_MS).catch(nullIfUnanswered)) !== null
 }
 
 /** No topics are named: directories and their errors come back, without their replicas. A broker that was restarted since is asked over a new connection. */

@@ -1,7 +1,7 @@
 import { chunks } from '../../lib/groups.js'
 import { ElectLeaders } from '../protocol/rpc/elect-leaders.js'
 import { GetReplicaLogInfo } from '../protocol/rpc/get-replica-log-info.js'
-import { TransportError } from '../protocol/transport/transport-error.js'
+import { nullIfUnanswered, TransportError } from '../protocol/transport/transport-error.js'
 import type { ReplicaLogInfoState } from './answers.js'
 import type { BrokerLink } from './broker-link.js'
 import type { TopicPartition } from './snapshot.js'
@@ -65,13 +65,8 @@ export class ReplicaLogInfo {
     partition: IdentifiedPartition,
     timeoutMs: number,
   ): Promise<ReplicaLogInfoState> {
-    try {
-      const state = await this.state(broker, link, timeoutMs)
-      if (state !== 'unknown') return state
-    } catch (error) {
-      if (error instanceof TransportError) return 'unknown'
-      throw error
-    }
+    const state = await this.state(broker, link, timeoutMs).catch(nullIfUnanswered)
+    if (state !== 'unknown') return state ?? 'unknown'
     const known = this.#brokerOf(broker)
     if (known === null) return 'unknown'
     known.proof ??= this.#askFor(known, [partition], Math.min(timeoutMs, PROOF_TIMEOUT_MS)).then((answers) => {

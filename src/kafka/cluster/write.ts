@@ -187,14 +187,14 @@ export async function write<R extends AnyRpc>(
     const version = await link.versionFor(rpc, session.requestTimeoutMs)
     return await link.request(rpc, body(version ?? 0), { timeoutMs: timeoutMs + ANSWER_MARGIN_MS })
   } catch (error) {
-    if (error instanceof RequestFailedError) throw error
-    if (error instanceof TransportError) throw requestFailure(error)
-    const text = errorText(error)
-    throw new RequestFailedError(text, false, 'connection', true)
+    throw requestFailure(error)
   }
 }
 
-export function requestFailure(error: TransportError): RequestFailedError {
+/** What a write has thrown, as the one error that says whether it was sent. */
+export function requestFailure(error: unknown): RequestFailedError {
+  if (error instanceof RequestFailedError) return error
+  if (!(error instanceof TransportError)) return new RequestFailedError(errorText(error), false, 'connection', true)
   switch (error.failure) {
     case 'readOnly':
       return new RequestFailedError(error.message, false, 'refusedReadOnly', false)

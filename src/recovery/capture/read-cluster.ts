@@ -155,5 +155,6 @@ async function readReassigning(
   capabilities: Capabilities,
 ): Promise<ReadonlySet<string>> {
   const offline = partitions.filter(({ leader }) => leader === null)
-  return offline.length > 0 && reportsReassignments(snapshot, capabilities) ? cluster.reassignments(offline) : new Set()
+  if (offline.length === 0 || !reportsReassignments(snapshot, capabilities)) return new Set()
+  return new Set((await cluster.pendingMoves(offline)).keys())
 }

@@ -114,7 +114,7 @@ test('nothing is sent where the election would complete the move and delete the 
   const { cluster, writes } = await simulated([OFFLINE], { down: [1], scenario: { elr: false } })
   // Without ELR: broker 1 was added, elected unclean and died, and Kafka has not looked at the partition since.
   const pendingMoves = async () => new Map([['t-0', { target: [1], adding: [1], removing: [2, 3] }]])
-  const moved = { ...cluster, pendingMoves, reassignments: async () => new Set(['t-0']) }
+  const moved = { ...cluster, pendingMoves }
   const report = await applyPlan(moved, await planChosen(moved, T0, 3))
   expect(report.outcome).toMatchObject([{ code: 'reassigning', error: expect.stringContaining('start broker 1') }])
   expect(writes).toEqual([])

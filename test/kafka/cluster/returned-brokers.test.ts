@@ -34,7 +34,7 @@ type Connected = Awaited<ReturnType<typeof cluster>>['connected']
 const READS: [string, (connected: Connected) => Promise<unknown>][] = [
   ['a snapshot', (connected) => connected.snapshot({ logDirs: true, elr: true, configs: true, quorum: true })],
   ['partitions', (connected) => connected.readPartitions(ORDERS)],
-  ['reassignments', (connected) => connected.reassignments(ORDERS)],
+  ['pendingMoves', (connected) => connected.pendingMoves(ORDERS)],
   ['what the broker offers', (connected) => connected.capabilities()],
 ]
 

@@ -268,7 +268,7 @@ describe('without a right', () => {
       const refused = [
         connected.reorder([{ topic: 'open', partition: 0, replicas: [2, 3, 1] }], 10_000),
         connected.elect({ kind: 'unclean', partitions }, 10_000),
-        connected.reassignments(partitions),
+        connected.pendingMoves(partitions),
       ]
       const errors = (await Promise.allSettled(refused)).map((one) => (one.status === 'rejected' ? one.reason : null))
       for (const error of errors) {

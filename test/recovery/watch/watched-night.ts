@@ -204,7 +204,6 @@ export class WatchedNight {
       return starts
     },
     directories: async () => ({ kind: 'notAllowed' as const }),
-    reassignments: async () => new Set(this.reassigning),
     capabilities: async (): Promise<Capabilities> => {
       this.capabilityReads += 1
       if (this.failCapabilities !== null) throw new Error(this.failCapabilities)

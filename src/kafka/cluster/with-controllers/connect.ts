@@ -88,11 +88,7 @@ function decorated(
   }
   const askControllers = <T>(outage: Outage, ask: (controllers: Controllers) => Promise<T>): Promise<T> =>
     controllers === null ? askFoundControllers(session.options, outage, ask) : ask(controllers)
-  const pendingMoves: Cluster['pendingMoves'] = (partitions) =>
-    either(
-      () => brokers.pendingMoves(partitions),
-      (outage) => movesOf(outage, partitions),
-    )
+
   return {
     ...brokers,
     snapshot,
@@ -114,8 +110,11 @@ function decorated(
         () => brokers.readPartitions(partitions, options),
         (outage) => partitionsOf(outage, partitions),
       ),
-    pendingMoves,
-    reassignments: async (partitions) => new Set((await pendingMoves(partitions)).keys()),
+    pendingMoves: (partitions) =>
+      either(
+        () => brokers.pendingMoves(partitions),
+        (outage) => movesOf(outage, partitions),
+      ),
     capabilities: () => either(brokers.capabilities, (outage) => capabilitiesOf(outage, session.options)),
     permissions: (topics) =>
       either(

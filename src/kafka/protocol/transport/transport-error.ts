@@ -30,3 +30,9 @@ export class NotAdmittedError extends TransportError {}
 
 /** The tunnel to a broker could not be opened. */
 export class TunnelError extends TransportError {}
+
+/** For `catch`, where a read can do without the broker's answer. Any other error is thrown again. */
+export function nullIfUnanswered(error: unknown): null {
+  if (error instanceof TransportError) return null
+  throw error
+}

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { answeredWithin } from '../../../../lib/deadline.js'
 import { runInSlices, sharedSlices } from '../../../../lib/slices.js'
-import { errorText } from '../../../../lib/text/error-text.js'
 import { ErrorCode, errorName, isNotAllowed, isRetriable } from '../../../protocol/error-codes.js'
 import { UnknownRecordError } from '../../../protocol/metadata-log/record-frame.js'
 import { BROKER_RESOURCE, DescribeConfigs } from '../../../protocol/rpc/describe-configs.js'
@@ -112,9 +111,7 @@ class ControllerReader implements Controllers {
       })
       return overridesAnswers(body)
     } catch (error) {
-      if (error instanceof RequestFailedError) throw error
-      if (error instanceof TransportError) throw requestFailure(error)
-      throw new RequestFailedError(errorText(error), false, 'connection', true)
+      throw requestFailure(error)
     }
   }
 

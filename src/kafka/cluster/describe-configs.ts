@@ -1,0 +1,23 @@
+import { chunks } from '../../lib/groups.js'
+import { DescribeConfigs } from '../protocol/rpc/describe-configs.js'
+import type { ResponseOf } from '../protocol/schema/rpc.js'
+import type { BrokerLink } from './broker-link.js'
+
+/** Some 250 bytes come back for each. */
+const RESOURCES_PER_REQUEST = 2000
+
+/** These settings of each named topic or broker. @throws TransportError */
+export async function describeConfigs(
+  link: BrokerLink,
+  resourceType: number,
+  names: readonly string[],
+  configurationKeys: readonly string[],
+  timeoutMs: number,
+) {
+  const results: ResponseOf<typeof DescribeConfigs>['results'][number][] = []
+  for (const some of chunks(names, RESOURCES_PER_REQUEST)) {
+    const resources = some.map((resourceName) => ({ resourceType, resourceName, configurationKeys }))
+    results.push(...(await link.request(DescribeConfigs, { resources }, { timeoutMs })).body.results)
+  }
+  return results
+}
