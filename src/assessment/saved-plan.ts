@@ -151,7 +151,7 @@ export function brokersChangedSince(
     .sort((a, b) => a.broker - b.broker)
 }
 
-export function refuseOtherCluster(saved: Plan, { clusterId }: ClusterSnapshot): void {
+export function refuseOtherCluster(saved: Plan, { clusterId }: Pick<ClusterSnapshot, 'clusterId'>): void {
   if (clusterId === saved.clusterId) return
   throw new RefusedError(
     'otherCluster',

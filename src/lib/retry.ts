@@ -24,6 +24,11 @@ export const LATE_WRITE_MS = 75_000
  */
 export const LOOK_AGAIN: RetryPolicy = { retries: Number.POSITIVE_INFINITY, firstDelayMs: 50, maxDelayMs: 250 }
 
+/** For the requests of an election, and for restoring its assignments. */
+export function electionRetries(retries: number): RetryPolicy {
+  return { retries, firstDelayMs: 250, maxDelayMs: 5_000 }
+}
+
 /** For writes outside a plan, which have no --recovery-election-attempts. */
 export const STEP_RETRIES: RetryPolicy = { retries: 3, firstDelayMs: 200, maxDelayMs: 2_000 }
 

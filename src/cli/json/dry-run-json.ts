@@ -2,7 +2,7 @@ import type { DryRun, Totals } from '../../assessment/dry-run.js'
 import type { OfflineTime } from '../../assessment/offline-time.js'
 import type { StopOutage } from '../../assessment/steps/step.js'
 import { type ConsumerReport, consumersField } from '../../incident/consumers/consumer-report.js'
-import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { type TopicPartition, topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import { consumersOf } from '../../recovery/drive/approval/preflight.js'
 import type { DryRunPreview, Obstacle, SaveRoom } from '../../recovery/drive/ports/operator.js'
 
@@ -82,12 +82,12 @@ function dryRunToJson({ totals, steps }: DryRun): DryRunJson {
   }
 }
 
-function named({ topic, partition }: TopicPartition): TopicPartition {
-  return { topic, partition }
-}
-
 function outageToJson({ offline, unwritable, minIsrUnknown }: StopOutage): OutageJson {
-  return { offline: offline.map(named), unwritable: unwritable.map(named), minIsrUnknown: minIsrUnknown.map(named) }
+  return {
+    offline: offline.map(topicPartitionOf),
+    unwritable: unwritable.map(topicPartitionOf),
+    minIsrUnknown: minIsrUnknown.map(topicPartitionOf),
+  }
 }
 
 function totalsToJson({
@@ -104,8 +104,8 @@ function totalsToJson({
     committed,
     saved,
     lost,
-    lostEntirely: lostEntirely.map(named),
-    unknown: unknown.map(named),
-    unread: unread.map(named),
+    lostEntirely: lostEntirely.map(topicPartitionOf),
+    unknown: unknown.map(topicPartitionOf),
+    unread: unread.map(topicPartitionOf),
   }
 }

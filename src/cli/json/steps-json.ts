@@ -1,6 +1,6 @@
 import type { RecoveryAdvice, Step, StepRiskCode } from '../../assessment/steps/step.js'
 import type { StepSummary } from '../../incident/state/record.js'
-import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { type TopicPartition, topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import type { PerformedStep } from '../../recovery/drive/drive-session.js'
 
 /** docs/reference/scripts.md, "Steps". */
@@ -40,7 +40,7 @@ export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
         optional: isOptional,
         ...(action.kind === 'declare' ? { question: action.question, logDir: action.logDir } : {}),
         ...(action.kind === 'start' ? { disks: action.changed } : {}),
-        ...('unread' in action ? { unread: namesOf(action.unread) } : {}),
+        ...('unread' in action ? { unread: action.unread.map(topicPartitionOf) } : {}),
         ...('controllerOnly' in action ? { controllerOnly: action.controllerOnly } : {}),
         ...('formerIds' in action ? { formerIds: action.formerIds } : {}),
         ...('isUnderWay' in action ? { inProgress: action.isUnderWay } : {}),
@@ -75,10 +75,6 @@ function common({ id, kind, title, reason, broker, partitions }: StepSummary): S
     title,
     reason,
     broker,
-    partitions: namesOf(partitions),
+    partitions: partitions.map(topicPartitionOf),
   }
-}
-
-function namesOf(partitions: readonly TopicPartition[]): TopicPartition[] {
-  return partitions.map(({ topic, partition }) => ({ topic, partition }))
 }

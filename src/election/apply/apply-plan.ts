@@ -1,8 +1,9 @@
 import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
-import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { refuseOtherCluster } from '../../assessment/saved-plan.js'
+import { type PartitionState, partitionName, topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import { chunks } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
-import { LATE_WRITE_MS } from '../../lib/retry.js'
+import { electionRetries, LATE_WRITE_MS } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import { type Journal, startJournal } from '../journal/journal.js'
@@ -67,7 +68,21 @@ export async function runPlan(
   const ordersReplaced: OrderReplaced[] = []
   let openJournal: string | null = null
   if (journal !== null) {
-    const run = runOf(cluster, plan, ports, options, journal, batches.length, started, tell, ordersLeft, ordersReplaced)
+    const run: Run = {
+      cluster,
+      plan,
+      ports,
+      options,
+      policy: electionRetries(options.electionAttempts),
+      visibleWithinMs: options.visibleWithinMs ?? DEFAULT_VISIBLE_WITHIN_MS,
+      lateWriteMs: options.lateWriteMs ?? LATE_WRITE_MS,
+      journal,
+      batches: batches.length,
+      stopReason: () => stopReasonOf(options, ports.clock.monotonicMs() - started),
+      emit: tell,
+      ordersLeft,
+      ordersReplaced,
+    }
     openJournal = await finishJournal(run, await runBatches(run, batches, finishOutcomes))
   }
   const durationMs = Math.round(ports.clock.monotonicMs() - started)
@@ -91,12 +106,7 @@ async function statesNow(
   { clusterId, skipped }: Plan,
 ): Promise<ReadonlyMap<string, PartitionState>> {
   if (skipped.length === 0) return new Map()
-  const read = await cluster
-    .readPartitions(
-      skipped.map(({ topic, partition }) => ({ topic, partition })),
-      { elr: false },
-    )
-    .catch(() => null)
+  const read = await cluster.readPartitions(skipped.map(topicPartitionOf), { elr: false }).catch(() => null)
   return new Map(read?.clusterId === clusterId ? read.found.map((state) => [partitionName(state), state]) : [])
 }
 
@@ -113,14 +123,10 @@ async function openFor(
   options: ApplyOptions,
 ): Promise<Journal | null> {
   refuseDoubles(plan)
-  if (plan.partitions.length === 0) return null
-  if (options.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is elected'))
   const [first] = plan.partitions
-  const connectedTo = first === undefined ? plan.clusterId : await clusterIdOf(cluster, first)
-  if (connectedTo !== plan.clusterId) {
-    const text = `the plan is of cluster ${plan.clusterId}, this is ${connectedTo}: connect to that one, or make a new plan here`
-    throw new RefusedError('otherCluster', text)
-  }
+  if (first === undefined) return null
+  if (options.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is elected'))
+  refuseOtherCluster(plan, await cluster.readPartitions([topicPartitionOf(first)]))
   const place = { ...ports.journals, now: () => ports.clock.now() }
   const bytes = estimatedBytes(plan.partitions)
   return startJournal(place, {
@@ -130,10 +136,6 @@ async function openFor(
     salvage: options.salvageFolder ?? null,
     bytes,
   })
-}
-
-async function clusterIdOf(cluster: ClusterToRecover, first: PlannedPartition): Promise<string> {
-  return (await cluster.readPartitions([{ topic: first.topic, partition: first.partition }])).clusterId
 }
 
 function refuseDoubles({ partitions, skipped }: Plan): void {
@@ -154,38 +156,10 @@ function estimatedBytes(partitions: readonly PlannedPartition[]): number {
   )
 }
 
-function runOf(
-  cluster: ClusterToRecover,
-  plan: Plan,
-  ports: ApplyPorts,
-  options: ApplyOptions,
-  journal: Journal,
-  batches: number,
-  started: number,
-  emit: (event: RecoveryEvent) => void,
-  ordersLeft: OrderLeft[],
-  ordersReplaced: OrderReplaced[],
-): Run {
-  const stopReason = () => {
-    if (options.stop?.aborted) return { code: 'stopped', text: 'not attempted: the run was stopped' }
-    const late = options.timeLimitMs !== null && ports.clock.monotonicMs() - started >= options.timeLimitMs
-    return late ? { code: 'timeLimit', text: `the time limit of ${options.timeLimitMs} ms was reached first` } : null
-  }
-  return {
-    cluster,
-    plan,
-    ports,
-    options,
-    policy: { retries: options.electionAttempts, firstDelayMs: 250, maxDelayMs: 5000 },
-    visibleWithinMs: options.visibleWithinMs ?? DEFAULT_VISIBLE_WITHIN_MS,
-    lateWriteMs: options.lateWriteMs ?? LATE_WRITE_MS,
-    journal,
-    batches,
-    stopReason,
-    emit,
-    ordersLeft,
-    ordersReplaced,
-  }
+function stopReasonOf({ stop, timeLimitMs }: ApplyOptions, elapsedMs: number): ReturnType<Run['stopReason']> {
+  if (stop?.aborted) return { code: 'stopped', text: 'not attempted: the run was stopped' }
+  const isLate = timeLimitMs !== null && elapsedMs >= timeLimitMs
+  return isLate ? { code: 'timeLimit', text: `the time limit of ${timeLimitMs} ms was reached first` } : null
 }
 
 /** @returns whether it is unknown where some order stands */

@@ -1,10 +1,11 @@
 import type { Election } from '../../kafka/cluster/cluster.js'
+import { topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Candidate, undecided, type Verdict } from './candidate.js'
 import { recheckCandidate, verdictOnState } from './recheck.js'
-import { enterPhase, lookNow, namesOf, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
+import { enterPhase, lookNow, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
 
 /** 84: the controller knows a leader, whatever the view of the broker that was asked (docs/contributing/kafka.md, measured on 4.4.0). */
@@ -14,7 +15,6 @@ const HAS_A_LEADER: Verdict = {
   code: NOT_NEEDED,
   text: 'Kafka answers that it has a leader, and the brokers that were asked do not show which: look with kafka-recovery status, over the listener that brokers use among themselves',
 }
-const NO_ANSWER: WriteResult = { kind: 'unsure', code: 'noAnswer', text: 'no answer' }
 
 /**
  * Elects the designated leaders of these partitions and looks until they show. Afterwards each is decided. At most
@@ -43,7 +43,13 @@ export async function electStep(run: Run, candidates: readonly Candidate[], batc
 async function announce(run: Run, pending: readonly Candidate[], batch: number, attempt: number): Promise<boolean> {
   try {
     for (const [kind, group] of byKind(pending)) {
-      await run.journal.append({ type: 'about-to-elect', batch, attempt, kind, partitions: namesOf(group) })
+      await run.journal.append({
+        type: 'about-to-elect',
+        batch,
+        attempt,
+        kind,
+        partitions: group.map(topicPartitionOf),
+      })
     }
     return true
   } catch (error) {
@@ -98,7 +104,7 @@ async function electGroup(
 ): Promise<void> {
   const election: Election =
     kind === 'unclean'
-      ? { kind, partitions: namesOf(group) }
+      ? { kind, partitions: group.map(topicPartitionOf) }
       : {
           kind,
           partitions: group.map(({ planned: p }) => ({
@@ -108,9 +114,9 @@ async function electGroup(
           })),
         }
   run.emit({ type: 'request', purpose: 'elect', partitions: group.length })
-  const written = await sendWrite(group, () => run.cluster.elect(election, run.options.requestTimeoutMs))
+  const resultFor = await sendWrite(() => run.cluster.elect(election, run.options.requestTimeoutMs))
   for (const candidate of group) {
-    const result = written.get(candidate.name) ?? NO_ANSWER
+    const result = resultFor(candidate)
     results.set(candidate.name, result)
     if (result.kind === 'notSent') continue
     candidate.attempts += 1

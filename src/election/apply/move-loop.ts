@@ -4,14 +4,19 @@ import {
   type PartitionAnswer,
   type PendingMove,
 } from '../../kafka/cluster/cluster.js'
-import { type PartitionState, partitionName, sameTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import {
+  type PartitionState,
+  partitionName,
+  sameTopic,
+  type TopicPartition,
+  topicPartitionOf,
+} from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { chunks } from '../../lib/groups.js'
 import { delayBeforeRetry, LOOK_AGAIN, STEP_RETRIES } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type FreshStates, readStates } from './reading.js'
 import { sameMembers, sameOrder } from './restore-guard.js'
-import { namesOf } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
 
 export interface ReplicaMove extends TopicPartition {
@@ -165,9 +170,9 @@ async function send(
   timeoutMs: number,
 ): Promise<void> {
   const moves = ready.map(({ move }) => move)
-  const results = await sendWrite(moves, () => request(cluster, write, moves, timeoutMs))
+  const resultFor = await sendWrite(() => request(cluster, write, moves, timeoutMs))
   for (const one of ready) {
-    const result = results.get(partitionName(one.move)) ?? { kind: 'unsure', code: 'noAnswer', text: 'no answer' }
+    const result = resultFor(one.move)
     one.last = { write, result, at: systemClock.monotonicMs() }
     one.writes += 1
     if (!isAccepted(result)) one.failures += 1
@@ -180,8 +185,10 @@ function request(
   moves: readonly ReplicaMove[],
   timeoutMs: number,
 ): Promise<PartitionAnswer[]> {
-  if (write === 'election') return cluster.elect({ kind: 'unclean', partitions: namesOf(moves) }, timeoutMs)
-  if (write === 'preferred election') return cluster.elect({ kind: 'preferred', partitions: namesOf(moves) }, timeoutMs)
+  if (write === 'election')
+    return cluster.elect({ kind: 'unclean', partitions: moves.map(topicPartitionOf) }, timeoutMs)
+  if (write === 'preferred election')
+    return cluster.elect({ kind: 'preferred', partitions: moves.map(topicPartitionOf) }, timeoutMs)
   if (write === 'cancellation') return cluster.cancelMoves(moves, timeoutMs)
   return cluster.reorder(
     moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to, resizes: true })),

@@ -7,12 +7,12 @@ import {
 } from '../../assessment/plan/plan.js'
 import { skippedNow } from '../../assessment/plan/plan-partition.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
-import type { Candidate, Verdict } from './candidate.js'
+import { Candidate, type Verdict } from './candidate.js'
 import type { OrderResult } from './order-to-restore.js'
 import type { PartitionOutcome } from './outcome.js'
 import { replacedText, restoredByToolText } from './restore-guard.js'
 
-/** The outcome of a partition of a batch: how its election ended, and where its order stands if it is not back. Its loss is measured later. */
+/** The outcome of a partition of a batch: how its election ended, and where its order stands if it is not back.  */
 export function outcomeOf(candidate: Candidate, order: OrderResult | undefined): PartitionOutcome {
   const verdict: Verdict = candidate.verdict ?? { kind: 'unknown', code: 'internal', text: 'left without a verdict' }
   const { code, text } = 'code' in verdict ? verdict : { code: null, text: null }
@@ -72,18 +72,9 @@ function orderTextOf(candidate: Candidate, order: OrderResult, said: string): st
 
 /** A partition that no request was sent for, because it never came to its batch. */
 export function outcomeNotAttempted(planned: PlannedPartition, why: { code: string; text: string }): PartitionOutcome {
-  const { topic, partition, designatedLeader, loss, committedAtLeast } = planned
-  return {
-    topic,
-    partition,
-    result: 'notAttempted',
-    code: why.code,
-    error: why.text,
-    leader: null,
-    designatedLeader,
-    attempts: 0,
-    loss: { predicted: loss.atLeast, committed: committedAtLeast, ...allMark(loss) },
-  }
+  const candidate = new Candidate(planned)
+  candidate.decide({ kind: 'notAttempted', ...why })
+  return outcomeOf(candidate, undefined)
 }
 
 /**

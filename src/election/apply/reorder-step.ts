@@ -1,8 +1,9 @@
+import { topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Candidate, undecided } from './candidate.js'
 import { recheckCandidate } from './recheck.js'
 import { requestFor, sameOrder } from './restore-guard.js'
-import { enterPhase, namesOf, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
+import { enterPhase, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
 
 /**
@@ -24,7 +25,7 @@ export async function reorderStep(run: Run, candidates: readonly Candidate[], ba
     pending = await reorderOnce(run, pending, tries === run.policy.retries)
   }
   const done = candidates.filter(({ reordering }) => reordering === 'done')
-  if (done.length > 0) await noteInJournal(run, { type: 'reordered', batch, partitions: namesOf(done) })
+  if (done.length > 0) await noteInJournal(run, { type: 'reordered', batch, partitions: done.map(topicPartitionOf) })
 }
 
 async function announce(run: Run, candidates: readonly Candidate[], batch: number): Promise<boolean> {
@@ -60,16 +61,15 @@ async function reorderOnce(run: Run, candidates: readonly Candidate[], last: boo
   if (ready.length === 0) return again
   const orders = ready.map(({ journalled }) => requestFor(journalled, 'election'))
   run.emit({ type: 'request', purpose: 're-order', partitions: orders.length })
-  const written = await sendWrite(orders, () => run.cluster.reorder(orders, run.options.requestTimeoutMs))
+  const resultFor = await sendWrite(() => run.cluster.reorder(orders, run.options.requestTimeoutMs))
   for (const candidate of ready) {
-    if (noteResult(run, candidate, written.get(candidate.name), last)) again.push(candidate)
+    if (noteResult(run, candidate, resultFor(candidate), last)) again.push(candidate)
   }
   return undecided(again)
 }
 
 /** True: to be tried again. */
-function noteResult(run: Run, candidate: Candidate, result: WriteResult | undefined, last: boolean): boolean {
-  const kind = result?.kind ?? 'unsure'
+function noteResult(run: Run, candidate: Candidate, { kind, code, text }: WriteResult, last: boolean): boolean {
   if (kind !== 'notSent') candidate.reorderings += 1
   if (kind !== 'notSent' && kind !== 'refused') candidate.touched = true
   if (kind === 'done') {
@@ -82,8 +82,7 @@ function noteResult(run: Run, candidate: Candidate, result: WriteResult | undefi
   }
   const wasUnsure = candidate.reordering === 'unsure'
   if (kind === 'refused' || (last && !wasUnsure)) {
-    const text = `re-ordering failed: ${result?.text ?? 'no answer'}`
-    candidate.decide({ kind: 'failed', code: result?.code ?? 'noAnswer', text, leader: null })
+    candidate.decide({ kind: 'failed', code: code ?? 'noAnswer', text: `re-ordering failed: ${text}`, leader: null })
   }
   // On the last try an unsure one goes on: before the election its order has to show.
   return !last

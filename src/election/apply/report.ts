@@ -1,26 +1,12 @@
+import type { SetOptional } from 'type-fest'
 import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
 import { byTopicPartition, partitionName } from '../../kafka/cluster/snapshot.js'
-import type {
-  OrderLeft,
-  OrderReplaced,
-  OutcomeResult,
-  PartitionOutcome,
-  PhaseBegun,
-  RecoveryReport,
-} from './outcome.js'
+import type { OutcomeResult, PartitionOutcome, RecoveryReport } from './outcome.js'
 
 /** Sums up. Outcomes and orders left are put in order of topic, then partition. */
 export function reportOf(
   outcomes: readonly PartitionOutcome[],
-  rest: {
-    readonly clusterId?: string
-    readonly phases?: readonly PhaseBegun[]
-    readonly durationMs: number
-    readonly requests: number | null
-    readonly ordersLeft: readonly OrderLeft[]
-    readonly ordersReplaced?: readonly OrderReplaced[]
-    readonly openJournal: string | null
-  },
+  rest: Omit<SetOptional<RecoveryReport, 'ordersReplaced'>, 'outcome' | 'summary'>,
 ): RecoveryReport {
   const summary: Partial<Record<OutcomeResult, number>> = {}
   for (const { result } of outcomes) summary[result] = (summary[result] ?? 0) + 1
@@ -59,16 +45,9 @@ export const RESULT_WORDS: Readonly<Record<OutcomeResult, string>> = {
 
 /** "37 elected", "2 failed", ...: what was done first, then what was not; results that none has are left out. */
 export function countsInWords(counts: RecoveryReport['summary'], numberText: (number: number) => string): string[] {
-  return countedResults(counts).map(({ result, number }) => `${numberText(number)} ${RESULT_WORDS[result]}`)
-}
-
-/** The same as values. */
-function countedResults(
-  counts: RecoveryReport['summary'],
-): { readonly result: OutcomeResult; readonly number: number }[] {
   return RESULTS.flatMap((result) => {
     const number = counts[result]
-    return number === undefined ? [] : [{ result, number }]
+    return number === undefined ? [] : `${numberText(number)} ${RESULT_WORDS[result]}`
   })
 }
 

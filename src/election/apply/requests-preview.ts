@@ -102,8 +102,6 @@ export function previewRequests(
   return requests
 }
 
-/** What `requests` in the JSON of a dry run has always called it. */
-
 /** A request in words: what, to which broker, then one line for each topic. Names from the cluster are not escaped here. */
 export function requestLines(request: PreviewedRequest): string[] {
   const head = `${request.api} v${request.version} to ${request.to} (${request.purpose})`

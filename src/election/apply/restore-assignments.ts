@@ -108,24 +108,24 @@ async function readWithElrIfLeaderless(
 async function send(ready: readonly Pending[], deps: RestoreDeps, results: Map<string, OrderResult>): Promise<boolean> {
   const orders = ready.map(({ item }) => requestFor(item.order, 'original'))
   deps.onRequest(orders.length)
-  const written = await sendWrite(orders, () => deps.cluster.reorder(orders, deps.requestTimeoutMs))
+  const resultFor = await sendWrite(() => deps.cluster.reorder(orders, deps.requestTimeoutMs))
   let good = true
   for (const one of ready) {
-    const result = written.get(one.name)
-    if (result?.kind === 'refused') {
+    const result = resultFor(one.item.order)
+    if (result.kind === 'refused') {
       results.set(one.name, asRefused(one.item.order, result))
       continue
     }
     // Sent again, one before it may still be on its way; a single one has come once the original order shows.
     if (one.mayComeLate) one.lateRestoreUntil = deps.clock.monotonicMs() + deps.lateWriteMs
-    one.mayComeLate ||= result === undefined || result.kind === 'unsure'
+    one.mayComeLate ||= result.kind === 'unsure'
     one.sends += 1
     one.announced = false
-    one.answered = result?.kind === 'done'
+    one.answered = result.kind === 'done'
     one.waitUntil = deps.clock.monotonicMs() + deps.visibleWithinMs
     if (!one.answered) {
       good = false
-      one.lastProblem = `restoring it failed: ${result?.text ?? 'no answer'}`
+      one.lastProblem = `restoring it failed: ${result.text}`
     }
   }
   return good

@@ -1,8 +1,9 @@
+import { topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import type { Candidate } from './candidate.js'
 import type { OrderResult, OrderToRestore, Reordering } from './order-to-restore.js'
 import { type RestoreResults, restoreAssignments } from './restore-assignments.js'
 import { reassignmentJson } from './restore-guard.js'
-import { enterPhase, namesOf, noteInJournal, type Run } from './run.js'
+import { enterPhase, noteInJournal, type Run } from './run.js'
 
 /**
  * Puts the original orders of a batch back, also of partitions whose election failed, and notes in the journal what became of
@@ -28,7 +29,10 @@ async function restoreChanged(
   run: Run,
   changed: readonly { readonly candidate: Candidate; readonly reordering: Reordering }[],
 ): Promise<RestoreResults> {
-  await noteInJournal(run, { type: 'about-to-put-back', partitions: namesOf(changed.map((one) => one.candidate)) })
+  await noteInJournal(run, {
+    type: 'about-to-put-back',
+    partitions: changed.map((one) => topicPartitionOf(one.candidate)),
+  })
   const items = changed.map(({ candidate, reordering }) => {
     const { journalled: order, reorderings, lateReorderingUntil, lateElectionUntil, hasLeader, othersOrder } = candidate
     return {
@@ -56,7 +60,8 @@ async function restoreChanged(
     onRequest: (partitions) => run.emit({ type: 'request', purpose: 'restore', partitions }),
     ifElectionMayCome: 'open',
     ifOthersReordered: 'keep',
-    announceAgain: (orders) => noteInJournal(run, { type: 'about-to-put-back', partitions: namesOf(orders) }),
+    announceAgain: (orders) =>
+      noteInJournal(run, { type: 'about-to-put-back', partitions: orders.map(topicPartitionOf) }),
   })
 }
 
@@ -93,6 +98,6 @@ async function noteResults(
     left.push({ topic, partition, reason: order.reason, stands: order.stands })
     run.ordersLeft.push({ topic, partition, ...order })
   }
-  if (back.length > 0) await noteInJournal(run, { type: 'put-back', partitions: namesOf(back) })
+  if (back.length > 0) await noteInJournal(run, { type: 'put-back', partitions: back.map(topicPartitionOf) })
   if (left.length > 0) await noteInJournal(run, { type: 'left', partitions: left })
 }

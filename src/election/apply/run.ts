@@ -53,7 +53,3 @@ export async function noteInJournal(run: Run, entry: JournalEntry): Promise<void
     run.emit({ type: 'notice', text: `the journal ${run.journal.path} could not be written: ${errorText(error)}` })
   }
 }
-
-export function namesOf(partitions: readonly TopicPartition[]): TopicPartition[] {
-  return partitions.map(({ topic, partition }) => ({ topic, partition }))
-}

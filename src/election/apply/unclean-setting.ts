@@ -3,7 +3,7 @@ import { systemClock } from '../../lib/clock.js'
 import { chunks } from '../../lib/groups.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { failureOf, resultOf, type WriteResult } from './write.js'
+import { sendWrite, type WriteResult } from './write.js'
 
 const NOT_ALLOWED = 'TOPIC_AUTHORIZATION_FAILED'
 const NO_SUCH_TOPIC = 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -38,33 +38,19 @@ export async function setUncleanOverrides(
 ): Promise<readonly { topic: string; problem: string | null }[]> {
   const problems = new Map<string, string>()
   for (const batch of chunks([...values], PARTITIONS_PER_WRITE)) {
-    const resultFor = await send(cluster, new Map(batch), timeoutMs)
+    const resultFor = await sendWrite(() => cluster.alterUncleanOverrides(new Map(batch), timeoutMs))
     const awaited = new Map<string, boolean | null>()
     for (const [topic, value] of batch) {
-      const result = resultFor(topic)
+      const result = resultFor({ topic })
       if (result.kind === 'done' || result.kind === 'unsure') awaited.set(topic, value)
       else problems.set(topic, refusalText(topic, result))
     }
     for (const [topic, seen] of await untilShown(cluster, awaited, timeoutMs)) {
-      const answer = resultFor(topic).text ?? 'accepted'
+      const answer = resultFor({ topic }).text ?? 'accepted'
       problems.set(topic, `the change may still take effect (${answer}): ${seen}`)
     }
   }
   return [...values.keys()].map((topic) => ({ topic, problem: problems.get(topic) ?? null }))
-}
-
-async function send(
-  cluster: Pick<Cluster, 'alterUncleanOverrides'>,
-  values: Overrides,
-  timeoutMs: number,
-): Promise<(topic: string) => WriteResult> {
-  try {
-    const answers = await cluster.alterUncleanOverrides(values, timeoutMs)
-    const results = new Map(answers.map((answer) => [answer.topic, resultOf(answer)]))
-    return (topic) => results.get(topic) ?? { kind: 'unsure', code: 'noAnswer', text: 'the answer left it out' }
-  } catch (error) {
-    return () => failureOf(error)
-  }
 }
 
 /** The topics whose value did not show in time, each with what was seen last. */

@@ -1,5 +1,4 @@
-import { type PartitionAnswer, RequestFailedError, type TopicAnswer } from '../../kafka/cluster/cluster.js'
-import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { RequestFailedError, type TopicAnswer } from '../../kafka/cluster/cluster.js'
 import { errorText } from '../../lib/text/error-text.js'
 
 /**
@@ -16,24 +15,21 @@ export interface WriteResult {
   readonly text: string | null
 }
 
-/** Sends one request and returns its result for every partition that it named, also if the answer leaves some out. Never throws. */
-export async function sendWrite(
-  named: readonly TopicPartition[],
-  send: () => Promise<readonly PartitionAnswer[]>,
-): Promise<ReadonlyMap<string, WriteResult>> {
+/** A partition, or a topic whose setting is written. */
+type Named = { readonly topic: string; readonly partition?: number }
+
+/** Sends one request. Its result can then be looked up for all that it named, also if the answer leaves some out. Never throws. */
+export async function sendWrite(send: () => Promise<readonly TopicAnswer[]>): Promise<(named: Named) => WriteResult> {
+  const keyOf = ({ topic, partition }: Named): string => `${topic} ${partition}`
   try {
-    const answers = new Map((await send()).map((answer) => [partitionName(answer), resultOf(answer)]))
-    const missing: WriteResult = { kind: 'unsure', code: 'noAnswer', text: 'the answer left it out' }
-    return new Map(
-      named.map((partition) => [partitionName(partition), answers.get(partitionName(partition)) ?? missing]),
-    )
+    const results = new Map((await send()).map((answer) => [keyOf(answer), resultOf(answer)]))
+    return (named) => results.get(keyOf(named)) ?? { kind: 'unsure', code: 'noAnswer', text: 'the answer left it out' }
   } catch (error) {
-    const result = failureOf(error)
-    return new Map(named.map((partition) => [partitionName(partition), result]))
+    return () => failureOf(error)
   }
 }
 
-export function resultOf({ code, name, message, retriable }: TopicAnswer): WriteResult {
+function resultOf({ code, name, message, retriable }: TopicAnswer): WriteResult {
   if (code === 0) return { kind: 'done', code: null, text: null }
   const text = message === null ? name : `${name}: ${message}`
   if (MAY_BE_DONE.has(name)) return { kind: 'unsure', code: name, text }
@@ -43,7 +39,7 @@ export function resultOf({ code, name, message, retriable }: TopicAnswer): Write
 /** Errors that say nothing about whether it was applied. */
 const MAY_BE_DONE: ReadonlySet<string> = new Set(['REQUEST_TIMED_OUT', 'NETWORK_EXCEPTION', 'UNKNOWN_SERVER_ERROR'])
 
-export function failureOf(error: unknown): WriteResult {
+function failureOf(error: unknown): WriteResult {
   const text = errorText(error)
   if (!(error instanceof RequestFailedError)) return { kind: 'unsure', code: 'internal', text }
   const code = error.code ?? error.reason

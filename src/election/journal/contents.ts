@@ -29,6 +29,10 @@ export interface JournalContents {
   /** Where the records that it cuts were saved before; null: nowhere, or no line says it. */
   readonly salvage: string | null
   readonly state: 'open' | 'suspended' | 'closed'
+  /** The number of partitions that it has begun to elect. */
+  readonly elections: number
+  /** When `restore` first took it over; null: never. */
+  readonly takenOverAt: Date | null
   readonly left: readonly LeftOrder[]
   /** What could not be read, one line each. */
   readonly notes: readonly string[]
@@ -46,10 +50,12 @@ export interface JournalContents {
  */
 export async function readContents(pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<JournalContents> {
   let clusterId: string | null = null
-  let opened: Extract<JournalEntry, { type: 'opened' }> | null = null
+  let opened = null as Extract<JournalEntry, { type: 'opened' }> | null
+  let takenOverAt: Date | null = null
   let state: JournalContents['state'] = 'open'
   let foreign = 0
   let format = 0
+  const elections = new Set<string>()
   const left = new Map<string, LeftOrder>()
   const mark = (named: readonly { topic: string; partition: number }[], change: Partial<LeftOrder>) => {
     for (const partition of named) {
@@ -90,12 +96,15 @@ export async function readContents(pieces: AsyncIterable<Uint8Array> | Iterable<
         break
       case 'about-to-elect':
         mark(entry.partitions, { electionAt: new Date(at) })
+        for (const partition of entry.partitions) elections.add(partitionName(partition))
         break
       case 'about-to-put-back':
         mark(entry.partitions, { restoreAnnouncedAt: new Date(at), reported: null })
         break
-      case 'elected':
       case 'taken-over':
+        takenOverAt ??= new Date(at)
+        break
+      case 'elected':
         break
     }
   })
@@ -104,27 +113,20 @@ export async function readContents(pieces: AsyncIterable<Uint8Array> | Iterable<
     if (lines.hasGivenUp) break
   }
   const read = lines.end()
-  return contentsOf(opened, {
+  return {
     clusterId,
+    planId: opened?.planId ?? null,
+    startedAt: opened?.startedAt ?? null,
+    owner: opened?.owner ?? null,
+    salvage: opened?.salvage ?? null,
     state,
+    elections: elections.size,
+    takenOverAt,
     left: [...left.values()],
     notes: foreign === 0 ? read.notes : [...read.notes, `${foreign} of its lines are of another cluster, and not used`],
     damaged: read.damaged || foreign > 0,
     newer: read.newer || format > JOURNAL_FORMAT,
     nextSeq: read.nextSeq,
-  })
-}
-
-function contentsOf(
-  opened: Extract<JournalEntry, { type: 'opened' }> | null,
-  read: Omit<JournalContents, 'planId' | 'startedAt' | 'owner' | 'salvage'>,
-): JournalContents {
-  return {
-    ...read,
-    planId: opened?.planId ?? null,
-    startedAt: opened?.startedAt ?? null,
-    owner: opened?.owner ?? null,
-    salvage: opened?.salvage ?? null,
   }
 }
 

@@ -84,10 +84,6 @@ export function nodeJournalStorage(folder: string): JournalStorage {
       await rename(path(from), path(to))
       await syncFolder(folder)
     },
-    async remove(name) {
-      await unlink(path(name))
-      await syncFolder(folder)
-    },
   }
 }
 

@@ -20,8 +20,6 @@ export interface JournalStorage {
   open(name: string): Promise<JournalFile>
   /** Synced. */
   rename(from: string, to: string): Promise<void>
-  /** Synced. */
-  remove(name: string): Promise<void>
 }
 
 export interface JournalFile {

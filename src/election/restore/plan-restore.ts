@@ -1,12 +1,13 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
 import { chunks } from '../../lib/groups.js'
+import { electionRetries } from '../../lib/retry.js'
 import type { OrderLeft } from '../apply/outcome.js'
 import { MAX_BATCH, type OrdersOfCluster } from '../apply/ports.js'
 import { readStates } from '../apply/reading.js'
 import { judgeRestore, reassignmentJson } from '../apply/restore-guard.js'
 import type { FoundJournal } from '../journal/found.js'
-import { policyOf, type RestoreOptions } from './restore.js'
+import type { RestoreOptions } from './restore.js'
 import { sortOut } from './restore-journals.js'
 
 export interface RestorePreview {
@@ -39,7 +40,7 @@ export async function planRestore(
   /** What stands once the orders of later runs are restored; null: one of those has to stay, and all earlier ones with it. */
   const after = new Map<string, readonly number[] | null>()
   for (const order of usable.flatMap(({ orders }) => [...chunks(orders, MAX_BATCH)])) {
-    const reading = await readStates(cluster, order, options.clusterId, clock, policyOf(options))
+    const reading = await readStates(cluster, order, options.clusterId, clock, electionRetries(options.attempts))
     for (const one of order) {
       const { topic, partition, original } = one
       const name = partitionName(one)

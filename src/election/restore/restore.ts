@@ -1,14 +1,14 @@
-import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { partitionName, type TopicPartition, topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { Clock } from '../../lib/clock.js'
 import { chunks } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
-import { LATE_WRITE_MS, type RetryPolicy } from '../../lib/retry.js'
+import { electionRetries, LATE_WRITE_MS } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import type { OrderResult, OrderToRestore, RestoreDeps } from '../apply/order-to-restore.js'
 import type { OrderLeft } from '../apply/outcome.js'
-import { DEFAULT_VISIBLE_WITHIN_MS, MAX_BATCH, type OrdersOfCluster } from '../apply/ports.js'
+import { type ApplyPorts, DEFAULT_VISIBLE_WITHIN_MS, MAX_BATCH, type OrdersOfCluster } from '../apply/ports.js'
 import { restoreAssignments } from '../apply/restore-assignments.js'
 import { replacedText } from '../apply/restore-guard.js'
 import type { LeftOrder } from '../journal/contents.js'
@@ -17,11 +17,6 @@ import { type FoundJournal, findRestorable } from '../journal/found.js'
 import { type Journal, type JournalPlace, startJournal, takeOverJournal } from '../journal/journal.js'
 import { sortOut, type Usable } from './restore-journals.js'
 import type { RestoreWait } from './wait-text.js'
-
-export interface RestorePorts {
-  readonly journals: Omit<JournalPlace, 'now'>
-  readonly clock: Clock
-}
 
 /** Retries of transient failures, as by default for elections, and how long brokers may take to show a change. */
 export const RESTORE_DEFAULTS = { attempts: 3, visibleWithinMs: DEFAULT_VISIBLE_WITHIN_MS } as const
@@ -65,7 +60,7 @@ export interface RestoreReport {
 export async function restoreReplicaOrder(
   cluster: OrdersOfCluster,
   journals: readonly FoundJournal[],
-  ports: RestorePorts,
+  ports: ApplyPorts,
   options: RestoreOptions,
 ): Promise<RestoreReport> {
   if (options.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is restored'))
@@ -131,16 +126,16 @@ async function restoreJournal(
     journal = await takeOverJournal(place, found)
     if (waiting.length > 0) {
       const reason = 'the order of a later run has to be restored before'
-      const partitions = waiting.map((order) => ({ ...nameOf(order), reason, stands: true }))
+      const partitions = waiting.map((order) => ({ ...topicPartitionOf(order), reason, stands: true }))
       await journal.append({ type: 'left', partitions })
     }
     for (const some of chunks(orders, MAX_BATCH)) {
-      await journal.append({ type: 'about-to-put-back', partitions: some.map(nameOf) })
+      await journal.append({ type: 'about-to-put-back', partitions: some.map(topicPartitionOf) })
     }
   } catch (error) {
     const reason = `the journal ${found.path} could not be written, so nothing was sent: ${errorText(error)}`
     for (const order of orders) {
-      report.unknown.push({ ...nameOf(order), reason })
+      report.unknown.push({ ...topicPartitionOf(order), reason })
       standing.add(partitionName(order))
     }
     report.complete = false
@@ -151,7 +146,7 @@ async function restoreJournal(
     cluster,
     clusterId: options.clusterId,
     clock,
-    policy: policyOf(options),
+    policy: electionRetries(options.attempts),
     visibleWithinMs: options.visibleWithinMs,
     requestTimeoutMs: options.requestTimeoutMs,
     lateWriteMs: LATE_WRITE_MS,
@@ -162,7 +157,8 @@ async function restoreJournal(
     },
     ifElectionMayCome: 'wait',
     ifOthersReordered: 'settle',
-    announceAgain: (again) => note(journal, { type: 'about-to-put-back', partitions: again.map(nameOf) }, report),
+    announceAgain: (again) =>
+      note(journal, { type: 'about-to-put-back', partitions: again.map(topicPartitionOf) }, report),
   }
   let open = false
   let stands = waiting.length > 0
@@ -237,7 +233,7 @@ async function noteResults(
   const back: TopicPartition[] = []
   const left: (TopicPartition & { reason: string; stands: boolean })[] = []
   for (const { order, result } of looked) {
-    const named = nameOf(order)
+    const named = topicPartitionOf(order)
     if (result.kind === 'original') {
       back.push(named)
       ;(result.restored ? report.restored : report.inPlace).push(named)
@@ -264,12 +260,4 @@ async function note(journal: Journal, entry: JournalEntry, report: OpenReport): 
   } catch (error) {
     report.notes.push(`the journal ${journal.path} could not be written: ${errorText(error)}`)
   }
-}
-
-function nameOf({ topic, partition }: TopicPartition): TopicPartition {
-  return { topic, partition }
-}
-
-export function policyOf({ attempts }: RestoreOptions): RetryPolicy {
-  return { retries: attempts, firstDelayMs: 250, maxDelayMs: 5000 }
 }

@@ -5,7 +5,7 @@ import type { BrokerLink } from './broker-link.js'
 import { listOffsets } from './list-offsets.js'
 import { PartitionMap } from './partition-map.js'
 import type { FetchedRecords, FetchLimits, WantedRecords } from './records.js'
-import { groupByTopic, partitionName } from './snapshot.js'
+import { groupByTopic, partitionName, topicPartitionOf } from './snapshot.js'
 
 const NO_RECORDS = Buffer.alloc(0)
 
@@ -33,7 +33,7 @@ export async function fetchRecords(
 async function fetchRemote(link: BrokerLink, wanted: WantedRecords, limits: FetchLimits): Promise<FetchedRecords> {
   const [answer] = await fetchAs(CONSUMER_REPLICA_ID, link, [wanted], limits)
   if (answer?.kind === 'throttled' || (answer?.kind === 'records' && answer.bytes.length > 0)) return answer
-  let failure: FetchedRecords = { ...placeOf(wanted), ...errorOf(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) }
+  let failure: FetchedRecords = { ...topicPartitionOf(wanted), ...errorOf(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) }
   await listOffsets(
     link,
     [wanted],
@@ -41,7 +41,7 @@ async function fetchRemote(link: BrokerLink, wanted: WantedRecords, limits: Fetc
     () => limits.timeoutMs,
     ({ errorCode, offset }) => {
       if (errorCode !== ErrorCode.NONE || offset <= wanted.offset) return
-      failure = { ...placeOf(wanted), kind: 'remote', localStartOffset: Number(offset) }
+      failure = { ...topicPartitionOf(wanted), kind: 'remote', localStartOffset: Number(offset) }
     },
   )
   return failure
@@ -68,10 +68,11 @@ async function fetchAs(
     { replicaId, maxWaitMs, minBytes: waitMs === 0 ? 0 : 1, maxBytes, topics },
     { timeoutMs },
   )
-  if (body.errorCode !== ErrorCode.NONE) return wanted.map((one) => ({ ...placeOf(one), ...errorOf(body.errorCode) }))
+  if (body.errorCode !== ErrorCode.NONE)
+    return wanted.map((one) => ({ ...topicPartitionOf(one), ...errorOf(body.errorCode) }))
   // Over its quota a client gets an answer without partitions (FetchContext.getThrottledResponse; measured on 4.4.0).
   if (throttleTimeMs > 0 && body.responses.every(({ partitions }) => partitions.length === 0)) {
-    return wanted.map((one) => ({ ...placeOf(one), kind: 'throttled', pauseMs: throttleTimeMs }))
+    return wanted.map((one) => ({ ...topicPartitionOf(one), kind: 'throttled', pauseMs: throttleTimeMs }))
   }
   const asked = new PartitionMap<true>()
   for (const one of wanted) asked.set(one, true)
@@ -94,10 +95,6 @@ async function fetchAs(
     }
   }
   return fetched
-}
-
-function placeOf({ topic, partition }: WantedRecords) {
-  return { topic, partition }
 }
 
 function errorOf(code: number) {

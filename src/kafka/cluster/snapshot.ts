@@ -304,6 +304,11 @@ export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`
 }
 
+/** Only the topic and the partition, for a request or a file that must not get the other fields. */
+export function topicPartitionOf({ topic, partition }: TopicPartition): TopicPartition {
+  return { topic, partition }
+}
+
 /** Orders by topic (code units, as Kafka's tools do), then partition. */
 export function byTopicPartition(a: TopicPartition, b: TopicPartition): number {
   return a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition

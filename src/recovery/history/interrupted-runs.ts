@@ -1,7 +1,5 @@
-import type { JournalEntry } from '../../election/journal/entry.js'
-import { LineReader } from '../../election/journal/read-lines.js'
+import { readContents } from '../../election/journal/contents.js'
 import type { JournalStorage } from '../../election/journal/storage.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { ProcessTable } from '../../lib/files/process-table.js'
 import { counted, utcText } from '../../lib/text/wording.js'
 import type { EarlierRun } from './list-runs.js'
@@ -44,36 +42,16 @@ async function interruptedRun(
   runs: readonly EarlierRun[],
   name: string,
 ): Promise<InterruptedRun | null> {
-  const { opened, elections, endedAt } = await readRunOf(storage, name)
-  if (opened === null || opened.purpose !== 'apply' || elections.size === 0) return null
+  const contents = await readContents(storage.read(name))
+  const { clusterId, planId, owner, salvage, elections, takenOverAt } = contents
+  if (clusterId === null || owner === null || contents.startedAt === null || elections === 0) return null
   // Closed by itself, or still at work.
-  if (endedAt === 'closed' || (endedAt === null && processes.stateOf(opened.owner) !== 'gone')) return null
-  const startedAt = new Date(opened.startedAt)
+  if (takenOverAt === null && (contents.state === 'closed' || processes.stateOf(owner) !== 'gone')) return null
+  const startedAt = new Date(contents.startedAt)
   // One that gave up on the cluster has a report.
   const isReported = runs.some(
-    ({ planId, endedAt: reportedAt }) =>
-      planId === opened.planId && reportedAt >= startedAt && (endedAt === null || reportedAt <= endedAt),
+    (run) => run.planId === planId && run.endedAt >= startedAt && (takenOverAt === null || run.endedAt <= takenOverAt),
   )
   if (isReported) return null
-  const { clusterId, planId, salvage = null } = opened
-  return { startedAt, clusterId, planId, partitions: elections.size, salvage, journal: storage.pathOf(name) }
-}
-
-/** `endedAt`: when `restore` took it over; null: no one has closed it. */
-async function readRunOf(storage: JournalStorage, name: string) {
-  const opened: Extract<JournalEntry, { type: 'opened' }>[] = []
-  const elections = new Set<string>()
-  const ends: (Date | 'closed')[] = []
-  const lines = new LineReader(({ entry, at }) => {
-    if (entry.type === 'opened') opened.push(entry)
-    if (entry.type === 'about-to-elect') for (const one of entry.partitions) elections.add(partitionName(one))
-    if (entry.type === 'taken-over') ends.push(new Date(at))
-    if (entry.type === 'closed') ends.push('closed')
-  })
-  for await (const piece of storage.read(name)) {
-    lines.push(piece)
-    if (lines.hasGivenUp) break
-  }
-  lines.end()
-  return { opened: opened[0] ?? null, elections, endedAt: ends[0] ?? null }
+  return { startedAt, clusterId, planId, partitions: elections, salvage, journal: storage.pathOf(name) }
 }

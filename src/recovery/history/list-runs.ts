@@ -4,6 +4,7 @@ import { summedLoss } from '../../assessment/plan/loss-summary.js'
 import { electedIn, isDone } from '../../election/apply/report.js'
 import { readRegularFile } from '../../lib/files/input-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { parseJson } from '../../lib/json.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { ShownLoss } from '../../lib/text/wording.js'
 import { salvageTotals } from '../../salvage/report.js'
@@ -41,29 +42,33 @@ export interface EarlierRuns {
 
 const REPORT_FILE = /^report-(.+)\.json$/
 
-/** The elections whose reports are in this folder; none where there is no such folder. @throws InputFileError if it cannot be read */
-export async function earlierRuns(folder: string): Promise<EarlierRuns> {
-  const runs: EarlierRun[] = []
+/** Reads the reports of a folder, newest first, and one at a time: one of 200,000 partitions takes some hundred MB. */
+async function eachReport(folder: string, use: (report: KeptReport, id: string) => void): Promise<DamagedReport[]> {
   const damaged: DamagedReport[] = []
-  // One at a time: a report of 200,000 partitions takes some hundred MB.
   for (const id of await reportIds(folder)) {
     const path = pathOf(folder, id)
     try {
-      runs.push(summaryOf(id, path, await readRun(path)))
+      use({ path, run: await readRun(path) }, id)
     } catch (error) {
       damaged.push({ path, problem: errorText(error) })
     }
   }
+  return damaged
+}
+
+/** The elections whose reports are in this folder; none where there is no such folder. @throws InputFileError if it cannot be read */
+export async function earlierRuns(folder: string): Promise<EarlierRuns> {
+  const runs: EarlierRun[] = []
+  const damaged = await eachReport(folder, ({ path, run }, id) => runs.push(summaryOf(id, path, run)))
   return { runs: runs.sort((a, b) => b.endedAt.getTime() - a.endedAt.getTime()), damaged }
 }
 
 /** The salvage folders that the reports of a cluster name. Reports that cannot be read are skipped. */
 export async function salvageFoldersOf(folder: string, clusterId: string): Promise<string[]> {
   const found: string[] = []
-  for (const id of await reportIds(folder).catch(() => [])) {
-    const run = await readRun(pathOf(folder, id)).catch(() => null)
-    if (run?.plan.clusterId === clusterId && run.salvage !== null) found.push(...foldersOf(run.salvage))
-  }
+  await eachReport(folder, ({ run }) => {
+    if (run.plan.clusterId === clusterId && run.salvage !== null) found.push(...foldersOf(run.salvage))
+  }).catch(() => [])
   return found
 }
 
@@ -79,28 +84,16 @@ export async function reportsOf(
   isWanted: (endedAt: Date) => boolean,
 ): Promise<{ readonly reports: readonly KeptReport[]; readonly problems: readonly string[] }> {
   const reports: KeptReport[] = []
-  const problems: string[] = []
-  for (const id of (await reportIds(folder)).reverse()) {
-    const path = pathOf(folder, id)
-    try {
-      const run = await readRun(path)
-      if (run.plan.clusterId === clusterId && isWanted(run.endedAt)) reports.push({ path, run })
-    } catch (error) {
-      problems.push(errorText(error))
-    }
-  }
-  return { reports, problems }
+  const damaged = await eachReport(folder, ({ path, run }) => {
+    if (run.plan.clusterId === clusterId && isWanted(run.endedAt)) reports.unshift({ path, run })
+  })
+  return { reports, problems: damaged.map(({ problem }) => problem).reverse() }
 }
 
 /** @throws InputFileError for what is missing, damaged or no report */
 export async function readRun(path: string): Promise<KeptRun> {
-  const bytes = await readRegularFile(path)
-  let value: unknown
-  try {
-    value = JSON.parse(new TextDecoder().decode(bytes))
-  } catch {
-    throw new InputFileError(`${path}: damaged: it is not JSON`)
-  }
+  const value = parseJson(new TextDecoder().decode(await readRegularFile(path)))
+  if (value === undefined) throw new InputFileError(`${path}: damaged: it is not JSON`)
   return keptRunFromJson(value, path)
 }
 

@@ -109,7 +109,6 @@ function storageFor(scheduler: fc.Scheduler, disk: Map<string, Uint8Array>): Jou
     },
     open: (name) => turn().then(() => storage.open(name)),
     rename: (from, to) => turn().then(() => storage.rename(from, to)),
-    remove: (name) => turn().then(() => storage.remove(name)),
   }
 }
 
