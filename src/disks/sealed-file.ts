@@ -8,7 +8,7 @@ import { makeFolder } from '../lib/files/make-folder.js'
 import { syncFolder } from '../lib/files/sync-folder.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import { RefusedError } from '../lib/refused.js'
-import { firstIssue } from '../lib/schema-issue.js'
+import { parseOrThrow } from '../lib/schema-issue.js'
 import { isJsonObject, type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import { errorText } from '../lib/text/error-text.js'
 
@@ -20,12 +20,8 @@ import { errorText } from '../lib/text/error-text.js'
 export function verifiedContents<T>(document: JsonDocument, schema: z.ZodType<T>, of: string, sumOf = checksumOf): T {
   if (!isJsonObject(document.value)) throw document.errorAt([], `is not a file of a ${of}`)
   const { checksum, ...rest } = document.value
-  const parsed = schema.safeParse(rest)
-  if (!parsed.success) {
-    const { path, message } = firstIssue(parsed.error)
-    throw document.errorAt(path, message ?? 'does not fit')
-  }
-  if (checksum === sumOf(rest)) return parsed.data
+  const contents = parseOrThrow(schema, rest, document.errorAt)
+  if (checksum === sumOf(rest)) return contents
   throw new InputFileError(`${document.file}: was changed after the ${of} (its checksum does not match)`)
 }
 

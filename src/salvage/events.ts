@@ -1,3 +1,5 @@
+import type { ReadonlyDeep } from 'type-fest'
+import { z } from 'zod'
 import type { TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 
@@ -12,35 +14,42 @@ export type SalvageEvent =
   | { readonly type: 'partition'; readonly salvaged: SalvagedPartition }
   | { readonly type: 'notice'; readonly text: string }
 
-/** What was saved of one planned partition, over all replicas that lose something. */
-export interface SalvagedPartition extends TopicPartition {
-  /** Offsets that the election cuts, as the plan has it. */
-  readonly lost: number
-  /** The election cuts all its records, counted in `lost` or not. */
-  readonly all?: true
-  /** Of these, offsets that the saved files cover. */
-  readonly saved: number
-  readonly records: number
-  readonly bytes: number
-  readonly firstTimestamp: number | null
-  readonly lastTimestamp: number | null
-  /** Replicas whose logs could not be read for the plan: what they lose is unknown. No reason to call the salvage incomplete. */
-  readonly notRead: readonly number[]
-  /** Stopped brokers whose disks alone hold some of `lost`. No reason to call the salvage incomplete. Absent: none. */
-  readonly onDisks?: readonly number[]
-  /** Null: all that the plan names was saved. Else one line: what is missing, and why. */
-  readonly incomplete: string | null
-}
+const whole = z.int().min(0)
 
-export interface SalvageReport {
-  readonly folder: string
+/** What was saved of one planned partition, over all replicas that lose something. */
+const salvagedPartition = z.object({
+  topic: z.string(),
+  partition: whole,
+  /** Offsets that the election cuts, as the plan has it. */
+  lost: whole,
+  /** The election cuts all its records, counted in `lost` or not. */
+  all: z.literal(true).exactOptional(),
+  /** Of these, offsets that the saved files cover. */
+  saved: whole,
+  records: whole,
+  bytes: whole,
+  firstTimestamp: z.int().nullable(),
+  lastTimestamp: z.int().nullable(),
+  /** Replicas whose logs could not be read for the plan: what they lose is unknown. No reason to call the salvage incomplete. */
+  notRead: z.array(whole),
+  /** Stopped brokers whose disks alone hold some of `lost`. No reason to call the salvage incomplete. Absent: none. */
+  onDisks: z.array(whole).exactOptional(),
+  /** Null: all that the plan names was saved. Else one line: what is missing, and why. */
+  incomplete: z.string().nullable(),
+})
+export type SalvagedPartition = ReadonlyDeep<z.output<typeof salvagedPartition>>
+
+/** Reads back what salvageToJson wrote; the totals are worked out again. */
+export const salvageFromJson = z.object({
+  folder: z.string(),
   /** Guided steps save into a new folder each time: the further ones that `partitions` sums up. Absent: none. */
-  readonly otherFolders?: readonly string[]
+  otherFolders: z.array(z.string()).exactOptional(),
   /** Brokers that were not read because a log directory of theirs has failed, or may have: reading them has to be accepted. */
-  readonly failingBrokers: readonly number[]
-  readonly partitions: readonly SalvagedPartition[]
-  readonly durationMs: number
-}
+  failingBrokers: z.array(whole),
+  partitions: z.array(salvagedPartition),
+  durationMs: whole,
+})
+export type SalvageReport = ReadonlyDeep<z.output<typeof salvageFromJson>>
 
 /** What a take wanted of one replica, and got from none. */
 export interface UnsavedReplica extends TopicPartition {

@@ -1,3 +1,4 @@
+import type { JSONPath } from 'jsonc-parser'
 import { z } from 'zod'
 import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
 import { SKIP_CODES, WARNING_CODES } from '../../assessment/plan/plan.js'
@@ -15,9 +16,10 @@ import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
 import { sharedText } from '../../kafka/replication/shared-parts.js'
 import { isoTime } from '../../lib/iso-time.js'
-import { firstIssue } from '../../lib/schema-issue.js'
+import { parseOrThrow } from '../../lib/schema-issue.js'
 import { brokerLists } from '../../lib/shared-lists.js'
 import { type JsonDocument, pathText } from '../../lib/strict-json.js'
+import { sameMembers } from '../apply/restore-guard.js'
 
 /**
  * Reads back what planFileText wrote. What a plan file says is evidence to be checked against the cluster, so its numbers
@@ -113,6 +115,8 @@ const lost = z.object({
   ),
 })
 
+const brokerOf = ({ broker }: { readonly broker: number }): number => broker
+
 const planned = z
   .object({
     topic: z.string(),
@@ -139,7 +143,7 @@ const planned = z
     path: ['evidence'],
     error: 'is of another partition than its entry',
   })
-  .refine(({ electionOrder, evidence }) => sameMembers(electionOrder, evidence.replicas), {
+  .refine(({ electionOrder, evidence }) => sameMembers(electionOrder, evidence.replicas.map(brokerOf)), {
     path: ['electionOrder'],
     error: 'has other members than the assignment in its evidence',
   })
@@ -194,12 +198,7 @@ export function planFromDocument(document: PlanDocument): Plan {
 /** A compiled schema is several times faster, and reports the same faults. Compiling pays from about this many entries. */
 const ENTRIES_WORTH_COMPILING = 200
 
-function entriesOf<Entry extends z.ZodType>(
-  document: PlanDocument,
-  key: string,
-  entry: Entry,
-  list: unknown[],
-): z.output<Entry>[] {
+function entriesOf<Entry>(document: PlanDocument, key: string, entry: z.ZodType<Entry>, list: unknown[]): Entry[] {
   const schema = list.length < ENTRIES_WORTH_COMPILING ? entry : z.compile(entry)
   return list.map((value, index) => {
     list[index] = null
@@ -207,17 +206,10 @@ function entriesOf<Entry extends z.ZodType>(
   })
 }
 
-function parsed<Schema extends z.ZodType>(
-  document: PlanDocument,
-  schema: Schema,
-  value: unknown,
-  at: readonly (string | number)[],
-): z.output<Schema> {
-  const result = schema.safeParse(value)
-  if (result.success) return result.data
-  const { path, message } = firstIssue(result.error)
-  const what = `${message ?? 'does not fit'}; make a new plan with kafka-recovery plan`
-  throw document.errorAt([...at, ...path], what)
+function parsed<Value>(document: PlanDocument, schema: z.ZodType<Value>, value: unknown, at: JSONPath): Value {
+  return parseOrThrow(schema, value, (path, what) =>
+    document.errorAt([...at, ...path], `${what}; make a new plan with kafka-recovery plan`),
+  )
 }
 
 /** A partition that is both planned and skipped, or one of them twice, has no one meaning. */
@@ -235,15 +227,6 @@ function refuseTwice(document: PlanDocument, { partitions, skipped }: Pick<Plan,
       seen.set(name, path)
     }
   }
-}
-
-function sameMembers(order: readonly number[], replicas: readonly { readonly broker: number }[]): boolean {
-  const members = new Set(order)
-  return (
-    members.size === order.length &&
-    order.length === replicas.length &&
-    replicas.every(({ broker }) => members.has(broker))
-  )
 }
 
 function plannedFromJson(entry: z.output<typeof planned>): PlannedPartition {
@@ -278,7 +261,7 @@ function evidenceFromJson({
   // Led anyway, by a broker that the listener does not show: never to be read back as offline.
   const leader = state.leader === null && leaderReason != null ? 'notOnListener' : state.leader
   return {
-    state: { ...state, leader, replicas: replicas.map(({ broker }) => broker) },
+    state: { ...state, leader, replicas: replicas.map(brokerOf) },
     replicas: replicas.map(replicaFromJson),
     readAt: new Date(readAt),
     ...(elsewhere && { elsewhere }),

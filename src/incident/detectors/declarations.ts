@@ -1,4 +1,6 @@
-import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { ReadonlyDeep } from 'type-fest'
+import { z } from 'zod'
+import { isoDate } from '../../lib/iso-time.js'
 import type { Alarm } from './alarm.js'
 
 /**
@@ -23,39 +25,39 @@ export type DiskAnswer = (typeof DISK_ANSWERS)[number]
  * - past: the broker has stopped again since, so the declaration is only history.
  */
 export const DECLARATION_LIFECYCLE = ['failed', 'down', 'returned', 'past'] as const
-type DeclarationPhase = (typeof DECLARATION_LIFECYCLE)[number]
 
 /** A fact about a broker's disks that the cluster cannot show. */
-export interface Declaration {
-  readonly broker: number
-  readonly disks: DiskState
+export const declarationSchema = z.object({
+  broker: z.int(),
+  disks: z.enum(DISK_STATES),
   /** The path on the broker of the declared log directory, or null if the declaration covers all of them. */
-  readonly logDir: string | null
+  logDir: z.string().nullable(),
   /** Absolute paths at which this machine can read the broker's log directories. */
-  readonly mounts: readonly string[]
-  readonly at: Date
+  mounts: z.array(z.string()),
+  at: isoDate,
   /**
    * The source of the declaration. `stop` means that a recovery step stopped the broker, so its logs are assumed to be
    * unchanged since they were last read.
    */
-  readonly by: 'operator' | 'stop'
-  readonly phase: DeclarationPhase
+  by: z.enum(['operator', 'stop']),
+  phase: z.enum(DECLARATION_LIFECYCLE),
   /**
    * The offline partitions whose last leader was this broker. If a later reading shows a further such partition, the
    * broker has run unnoticed in the meantime. The value is null until a reading shows these partitions, which requires
    * that a broker answers and that the controller has fenced the stopped brokers. For emptied disks, a partition stays
    * listed once it has a new leader.
    */
-  readonly lastLed: readonly (TopicPartition & { readonly leaderEpoch: number })[] | null
+  lastLed: z.array(z.object({ topic: z.string(), partition: z.int(), leaderEpoch: z.int() })).nullable(),
   /** The operator was already asked where the disk is mounted, so the question is not repeated. */
-  readonly mountAsked?: true
+  mountAsked: z.literal(true).exactOptional(),
   /** The original disks are back. This overrides earlier readings and the controllers' metadata. */
-  readonly isOldDiskBack?: true
+  isOldDiskBack: z.literal(true).exactOptional(),
   /** The broker has run unwatched on new disks, so each of its logs may be a whole copy or may have begun again. */
-  readonly isRefilled?: true
+  isRefilled: z.literal(true).exactOptional(),
   /** The evidence against the declaration, worded to follow "Broker 2 was treated as intact, but". */
-  readonly contradiction?: string
-}
+  contradiction: z.string().exactOptional(),
+})
+export type Declaration = ReadonlyDeep<z.output<typeof declarationSchema>>
 
 /** Whether the declaration is uncontradicted, and describes the disks that the broker will next start with. */
 export function declarationAppliesToNextStart({ phase, contradiction }: Declaration): boolean {

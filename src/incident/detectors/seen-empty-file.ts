@@ -1,67 +1,26 @@
 import { z } from 'zod'
 import { nodeClusterStore, type StoredFormat, storedAt } from '../../lib/files/node-cluster-store.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import { isoTime } from '../../lib/iso-time.js'
 import { readStrictJson } from '../../lib/strict-json.js'
-import { DECLARATION_LIFECYCLE, type Declaration, DISK_STATES } from './declarations.js'
+import { declarationSchema } from './declarations.js'
 import type { RememberedFacts } from './remembered.js'
 import { hasNothingToRemember, NOTHING_REMEMBERED, type RememberedFactsStore } from './remembered.js'
+import { brokerSeenEmptySchema } from './seen-empty.js'
+import { wipedPartitionSchema } from './seen-partition.js'
+import { unreadDiskSchema } from './unread-disks.js'
 
 /** Files of the first releases have no format number and count as format 1. */
 const SEEN_EMPTY_FORMAT = 1
 
-const date = isoTime.transform((at) => new Date(at))
-const unsure = z.literal(true).exactOptional()
-const held = z.array(z.object({ broker: z.number(), logEndOffset: z.number() })).default([])
-const seen = {
-  topic: z.string(),
-  topicId: z.string().nullable().default(null),
-  partition: z.number(),
-  leaderEpoch: z.number(),
-}
-const empty = z.object({
-  ...seen,
-  logDir: z.string().nullable().default(null),
-  replicas: z.array(z.number()).default([]),
-  held,
-  unsure,
-  followsFirst: z.literal(true).exactOptional(),
-  lossKnownEpoch: z.number().exactOptional(),
-})
-const emptied = z.object({
-  broker: z.number(),
-  seenAt: date,
-  partitions: z.array(empty),
-  elected: z.array(empty).default([]),
-})
-const unread = z.object({
-  broker: z.number(),
-  report: z.string().nullable(),
-  partitions: z.array(z.object({ ...seen, electedLeader: z.number().exactOptional(), unsure })).default([]),
-})
-const declaration = z.object({
-  broker: z.int(),
-  disks: z.enum(DISK_STATES),
-  logDir: z.string().nullable(),
-  mounts: z.array(z.string()),
-  at: date,
-  by: z.enum(['operator', 'stop']),
-  phase: z.enum(DECLARATION_LIFECYCLE),
-  lastLed: z.array(z.object({ topic: z.string(), partition: z.int(), leaderEpoch: z.int() })).nullable(),
-  mountAsked: z.literal(true).exactOptional(),
-  isOldDiskBack: z.literal(true).exactOptional(),
-  isRefilled: z.literal(true).exactOptional(),
-  contradiction: z.string().exactOptional(),
-} satisfies Record<keyof Declaration, z.ZodType>)
-/** The schema of the file. The defaults stand for keys that older releases did not write. */
+/** The schema of the file. The defaults, also those of its parts, stand for keys that older releases did not write. */
 const contents = z.object({
   format: z.literal(SEEN_EMPTY_FORMAT).optional(),
   clusterId: z.string(),
   servers: z.array(z.string()).default([]),
-  seenEmpty: z.array(emptied).default([]),
-  wiped: z.array(z.object({ ...seen, broker: z.number(), held, seenAt: date, noticedAt: date })).default([]),
-  unreadDisks: z.array(unread).default([]),
-  declarations: z.array(declaration).exactOptional(),
+  seenEmpty: z.array(brokerSeenEmptySchema).default([]),
+  wiped: z.array(wipedPartitionSchema).default([]),
+  unreadDisks: z.array(unreadDiskSchema).default([]),
+  declarations: z.array(declarationSchema).exactOptional(),
 })
 
 export function serializeRememberedFacts(clusterId: string, remembered: RememberedFacts): string {

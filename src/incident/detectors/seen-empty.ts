@@ -1,23 +1,27 @@
+import type { ReadonlyDeep } from 'type-fest'
+import { z } from 'zod'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { SeenEmptyPartition } from './seen-partition.js'
+import { isoDate } from '../../lib/iso-time.js'
+import { type SeenEmptyPartition, seenEmptyPartitionSchema } from './seen-partition.js'
 
 /**
  * A broker that was seen with empty logs of partitions whose records other replicas may hold. Once the broker is
  * stopped, nothing in the cluster shows that its disk is not the original one. Each such log is therefore remembered
  * until its danger has passed, as `updateSeenEmptyLogs` describes.
  */
-export interface BrokerSeenEmpty {
-  readonly broker: number
+export const brokerSeenEmptySchema = z.object({
+  broker: z.number(),
   /** When the broker was last seen with an empty log. */
-  readonly seenAt: Date
+  seenAt: isoDate,
   /** The partitions in danger: no other broker leads them, and this broker may become their leader when it starts. */
-  readonly partitions: readonly SeenEmptyPartition[]
+  partitions: z.array(seenEmptyPartitionSchema),
   /**
    * The partitions that were seen empty on this broker but are not in danger. For example, another broker leads them,
    * Kafka would not elect this broker, or they may never have had a record.
    */
-  readonly elected: readonly SeenEmptyPartition[]
-}
+  elected: z.array(seenEmptyPartitionSchema).default([]),
+})
+export type BrokerSeenEmpty = ReadonlyDeep<z.output<typeof brokerSeenEmptySchema>>
 
 /** Compares two lists, ignoring times and exact log ends. Otherwise the file would be rewritten after every reading. */
 export function sameSeenEmptyLogs(a: readonly BrokerSeenEmpty[], b: readonly BrokerSeenEmpty[]): boolean {

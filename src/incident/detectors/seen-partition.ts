@@ -1,7 +1,16 @@
+import type { ReadonlyDeep } from 'type-fest'
+import { z } from 'zod'
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isoDate } from '../../lib/iso-time.js'
 
 /** Identifies a partition, and the leader epoch in which something was observed about it. */
-export type PartitionAtEpoch = Pick<PartitionState, 'topic' | 'topicId' | 'partition' | 'leaderEpoch'>
+export const partitionAtEpochSchema = z.object({
+  topic: z.string(),
+  topicId: z.string().nullable().default(null),
+  partition: z.number(),
+  leaderEpoch: z.number(),
+})
+export type PartitionAtEpoch = Readonly<z.output<typeof partitionAtEpochSchema>>
 
 export function partitionAtEpoch({ topic, topicId, partition, leaderEpoch }: PartitionAtEpoch): PartitionAtEpoch {
   return { topic, topicId, partition, leaderEpoch }
@@ -18,42 +27,42 @@ export function partitionStatesOfTopics(
 }
 
 /** The log end offset that a replica had when it was read. */
-export interface ReplicaLogEnd {
-  readonly broker: number
-  readonly logEndOffset: number
-}
+const replicaLogEnd = z.object({ broker: z.number(), logEndOffset: z.number() })
+export type ReplicaLogEnd = Readonly<z.output<typeof replicaLogEnd>>
 
 /**
  * A partition for which a broker was seen with an empty log, or with only records written since it became leader.
  * `leaderEpoch` is the epoch in which the log was last known to be empty. Records of that epoch or later are new.
  */
-export interface SeenEmptyPartition extends PartitionAtEpoch {
+export const seenEmptyPartitionSchema = partitionAtEpochSchema.extend({
   /** The directory of the empty log, or null if it is unknown. */
-  readonly logDir: string | null
+  logDir: z.string().nullable().default(null),
   /** The replica assignment. It is empty if an older release stored the entry. */
-  readonly replicas: readonly number[]
+  replicas: z.array(z.number()).default([]),
   /** The highest log end that was read on each other replica. What a replica that is not listed held is unknown. */
-  readonly held: readonly ReplicaLogEnd[]
+  held: z.array(replicaLogEnd).default([]),
   /**
    * Set if the log may not have been emptied, because the partition may never have had older records. In the typical
    * case, no replica was read with records, and the log's directory holds older records of other partitions. Those
    * records suggest that the disk was not replaced.
    */
-  readonly unsure?: true
+  unsure: z.literal(true).exactOptional(),
   /** The controllers showed that the replica has not led since it was emptied, and must catch up before it can. */
-  readonly followsFirst?: true
+  followsFirst: z.literal(true).exactOptional(),
   /** The leader epoch in which the loss was reported, or accepted in an election. The loss is not reported again. */
-  readonly lossKnownEpoch?: number
-}
+  lossKnownEpoch: z.number().exactOptional(),
+})
+export type SeenEmptyPartition = ReadonlyDeep<z.output<typeof seenEmptyPartitionSchema>>
 
 /** A partition that lost its records: an empty log became leader, and the other replicas truncated to it. */
-export interface WipedPartition extends PartitionAtEpoch {
+export const wipedPartitionSchema = partitionAtEpochSchema.extend({
   /** The broker whose log was seen empty. */
-  readonly broker: number
+  broker: z.number(),
   /** The log ends of the other replicas before the wipe. If none is above 0, what they held is unknown. */
-  readonly held: readonly ReplicaLogEnd[]
+  held: z.array(replicaLogEnd).default([]),
   /** When the empty log was last seen. */
-  readonly seenAt: Date
+  seenAt: isoDate,
   /** When the loss of the records was first detected. */
-  readonly noticedAt: Date
-}
+  noticedAt: isoDate,
+})
+export type WipedPartition = ReadonlyDeep<z.output<typeof wipedPartitionSchema>>

@@ -1,3 +1,5 @@
+import type { ReadonlyDeep } from 'type-fest'
+import { z } from 'zod'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import {
@@ -15,30 +17,32 @@ import { lossOf, lossOnDisk } from '../../kafka/replication/loss.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { hasAllCommitted } from '../../kafka/replication/role-trust.js'
 import { addTo, groupBy } from '../../lib/groups.js'
-import { type PartitionAtEpoch, partitionAtEpoch } from './seen-partition.js'
+import { partitionAtEpoch, partitionAtEpochSchema } from './seen-partition.js'
 
 /** A partition with a log that an election left unread. `leaderEpoch` is the epoch just before the election. */
-export interface PartitionWithUnreadLog extends PartitionAtEpoch {
+const partitionWithUnreadLog = partitionAtEpochSchema.extend({
   /** The replica that was elected, or is about to be. Older releases did not store it. */
-  readonly electedLeader?: number
+  electedLeader: z.number().exactOptional(),
   /** Every log that was read was empty, so the partition may never have been written to. */
-  readonly unsure?: true
-}
+  unsure: z.literal(true).exactOptional(),
+})
+export type PartitionWithUnreadLog = ReadonlyDeep<z.output<typeof partitionWithUnreadLog>>
 
 /**
  * The logs of a broker that were not read when other replicas were elected. They may hold records that no other log
  * has. The broker truncates those once it follows the new leaders, so they must be saved from its disk before it
  * starts.
  */
-export interface UnreadDisk {
-  readonly broker: number
+export const unreadDiskSchema = z.object({
+  broker: z.number(),
   /**
    * The path of the election's report, with which the disk is later compared. It is null if the election has not
    * finished, or if the program was killed during it.
    */
-  readonly report: string | null
-  readonly partitions: readonly PartitionWithUnreadLog[]
-}
+  report: z.string().nullable(),
+  partitions: z.array(partitionWithUnreadLog).default([]),
+})
+export type UnreadDisk = ReadonlyDeep<z.output<typeof unreadDiskSchema>>
 
 /** A partition's logs, and the replica that is elected from them. */
 export interface ElectionWithEvidence {

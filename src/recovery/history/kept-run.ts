@@ -3,9 +3,9 @@ import { hostname, userInfo } from 'node:os'
 import { basename, join } from 'node:path'
 import { z } from 'zod'
 import type { Plan } from '../../assessment/plan/plan.js'
-import type { RecoveryReport } from '../../election/apply/outcome.js'
+import { type RecoveryReport, reportFromJson } from '../../election/apply/outcome.js'
 import { planFilePieces, planToJson } from '../../election/files/plan-json.js'
-import { planInReport, reportFromJson } from '../../election/files/report-file.js'
+import { planInReport } from '../../election/files/report-file.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { digestOf, type IncidentExport } from '../../incident/files/export-file.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -16,11 +16,11 @@ import { writeNewFile } from '../../lib/files/new-file.js'
 import { packageVersion } from '../../lib/files/package-version.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { isoTime } from '../../lib/iso-time.js'
-import { firstIssue } from '../../lib/schema-issue.js'
+import { parseOrThrow } from '../../lib/schema-issue.js'
 import { pathText } from '../../lib/strict-json.js'
 import { errorText } from '../../lib/text/error-text.js'
-import type { SalvageReport } from '../../salvage/events.js'
-import { salvageFromJson, salvageToJson } from '../../salvage/report.js'
+import { type SalvageReport, salvageFromJson } from '../../salvage/events.js'
+import { salvageToJson } from '../../salvage/report.js'
 
 /** One election of this machine, with all that it was decided on. */
 export interface KeptRun {
@@ -84,9 +84,6 @@ function aroundPlan({ endedAt, by, clusterName, report, salvage }: KeptRun) {
 }
 
 const run = reportFromJson.extend({
-  // The first release wrote neither `requests` nor `stands`; `restore` does not find the orders that it left.
-  requests: reportFromJson.shape.requests.nullable().default(null),
-  ordersLeft: z.array(reportFromJson.shape.ordersLeft.element.extend({ stands: z.boolean().default(false) })),
   endedAt: isoTime,
   by: z.object({ user: z.string().nullable(), host: z.string(), version: z.string() }).nullable().default(null),
   clusterName: z.string().nullable().default(null),
@@ -97,12 +94,7 @@ const run = reportFromJson.extend({
 export function keptRunFromJson(value: unknown, file: string): KeptRun {
   const errorAt = (path: readonly (string | number)[], what: string) =>
     new InputFileError(`${file}: ${path.length === 0 ? '' : `${pathText([...path])}: `}${what}`)
-  const parsed = run.safeParse(value)
-  if (!parsed.success) {
-    const { path, message } = firstIssue(parsed.error)
-    throw errorAt(path, message ?? 'is not the report of an election')
-  }
-  const { endedAt, by, clusterName, salvage, ...report } = parsed.data
+  const { endedAt, by, clusterName, salvage, ...report } = parseOrThrow(run, value, errorAt)
   const plan = planInReport({ value, errorAt })
   // Total losses are taken from the plan: reports of earlier versions do not mark them.
   const total = new Set(plan.partitions.filter(({ loss }) => loss.all).map(partitionName))
