@@ -2,7 +2,7 @@ import { appendFileSync, readdirSync, readFileSync, statSync, truncateSync, writ
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { type Inspection, inspectedLogsOf } from '../../src/disks/inspection/inspection.js'
-import type { EvidenceJson } from '../../src/election/files/evidence-json.js'
+import type { evidenceToJson } from '../../src/election/files/evidence-json.js'
 import { Produce } from '../../src/kafka/protocol/rpc/produce.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { AT, COMPRESSIONS } from '../../src/kafka/records/layout.js'
@@ -98,7 +98,7 @@ async function compareAfterRestart(inspection: Inspection): Promise<string[]> {
   await kafka.start(1)
   for (const topic of TOPICS) await kafka.untilDescribed(topic, 'a leader', ([view]) => view?.leader === 1)
   const ran = await recovery('replicas', ...TOPICS, '--json', '--bootstrap-server', kafka.bootstrapServers)
-  const reported: EvidenceJson[] = documentOf(ran).partitions
+  const reported: ReturnType<typeof evidenceToJson>[] = documentOf(ran).partitions
   expect(reported).toHaveLength(TOPICS.length)
   const logs = inspectedLogsOf(inspection)
   for (const { topic, topicId, replicas } of reported) {

@@ -1,22 +1,12 @@
-import type { Outcome, OutcomeKind, ShownOutcomes } from '../../incident/outcome/outcome.js'
-import type { IncidentTotals, TotalLoss } from '../../incident/outcome/totals.js'
+import type { Outcome, ShownOutcomes } from '../../incident/outcome/outcome.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 
-interface OutcomeJson {
-  readonly outcome: OutcomeKind
-  readonly finishedAt: string | null
-  readonly partitions: IncidentTotals['partitions']
-}
-
-export function outcomeToJson({ kind, finishedAt, totals }: Outcome): OutcomeJson {
+export function outcomeToJson({ kind, finishedAt, totals }: Outcome) {
   return { outcome: kind, finishedAt: finishedAt?.toISOString() ?? null, partitions: totals.partitions }
 }
 
 /** The keys of `status` about losses. `incidents` has those that have finished and left something wrong, oldest first. */
-export function outcomesToJson({ current, earlier }: ShownOutcomes): {
-  readonly lostEntirely: readonly TotalLoss[]
-  readonly incidents: readonly OutcomeJson[]
-} {
+export function outcomesToJson({ current, earlier }: ShownOutcomes) {
   const all = [...earlier, current]
   const lost = new Map(
     all.flatMap(({ totals }) => totals.lostEntirely.map((loss) => [partitionName(loss), loss] as const)),

@@ -44,24 +44,14 @@ export function replicasToJson(
   }
 }
 
-interface HistoryJson {
-  readonly lastLeader: PartitionHistory['lastLeader']
-  readonly replicas: readonly {
-    readonly broker: number
-    readonly directoryId: string | null
-    readonly leftIsrAt: string | null
-    /** Null: the metadata shows no start of the broker without the directory that held this log. */
-    readonly diskReplaced: { readonly at: string | null; readonly leaderEpoch: number } | null
-  }[]
-}
-
-function historyToJson({ lastLeader, replicas }: PartitionHistory): HistoryJson {
+function historyToJson({ lastLeader, replicas }: PartitionHistory) {
   return {
     lastLeader,
     replicas: replicas.map(({ broker, directory, leftIsrAt, emptied }) => ({
       broker,
       directoryId: directory,
       leftIsrAt: leftIsrAt?.toISOString() ?? null,
+      // Null: the metadata shows no start of the broker without the directory that held this log.
       diskReplaced: emptied && { at: emptied.at?.toISOString() ?? null, leaderEpoch: emptied.leaderEpoch },
     })),
   }

@@ -50,15 +50,9 @@ export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
   ]
 }
 
-export interface PerformedJson {
-  readonly id: string
-  readonly done: boolean
-  readonly text: string
-  readonly notes: readonly string[]
-  readonly undo?: readonly string[]
-}
+export type PerformedJson = ReturnType<typeof performedToJson>[number]
 
-export function performedToJson(performed: readonly PerformedStep[]): PerformedJson[] {
+export function performedToJson(performed: readonly PerformedStep[]) {
   return performed.map(({ step: { id }, outcome: { isDone, text, notes, undo } }) => ({
     id,
     done: isDone,
