@@ -5,10 +5,10 @@ import { execa } from 'execa'
 import { secondsText } from '../lib/text/wording.js'
 import { errorCode } from './files.js'
 
+/** How a command has ended. */
 export interface CommandResult {
-  readonly argv: readonly string[]
-  readonly startedAt: Date
-  readonly durationMs: number
+  /** Null: unknown, for a recorded command whose end was not seen. */
+  readonly durationMs: number | null
   /**
    * `timedOut` and `stopped`: this program ended the command, unless it is `leftRunning`. `signal`: it crashed, or another
    * process killed it. `notSeen`: it may still run, for example because this user may not stop it.
@@ -20,10 +20,6 @@ export interface CommandResult {
     | { readonly kind: 'stopped' }
     | { readonly kind: 'notStarted'; readonly reason: string }
     | { readonly kind: 'notSeen' }
-  /** The last lines of stdout and stderr, at most OUTPUT_LINES_KEPT. */
-  readonly output: readonly string[]
-  /** Bytes of output that were not shown, because they came after MAX_SHOWN_OUTPUT_BYTES. */
-  readonly droppedBytes: number
 }
 
 export interface RunCommandOptions {
@@ -43,10 +39,8 @@ export interface RunCommandOptions {
   readonly onStderr?: (chunk: Buffer) => void
 }
 
-/** Maximum output of one command that is shown. Further output is only counted. */
+/** Maximum output of one command that is shown. Further output is read and dropped. */
 export const MAX_SHOWN_OUTPUT_BYTES = 256 * 1024
-/** How many of the last lines of output the result keeps. */
-export const OUTPUT_LINES_KEPT = 20
 const LINE_LENGTH = 500
 /** Shown after the output of a failed command. Commands get no terminal, since a prompt would compete with the console. */
 export const NO_TERMINAL_HINT = '(it had no terminal: ssh and sudo must work without a prompt)'
@@ -65,7 +59,6 @@ export async function runCommand(
   argv: readonly [string, ...string[]],
   options: RunCommandOptions,
 ): Promise<CommandResult> {
-  const startedAt = new Date()
   const begun = performance.now()
   const [file, ...args] = argv
   const lines = new BoundedLines(options.onLine)
@@ -154,14 +147,7 @@ export async function runCommand(
     for (const flush of ends) flush()
     const end = endOf(result, ended)
     if (end.kind === 'exited' && end.code !== 0) options.onLine(NO_TERMINAL_HINT)
-    return {
-      argv,
-      startedAt,
-      durationMs: Math.round(performance.now() - begun),
-      end,
-      output: lines.kept,
-      droppedBytes: lines.dropped,
-    }
+    return { durationMs: Math.round(performance.now() - begun), end }
   } finally {
     for (const timer of timers) clearTimeout(timer)
     options.signal.removeEventListener('abort', onAbort)
@@ -211,8 +197,6 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /** Splits stdout and stderr into lines, shows them up to a size limit, and keeps the last ones. */
 class BoundedLines {
-  readonly kept: string[] = []
-  dropped = 0
   #shown = 0
   #told = false
 
@@ -245,15 +229,10 @@ class BoundedLines {
   #line(line: string): void {
     const bytes = Buffer.byteLength(line) + 1
     const cut = line.length > LINE_LENGTH ? `${line.slice(0, LINE_LENGTH)}...` : line
-    this.kept.push(cut)
-    if (this.kept.length > OUTPUT_LINES_KEPT) this.kept.shift()
     if (this.#shown + bytes > MAX_SHOWN_OUTPUT_BYTES) {
-      this.dropped += bytes
       if (this.#told) return
       this.#told = true
-      this.onLine(
-        `(more than ${MAX_SHOWN_OUTPUT_BYTES / 1024} KiB: the rest is not shown, only its last ${OUTPUT_LINES_KEPT} lines at the end)`,
-      )
+      this.onLine(`(more than ${MAX_SHOWN_OUTPUT_BYTES / 1024} KiB: the rest is not shown)`)
       return
     }
     this.#shown += bytes
@@ -261,15 +240,8 @@ class BoundedLines {
   }
 }
 
-/** How a command ended, as far as it is known. `notSeen` means that it still runs, or that this program was killed meanwhile. */
-export interface CommandExit {
-  readonly end: CommandResult['end']
-  /** Null if the end of the command was not seen. */
-  readonly durationMs: number | null
-}
-
 /** Describes how a command ended, such as "exit 0 after 3.2 s". */
-export function commandExitText({ end, durationMs }: CommandExit): string {
+export function commandExitText({ end, durationMs }: CommandResult): string {
   const seconds = durationMs === null ? 'an unknown time' : secondsText(durationMs)
   switch (end.kind) {
     case 'notSeen':
@@ -289,6 +261,6 @@ export function commandExitText({ end, durationMs }: CommandExit): string {
   }
 }
 
-export function commandSucceeded({ end }: Pick<CommandExit, 'end'>): boolean {
+export function commandSucceeded({ end }: Pick<CommandResult, 'end'>): boolean {
   return end.kind === 'exited' && end.code === 0
 }

@@ -7,7 +7,6 @@ import {
   commandSucceeded,
   MAX_SHOWN_OUTPUT_BYTES,
   NO_TERMINAL_HINT,
-  OUTPUT_LINES_KEPT,
   type RunCommandOptions,
   runCommand,
 } from '../../src/hosts/run-command.js'
@@ -86,8 +85,7 @@ describe('a command of a repair', () => {
       )
       expect(result.end).toEqual({ kind: 'exited', code: 0 })
       expect(lines.join('\n').length).toBeLessThan(MAX_SHOWN_OUTPUT_BYTES + 1000)
-      expect(result.output.length).toBeLessThanOrEqual(OUTPUT_LINES_KEPT)
-      expect(result.droppedBytes).toBeGreaterThan(19_000_000)
+      expect(lines.filter((line) => line.endsWith('the rest is not shown)'))).toHaveLength(1)
     }
   })
 

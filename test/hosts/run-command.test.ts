@@ -19,12 +19,16 @@ describe.runIf(process.geteuid?.() === 0)('a command that this user may not sign
     ['timeout', { kind: 'timedOut', leftRunning: true }],
   ] as const)('is neither awaited nor reported as stopped after its %s', async (cause, end) => {
     const aborts = { signal: new AbortController(), timeout: new AbortController() }
+    const lines: string[] = []
     const result = await runCommand([process.execPath, '-e', AS_OTHER_USER], {
       signal: aborts.signal.signal,
       timeout: aborts.timeout.signal,
-      onLine: () => unprivileged(() => aborts[cause].abort()),
+      onLine(line) {
+        lines.push(line)
+        unprivileged(() => aborts[cause].abort())
+      },
     })
     expect(result.end).toEqual(end)
-    onTestFinished(() => void process.kill(Number(result.output[0])))
+    onTestFinished(() => void process.kill(Number(lines[0])))
   })
 })

@@ -1,5 +1,5 @@
 import type { Plan } from '../../assessment/plan/plan.js'
-import { isJsonObject, type JsonDocument, readStrictJson } from '../../lib/strict-json.js'
+import { isJsonObject, readStrictJson } from '../../lib/strict-json.js'
 import { type NamedPartition, partitionsOf } from './partition-file.js'
 
 /** What `elect --plan` accepts: a plan of ours with its evidence, or KIP-1275's plain list of designated leaders. */
@@ -7,17 +7,14 @@ export type ElectFile =
   | { readonly kind: 'plan'; readonly plan: Plan }
   | {
       readonly kind: 'plain'
-      readonly partitions: readonly (Omit<NamedPartition, 'path'> & { readonly designatedLeader: number })[]
+      readonly partitions: readonly (NamedPartition & { readonly designatedLeader: number })[]
       /** Fields that were passed over, each name once. */
       readonly extraFields: readonly string[]
     }
 
 /** Reads a file for `elect --plan`; InputFileError for what is malformed. A planId makes it a plan. */
-export function parseElectFile(bytes: Uint8Array, file: string): Promise<ElectFile> {
-  return electFileOf(readStrictJson(bytes, file, { listsPartitions: true }))
-}
-
-async function electFileOf(document: JsonDocument): Promise<ElectFile> {
+export async function parseElectFile(bytes: Uint8Array, file: string): Promise<ElectFile> {
+  const document = readStrictJson(bytes, file, { listsPartitions: true })
   if (isJsonObject(document.value) && document.value.planId !== undefined) {
     // Whatever is wrong with the KIP's part is reported in the same words as for a plain file.
     const { partitions } = document.value

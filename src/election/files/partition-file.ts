@@ -12,8 +12,6 @@ const ENTRY_FIELDS: ReadonlySet<string> = new Set(['topic', 'partition', 'partit
 export interface NamedPartition extends TopicPartition {
   /** Null: the file names none. */
   readonly designatedLeader: number | null
-  /** Where the file names it: `partitions[1].partitions[0]`. */
-  readonly path: string
 }
 
 export interface PartitionFile {
@@ -50,7 +48,7 @@ export function partitionsOf(document: JsonDocument): PartitionFile {
   const places = new Map<string, Map<number, JSONPath>>()
   list.forEach((entry: unknown, index) => {
     for (const [named, path] of entryPartitions(document, entry, ['partitions', index])) {
-      const { topic, partition, designatedLeader } = named
+      const { topic, partition } = named
       const ofTopic = places.get(topic) ?? new Map<number, JSONPath>()
       const before = ofTopic.get(partition)
       if (before !== undefined) {
@@ -60,14 +58,14 @@ export function partitionsOf(document: JsonDocument): PartitionFile {
         )
       }
       places.set(topic, ofTopic.set(partition, path))
-      partitions.push({ topic, partition, designatedLeader, path: pathText(path) })
+      partitions.push(named)
     }
     for (const field of unexpectedFields(entry as object, ENTRY_FIELDS)) extraFields.add(field)
   })
   return { partitions, extraFields: [...extraFields] }
 }
 
-type EntryPartition = [partition: Omit<NamedPartition, 'path'>, path: JSONPath]
+type EntryPartition = [partition: NamedPartition, path: JSONPath]
 
 function entryPartitions(document: JsonDocument, entry: unknown, at: JSONPath): EntryPartition[] {
   if (!isJsonObject(entry)) {

@@ -16,9 +16,6 @@ export function unreadLogsToSaveBeforeStart(
 
 /** Advice to save the disks that an election left unread, before their brokers start. */
 export interface UnreadDiskSaveAdvice {
-  readonly brokers: readonly number[]
-  /** The advice as a lowercase phrase for use inside a sentence, such as "before broker 3 starts again, ...". */
-  readonly why: string
   /** The advice as whole sentences that also name the partitions. */
   readonly text: string
   /** The arguments of the kafka-recovery command that saves the disks. Empty if no command applies. */
@@ -50,7 +47,7 @@ function stepFor(disks: readonly UnreadDisk[], report: string | null): UnreadDis
   const names = partitionsOf(disks, false)
   const logs = one ? 'Its log' : 'Their logs'
   const text = `${capitalized(why)}. ${logs} of ${counted(names.length, 'partition')} ${one ? 'was' : 'were'} not read when other replicas were elected: ${someNames(names)}.${report === null ? '' : saveInPlaceText(one)}`
-  return { brokers, why, text, words: salvageArguments(report) }
+  return { text, words: salvageArguments(report) }
 }
 
 /** Explains how to save a disk without moving it, since the host of a broker that is down may still work. */
@@ -65,7 +62,7 @@ function stepForMaybeUnwritten(disks: readonly UnreadDisk[], report: string | nu
   const names = partitionsOf(disks, true)
   const why = `if records are missing in ${someNames(names)}, save them from the disk of ${brokerList(brokers)} before it starts`
   const text = `Every log of ${someNames(names)} that was read was empty: whether the unread logs hold records is unknown. ${capitalized(why)}.`
-  return { brokers, why, text, words: salvageArguments(report) }
+  return { text, words: salvageArguments(report) }
 }
 
 function salvageArguments(report: string | null): string[] {

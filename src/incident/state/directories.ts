@@ -12,7 +12,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { isRebuilt, observeDirectories } from './observe-directories.js'
 import type { Incident } from './record.js'
-import { findSeen, replicasOffDisk, type SeenCluster, type SeenDirectory, type SeenReplica } from './seen-placements.js'
+import { findSeen, replicasOffDisk, type SeenCluster, type SeenDirectory } from './seen-placements.js'
 
 /** The part of a reading that only views of log directories need. */
 export interface DirectoryReading {
@@ -62,26 +62,13 @@ interface HeldPartitions {
    * noted: they were recorded when it failed or went. seen: they were recorded while it was online.
    */
   readonly source: 'told' | 'derived' | 'noted' | 'seen' | 'unknown'
-  /** When they were recorded. Null: now, or never. */
-  readonly at: Date | null
   /** False: several directories of the broker failed, and some of these may have been in another one. */
   readonly exact: boolean
   /** As they are now, by topic, then partition. */
   readonly partitions: readonly PartitionState[]
-  /** The recorded replicas, by partitionName. */
-  readonly before: ReadonlyMap<string, SeenReplica>
-  /** Deleted since, or moved to other brokers. */
-  readonly gone: readonly TopicPartition[]
 }
 
-const UNKNOWN: HeldPartitions = {
-  source: 'unknown',
-  at: null,
-  exact: false,
-  partitions: [],
-  before: new Map(),
-  gone: [],
-}
+const UNKNOWN: HeldPartitions = { source: 'unknown', exact: false, partitions: [] }
 
 /** The reported and the recorded directories of a broker, by path. */
 export function listDirectories(
@@ -170,23 +157,13 @@ function heldIn(
   const lost = observed?.lost ?? recorded?.lost ?? null
   const replicas = lost?.replicas ?? observed?.replicas ?? null
   if (replicas === null) return UNKNOWN
-  const partitions: PartitionState[] = []
-  const before = new Map<string, SeenReplica>()
-  const gone: TopicPartition[] = []
-  for (const replica of replicas) {
+  const partitions = replicas.flatMap((replica) => {
     const state = findPartition(snapshot.partitions, replica)
-    if (state !== undefined && sameTopic(replica, state.topicId) && state.replicas.includes(broker)) {
-      partitions.push(state)
-      before.set(partitionName(state), replica)
-    } else gone.push({ topic: replica.topic, partition: replica.partition })
-  }
-  const held = { partitions: partitions.sort(byTopicPartition), before, gone, exact: lost?.exact ?? true, at: null }
-  if (lost !== null) {
-    const isOffline = isUp && dir !== null && dir.state !== 'online'
-    return isOffline ? { ...held, source: 'derived' } : { ...held, source: 'noted', at: lost.since }
-  }
-  const isReported = dir?.state === 'online' && dir.replicas !== null
-  return isReported ? { ...held, source: 'told' } : { ...held, source: 'seen', at: observed?.seenAt ?? null }
+    return state !== undefined && sameTopic(replica, state.topicId) && state.replicas.includes(broker) ? state : []
+  })
+  const held = { partitions: partitions.sort(byTopicPartition), exact: lost?.exact ?? true }
+  if (lost !== null) return { ...held, source: isUp && dir !== null && dir.state !== 'online' ? 'derived' : 'noted' }
+  return { ...held, source: dir?.state === 'online' && dir.replicas !== null ? 'told' : 'seen' }
 }
 
 function rebuiltIn(dir: LogDir, origins: readonly SeenDirectory[], snapshot: ClusterSnapshot): Directory['madeAnew'] {

@@ -38,8 +38,6 @@ export interface ReplicationCounts {
   readonly underMinIsr: number
   /** Of these, partitions that have a leader: they refuse writes with acks=all. */
   readonly ledUnderMinIsr: number
-  /** The same by topic. */
-  readonly ledUnderMinIsrIn: ReadonlyMap<string, number>
   /** Partitions by their leader. */
   readonly ledBy: ReadonlyMap<number, number>
 }
@@ -47,7 +45,6 @@ export interface ReplicationCounts {
 /** Counted in one pass: a cluster may have 200,000 partitions. */
 export function replicationCounts(snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs'>): ReplicationCounts {
   const ledBy = new Map<number, number>()
-  const ledUnderMinIsrIn = new Map<string, number>()
   let led = 0
   let outOfSync = 0
   let underMinIsr = 0
@@ -58,19 +55,9 @@ export function replicationCounts(snapshot: Pick<ClusterSnapshot, 'partitions' |
     if (isUnderReplicated(state)) outOfSync += 1
     if (!isUnderMinIsr(state, snapshot)) continue
     underMinIsr += 1
-    if (state.leader === null) continue
-    ledUnderMinIsr += 1
-    countUp(ledUnderMinIsrIn, state.topic)
+    if (state.leader !== null) ledUnderMinIsr += 1
   }
-  return {
-    partitions: snapshot.partitions.length,
-    led,
-    outOfSync,
-    underMinIsr,
-    ledUnderMinIsr,
-    ledUnderMinIsrIn,
-    ledBy,
-  }
+  return { partitions: snapshot.partitions.length, led, outOfSync, underMinIsr, ledUnderMinIsr, ledBy }
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
+import { countBefore } from '../../lib/groups.js'
 import { epochSpans, type ReplicaLog } from './replica-log.js'
 
 /** Where nothing says when records were written: so far are two of one epoch apart. ms */
@@ -63,15 +64,9 @@ export class WrittenRecords {
   /** The run that holds this record, and where it begins at the earliest. */
   runAt(epoch: number, offset: number): { readonly run: Run; readonly after: number } | null {
     const runs = this.#runs.get(epoch) ?? []
-    let low = 0
-    let high = runs.length
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if ((runs[middle]?.end ?? 0) > offset) high = middle
-      else low = middle + 1
-    }
-    const run = runs[low]
-    return run === undefined ? null : { run, after: runs[low - 1]?.end ?? 0 }
+    const index = countBefore(runs, ({ end }) => end <= offset)
+    const run = runs[index]
+    return run === undefined ? null : { run, after: runs[index - 1]?.end ?? 0 }
   }
 
   /** Whether this log's record at the offset was sent by a client, and so is not one that the scenario describes. */

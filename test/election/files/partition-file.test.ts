@@ -65,15 +65,12 @@ describe('the forms that are taken', () => {
   })
 
   test('a designated leader is told', () => {
-    expect(caseFile('designated').partitions).toEqual([
-      { topic: 'orders', partition: 0, designatedLeader: 2, path: 'partitions[0].partition' },
-    ])
+    expect(caseFile('designated').partitions).toEqual([{ topic: 'orders', partition: 0, designatedLeader: 2 }])
   })
 
   test('both forms may stand in one file, in its order', () => {
     const file = read('{"partitions":[{"topic":"b","partition":2},{"topic":"a","partitions":[3,0]}]}')
     expect(names(file)).toEqual(['b-2', 'a-3', 'a-0'])
-    expect(file.partitions[2]?.path).toBe('partitions[1].partitions[1]')
   })
 
   test('fields that nobody expects are named once, those of Kafka own files are not', () => {

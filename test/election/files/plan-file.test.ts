@@ -217,7 +217,7 @@ describe('a plan file', () => {
       fc.property(plan, (written) => {
         fc.pre(written.partitions.length > 0)
         const { partitions } = parsePartitionFile(Buffer.from(planFileText(written)), 'plan.json')
-        expect(partitions.map(({ path: _, ...named }) => named)).toEqual(
+        expect(partitions).toEqual(
           written.partitions.map(({ topic, partition, designatedLeader }) => ({ topic, partition, designatedLeader })),
         )
       }),
@@ -288,7 +288,7 @@ describe("KIP-1275's plain file for elect", () => {
     )
     expect(read).toEqual({
       kind: 'plain',
-      partitions: [{ topic: 'a', partition: 1, designatedLeader: 0, path: 'partitions[0].partition' }],
+      partitions: [{ topic: 'a', partition: 1, designatedLeader: 0 }],
       extraFields: ['note'],
     })
   })

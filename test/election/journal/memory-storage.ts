@@ -87,11 +87,6 @@ export class MemoryStorage implements JournalStorage {
       this.disk.delete(from)
     })
   }
-  remove(name: string): Promise<void> {
-    return this.power.step(async () => {
-      this.disk.delete(name)
-    })
-  }
 
   private file(name: string, cut = false): JournalFile {
     let first = cut

@@ -60,7 +60,7 @@ describe('what a directory held', () => {
   test('of a topic that was deleted and created again nothing is taken over', () => {
     const seen = observeDirectories(NOTHING_SEEN, broken)
     const anew = snapshotOf({ partitions: [partition({ topicId: 'another' })], brokers: [[1, 'down']] })
-    expect(heldIn('/data/b', anew, seen)).toMatchObject({ partitions: [], gone: [{ partition: 0 }] })
+    expect(heldIn('/data/b', anew, seen)).toMatchObject({ partitions: [], source: 'noted' })
   })
 
   test('is kept in bounds: what failed directories held first', () => {

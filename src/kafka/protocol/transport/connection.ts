@@ -214,14 +214,11 @@ export class BrokerConnection {
     const throttle = this.#throttle
     const startedAt = performance.now()
     let sent = false
-    let responseBytes = 0
     const report = (error: string | null) =>
       this.#settings.onExchange?.({
         address: where,
         api: rpc.name,
         version,
-        requestBytes: encoded.length,
-        responseBytes,
         durationMs: performance.now() - startedAt,
         error,
       })
@@ -241,7 +238,6 @@ export class BrokerConnection {
           },
           response: {
             async decode(payload) {
-              responseBytes = payload.length
               const response = await decodeResponseInSlices(rpc, version, withoutHeader(payload, rpc, version))
               throttle.note(throttleTimeOf(response))
               // Requests are held back before they are encoded, not by kafkajs: it calls them sent.

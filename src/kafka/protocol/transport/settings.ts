@@ -58,8 +58,6 @@ export interface Exchange {
   readonly address: string
   readonly api: string
   readonly version: number
-  readonly requestBytes: number
-  readonly responseBytes: number
   readonly durationMs: number
   /** Null: answered. */
   readonly error: string | null
