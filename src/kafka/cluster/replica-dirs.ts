@@ -1,11 +1,6 @@
 import { PartitionMap } from './partition-map.js'
 import type { LogDir } from './snapshot.js'
 
-export interface ReplicaDirAndSize {
-  readonly logDir: string
-  readonly sizeBytes: number
-}
-
 type ReportedDir = Pick<LogDir, 'path' | 'replicas'>
 type ReportedReplica = NonNullable<LogDir['replicas']>[number]
 
@@ -19,9 +14,9 @@ export function eachCurrentReplica(
   }
 }
 
-/** Maps each current replica to its log directory and size. */
-export function replicaDirsAndSizes(logDirs: readonly ReportedDir[]): PartitionMap<ReplicaDirAndSize> {
-  const index = new PartitionMap<ReplicaDirAndSize>()
-  eachCurrentReplica(logDirs, (replica, logDir) => index.set(replica, { logDir, sizeBytes: replica.sizeBytes }))
+/** The log directory of each current replica. */
+export function replicaDirs(logDirs: readonly ReportedDir[]): PartitionMap<string> {
+  const index = new PartitionMap<string>()
+  eachCurrentReplica(logDirs, (replica, logDir) => index.set(replica, logDir))
   return index
 }

@@ -37,7 +37,7 @@ export function scenarioDirectories({ snapshot, evidences, unreadPlaces }: Clust
     const { broker } = replica
     if (isOnFailed(replica)) return known.get(broker)?.failedLogDirs[0] ?? UNKNOWN_FAILED_DIRECTORY
     const log = reportedLog(replica)
-    return log?.logDir ?? unreadPlaces.get(broker)?.get(partition)?.logDir ?? UNKNOWN_DIRECTORY
+    return log?.logDir ?? unreadPlaces.get(broker)?.get(partition) ?? UNKNOWN_DIRECTORY
   }
   for (const { state, replicas } of evidences) {
     for (const replica of replicas) {

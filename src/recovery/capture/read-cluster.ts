@@ -2,25 +2,14 @@ import type { BrokerConfig, Permissions } from '../../kafka/cluster/answers.js'
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
 import type { Capabilities, Cluster, LogReadProgress } from '../../kafka/cluster/cluster.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
-import { type ReplicaDirAndSize, replicaDirsAndSizes } from '../../kafka/cluster/replica-dirs.js'
+import { replicaDirs } from '../../kafka/cluster/replica-dirs.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
-import {
-  type ClusterSnapshot,
-  type PartitionState,
-  partitionName,
-  type TopicConfig,
-  type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
+import type { ClusterSnapshot, PartitionState, TopicConfig } from '../../kafka/cluster/snapshot.js'
 import { configuredVoters } from '../read/configured-voters.js'
 
 export interface CaptureOptions {
   /** How long the logs of all replicas may take. ms */
   readonly durationMs: number
-  /**
-   * Only the logs of these, and only their topics: enough for a copy on which nothing else is looked at. The other partitions of these topics are there with
-   * empty logs. Absent: everything.
-   */
-  readonly only?: readonly TopicPartition[]
   readonly onProgress?: (progress: LogReadProgress) => void
 }
 
@@ -36,39 +25,35 @@ export interface ClusterReading {
   readonly configuredVoters?: readonly number[]
   readonly evidences: readonly PartitionEvidence[]
   /** Where replicas lie whose logs were not read, as far as their brokers reported it; by broker id. */
-  readonly unreadPlaces: ReadonlyMap<number, PartitionMap<ReplicaDirAndSize>>
+  readonly unreadPlaces: ReadonlyMap<number, PartitionMap<string>>
   /** By partitionName. */
   readonly reassigning: ReadonlySet<string>
 }
 
 /** Reads metadata, every replica's log, directories, configurations and permissions. Sends nothing that writes. */
 export async function readForCapture(cluster: Cluster, options: CaptureOptions): Promise<ClusterReading> {
-  const { only } = options
   const [snapshot, capabilities] = await Promise.all([
     cluster.snapshot({ logDirs: true, elr: true, configs: false, quorum: true }),
     cluster.capabilities(),
   ])
-  const topics = only === undefined ? null : new Set(only.map(({ topic }) => topic))
-  const partitions = snapshot.partitions.filter(({ topic }) => topics === null || topics.has(topic))
-  const wanted = only === undefined ? null : new Set(only.map(partitionName))
-  const toRead = partitions.filter((state) => wanted === null || wanted.has(partitionName(state)))
+  const { partitions } = snapshot
   const names = [...new Set(partitions.map(({ topic }) => topic))]
   // At once, so that states and logs are of the same moment.
   const read =
-    toRead.length === 0
+    partitions.length === 0
       ? []
-      : await cluster.readReplicaLogs(toRead, {
+      : await cluster.readReplicaLogs(partitions, {
           durationMs: options.durationMs,
           history: true,
           ...(options.onProgress ? { onProgress: options.onProgress } : {}),
         })
   const [evidences, unreadPlaces, permissions, topicConfigs, brokerConfigs, reassigning, voters] = await Promise.all([
-    only === undefined ? withElr(cluster, read, capabilities) : allOf(partitions, read),
-    only === undefined ? readUnreadPlaces(cluster, read, snapshot) : new Map<number, PartitionMap<ReplicaDirAndSize>>(),
+    withElr(cluster, read, capabilities),
+    readUnreadPlaces(cluster, read, snapshot),
     cluster.permissions(names),
     cluster.topicConfigs(names).catch(() => new Map<string, TopicConfig>()),
     readBrokerConfigs(cluster, snapshot),
-    readReassigning(cluster, toRead, snapshot, capabilities),
+    readReassigning(cluster, partitions, snapshot, capabilities),
     configuredVoters(cluster, snapshot),
   ])
   return {
@@ -82,16 +67,6 @@ export async function readForCapture(cluster: Cluster, options: CaptureOptions):
     reassigning,
     ...voters,
   }
-}
-
-/** With the partitions whose logs were not wanted. */
-function allOf(
-  partitions: readonly PartitionState[],
-  read: readonly PartitionEvidence[],
-): readonly PartitionEvidence[] {
-  const known = new PartitionMap<PartitionEvidence>()
-  for (const evidence of read) known.set(evidence.state, evidence)
-  return partitions.map((state) => known.get(state) ?? { state, replicas: [], readAt: new Date() })
 }
 
 /** A snapshot has the ELR of partitions without a leader alone; of others it counts once their leader stops. */
@@ -120,7 +95,7 @@ async function readUnreadPlaces(
   cluster: Cluster,
   evidences: readonly PartitionEvidence[],
   { logDirs }: ClusterSnapshot,
-): Promise<ReadonlyMap<number, PartitionMap<ReplicaDirAndSize>>> {
+): Promise<ReadonlyMap<number, PartitionMap<string>>> {
   const reported = new Set(logDirs?.map(({ broker }) => broker))
   const wanted = new Set<number>()
   for (const { replicas } of evidences) {
@@ -129,11 +104,11 @@ async function readUnreadPlaces(
       if (reported.has(replica.broker)) wanted.add(replica.broker)
     }
   }
-  const places = new Map<number, PartitionMap<ReplicaDirAndSize>>()
+  const places = new Map<number, PartitionMap<string>>()
   await Promise.all(
     [...wanted].map(async (broker) => {
       const read = await cluster.directories(broker).catch(() => null)
-      if (read?.kind === 'read') places.set(broker, replicaDirsAndSizes(read.logDirs))
+      if (read?.kind === 'read') places.set(broker, replicaDirs(read.logDirs))
     }),
   )
   return places
