@@ -1,4 +1,5 @@
 import { isAway, type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { sameMembers } from '../../kafka/cluster/same-reads.js'
 import { leaderText, partitionName } from '../../kafka/cluster/snapshot.js'
 import { lossOf } from '../../kafka/replication/loss.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
@@ -52,17 +53,12 @@ export function changedSince(
   if (before.leaderEpoch !== state.leaderEpoch) {
     return `its leader epoch was ${before.leaderEpoch}, and is ${state.leaderEpoch}`
   }
-  if (!sameSet(before.replicas, state.replicas)) {
+  if (!sameMembers(new Set(before.replicas), new Set(state.replicas))) {
     return `its replicas were [${before.replicas.join(', ')}], now [${state.replicas.join(', ')}]`
   }
   return (
     changedLogs(planned, now, context) ?? changedWinner(planned, now, context) ?? unreadReturn(planned, now, context)
   )
-}
-
-function sameSet(a: readonly number[], b: readonly number[]): boolean {
-  const members = new Set(a)
-  return members.size === new Set(b).size && b.every((broker) => members.has(broker))
 }
 
 function changedLogs(

@@ -9,7 +9,6 @@ import {
   sameTopic,
 } from '../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
-import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/predicted-winner.js'
 import { brokerList } from '../../lib/text/wording.js'
 import type { Candidate, Verdict } from './candidate.js'
 import { otherLeaderText } from './other-leaders.js'
@@ -74,19 +73,9 @@ function judged(candidate: Candidate, state: PartitionState, run: Run, context: 
   const epochIsOurs = run.options.mode === 'zookeeper' && candidate.touched
   const leaderEpoch = epochIsOurs ? evidence.state.leaderEpoch : state.leaderEpoch
   const asPlanned = { ...state, leaderEpoch, replicas: candidate.original }
+  // This also checks that the designated leader can lead, and that Kafka would elect it from the order for the election.
   const change = changedSince(planned, { ...evidence, state: asPlanned }, context)
-  if (change !== null) return stale('changed', change)
-  const acceptable = acceptableAsLeader(state, context.brokers)
-  const { designatedLeader } = planned
-  if (planned.method === 'designated') {
-    return acceptable(designatedLeader)
-      ? { kind: 'ready' }
-      : stale('winner', `broker ${designatedLeader} cannot lead now`)
-  }
-  const winner = predictedWinner(state, candidate.orderForElection, acceptable, 'unclean')
-  if (winner.kind === 'broker' && winner.broker === designatedLeader) return { kind: 'ready' }
-  const now = winner.kind === 'broker' ? `broker ${winner.broker}` : winner.kind === 'none' ? 'no replica' : 'unknown'
-  return stale('winner', `Kafka would no longer elect broker ${designatedLeader} (now: ${now})`)
+  return change === null ? { kind: 'ready' } : stale('changed', change)
 }
 
 /** Why its reassignment, or the end of one, forbids the next write; null: it does not. */

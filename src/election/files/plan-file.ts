@@ -2,14 +2,8 @@ import type { JSONPath } from 'jsonc-parser'
 import { z } from 'zod'
 import type { Plan, PlannedPartition, SkippedPartition } from '../../assessment/plan/plan.js'
 import { SKIP_CODES, WARNING_CODES } from '../../assessment/plan/plan.js'
-import type {
-  EpochCoverage,
-  EpochStart,
-  PartitionEvidence,
-  ReplicaLog,
-  ReplicaRead,
-} from '../../kafka/cluster/replica-log.js'
-import { UNKNOWN_LOSS_CAUSES } from '../../kafka/cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../kafka/cluster/replica-log.js'
+import { replicaLogOf, UNKNOWN_LOSS_CAUSES, writtenEpoch } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { markTotalLoss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
@@ -288,35 +282,12 @@ function replicaFromJson(entry: z.output<typeof replica>): ReplicaRead {
   return diskLog === null ? notRead : { ...notRead, onDisk: { log: diskLog, isWhole: onDisk?.whole === true } }
 }
 
-/** As far as the history itself shows it. */
-function coverageOf(
-  logStartOffset: number,
-  logEndOffset: number,
-  epochs: readonly (readonly [epoch: number, startOffset: number])[],
-): EpochCoverage {
-  if (logStartOffset >= logEndOffset) return 'whole'
-  const [first] = epochs
-  if (first === undefined) return 'none'
-  return first[1] > logStartOffset ? 'partial' : 'whole'
-}
-
 function logFromJson(broker: number, entry: z.output<typeof logFields>): ReplicaLog | null {
-  const { logStartOffset, logEndOffset, lastEpoch, epochs, highWatermark, sizeBytes, logDir } = entry
-  if (logStartOffset === null || logEndOffset === null || epochs === null) return null
-  return {
-    kind: 'read',
-    broker,
-    logStartOffset,
-    logEndOffset,
-    lastWrittenEpoch:
-      lastEpoch !== null
-        ? { kind: 'epoch', epoch: lastEpoch }
-        : { kind: logStartOffset === logEndOffset ? 'none' : 'unknown' },
-    epochs: epochs.map(([epoch, startOffset]): EpochStart => ({ epoch, startOffset })),
-    epochCoverage: entry.epochCoverage ?? coverageOf(logStartOffset, logEndOffset, epochs),
-    ...(entry.historyStart !== undefined && { historyStart: entry.historyStart }),
-    highWatermark,
-    sizeBytes,
-    logDir,
-  }
+  const { logStartOffset, logEndOffset, lastEpoch, epochCoverage } = entry
+  if (logStartOffset === null || logEndOffset === null || entry.epochs === null) return null
+  const epochs = entry.epochs.map(([epoch, startOffset]) => ({ epoch, startOffset }))
+  const log = replicaLogOf(broker, entry.logDir, { ...entry, logStartOffset, logEndOffset, epochs })
+  const withoutEpoch = { kind: logStartOffset === logEndOffset ? 'none' : 'unknown' } as const
+  const lastWrittenEpoch = lastEpoch === null ? withoutEpoch : writtenEpoch(lastEpoch)
+  return { ...log, lastWrittenEpoch, epochCoverage: epochCoverage ?? log.epochCoverage }
 }
