@@ -1,7 +1,7 @@
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { ProcessIdentity } from '../../lib/files/process-table.js'
 import { JOURNAL_FORMAT, type JournalEntry, type JournalledOrder } from './entry.js'
-import { LineReader } from './read-lines.js'
+import { LineReader, type LinesRead } from './read-lines.js'
 
 /** An order that, as far as the journal shows, may still be the one for the election. */
 export interface LeftOrder extends JournalledOrder {
@@ -20,7 +20,7 @@ export interface LeftOrder extends JournalledOrder {
 }
 
 /** What a journal says. Made from whatever of it can be read. */
-export interface JournalContents {
+export interface JournalContents extends LinesRead {
   /** Null: no line has it. */
   readonly clusterId: string | null
   readonly planId: string | null
@@ -34,14 +34,6 @@ export interface JournalContents {
   /** When `restore` first took it over; null: never. */
   readonly takenOverAt: Date | null
   readonly left: readonly LeftOrder[]
-  /** What could not be read, one line each. */
-  readonly notes: readonly string[]
-  /** A line that was on the disk is lost, and may have named partitions. A write cut off by a crash is no damage. */
-  readonly damaged: boolean
-  /** Written by a newer version: not understood as a whole, and not to be closed by this one. */
-  readonly newer: boolean
-  /** For the writer that continues. */
-  readonly nextSeq: number
 }
 
 /**

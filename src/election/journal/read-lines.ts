@@ -14,6 +14,7 @@ export interface LinesRead {
   readonly notes: readonly string[]
   /** A line that was on the disk is lost, and may have named partitions. A write cut off by a crash is no damage. */
   readonly damaged: boolean
+  /** Written by a newer version: not understood as a whole, and not to be closed by this one. */
   readonly newer: boolean
   /** For the writer that continues. */
   readonly nextSeq: number

@@ -7,20 +7,15 @@ import { MAX_BATCH, type OrdersOfCluster } from '../apply/ports.js'
 import { readStates } from '../apply/reading.js'
 import { judgeRestore, reassignmentJson } from '../apply/restore-guard.js'
 import type { FoundJournal } from '../journal/found.js'
-import type { RestoreOptions } from './restore.js'
+import type { RestoreOptions, RestoreReport } from './restore.js'
 import { sortOut } from './restore-journals.js'
 
-export interface RestorePreview {
+export interface RestorePreview extends Pick<RestoreReport, 'inPlace' | 'left' | 'gone'> {
   /** What would be sent: present order, and the one to be restored. */
   readonly toRestore: readonly (TopicPartition & {
     readonly present: readonly number[]
     readonly original: readonly number[]
   })[]
-  /** The original order stands already. */
-  readonly inPlace: readonly TopicPartition[]
-  readonly left: readonly OrderLeft[]
-  /** No order of ours can stand there any more. */
-  readonly gone: readonly (TopicPartition & { readonly reason: string })[]
   /** One line each: damage, journals of other clusters, writers that cannot be asked. */
   readonly notes: readonly string[]
 }

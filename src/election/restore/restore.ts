@@ -37,6 +37,7 @@ export interface RestoreOptions {
 
 export interface RestoreReport {
   readonly restored: readonly TopicPartition[]
+  /** The original order stands already. */
   readonly inPlace: readonly TopicPartition[]
   /** Writing requests that were sent. */
   readonly requests: number

@@ -1,21 +1,10 @@
 import { appendFile, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { clusterFileName, readIfThere } from '../../lib/files/cluster-file.js'
-import { isoTime } from '../../lib/iso-time.js'
+import { isoDate } from '../../lib/iso-time.js'
 import { parseJson } from '../../lib/json.js'
-
-/** A profile's command that an earlier release has run for a repair. The timeline now has such commands as steps. */
-export interface RunRecord {
-  readonly broker: number
-  readonly path: string
-  readonly step: string
-  readonly startedAt: Date
-  readonly argv: readonly string[]
-  readonly end: z.output<typeof end>
-  /** Null: its end was not seen. */
-  readonly durationMs: number | null
-}
 
 const end = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('exited'), code: z.int() }),
@@ -25,15 +14,18 @@ const end = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('notStarted'), reason: z.string() }),
   z.object({ kind: z.literal('notSeen') }),
 ])
+/** A profile's command that an earlier release has run for a repair. The timeline now has such commands as steps. */
 const line = z.object({
   broker: z.int(),
   path: z.string(),
   step: z.string(),
-  startedAt: isoTime,
+  startedAt: isoDate,
+  /** Null: its end was not seen. */
   durationMs: z.number().min(0).nullable(),
   end,
   argv: z.array(z.string()),
 })
+export type RunRecord = ReadonlyDeep<z.output<typeof line>>
 
 /** One file of JSON lines for each cluster, for its owner alone. */
 async function append(folder: string, clusterId: string, runs: readonly RunRecord[]): Promise<void> {
@@ -63,8 +55,7 @@ export async function addRepairRuns(folder: string, clusterId: string, runs: rea
 
 /** Null: this JSON value is not a record. */
 export function runRecordOf(value: unknown): RunRecord | null {
-  const parsed = line.safeParse(value)
-  return parsed.success ? { ...parsed.data, startedAt: new Date(parsed.data.startedAt) } : null
+  return line.safeParse(value).data ?? null
 }
 
 function recordsPath(folder: string, clusterId: string): string {

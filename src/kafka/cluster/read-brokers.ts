@@ -1,7 +1,7 @@
 import { errorText } from '../../lib/text/error-text.js'
 import { DescribeCluster } from '../protocol/rpc/describe-cluster.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
-import type { MetadataRead } from './read-metadata.js'
+import type { MetadataBroker, MetadataRead } from './read-metadata.js'
 import type { ClusterSession } from './session.js'
 import type { Broker, PartitionState } from './snapshot.js'
 
@@ -9,15 +9,8 @@ import type { Broker, PartitionState } from './snapshot.js'
 export const PROBE_TIMEOUT_MS = 2_000
 const DESCRIBE_CLUSTER_WITH_FENCED = 2
 
-interface ListedBroker {
-  readonly id: number
-  readonly host: string
-  readonly port: number
-  readonly rack: string | null
-}
-
 /** Null: this broker is too old to list fenced ones. */
-export type ListedBrokers = readonly ListedBroker[] | null
+export type ListedBrokers = readonly MetadataBroker[] | null
 
 /** DescribeCluster 2 lists fenced brokers, too, and stopped ones as fenced (4.4.0): the way to learn their addresses. */
 export async function listedBrokers(session: ClusterSession): Promise<ListedBrokers> {
@@ -47,7 +40,7 @@ export async function readBrokers(
   partitions: readonly PartitionState[],
 ): Promise<Broker[]> {
   const inMetadata = new Map(metadata.brokers.map((broker) => [broker.id, broker]))
-  const missing = new Map<number, ListedBroker | null>()
+  const missing = new Map<number, MetadataBroker | null>()
   for (const broker of listed ?? []) if (!inMetadata.has(broker.id)) missing.set(broker.id, broker)
   // Equal lists are one object: each is looked at once.
   for (const replicas of new Set(partitions.map((state) => state.replicas))) {
@@ -116,7 +109,7 @@ const NOT_ON_LISTENER = 'it serves, but has no address on the listener that was 
 async function probe(
   session: ClusterSession,
   id: number,
-  listed: ListedBroker | null,
+  listed: MetadataBroker | null,
   serves: boolean,
 ): Promise<Broker> {
   const link = session.connections.link(id)

@@ -15,7 +15,7 @@ export interface MetadataRead {
   readonly topics: readonly MetadataTopic[]
 }
 
-interface MetadataBroker {
+export interface MetadataBroker {
   readonly id: number
   readonly host: string
   readonly port: number

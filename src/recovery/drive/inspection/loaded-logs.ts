@@ -6,6 +6,7 @@ import {
   inspectedLogDirsOf,
 } from '../../../disks/inspection/inspection.js'
 import { CHECK_AFTER_RENAME, foldersOf, withoutSuffix } from '../../../disks/log-dir/folder-names.js'
+import type { DiskLog } from '../../../incident/state/event.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { logTruncatedTo, type ReplicaLog, replicaLogOf } from '../../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
@@ -27,22 +28,11 @@ export interface ReplicaFolders {
   readonly aside: readonly Folder[]
 }
 
-/** The log that a broker will have of one replica after its next start. */
-export interface LogLoadedAtStart {
-  readonly state: PartitionState
-  /** Null if the inspection does not show what the broker would load. */
-  readonly log: ReplicaLog | null
-  /** The log that can be saved from the disk, if it is longer than the one that the broker would load. */
-  readonly salvageable?: ReplicaLog
-  readonly isDamaged?: true
-  /** As in `SeenLog`. Absent if the replica has other problems than damage to its segments. */
-  readonly formerEnd?: number
-  /** As in `SeenLog`, and absent under the same condition. */
-  readonly isEndIntact?: true
-  /** The broker was killed, and the inspection has not read all that Kafka's recovery reads. */
-  readonly isPartlyChecked?: true
-  /** Kafka finds nothing to load, and creates an empty log. */
-  readonly isRecreated?: true
+/**
+ * The log that a broker will have of one replica after its next start. `formerEnd` and `isEndIntact` are absent if the
+ * replica has other problems than damage to its segments.
+ */
+export interface LogLoadedAtStart extends Omit<DiskLog, 'matters' | 'ofUnknownBranch'> {
   /** No directory that was read has any folder of this replica, not even one that Kafka ignores. */
   readonly isFolderMissing: boolean
   /** Descriptions of damage and of ignored folders. If there are any, the replica may have held more than `log`. */

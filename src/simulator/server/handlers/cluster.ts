@@ -2,6 +2,7 @@ import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
 import { ApiVersions } from '../../../kafka/protocol/rpc/api-versions.js'
 import { DescribeCluster } from '../../../kafka/protocol/rpc/describe-cluster.js'
 import { DescribeQuorum, METADATA_TOPIC } from '../../../kafka/protocol/rpc/describe-quorum.js'
+import type { ResponseInput } from '../../../kafka/protocol/schema/rpc.js'
 import { ZERO_UUID } from '../../../kafka/protocol/schema/types.js'
 import type { SimulatedBroker } from '../../model/broker.js'
 import { HOST } from '../../model/broker.js'
@@ -15,11 +16,7 @@ const MISMATCHED_ENDPOINT_TYPE = 114
 /** The leader forgets an observer that has not fetched for so long (Kafka: LeaderState). */
 const OBSERVER_SESSION_MS = 300_000
 
-export interface AdvertisedVersion {
-  readonly apiKey: number
-  readonly minVersion: number
-  readonly maxVersion: number
-}
+export type AdvertisedVersion = ResponseInput<typeof ApiVersions>['apiKeys'][number]
 
 /** @param advertised what the answer lists: the table is made after the handlers */
 export function apiVersions(advertised: (cluster: SimulatedCluster) => readonly AdvertisedVersion[]) {

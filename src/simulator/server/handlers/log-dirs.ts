@@ -1,5 +1,6 @@
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
 import { DescribeLogDirs } from '../../../kafka/protocol/rpc/describe-log-dirs.js'
+import type { ResponseInput } from '../../../kafka/protocol/schema/rpc.js'
 import { addTo, countUp } from '../../../lib/groups.js'
 import { api } from './api.js'
 
@@ -59,9 +60,4 @@ export const describeLogDirs = api({
   refuse: (_request, { code }) => ({ throttleTimeMs: 0, errorCode: code, results: [] }),
 })
 
-interface LogDirPartition {
-  readonly partitionIndex: number
-  readonly partitionSize: bigint
-  readonly offsetLag: bigint
-  readonly isFutureKey: boolean
-}
+type LogDirPartition = ResponseInput<typeof DescribeLogDirs>['results'][number]['topics'][number]['partitions'][number]

@@ -33,20 +33,8 @@ export function controllerId(context: RequestContext): number {
   return aliveBrokers(context)[0]?.id ?? -1
 }
 
-export interface PartitionView {
-  readonly errorCode: number
-  readonly partitionIndex: number
-  readonly leaderId: number
-  readonly leaderEpoch: number
-  readonly replicaNodes: number[]
-  readonly isrNodes: number[]
-  readonly eligibleLeaderReplicas: number[]
-  readonly lastKnownElr: number[]
-  readonly offlineReplicas: number[]
-}
-
 /** A partition as the asked broker's view of the metadata has it. */
-export function describePartition(context: RequestContext, partition: SimulatedPartition): PartitionView {
+export function describePartition(context: RequestContext, partition: SimulatedPartition) {
   const { cluster, broker } = context
   const time = cluster.viewTime(broker)
   const registration = partition.registration.at(time)
