@@ -34,7 +34,7 @@ export function evidenceToJson(
     ...(evidence.elsewhere && { elsewhere: evidence.elsewhere }),
     ...(evidence.committedEarlier && { committedEarlier: evidence.committedEarlier }),
     ...(evidence.unknownOn && { unknownOn: evidence.unknownOn }),
-    ...(evidence.seemsUnwritten && { seemsUnwritten: true }),
+    ...(evidence.seemsUnwritten && { seemsUnwritten: evidence.seemsUnwritten }),
     ...(evidence.standing && { standing: evidence.standing }),
     warnings,
     readAt: evidence.readAt.toISOString(),

@@ -11,6 +11,7 @@ import { connectingWords, connectionTo } from '../../kafka/cluster/tool-connecti
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/predicted-winner.js'
 import { type LeaderEffect, passedOver } from '../../kafka/replication/return-effect.js'
+import { sortedIds } from '../../lib/sorted-ids.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { anyBroker, brokerList, count, counted } from '../../lib/text/wording.js'
 import type { Alarm } from './alarm.js'
@@ -145,8 +146,8 @@ export function uncleanElectionAlarm(
   const topics = distinctTopicNames([...partitions.values()])
   const where = (of: readonly TopicPartition[]) =>
     `${counted(distinctTopicNames(of).length, 'topic')} with ${counted(of.length, 'partition')}`
-  const leaders = distinct(findings.flatMap((one) => one.leaders))
-  const risk = distinct(findings.flatMap((one) => one.risk))
+  const leaders = sortedIds(findings.flatMap((one) => one.leaders))
+  const risk = sortedIds(findings.flatMap((one) => one.risk))
   const now =
     findings.length === 0
       ? []
@@ -197,8 +198,4 @@ function topicList(topics: readonly string[]): string {
   const more = topics.length - MAX_NAMED_TOPICS
   const names = topics.slice(0, MAX_NAMED_TOPICS).join(', ')
   return `${topics.length === 1 ? 'topic' : 'topics'} ${names}${more > 0 ? ` and ${count(more)} more` : ''}`
-}
-
-function distinct(ids: readonly number[]): number[] {
-  return [...new Set(ids)].sort((a, b) => a - b)
 }

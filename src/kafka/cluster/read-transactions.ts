@@ -1,4 +1,4 @@
-import { addTo, chunks } from '../../lib/groups.js'
+import { chunks, groupBy } from '../../lib/groups.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { count } from '../../lib/text/wording.js'
 import { ErrorCode, errorName } from '../protocol/error-codes.js'
@@ -167,10 +167,9 @@ export async function readProducersInLogs(
   const idempotent: IdempotentProducer[] = []
   const transactionalTopics = new Map<string, boolean>()
   const notRead = new Set<string>()
-  const byBroker = new Map<number, ReplicaOfPartition[]>()
-  for (const replica of replicas) addTo(byBroker, replica.broker, replica)
+
   await Promise.all(
-    [...byBroker].map(async ([broker, group]) => {
+    [...groupBy(replicas, ({ broker }) => broker)].map(async ([broker, group]) => {
       const link = session.connections.link(broker)
       if (link === null) return void notRead.add(`broker ${broker}: its address is unknown`)
       try {

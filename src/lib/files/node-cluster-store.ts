@@ -85,8 +85,12 @@ export function nodeClusterStore<T>(folder: string, format: StoredFormat<T>): Cl
   return { load, update }
 }
 
-/** The values of all clusters in the folder, by file name. Files that cannot be read are left out. */
-async function allStored<T>(folder: string, format: StoredFormat<T>): Promise<Stored<T>[]> {
+/** The values of the clusters that were reached at one of these servers, by file name. Unreadable files are left out. */
+export async function storedAt<T extends { readonly servers: readonly string[] }>(
+  folder: string,
+  format: StoredFormat<T>,
+  servers: readonly string[],
+): Promise<Stored<T>[]> {
   const names = await readdir(folder).catch(() => [])
   const found: Stored<T>[] = []
   for (const name of names.filter((name) => name.startsWith(format.prefix) && name.endsWith('.json')).sort()) {
@@ -96,16 +100,7 @@ async function allStored<T>(folder: string, format: StoredFormat<T>): Promise<St
     // A copy under another name is not what `load` would return.
     if (stored !== null && fileName(format, stored.clusterId) === name) found.push(stored)
   }
-  return found
-}
-
-/** As `allStored`, of the clusters that were reached at one of these servers. */
-export async function storedAt<T extends { readonly servers: readonly string[] }>(
-  folder: string,
-  format: StoredFormat<T>,
-  servers: readonly string[],
-): Promise<Stored<T>[]> {
-  return (await allStored(folder, format)).filter(({ value }) => value.servers.some((at) => servers.includes(at)))
+  return found.filter(({ value }) => value.servers.some((at) => servers.includes(at)))
 }
 
 /** The clusters of which the folder holds a file of any kind, ascending. A damaged file counts by its name. */

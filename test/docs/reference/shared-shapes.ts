@@ -22,7 +22,7 @@ const NAMES: Readonly<Record<string, string>> = {
   'clusterId from to': 'Route',
   'known atLeast all allIn': 'Loss',
   'at brokers isOffline topic partition': 'LostPartition',
-  'clusterId outcome summary durationMs requests ordersLeft ordersReplaced openJournal phases': 'Election',
+  'clusterId summary durationMs requests ordersLeft ordersReplaced openJournal outcome phases': 'Election',
   'clusterId outcome summary durationMs requests ordersLeft ordersReplaced openJournal phases plan endedAt by clusterName salvage':
     'Report',
   commands: 'RepairCommands',

@@ -2,6 +2,7 @@ import { execa } from 'execa'
 import { parseTar } from 'nanotar'
 import { z } from 'zod'
 import { LAUNCH_MS } from '../../../kafka/cluster/supervision.js'
+import { parseJson } from '../../../lib/json.js'
 import { HostError } from '../../files.js'
 import { type Container, containerSchema } from './container.js'
 
@@ -40,12 +41,10 @@ export async function docker(args: readonly string[], { input, mayBeMissing }: C
 }
 
 function parsed<Value>(schema: z.ZodType<Value>, json: string, command: string): Value {
-  try {
-    return schema.parse(JSON.parse(json))
-  } catch {
-    // The parser's message would quote the output.
-    throw new HostError(`The output of docker ${command} is not understood.`)
-  }
+  const { success, data } = schema.safeParse(parseJson(json))
+  if (success) return data
+  // The schema's message would quote the output.
+  throw new HostError(`The output of docker ${command} is not understood.`)
 }
 
 async function linesOf(args: readonly string[]): Promise<string[]> {
