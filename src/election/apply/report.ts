@@ -32,20 +32,20 @@ export function exitCodeOf({ outcome, ordersLeft, ordersReplaced, openJournal }:
   return done && ordersLeft.length + ordersReplaced.length === 0 && openJournal === null ? 0 : 1
 }
 
-/** Results as people read them; the codes are for JSON. */
+/** Results as people read them, in the order in which they are listed; the codes are for JSON. */
 export const RESULT_WORDS: Readonly<Record<OutcomeResult, string>> = {
   elected: 'elected',
   alreadyHasLeader: 'already had a leader',
   failed: 'failed',
-  skipped: 'skipped',
+  unknown: 'unknown',
   stale: 'stale',
   notAttempted: 'not attempted',
-  unknown: 'unknown',
+  skipped: 'skipped',
 }
 
 /** "37 elected", "2 failed", ...: what was done first, then what was not; results that none has are left out. */
 export function countsInWords(counts: RecoveryReport['summary'], numberText: (number: number) => string): string[] {
-  return RESULTS.flatMap((result) => {
+  return (Object.keys(RESULT_WORDS) as OutcomeResult[]).flatMap((result) => {
     const number = counts[result]
     return number === undefined ? [] : `${numberText(number)} ${RESULT_WORDS[result]}`
   })
@@ -55,16 +55,6 @@ export function countsInWords(counts: RecoveryReport['summary'], numberText: (nu
 export function isDone({ result }: Pick<PartitionOutcome, 'result'>): boolean {
   return result === 'elected' || result === 'alreadyHasLeader'
 }
-
-const RESULTS: readonly OutcomeResult[] = [
-  'elected',
-  'alreadyHasLeader',
-  'failed',
-  'unknown',
-  'stale',
-  'notAttempted',
-  'skipped',
-]
 
 /** The planned partitions that a run has elected. Their planned loss is what it has entered into the ledger. */
 export function electedIn({ partitions }: Pick<Plan, 'partitions'>, { outcome }: RecoveryReport): PlannedPartition[] {

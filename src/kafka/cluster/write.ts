@@ -4,6 +4,7 @@ import { AlterPartitionReassignments } from '../protocol/rpc/alter-partition-rea
 import { ElectLeaders } from '../protocol/rpc/elect-leaders.js'
 import { ListPartitionReassignments } from '../protocol/rpc/list-partition-reassignments.js'
 import type { AnyRpc, RequestInput, ResponseOf } from '../protocol/schema/rpc.js'
+import { formatAddress } from '../protocol/transport/address.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import {
@@ -155,10 +156,9 @@ export async function writingTarget(session: ClusterSession): Promise<WritingTar
   const [alter, election] = await Promise.all(
     [AlterPartitionReassignments, ElectLeaders].map((rpc) => link.versionFor(rpc, session.requestTimeoutMs)),
   )
-  const { host, port } = link.address
   return {
     broker: session.brokerAt(link),
-    address: host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
+    address: formatAddress(link.address),
     forwards: (await session.quorum()).kind !== 'notOffered',
     alterVersion: alter ?? 0,
     electVersion: election ?? 0,

@@ -23,7 +23,7 @@ const NAMES: Readonly<Record<string, string>> = {
   'known atLeast all allIn': 'Loss',
   'at brokers isOffline topic partition': 'LostPartition',
   'clusterId summary durationMs requests ordersLeft ordersReplaced openJournal outcome phases': 'Election',
-  'clusterId outcome summary durationMs requests ordersLeft ordersReplaced openJournal phases plan endedAt by clusterName salvage':
+  'clusterId summary durationMs requests ordersLeft ordersReplaced openJournal outcome phases plan endedAt by clusterName salvage':
     'Report',
   commands: 'RepairCommands',
   'api purpose version to batch timeoutMs allowReplicationFactorChange orders': 'ReorderRequest',

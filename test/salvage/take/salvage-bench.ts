@@ -5,7 +5,7 @@ import { onTestFinished } from 'vitest'
 import { batchesIn, isIntact } from '../../../src/kafka/records/read-batches.js'
 import { recordsOf } from '../../../src/kafka/records/read-records.js'
 import { systemProcesses } from '../../../src/lib/files/process-table.js'
-import type { SalvageEvent, SalvageReport } from '../../../src/salvage/events.js'
+import type { SalvageEvent, TakeReport } from '../../../src/salvage/events.js'
 import { readManifest } from '../../../src/salvage/manifest-file.js'
 import type { ClusterToSave, PlanToSave, TakeOptions } from '../../../src/salvage/take/take.js'
 import { takeSalvage } from '../../../src/salvage/take/take-salvage.js'
@@ -27,7 +27,7 @@ export const OPTIONS: TakeOptions = {
 }
 
 export interface Taken {
-  readonly report: SalvageReport
+  readonly report: TakeReport
   readonly events: readonly SalvageEvent[]
 }
 
