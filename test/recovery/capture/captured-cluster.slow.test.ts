@@ -34,7 +34,7 @@ const fromFolder = (folder: string) =>
     .map(
       (file) => [file, checkScenario(JSON.parse(readFileSync(new URL(folder + file, CASES), 'utf8')), file)] as const,
     )
-const CASES = new URL('../../../cases/', import.meta.url)
+const CASES = new URL('../../cases/', import.meta.url)
 const cases = [...fromFolder('scenarios/'), ...fromFolder('reports/')]
 const named = scenariosWithBrokers().map(({ name }) => [name, loadNamedScenario(name)] as const)
 
