@@ -2,6 +2,7 @@ import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import type { TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
+import { timestamp } from './manifest.js'
 
 /** What taking a salvage reports while it runs; front ends only render it. */
 export type SalvageEvent =
@@ -28,8 +29,8 @@ const salvagedPartition = z.object({
   saved: whole,
   records: whole,
   bytes: whole,
-  firstTimestamp: z.int().nullable(),
-  lastTimestamp: z.int().nullable(),
+  firstTimestamp: timestamp,
+  lastTimestamp: timestamp,
   /** Replicas whose logs could not be read for the plan: what they lose is unknown. No reason to call the salvage incomplete. */
   notRead: z.array(whole),
   /** Stopped brokers whose disks alone hold some of `lost`. No reason to call the salvage incomplete. Absent: none. */

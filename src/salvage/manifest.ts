@@ -9,7 +9,7 @@ import { isoTime } from '../lib/iso-time.js'
 const id = z.int().min(0).max(2_147_483_647)
 const offset = z.int().min(0)
 /** Producers may send any number, also above 2^53. */
-const timestamp = z.number().nullable()
+export const timestamp = z.number().nullable()
 
 const replica = {
   // Nothing that leads out of the folder.
