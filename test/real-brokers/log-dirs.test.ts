@@ -151,7 +151,7 @@ test("the last leader's disk replaced in the safe order: what others have is kep
 test("Kafka's own way: the same disk replaced without the guide wipes every copy, and that is told afterwards", async () => {
   const writer = await lastLeaderFails('wiped')
   const { lost } = placed('wiped')
-  expect(unwrapped((await repair()).stdout)).toMatch(/without a leader: .*wiped-.* KEEP .* may hold the newest records/)
+  expect(unwrapped((await repair()).stdout)).toMatch(/KEEP .* may hold the newest records of .*wiped-/)
   await kafka.broker(1).stop()
   await kafka.untilFenced(1)
   await kafka.broker(1).undoFailedLogDir(disk)

@@ -199,8 +199,13 @@ test('two directories of a broker fail together: each has its own partitions, an
   for (const { directory, lost } of [one, other]) expect(numbers((await directory()).partitions, 'pair')).toEqual(lost)
   for (const { repair } of [one, other])
     expect((await repair('--method', 'replace', '--run', 'start', '--yes')).exit).toBe(4)
-  // Broker 2 alone has committed the last record, which an earlier reading has shown.
-  expect((await one.repair('--run', 'elect', '--yes')).stdout).toMatch(/--accept \S*committedLoss/)
+  const givenUp = async () =>
+    documentOf(await recovery('incident', 'show', '--json', ...server())).partitions.filter(
+      ({ topic, givenUp }: Place & { givenUp?: number }) => topic === 'pair' && givenUp === 1,
+    )
+  expect((await one.repair('--run', 'elect', '--yes')).exit).toBe(0)
+  // Broker 2 alone had the last record, which an earlier reading has shown. Replacing its disks gives that record up.
+  expect(numbers(await givenUp(), 'pair')).toEqual([...one.lost, ...other.lost].sort())
   expect(unwrapped((await one.repair()).stdout)).toContain(`format --ignore-formatted --cluster-id ${kafka.clusterId}`)
   const taken = await followRepair(kafka, 2, async () => {
     for (const path of [first, second]) {

@@ -1,8 +1,7 @@
-import { hasRole, partitionName } from '../../kafka/cluster/snapshot.js'
+import { hasRole, partitionName, someNames } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { Assessment } from '../assessment.js'
 import type { LogDirChangedSinceLastRun, Step } from '../steps/step.js'
-import { partitionsText } from '../steps/words.js'
 
 /** What a step says about a failed log directory: its diagnosis at the question, and the work on its host at the start. */
 export function diskWorkTexts({ action, accept }: Step, assessment: Assessment): string[] {
@@ -20,7 +19,7 @@ function diagnosisTexts(broker: number, path: string, { incident, verdicts }: As
     replicas.every((other) => other.broker === broker || (other.log !== null && isEmptyLog(other.log))),
   )
   const newest = offline.filter((verdict) => !only.includes(verdict) && hasRole(broker, verdict.state))
-  const namesOf = (some: typeof offline): string => partitionsText(some.map(({ state }) => state))
+  const namesOf = (some: typeof offline): string => someNames(some.map(({ state }) => state))
   const reasons = [
     // The broker does not report which of several failed directories held a replica.
     ...(only.length === 0 ? [] : [`${failed.length > 1 ? 'may have' : 'has'} the only copy of ${namesOf(only)}`]),
