@@ -193,7 +193,7 @@ export interface Obstacle {
 }
 
 /** What the remaining saves write, and whether it fits. */
-export interface SaveRoom {
+interface SaveRoom {
   readonly folder: string
   /** An estimate, without `unsizedOffsets`, whose logs have no known size. */
   readonly bytes: number
