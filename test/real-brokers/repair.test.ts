@@ -214,7 +214,7 @@ test('two directories of a broker fail together: each has its own partitions, an
     }
     await kafka.broker(2).formatMissingDirs()
   })
-  expect(taken).toEqual(expect.arrayContaining([expect.stringMatching(/^elect/), 'stop 2', 'start 2']))
+  expect(taken).toEqual(['stop 2', 'start 2'])
   for (const { repair } of [one, other]) {
     const watched = await repair('--watch')
     expect(watched.exit, watched.stdout + watched.stderr).toBe(0)

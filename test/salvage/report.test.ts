@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type SalvagedPartition, salvagedPartition } from '../../src/salvage/events.js'
+import { type SalvagedPartition, salvageFromJson } from '../../src/salvage/events.js'
 import { salvageTotals, savedText } from '../../src/salvage/report.js'
 
 const partition = (differing: Partial<SalvagedPartition>): SalvagedPartition => ({
@@ -19,8 +19,9 @@ const at = (time: string) => Date.parse(`${time}Z`)
 const text = (...partitions: SalvagedPartition[]) => savedText(salvageTotals({ partitions }))
 
 it.each([-1, 2 ** 60])('a report with the record timestamp %d can be read again', (time) => {
-  const saved = partition({ firstTimestamp: time, lastTimestamp: time })
-  expect(salvagedPartition.parse(JSON.parse(JSON.stringify(saved)))).toEqual(saved)
+  const partitions = [partition({ firstTimestamp: time, lastTimestamp: time })]
+  const saved = { folder: '/saved', failingBrokers: [], partitions, durationMs: 1 }
+  expect(salvageFromJson.parse(JSON.parse(JSON.stringify(saved)))).toEqual(saved)
 })
 
 it('says what was lost, what of it was saved, and from when it is', () => {
