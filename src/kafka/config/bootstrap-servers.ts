@@ -3,19 +3,23 @@ import { type Endpoint, parseEndpoint } from './endpoint.js'
 import { printable } from './printable.js'
 import { isSecurityProtocol } from './security-protocols.js'
 
-/** A list of servers, read as far as it can be. */
+/** A parsed list of servers, with the problems of the entries that could not be parsed. */
 export interface ServerList {
   readonly endpoints: readonly Endpoint[]
-  /** Security protocols that stand before a host (`SASL_SSL://host:9092`), in capitals; they decide nothing. */
+  /**
+   * The protocol prefixes (`SASL_SSL://host:9092`), in upper case. Kafka ignores them, so they only cause a warning.
+   */
   readonly protocols: readonly string[]
-  /** One text for each entry that cannot be read. */
+  /** One message for each invalid entry. */
   readonly problems: readonly string[]
 }
 
-/** What Kafka's Utils.getHost (4.4) takes before a host, and never looks at. */
+/** The prefix that Kafka's Utils.getHost (4.4) accepts before a host, and ignores. */
 const SCHEME = /^([0-9a-zA-Z\-%._]*):\/\//
 
-/** Reads `host:port,host:port`, blanks around the commas allowed, `[::1]:9092` and `SSL://host:port` too. Duplicates are dropped. */
+/**
+ * Parses `host:port,host:port` without duplicates. Accepts spaces around commas, `[::1]:9092` and `SSL://host:port`.
+ */
 export function readServerList(text: string): ServerList {
   const endpoints = new Map<string, Endpoint>()
   const protocols = new Set<string>()
@@ -39,10 +43,10 @@ export function readServerList(text: string): ServerList {
 }
 
 /**
- * As readServerList, where the list has to be right.
+ * Like `readServerList`, but throws if an entry is invalid.
  *
- * @param from what the text comes from, for messages: `--bootstrap-server`
- * @throws ConfigError, one line for each entry that cannot be read
+ * @param from the source of the text, for messages, such as `--bootstrap-server`
+ * @throws ConfigError with one line for each invalid entry
  */
 export function parseBootstrapServers(text: string, from: string): readonly Endpoint[] {
   const { endpoints, problems } = readServerList(text)
@@ -50,7 +54,7 @@ export function parseBootstrapServers(text: string, from: string): readonly Endp
   return endpoints
 }
 
-/** A warning where a protocol before a host is not the one that is used, as Kafka ignores it. Null: none is needed. */
+/** Returns a warning if a host's protocol prefix differs from the protocol in use, since Kafka ignores the prefix. */
 export function protocolWarning(text: string, used: string): string | null {
   const others = readServerList(text).protocols.filter((protocol) => protocol !== used)
   if (others.length === 0) return null
@@ -61,9 +65,9 @@ export function protocolWarning(text: string, used: string): string | null {
 const MAX_BROKER_ID = 2 ** 31 - 1
 
 /**
- * Reads `--broker-endpoint ID=host:port`, all of them: where to reach which broker.
+ * Parses the `--broker-endpoint ID=host:port` options into an address for each broker.
  *
- * @throws ConfigError, one line for each that cannot be read, and for a broker that is named twice
+ * @throws ConfigError with one line for each invalid option, and for each broker that is named twice
  */
 export function parseBrokerEndpoints(options: readonly string[], from = '--broker-endpoint'): Map<number, Endpoint> {
   const endpoints = new Map<number, Endpoint>()

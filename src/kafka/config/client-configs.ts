@@ -4,19 +4,19 @@ import { SECURITY_PROTOCOLS } from './security-protocols.js'
 /** Types of Kafka's ConfigDef. Passwords are never shown. */
 type ConfigType = 'string' | 'password' | 'int' | 'long' | 'short' | 'double' | 'boolean' | 'list' | 'class'
 
-/** One setting that Kafka's admin client knows, and what becomes of it here. */
+/** A setting of Kafka's admin client, and how this program treats it. */
 export interface ClientConfig {
   readonly type: ConfigType
   readonly min?: number
   readonly max?: number
-  /** Whole set of values that Kafka takes; compared without regard to case if `anyCase`. */
+  /** All values that Kafka accepts. They are compared case-insensitively if `anyCase` is set. */
   readonly oneOf?: readonly string[]
   readonly anyCase?: boolean
   readonly use:
     | { readonly kind: 'honoured' }
-    /** Does not change who we trust or who we are: checked as Kafka does, then listed with --verbose. */
+    /** The setting does not affect trust or identity. It is validated as in Kafka, and listed by --verbose. */
     | { readonly kind: 'ignored' }
-    /** Changes security: these values (and the empty one) mean nothing new here, any other is refused. */
+    /** The setting affects security and is not supported. Only the `harmless` values and an empty one are accepted. */
     | { readonly kind: 'refused'; readonly harmless: readonly string[]; readonly instead: string }
 }
 
@@ -40,8 +40,8 @@ const JAVA_ONLY = refused(
 )
 
 /**
- * Every setting of the admin client of Kafka 4.4.0, as AdminClientConfig.configDef() of its kafka-clients jar lists them
- * (test/kafka/config/fixtures/admin-client-configs.json), types and ranges from there.
+ * Every setting of Kafka 4.4.0's admin client, with the types and ranges of AdminClientConfig.configDef() (recorded in
+ * test/kafka/config/fixtures/admin-client-configs.json).
  */
 export const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
   'bootstrap.controllers': { type: 'list', use: HONOURED },
@@ -68,7 +68,7 @@ export const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
   'receive.buffer.bytes': { type: 'int', min: -1, use: IGNORED },
   'reconnect.backoff.max.ms': { type: 'long', min: 0, use: IGNORED },
   'reconnect.backoff.ms': { type: 'long', min: 0, use: IGNORED },
-  // Kafka takes 0 as well, and then answers nothing in time.
+  // Kafka also accepts 0, but then every request times out.
   'request.timeout.ms': { type: 'int', min: 1, use: HONOURED },
   retries: { type: 'int', min: 0, use: IGNORED },
   'retry.backoff.max.ms': { type: 'long', min: 0, use: IGNORED },
@@ -176,12 +176,12 @@ export const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
   'ssl.truststore.type': { type: 'string', use: HONOURED },
 }
 
-/** Null: no setting of the admin client. */
+/** Returns null if `key` is not a setting of the admin client. */
 export function clientConfig(key: string): ClientConfig | null {
   return Object.hasOwn(CLIENT_CONFIGS, key) ? (CLIENT_CONFIGS[key] ?? null) : null
 }
 
-/** Why a setting is refused; null: it is not. */
+/** Returns the reason why a setting is refused, or null if it is accepted. */
 export function refusalOf(
   { type, use }: ClientConfig,
   { value, shown }: { readonly value: string; readonly shown: string },
@@ -193,8 +193,8 @@ export function refusalOf(
 const INTEGER_RANGES = { short: 2n ** 15n, int: 2n ** 31n, long: 2n ** 63n } as const
 
 /**
- * What Kafka's ConfigDef would say against a trimmed value, or null. The value itself is not in the text.
- * Enumerations in Java letters: `true` in any case; integers with an optional sign.
+ * Validates a trimmed value as Kafka's ConfigDef does: booleans ignore case, and integers may have a sign. Returns the
+ * problem, without quoting the value, or null.
  */
 export function invalidValue(config: ClientConfig, value: string): string | null {
   if (config.oneOf !== undefined) {

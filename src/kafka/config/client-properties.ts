@@ -10,20 +10,20 @@ const HIDDEN = '[hidden]'
 export interface Setting {
   readonly key: string
   readonly value: string
-  /** `client.properties:3` */
+  /** The file and line of the setting, such as `client.properties:3`. */
   readonly where: string
-  /** The value for a message: `[hidden]` for passwords and for whatever a config provider gave. */
+  /** The value as messages may show it: `[hidden]` for passwords and for values from a config provider. */
   readonly shown: string
 }
 
-/** The setting in whose value nested settings stand, and what their names begin with there. */
+/** The setting whose value contains nested settings, and the prefix of their names in that value. */
 interface Parent {
   readonly properties: ClientProperties
   readonly key: string
   readonly prefix: string
 }
 
-/** The settings of one command config, and the list of what is wrong with them. Empty if there is no file. */
+/** The settings of a `--command-config` file, which also collects their problems and warnings. */
 export class ClientProperties {
   readonly #settings: ReadonlyMap<string, Setting>
   readonly #file: string
@@ -31,7 +31,7 @@ export class ClientProperties {
   readonly warnings: string[]
   readonly #parent: Parent | null
 
-  /** Settings of which everything has been said. */
+  /** Settings whose problem is already reported. Further problems with them would only be consequences of it. */
   readonly #settled: Set<string>
   readonly #entries: readonly PropertyEntry[]
 
@@ -54,7 +54,10 @@ export class ClientProperties {
     )
   }
 
-  /** The JAAS options of `key` that begin with `prefix`, as settings without it. Their values are hidden; their problems are noted here. */
+  /**
+   * Returns the JAAS options of `key` that begin with `prefix` as settings of their own, without the prefix. Their
+   * values are hidden, and their problems are added to this object.
+   */
   nested(key: string, options: ReadonlyMap<string, Secret>, prefix: string): ClientProperties {
     const entries = new Map<string, PropertyEntry>()
     for (const [option, value] of options) {
@@ -81,7 +84,7 @@ export class ClientProperties {
     return value === '' ? null : value
   }
 
-  /** `part` of the value of `key`, for a message: hidden where the value is. */
+  /** Formats a part of the value of `key` for a message. The part is hidden if the value is. */
   shownPart(key: string, part: string): string {
     const setting = this.#settings.get(key)
     return setting === undefined || setting.shown === HIDDEN ? HIDDEN : printable(part)
@@ -92,7 +95,7 @@ export class ClientProperties {
     return this.#settings.values()
   }
 
-  /** Where the value of `key` ends, and the setting that the file has behind it. Null: not set, or the last one. */
+  /** Returns the last line of `key`'s value and the next setting in the file. Null if `key` is not set or is last. */
   following(key: string): { readonly lastLine: number; readonly next: PropertyEntry } | null {
     const index = this.#entries.findIndex((entry) => entry.key === key)
     const next = this.#entries[index + 1]
@@ -101,8 +104,8 @@ export class ClientProperties {
   }
 
   /**
-   * Notes that `key` cannot be used: one line with file, line (where it is set) and key. Not for a setting of which
-   * everything has been said already: a placeholder is left in its value, or it is there under another name.
+   * Records why `key` cannot be used, with its file and line. Does nothing if the cause is already reported, such as an
+   * unresolved placeholder in the value, or the same setting under librdkafka's name.
    */
   problem(key: string, text: string): void {
     if (this.#settled.has(key)) return
@@ -110,7 +113,7 @@ export class ClientProperties {
     this.problems.push(this.#line(key, quoted ? `${text}; the quotes are part of the value: remove them` : text))
   }
 
-  /** From here on nothing more is noted about `key`. */
+  /** Suppresses further problems of `key`. */
   settle(key: string): void {
     this.#settled.add(key)
   }

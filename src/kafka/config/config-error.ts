@@ -2,12 +2,12 @@ import { TooLargeError } from '../../lib/read-limited.js'
 import { codeOf } from '../../lib/text/error-text.js'
 
 /**
- * Configuration that cannot be used: raised before anything connects. One line for each problem, all problems at once.
- * No line ever holds a secret, the value of a password setting, or the inside of a placeholder.
+ * Invalid configuration, thrown before any connection is made. It lists all problems at once, one on each line. No line
+ * contains a secret, the value of a password setting, or the inside of a placeholder.
  */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError'
-  /** Wrong usage and malformed input (docs/reference/scripts.md). */
+  /** The exit code for wrong usage and malformed input (docs/reference/scripts.md). */
   readonly exitCode = 2
   readonly problems: readonly string[]
 
@@ -18,7 +18,7 @@ export class ConfigError extends Error {
   }
 }
 
-/** The system's own word for why a file could not be used: `does not exist`, `permission denied`. Never the error's text. */
+/** Describes why a file could not be read, such as `does not exist`. Never quotes the message of a system error. */
 export function fileFailure(error: unknown): string {
   if (error instanceof TooLargeError) return error.message
   const code = codeOf(error)

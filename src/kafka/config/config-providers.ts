@@ -7,23 +7,23 @@ import { ConfigError, fileFailure } from './config-error.js'
 import { type JavaProperties, javaTrim, type PropertyEntry, readJavaProperties } from './java-properties.js'
 import { printable } from './printable.js'
 
-/** As Kafka's ConfigTransformer finds them: `${provider:key}` and `${provider:path:key}`. */
+/** The pattern of Kafka's ConfigTransformer: `${provider:key}` and `${provider:path:key}`. */
 const PLACEHOLDER = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g
 const PROVIDER_PACKAGE = 'org.apache.kafka.common.config.provider.'
 const SUPPORTED = 'supported: FileConfigProvider, DirectoryConfigProvider, EnvVarConfigProvider'
 
-/** What providers read besides files: handed in, so that tests need no real environment. */
+/** The process state that providers read. It is a parameter so that tests need no real environment. */
 export interface ProviderEnvironment {
   readonly env: Readonly<Record<string, string | undefined>>
-  /** Relative paths start here, as in Java. */
+  /** The base of relative paths, as in Java. */
   readonly workingDirectory: string
 }
 
 export interface ResolvedProperties {
   readonly entries: ReadonlyMap<string, PropertyEntry>
-  /** Keys whose value came from a provider, at least in part: never shown. */
+  /** Keys whose value came wholly or partly from a provider. Such values are never shown. */
   readonly fromProvider: ReadonlySet<string>
-  /** Keys in whose value a placeholder is left: never to be used. */
+  /** Keys whose value still contains a placeholder. Such values must not be used. */
   readonly unresolved: ReadonlySet<string>
   readonly problems: readonly string[]
   readonly warnings: readonly string[]
@@ -35,9 +35,11 @@ type Lookup = (path: string, key: string, warn: (text: string) => void) => strin
 class ProviderFailure extends Error {}
 
 /**
- * Puts values from files and the environment in the place of `${provider:path:key}`, as Kafka's AbstractConfig does with
- * `config.providers` (measured on 4.4.0), once and not again in what a provider gave. Where Kafka would leave a placeholder
- * in the value and send it (unknown provider, missing key, a path outside of allowed.paths), that is a problem here.
+ * Replaces `${provider:path:key}` with values from files and the environment, as Kafka's AbstractConfig does with
+ * `config.providers` (measured on 4.4.0). A provider's result is not resolved again.
+ *
+ * Kafka leaves a placeholder that it cannot resolve in the value, and sends it: with an unknown provider, a missing
+ * key, or a path outside allowed.paths. This function reports a problem instead.
  */
 export function resolvePlaceholders(
   properties: JavaProperties,
@@ -81,7 +83,7 @@ export function resolvePlaceholders(
   return { entries, fromProvider, unresolved, problems, warnings }
 }
 
-/** Settings that say what providers there are; they are no settings of a connection. */
+/** Whether `key` configures a provider rather than the connection. */
 export function isProviderSetting(key: string): boolean {
   return key === 'config.providers' || key.startsWith('config.providers.')
 }
@@ -95,7 +97,7 @@ function lookUp(
 ): string {
   const lookup = providers.get(name)
   if (lookup === undefined) {
-    // What stands between `${` and the colon may be anything, a part of a password too: only a plain word is repeated.
+    // The text between `${` and the colon may be part of a password, so the message quotes only a plain word.
     const shown = /^[A-Za-z][A-Za-z0-9_-]{0,31}$/.test(name) ? `provider ${name}` : 'a provider'
     throw new ProviderFailure(`${shown} is asked for, but config.providers does not configure it; ${SUPPORTED}`)
   }
@@ -109,7 +111,7 @@ function lookUp(
   }
 }
 
-/** By name; null: configured, but not usable (the problem has been noted). */
+/** Returns the providers by name. A provider that is configured but unusable is null, and adds to `problems`. */
 function configuredProviders(
   { entries }: JavaProperties,
   file: string,
@@ -162,7 +164,10 @@ function configuredProviders(
   return providers
 }
 
-/** The list, null for "anywhere", or what is wrong with it. Entries must be absolute and exist, as in Kafka's AllowedPaths. */
+/**
+ * Parses allowed.paths, whose entries must be absolute and exist, as in Kafka's AllowedPaths. Returns the paths, null
+ * if every path is allowed, or an error message.
+ */
 function allowedPaths(value: string): readonly string[] | null | string {
   if (value === '') return null
   const paths: string[] = []
@@ -179,7 +184,7 @@ function allowedPaths(value: string): readonly string[] | null | string {
   return paths
 }
 
-/** Like Kafka it compares names, not what symbolic links point at. */
+/** Checks `path` against allowed.paths. Like Kafka, it compares names and does not follow symbolic links. */
 function locatePath(path: string, allowed: readonly string[] | null, workingDirectory: string): string {
   if (allowed === null) return resolve(workingDirectory, path)
   const wanted = normalize(path)
@@ -238,7 +243,7 @@ function fromEnvironment(env: ProviderEnvironment['env'], pattern: RegExp): Look
   }
 }
 
-/** Null: not understood. The whole name has to match. With the u flag whatever is special to Java alone is an error. */
+/** Compiles allowlist.pattern to match a whole name, or returns null. The u flag makes Java-only syntax an error. */
 function allowlist(pattern: string): RegExp | null {
   try {
     return new RegExp(`^(?:${pattern})$`, 'u')

@@ -16,55 +16,53 @@ import { printable } from './printable.js'
 import { readSaslSettings, type SaslSettings } from './sasl-settings.js'
 import { readTlsSettings, type TlsSettings } from './tls-settings.js'
 
-/** How the connections are protected, and how we log in. */
+/** The encryption and authentication of the connections. */
 type SecuritySettings =
   | { readonly protocol: 'PLAINTEXT' }
   | { readonly protocol: 'SSL'; readonly tls: TlsSettings }
   | { readonly protocol: 'SASL_PLAINTEXT'; readonly sasl: SaslSettings }
   | { readonly protocol: 'SASL_SSL'; readonly tls: TlsSettings; readonly sasl: SaslSettings }
 
-/** All that is needed to connect to a cluster. Whatever is secret in it is a Secret. */
+/** Everything needed to connect to a cluster. Each secret value is wrapped in a `Secret`. */
 export interface ConnectionSettings {
-  /** Empty: the controllers report where the brokers are. */
+  /** If this is empty, the brokers' addresses come from the controllers. */
   readonly bootstrapServers: readonly Endpoint[]
-  /** Absent: no controller was named. */
+  /** Absent if no controller is known. */
   readonly controllers?: Pick<ConnectionSettings, 'bootstrapServers' | 'clientId' | 'security' | 'tunnel'>
   readonly clientId: string
-  /** Deadline of each request. ms */
   readonly requestTimeoutMs: number
   readonly security: SecuritySettings
-  /** Brokers that are reached elsewhere than at their advertised address, by id. */
+  /** Addresses that replace the brokers' advertised ones, by broker id. */
   readonly brokerEndpoints: ReadonlyMap<number, Endpoint>
   /** Set if the servers were chosen from the brokers' own settings and published ports. */
   readonly hasPublishedPorts?: true
   readonly tunnel?: Tunnel
-  /** Every writing request is refused. */
+  /** Whether every request that writes is refused. */
   readonly readOnly: boolean
-  /** GetReplicaLogInfo's api key, where a broker offers KIP-1275 at another one. Null: as the KIP's branch had it. */
+  /** The API key of GetReplicaLogInfo (KIP-1275), if a broker uses another than the KIP's branch did. */
   readonly replicaLogInfoApiKey: number | null
 }
 
-/** What a command config says; what it does not say is null. */
+/** The contents of a `--command-config` file. A setting that the file does not have is null. */
 export interface CommandConfig {
   readonly bootstrapServers: readonly Endpoint[] | null
   readonly bootstrapControllers: readonly Endpoint[] | null
   readonly clientId: string | null
-  /** ms */
   readonly requestTimeoutMs: number | null
   readonly replicaLogInfoApiKey: number | null
-  /** Null: it cannot be used, see `problems`. */
+  /** Null if the security settings are invalid; `problems` has the reasons. */
   readonly security: SecuritySettings | null
   readonly problems: readonly string[]
   readonly warnings: readonly string[]
-  /** Settings without meaning here, as `key` in the order of the file. */
+  /** The keys of the settings that this program ignores, in file order. */
   readonly ignored: readonly string[]
 }
 
 /**
- * Reads a command config (Java properties of a Kafka client). Nothing is thrown for what it holds: all problems are
- * gathered, one line each, so that an operator fixes them in one go.
+ * Reads a `--command-config` file, the Java properties of a Kafka client. Invalid settings do not throw. They are
+ * collected in `problems`, so that the operator can fix them all at once.
  *
- * @param serversGiven bootstrap servers are given otherwise: those of the file are not looked at
+ * @param serversGiven whether the caller already has bootstrap servers, so that the file's are ignored
  * @param option the option that named the file, for messages
  * @throws ConfigError if the file cannot be read at all
  */
@@ -74,7 +72,7 @@ export async function readCommandConfig(
   serversGiven = false,
   option = '--command-config',
 ): Promise<CommandConfig> {
-  // Mostly a variable of the shell that is not set.
+  // An empty name usually comes from an unset shell variable.
   if (file === '') throw new ConfigError(`${option}: it is empty: leave it out, or name a file`)
   let bytes: Buffer
   try {
@@ -88,11 +86,11 @@ export async function readCommandConfig(
   const resolved = resolvePlaceholders(content, file, environment)
   const properties = new ClientProperties(file, resolved)
   properties.problems.push(...resolved.problems)
-  const leftOver = noteTemplateTexts(properties, content)
+  const hasTemplateTexts = noteTemplateTexts(properties, content)
   const isJaas = isJaasFile(bytes)
   properties.warnings.push(...(isJaas ? [jaasFileWarning(file)] : content.warnings), ...resolved.warnings)
   const ignored = checkKnown(properties)
-  // Also where a placeholder is left: everything that is wrong is to be named at once. The result is then thrown away.
+  // This runs even with unresolved placeholders, to report all problems at once. Its result is then discarded.
   const security = await readSecurity(properties, environment)
   const timeout = properties.get('request.timeout.ms')
   const timeoutMs = timeout === null ? Number.NaN : Number(timeout.value)
@@ -102,10 +100,10 @@ export async function readCommandConfig(
     clientId: properties.text('client.id'),
     requestTimeoutMs: Number.isInteger(timeoutMs) && timeoutMs > 0 ? timeoutMs : null,
     replicaLogInfoApiKey: readApiKey(properties),
-    security: resolved.unresolved.size > 0 || leftOver ? null : security,
+    security: resolved.unresolved.size > 0 || hasTemplateTexts ? null : security,
     problems: properties.problems,
     warnings: properties.warnings,
-    // The keys of a JAAS file are pieces of its text, which may be a password's.
+    // A JAAS file parsed as properties has arbitrary pieces of text as keys, which may include a password.
     ignored: isJaas ? [] : ignored,
   }
 }
@@ -116,7 +114,7 @@ function without({ entries, warnings }: JavaProperties, keys: readonly string[])
   return { entries: new Map([...entries].filter(([key]) => !keys.includes(key))), warnings }
 }
 
-/** Looks at the values as they stand in the file, not at what a provider gives. True: at least one is left over. */
+/** Reports unfilled template variables in the file's own values, not in those from providers. True if it found any. */
 function noteTemplateTexts(properties: ClientProperties, { entries }: JavaProperties): boolean {
   let found = false
   for (const entry of entries.values()) {
@@ -132,7 +130,7 @@ function noteTemplateTexts(properties: ClientProperties, { entries }: JavaProper
   return found
 }
 
-/** Checks every setting against what Kafka's client knows; gives back those that have no meaning here. */
+/** Validates each setting as Kafka's client would, and returns the keys that this program ignores. */
 function checkKnown(properties: ClientProperties): string[] {
   const ignored: string[] = []
   for (const { key, value, shown } of properties.all()) {
@@ -169,7 +167,7 @@ function noteForeignName(properties: ClientProperties, key: string, { java, inst
   }
 }
 
-/** A setting of ours, no client's: KIP-1275 is in no release, and its request may come at another key than in the draft. */
+/** This program's own setting. KIP-1275 is in no Kafka release, so its API key may differ from the draft's. */
 const REPLICA_LOG_INFO_API_KEY = 'unstable.getReplicaLogInfoApiKey'
 
 function readApiKey(properties: ClientProperties): number | null {
@@ -191,7 +189,7 @@ function readServers(properties: ClientProperties, key: string): readonly Endpoi
     if (warning !== null) properties.warn(key, warning)
     return endpoints
   }
-  // They quote the value, which is not to be shown if a provider gave it.
+  // The problems quote the value, which must stay hidden if it came from a provider.
   if (properties.shownPart(key, value) === printable(value)) {
     for (const problem of problems) properties.problem(key, problem)
   } else properties.problem(key, 'the value that a provider gave is not a list of host:port')
@@ -232,7 +230,7 @@ async function readSecurity(
   }
 }
 
-/** A file with a login but without security.protocol means plain text to Kafka, silently: said here. */
+/** Warns of settings that the protocol ignores. Without security.protocol, Kafka silently ignores a login. */
 function warnWithoutEffect(properties: ClientProperties, protocol: string, names: RegExp): void {
   const without = [...properties.all()]
     .map(({ key }) => key)
@@ -245,9 +243,9 @@ function warnWithoutEffect(properties: ClientProperties, protocol: string, names
   )
 }
 
-/** A setting as librdkafka spells it, and where its meaning belongs in the Java properties that are read here. */
+/** The Java equivalent of a librdkafka setting. */
 interface LibrdkafkaName {
-  /** Java settings that carry the meaning; where the file sets one of them, the other name has no effect. */
+  /** The equivalent Java settings. If the file has one of them, the librdkafka name only causes a warning. */
   readonly java: readonly string[]
   /** What to write instead. */
   readonly instead: string
@@ -269,8 +267,8 @@ const renamed = (java: string, hint = ''): LibrdkafkaName => ({
 })
 
 /**
- * Settings of librdkafka (CONFIGURATION.md of 2.6) that say where to connect, who to trust or who we are, and that Java clients do not know. To Kafka's own tools
- * such a line means nothing, so a file with it would connect otherwise than its author meant.
+ * The librdkafka settings (CONFIGURATION.md of 2.6) for servers, trust and identity that Java clients do not know.
+ * Kafka's own tools ignore them, so a file that has one would not connect as its author intended.
  */
 const NAMES: Readonly<Record<string, LibrdkafkaName>> = {
   'metadata.broker.list': renamed('bootstrap.servers'),
@@ -298,24 +296,24 @@ const NAMES: Readonly<Record<string, LibrdkafkaName>> = {
   },
 }
 
-/** Null: not a name that librdkafka alone uses. */
+/** Returns null unless `key` is a name that only librdkafka uses. */
 function librdkafkaName(key: string): LibrdkafkaName | null {
   return Object.hasOwn(NAMES, key) ? (NAMES[key] ?? null) : null
 }
 
-/** A variable of a shell, of a template or of CI: `${NAME}`, `${{ secrets.NAME }}`. With a colon inside it is for config providers. */
+/** A shell, template or CI variable: `${NAME}`, `${{ secrets.NAME }}`. Config providers' placeholders have a colon. */
 const VARIABLE = /\$\{(?:([A-Za-z_][\w.-]*)|\{\s*([A-Za-z_][\w.-]*)\s*\})\}/g
-/** `<enter bootstrap server>` */
+/** A blank to fill in, such as `<enter bootstrap server>`. */
 const BRACKETED = /<[A-Za-z][^<>]*>/g
-/** In a secret: a whole option value in brackets; within a password they are characters as any others. */
+/** In a secret, only a whole option value in angle brackets is a blank, since a password may contain brackets. */
 const BRACKETED_OPTION = /([A-Za-z]\w*)\s*=\s*(["'])<[A-Za-z][^<>"']*>\2/g
 
 /**
- * What a template left in the value of a setting that counts here, for a message: variables by their name, texts in angle brackets
- * as they stand. Kafka would send them as they are. Nothing of a secret is repeated but the name of a variable or of an option. In a JAAS value an octal escape
- * (`\\044{`, `\\074`) keeps such a text as it is.
+ * Describes the unfilled parts of a template in a setting's value, which Kafka would send literally: variables, and
+ * texts in angle brackets. For a secret it quotes only the name of the variable or option. To keep such a text in a
+ * JAAS value, the operator can write it with an octal escape (`\\044{`, `\\074`).
  *
- * @returns null: nothing, or the setting has no meaning here
+ * @returns null if there are none, or if this program ignores the setting
  */
 function templateText({ key, value }: PropertyEntry): string | null {
   const config = clientConfig(key)

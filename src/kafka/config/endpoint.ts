@@ -1,22 +1,22 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import { printable } from './printable.js'
 
-/** Where something listens. `host` is without brackets. */
+/** A network address. An IPv6 `host` has no brackets. */
 export interface Endpoint {
   readonly host: string
   readonly port: number
 }
 
-/** `host:port`, `[::1]:port`: as parseEndpoint reads it. */
+/** Formats an endpoint as `parseEndpoint` reads it: `host:port` or `[::1]:port`. */
 export function endpointText({ host, port }: Endpoint): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
 /**
- * Reads `host:port` or `[::1]:port`. Kafka's own pattern takes more (an IPv6 address without brackets, where
- * the last group would be taken for the port); what is ambiguous is refused.
+ * Parses `host:port` or `[::1]:port`. Kafka also accepts an IPv6 address without brackets, and takes its last group for
+ * the port. That is ambiguous, so it is refused here.
  *
- * @returns what is wrong, as text, if it cannot be read
+ * @returns the endpoint, or an error message
  */
 export function parseEndpoint(text: string): Endpoint | string {
   const match = /^(?:\[([^\]]*)\]|([^:[\]]*)):([0-9]{1,5})$/.exec(text)
@@ -40,7 +40,7 @@ export function parseEndpoint(text: string): Endpoint | string {
   return { host, port }
 }
 
-/** Whatever stands before an @ may be a login: left out. */
+/** Formats an invalid endpoint for a message, without the part before an @, which may be credentials. */
 function shownEndpoint(text: string): string {
   return printable(text.includes('@') ? `…@${text.slice(text.lastIndexOf('@') + 1)}` : text)
 }

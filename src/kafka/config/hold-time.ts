@@ -1,7 +1,7 @@
 import { ConfigError } from './config-error.js'
 
 /**
- * How long a broker must show no sign of life before its protective stop counts as holding. Null: the default. ms
+ * How long a broker must show no sign of life before its protective stop counts as lasting. Null means the default.
  * @throws ConfigError
  */
 export function configuredHoldMs(env: Readonly<Record<string, string | undefined>> = process.env): number | null {
@@ -12,7 +12,7 @@ export function configuredHoldMs(env: Readonly<Record<string, string | undefined
 
 const STALL_MS = 300_000
 
-/** How long nothing may advance before an unattended run stops waiting. @throws ConfigError */
+/** How long an unattended run waits without any progress before it gives up. @throws ConfigError */
 export function configuredStallMs(): number {
   const text = process.env.KAFKA_RECOVERY_STALL_MS ?? ''
   if (/^([1-9]\d{0,8})?$/.test(text)) return text === '' ? STALL_MS : Number(text)

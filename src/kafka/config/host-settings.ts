@@ -2,7 +2,7 @@ import { ConfigError } from './config-error.js'
 import { problemsOfProfile, type RepairCommands, type StoredProfile } from './profile-schema.js'
 import { parseRepairCommand } from './repair-command.js'
 
-/** How a shell on a broker's host is reached, and where Kafka's files are there. Every value may hold {host} and {broker}. */
+/** How to get a shell on a broker's host, and where Kafka's files are on it. Values may contain {host} and {broker}. */
 export type HostSettings = Pick<
   StoredProfile,
   'serverProperties' | 'hostLogDirs' | 'serverLog' | 'serverLogCommand'
@@ -10,7 +10,7 @@ export type HostSettings = Pick<
   readonly hostPrefix: readonly string[]
 }
 
-/** As given on the command line. */
+/** The host settings as they are given on the command line. */
 export interface HostOptions {
   readonly hostPrefix?: string
   readonly serverProperties?: string
@@ -29,9 +29,9 @@ export const HOST_FLAGS: Readonly<Record<keyof HostOptions, string>> = {
 
 /** The options that say how nodes are stopped and started. */
 export interface SupervisorOptions {
-  /** The name of a cluster in Docker. A bare --docker gets it before the command runs. */
+  /** The name of a cluster in Docker. For --docker without a value, it is filled in before the command runs. */
   readonly docker?: string
-  /** `NAMESPACE[/NAME]`. It gets the name, and `kubeContext` its value, before the command runs. */
+  /** `NAMESPACE[/NAME]`. A missing name, and `kubeContext`, are filled in before the command runs. */
   readonly kubernetes?: string
   readonly kubeContext?: string
   readonly systemd?: boolean
@@ -50,7 +50,7 @@ export const SUPERVISOR_FLAGS: Readonly<Record<keyof SupervisorOptions, string>>
   repairRestart: '--repair-restart',
 }
 
-/** An option comes before the profile's command. Null if neither gives a command. @throws ConfigError */
+/** Merges the repair commands; an option overrides the profile. Null if neither has any. @throws ConfigError */
 export function resolveRepairCommands(options: SupervisorOptions, profile: StoredProfile = {}): RepairCommands | null {
   const lines = { stop: options.repairStop, start: options.repairStart, restart: options.repairRestart }
   const given = Object.entries(lines).flatMap(([name, line]) =>
@@ -63,7 +63,7 @@ export function resolveRepairCommands(options: SupervisorOptions, profile: Store
   return { ...profile.repair?.commands, ...commands }
 }
 
-/** The options as a profile stores them. @throws ConfigError */
+/** Validates the options, and converts them to the form that a profile stores. @throws ConfigError */
 export function givenHostSettings(options: HostOptions): Partial<HostSettings> {
   const { hostPrefix, serverProperties, hostLogDirs, serverLog, serverLogCommand: command } = options
   const given = {
@@ -83,7 +83,7 @@ export function givenHostSettings(options: HostOptions): Partial<HostSettings> {
   return given
 }
 
-/** An option comes before the profile. Null: neither reaches the hosts. @throws ConfigError */
+/** Merges the host settings; an option overrides the profile. Null without a host prefix. @throws ConfigError */
 export function resolveHosts(
   options: HostOptions & SupervisorOptions,
   profile: StoredProfile = {},
@@ -98,7 +98,7 @@ export function resolveHosts(
   return { hostPrefix, ...paths }
 }
 
-/** The profile's host settings, with those of the options on top. @throws ConfigError */
+/** The profile's host settings, overridden by the options. @throws ConfigError */
 export function mergedHostSettings(options: HostOptions, profile: StoredProfile): Partial<HostSettings> {
   const given = givenHostSettings(options)
   const { hostPrefix, serverProperties, hostLogDirs, serverLog, serverLogCommand } = { ...profile, ...given }
@@ -107,7 +107,7 @@ export function mergedHostSettings(options: HostOptions, profile: StoredProfile)
     ...(serverProperties !== undefined && { serverProperties }),
     ...(hostLogDirs !== undefined && { hostLogDirs }),
     ...(serverLog !== undefined && { serverLog }),
-    // The command comes before the file, so the profile's command must not outrank --server-log.
+    // A log command takes precedence over a log file, so drop the profile's command if --server-log is given.
     ...(serverLogCommand !== undefined && (given.serverLogCommand || !given.serverLog) && { serverLogCommand }),
   }
 }

@@ -4,9 +4,9 @@ import type { Secret } from './secret.js'
 /** Amazon MSK's IAM login, as the options of AWS's Java library aws-msk-iam-auth describe it. */
 export interface IamSettings {
   readonly mechanism: 'AWS_MSK_IAM'
-  /** The signature is sent as a token of OAUTHBEARER (IAMOAuthBearerLoginCallbackHandler). */
+  /** Whether the signature is sent as an OAUTHBEARER token (IAMOAuthBearerLoginCallbackHandler). */
   readonly asBearerToken: boolean
-  /** A profile of the AWS configuration; it comes before `role`. Both null: the SDK's default credentials. */
+  /** An AWS profile, which takes precedence over `role`. Without either, the SDK's default credentials are used. */
   readonly profile: string | null
   readonly role: AssumedRole | null
 }
@@ -15,10 +15,10 @@ export interface AssumedRole {
   readonly arn: string
   readonly sessionName: string
   readonly externalId: Secret | null
-  /** Null: the SDK's own choice. */
+  /** If null, the SDK chooses the region. */
   readonly stsRegion: string | null
   readonly useFips: boolean
-  /** The keys with which the role is assumed. Null: the SDK's default credentials. */
+  /** The keys for assuming the role. If null, the SDK's default credentials are used. */
   readonly keys: { readonly id: string; readonly secret: Secret; readonly sessionToken: Secret | null } | null
 }
 

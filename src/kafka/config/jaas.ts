@@ -2,19 +2,19 @@ import { Secret } from './secret.js'
 
 /** The one login module of a sasl.jaas.config. */
 export interface JaasEntry {
-  /** Class name. */
+  /** The module's Java class name. */
   readonly loginModule: string
-  /** Values are secrets as long as no one knows which of them are. */
+  /** Every value is a `Secret`, because the parser cannot know which options are sensitive. */
   readonly options: ReadonlyMap<string, Secret>
 }
 
 export type JaasResult =
   | { readonly ok: true; readonly entry: JaasEntry }
-  /** `cause` never quotes the text: after a lost quote any word of it may be part of a password. */
+  /** `cause` never quotes the input: if a quote is missing, any word of it may be part of a password. */
   | { readonly ok: false; readonly cause: string }
 
 const CONTROL_FLAGS = new Set(['REQUIRED', 'REQUISITE', 'SUFFICIENT', 'OPTIONAL'])
-/** Option names that may stand in a message: they are no part of anyone's password by accident. */
+/** Option names that a message may quote, since they are unlikely to be a piece of a password. */
 const NAMEABLE_OPTIONS = new Set([
   'username',
   'password',
@@ -25,14 +25,14 @@ const NAMEABLE_OPTIONS = new Set([
   'serviceName',
 ])
 
-/** An option that many login modules know: as a setting's name it is a piece of a JAAS value. */
+/** Whether `name` is a common JAAS option. A property with such a name is a stray piece of a JAAS value. */
 export function isJaasOption(name: string): boolean {
   return NAMEABLE_OPTIONS.has(name)
 }
 
 /**
- * Reads a sasl.jaas.config (`LoginModule required key="value" ...;`) as Kafka's JaasContext and JaasConfig do: what they
- * take is taken with the same result, what they refuse is refused (measured on 4.4.0, see test/kafka/config/fixtures).
+ * Parses a sasl.jaas.config (`LoginModule required key="value" ...;`). It accepts and refuses the same texts as Kafka's
+ * JaasContext and JaasConfig, with the same results (measured on 4.4.0, see test/kafka/config/fixtures).
  */
 export function parseJaasConfig(text: string): JaasResult {
   return parseEntry(tokenizeJaas(text))
@@ -65,7 +65,7 @@ function parseEntry(tokens: readonly JaasToken[]): JaasResult {
       const key = textOf(tokens[at])
       const value = textOf(tokens[at + 2])
       if (!isCharacter(tokens[at + 1], '=') || value === null) return refuse(valueMissing(key))
-      // Kafka, too, takes an option whose name is no word, and never looks at it again.
+      // Kafka also accepts, and then ignores, an option whose name is not a word.
       if (key !== null) options.set(key, new Secret(value))
       at += 3
     }
@@ -82,7 +82,7 @@ function valueMissing(key: string | null): string {
   return `${option} has no value that can be read`
 }
 
-/** The most frequent mistakes, found by the shape of the text alone. */
+/** Returns a hint about the most common quoting mistakes, without quoting the input. */
 function quotingHint(tokens: readonly JaasToken[]): string {
   if (tokens.some((token) => token.kind === 'quoted' && !token.terminated)) {
     return '; a quote is not closed: write a quote inside a value as \\\\" in a properties file (\\" elsewhere), and keep line breaks out of values'
@@ -100,8 +100,8 @@ function isCharacter(token: JaasToken | undefined, character: string): boolean {
 }
 
 /**
- * One token as java.io.StreamTokenizer gives them, set up as Kafka's JaasConfig does: words and quoted strings have a text,
- * numbers and other single characters have none (`sval` is null there, which is how Kafka refuses them as values).
+ * A token of java.io.StreamTokenizer, configured as in Kafka's JaasConfig. Only words and quoted strings have a text.
+ * For numbers and other characters `sval` is null, which is why Kafka refuses them as values.
  */
 type JaasToken =
   | { readonly kind: 'word'; readonly text: string }

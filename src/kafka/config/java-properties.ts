@@ -2,20 +2,20 @@ import { Properties, type PropertyNode } from 'properties-file/parser'
 import { ConfigError } from './config-error.js'
 import { printable } from './printable.js'
 
-/** One setting of a properties file. `value` is as java.util.Properties gives it: not trimmed. */
+/** One setting of a properties file. As in java.util.Properties, `value` is not trimmed. */
 export interface PropertyEntry {
   readonly key: string
   readonly value: string
-  /** Where the key stands, counted from 1. */
+  /** The line of the key, counted from 1. */
   readonly line: number
-  /** Where the value ends: another line where it is continued. */
+  /** The last line of the value, which differs from `line` if the value is continued. */
   readonly lastLine: number
 }
 
 export interface JavaProperties {
-  /** By key; of duplicates the last one, as in Java. */
+  /** The entries by key. As in Java, the last of several duplicates wins. */
   readonly entries: ReadonlyMap<string, PropertyEntry>
-  /** One line each, with file and line number: duplicates, backslashes that do not continue their line, and the like. */
+  /** Warnings with file and line, such as for a duplicate key or a backslash that does not continue its line. */
   readonly warnings: readonly string[]
 }
 
@@ -56,7 +56,7 @@ export function readJavaProperties(content: string, file: string): JavaPropertie
   return { entries, warnings }
 }
 
-/** What Kafka's ConfigDef takes off both ends of every value (String.trim): all characters up to and including the space. */
+/** Trims like Java's String.trim, which ConfigDef applies to every value: it removes all characters up to U+0020. */
 export function javaTrim(value: string): string {
   let start = 0
   let end = value.length
@@ -65,7 +65,7 @@ export function javaTrim(value: string): string {
   return value.slice(start, end)
 }
 
-/** The entries of a list in one of Kafka's settings. */
+/** Splits a comma-separated Kafka setting, and drops empty entries. */
 export function listOf(text = ''): string[] {
   return text.split(',').flatMap((item) => item.trim() || [])
 }

@@ -2,8 +2,8 @@ import { resolve } from 'node:path'
 import type { ProviderEnvironment } from './config-providers.js'
 
 /**
- * The file that KAFKA_OPTS names in a Java system property, as an absolute path. Kafka's scripts split that variable at
- * blanks, and Java takes the last of two definitions. Null: it names none.
+ * Returns the absolute path that KAFKA_OPTS gives a Java system property, or null. Kafka's scripts split the variable
+ * at whitespace, and Java uses the last definition of a property.
  */
 export function kafkaOptsFile(
   property: 'java.security.auth.login.config' | 'java.security.krb5.conf',
@@ -16,7 +16,7 @@ export function kafkaOptsFile(
   return path === '' ? null : javaPath(path, workingDirectory)
 }
 
-/** A path as Java's security classes take it, with or without `file:` in front, made absolute. */
+/** Resolves a path that may begin with `file:`, as Java's security classes allow. */
 export function javaPath(path: string, workingDirectory: string): string {
   return resolve(workingDirectory, path.replace(/^file:/i, ''))
 }

@@ -10,22 +10,22 @@ import { printable } from './printable.js'
 export type TicketSource =
   { readonly kind: 'cache'; readonly name: string | null } | { readonly kind: 'keytab'; readonly path: string }
 
-/** GSSAPI, as the options of Java's Krb5LoginModule describe it. Nothing in it is secret. */
+/** GSSAPI settings, from the options of Java's Krb5LoginModule. They contain no secret. */
 export interface KerberosSettings {
   readonly mechanism: 'GSSAPI'
   /** The first part of the brokers' principals. */
   readonly serviceName: string
-  /** Null: the principal of the cache, or the first one of the keytab. */
+  /** If null, the principal of the ticket cache or the first one of the keytab is used. */
   readonly principal: string | null
-  /** Tried in this order. */
+  /** The sources of tickets, in the order in which they are tried. */
   readonly sources: readonly TicketSource[]
-  /** The krb5.conf that KAFKA_OPTS names. Null: the library finds its own. */
+  /** The krb5.conf that KAFKA_OPTS names. If null, the Kerberos library finds its own. */
   readonly configFile: string | null
 }
 
 const SERVICE_NAME = 'sasl.kerberos.service.name'
 
-/** Null: a problem is noted in `properties`. Without a login module (`options` null) the ticket cache is used. */
+/** Returns null after adding a problem to `properties`. Without a login module's `options`, uses the ticket cache. */
 export function readKerberosSettings(
   properties: ClientProperties,
   options: JaasOptions | null,
@@ -64,7 +64,7 @@ function readSources(
   if (isOptionTrue(options, 'useTicketCache')) sources.push({ kind: 'cache', name: optionText(options, 'ticketCache') })
   if (isOptionTrue(options, 'useKeyTab')) {
     const path = javaPath(optionText(options, 'keyTab') ?? (env.KRB5_KTNAME || '/etc/krb5.keytab'), workingDirectory)
-    // With a cache in front of it, the keytab may never be needed.
+    // If a ticket cache is tried first, the keytab may never be needed.
     const unreadable = sources.length === 0 ? whyUnreadable(path) : null
     if (unreadable !== null) noteOptionProblem(properties, `option keyTab: ${unreadable}`, environment)
     sources.push({ kind: 'keytab', path })

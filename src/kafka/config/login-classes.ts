@@ -16,7 +16,7 @@ export const KAFKA_OAUTH_HANDLERS = [
 export const STRIMZI_HANDLER = 'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler'
 export const IAM_OAUTH_HANDLER = 'software.amazon.msk.auth.iam.IAMOAuthBearerLoginCallbackHandler'
 
-/** The Java classes whose behaviour this program has, by the setting that names them. Any other class is refused. */
+/** The Java classes that this program reimplements, by the setting that names them. Any other class is refused. */
 export const LOGIN_CLASSES = {
   'sasl.login.callback.handler.class': [...KAFKA_OAUTH_HANDLERS, STRIMZI_HANDLER, IAM_OAUTH_HANDLER],
   'sasl.client.callback.handler.class': ['software.amazon.msk.auth.iam.IAMClientCallbackHandler', IAM_OAUTH_HANDLER],

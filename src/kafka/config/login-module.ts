@@ -13,8 +13,9 @@ const JAAS_FILE = 'java.security.auth.login.config'
 export type JaasOptions = JaasEntry['options']
 
 /**
- * The options of the login module, which has to be one of `modules`. As in Kafka they come from sasl.jaas.config, else from
- * the JAAS file of KAFKA_OPTS. `absent`: there is neither. Null: a problem is noted in `properties`.
+ * Returns the options of the login module, which must be one of `modules`. As in Kafka, they come from
+ * sasl.jaas.config, or else from the JAAS file that KAFKA_OPTS names. Returns `absent` if neither exists, and null
+ * after adding a problem to `properties`.
  */
 export function readLoginModule(
   properties: ClientProperties,
@@ -23,9 +24,9 @@ export function readLoginModule(
 ): JaasOptions | 'absent' | null {
   const text = properties.text(JAAS)
   const result = text === null ? readJaasFile(environment) : parseJaasConfig(text)
-  const cut = result?.ok === true ? null : notContinued(properties)
-  if (cut !== null) {
-    properties.problem(JAAS, cut)
+  const continuationProblem = result?.ok === true ? null : missingContinuation(properties)
+  if (continuationProblem !== null) {
+    properties.problem(JAAS, continuationProblem)
     return null
   }
   if (result === null) return 'absent'
@@ -35,7 +36,7 @@ export function readLoginModule(
   }
   const { loginModule, options } = result.entry
   if (modules.includes(loginModule)) return options
-  // After a lost quote the "class" may be anything; only what looks like a class name is repeated.
+  // If a quote is missing, the "class" may be part of a password. Quote it only if it looks like a class name.
   const name = /^[A-Za-z]\w*(?:\.[A-Za-z]\w*)+$/.test(loginModule) ? printable(loginModule) : 'that'
   const origin = text === null ? ' (from the JAAS file in KAFKA_OPTS)' : ''
   const why =
@@ -46,7 +47,7 @@ export function readLoginModule(
   return null
 }
 
-/** Notes what is wrong with the module's options, and names the JAAS file of KAFKA_OPTS if they come from there. */
+/** Records a problem with the module's options. It names the JAAS file of KAFKA_OPTS if they come from there. */
 export function noteOptionProblem(properties: ClientProperties, text: string, environment: ProviderEnvironment): void {
   const path = properties.text(JAAS) === null ? kafkaOptsFile(JAAS_FILE, environment) : null
   properties.problem(JAAS, path === null ? text : `${fileOrigin(path)} cannot be used: ${text}`)
@@ -70,8 +71,11 @@ function readJaasFile(environment: ProviderEnvironment): JaasResult | null {
   return result.ok ? result : { ok: false, cause: `${origin} cannot be used: ${result.cause}` }
 }
 
-/** Why the rest of a JAAS value stands behind it as settings of their own; null: it does not. */
-function notContinued(properties: ClientProperties): string | null {
+/**
+ * Detects a multi-line JAAS value that lacks a trailing backslash, so that its next line became a property of its own.
+ * Returns the problem, or null.
+ */
+function missingContinuation(properties: ClientProperties): string | null {
   const following = properties.following(JAAS)
   if (following === null) return null
   const { lastLine, next } = following
@@ -80,7 +84,7 @@ function notContinued(properties: ClientProperties): string | null {
   return `the value is not continued: end line ${lastLine} with \\ and nothing behind it${gap}`
 }
 
-/** The value of an option that is no secret; null where it is absent or empty. */
+/** Returns the value of an option that is not secret, or null if it is absent or empty. */
 export function optionText(options: JaasOptions, name: string): string | null {
   return options.get(name)?.reveal() || null
 }
@@ -93,7 +97,7 @@ export function isOptionTrue(options: JaasOptions, name: string): boolean {
 const SECTION = /^[ \t]*[\w.-]+\s*\{/m
 const LOGIN_MODULE = /\w\s+(?:required|requisite|sufficient|optional)\b/i
 
-/** Whether the bytes are a file for java.security.auth.login.config. As properties it parses, and sets nothing. */
+/** Whether the bytes are a JAAS file (java.security.auth.login.config), which parses as properties but sets nothing. */
 export function isJaasFile(bytes: Uint8Array): boolean {
   const text = decodeText(bytes)
   return SECTION.test(text) && LOGIN_MODULE.test(text) && !/^[ \t]*sasl\.jaas\.config\b/m.test(text)

@@ -16,30 +16,30 @@ export interface OauthSettings {
   readonly extensions: Readonly<Record<string, string>>
 }
 
-/** A file that is read at each use, since whatever writes it replaces the token in time. */
+/** A token file. It is read at each use, because another process replaces the token before it expires. */
 export interface TokenFile {
   readonly path: string
   /** The setting that names it, for messages. */
   readonly setting: string
 }
 
-/** A request for a token (RFC 6749). */
+/** An OAuth token endpoint and the request to send to it (RFC 6749). */
 export interface TokenEndpoint {
   readonly url: Secret
-  /** For https. Null: Node's defaults. */
+  /** The TLS settings for an https URL. If null, Node's defaults apply. */
   readonly tls: TlsSettings | null
-  /** Sent in the Authorization header. Null: the form identifies the client. */
+  /** The credentials for the Authorization header. If null, the form identifies the client. */
   readonly client: { readonly id: string; readonly secret: Secret } | null
   /** Client id and secret are form-encoded inside the Authorization header (RFC 6749, 2.3.1). */
   readonly urlEncodeHeader: boolean
   /** The fields of the request; those that are null are left out. */
   readonly form: Readonly<Record<string, string | Secret | TokenFile | null>>
-  /** The settings that a message points to. */
+  /** The names of the settings, for error messages. */
   readonly names: { readonly url: string; readonly credentials: string; readonly trust: string }
-  /** ms; null: no limit of its own (0 in Kafka). */
+  /** Null means no limit, like 0 in Kafka. */
   readonly connectTimeoutMs: number | null
   readonly readTimeoutMs: number | null
-  /** Wait before asking again: from, to. ms */
+  /** The wait between retries grows from this value to `retryBackoffMaxMs`. */
   readonly retryBackoffMs: number
   readonly retryBackoffMaxMs: number
 }
@@ -48,7 +48,7 @@ const URL_SETTING = 'sasl.oauthbearer.token.endpoint.url'
 const CLIENT_ID = 'sasl.oauthbearer.client.credentials.client.id'
 const CLIENT_SECRET = 'sasl.oauthbearer.client.credentials.client.secret'
 
-/** The settings of Kafka's own OAuthBearerLoginCallbackHandler. Null: a problem is noted in `properties`. */
+/** Reads the settings of Kafka's OAuthBearerLoginCallbackHandler. Null after adding a problem to `properties`. */
 export async function readOauthSettings(
   properties: ClientProperties,
   options: JaasOptions,
@@ -92,7 +92,7 @@ async function readEndpoint(
 ): Promise<TokenEndpoint | null> {
   if (url === null) properties.problem(URL_SETTING, 'is needed for OAUTHBEARER')
   else if (!isWebAddress(url)) properties.problem(URL_SETTING, 'has to be an http, https or file URL')
-  // ConfigOrJaas of 4.4.0: the setting comes before the option, which is deprecated.
+  // As in Kafka 4.4.0 (ConfigOrJaas), the setting overrides the deprecated JAAS option.
   const id = properties.text(CLIENT_ID) ?? optionText(options, 'clientId')
   const secretText = properties.text(CLIENT_SECRET)
   const secret = secretText === null ? options.get('clientSecret') : new Secret(secretText)
@@ -127,7 +127,7 @@ export function readBackoff(properties: ClientProperties): Pick<TokenEndpoint, '
   }
 }
 
-/** TLS to an https endpoint, from the options PREFIXssl.*. As in Java, the brokers' ssl.* settings do not apply to it. */
+/** Reads an https endpoint's TLS from the JAAS options `<prefix>ssl.*`. As in Java, the brokers' ssl.* do not apply. */
 export async function readEndpointTls(
   properties: ClientProperties,
   url: string | null,
@@ -145,7 +145,7 @@ export async function readEndpointTls(
   return readTlsSettings(nested, workingDirectory)
 }
 
-/** `PREFIXname="value"`; names and values as OAuthBearerClientInitialResponse of Kafka checks them. */
+/** Reads the options `<prefix>name="value"`, and validates them as Kafka's OAuthBearerClientInitialResponse does. */
 export function readExtensions(
   properties: ClientProperties,
   options: JaasOptions,
@@ -166,7 +166,7 @@ export function isWebAddress(text: string): boolean {
   return URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)
 }
 
-/** Values were checked against their type before. */
+/** Needs no validation, because `readCommandConfig` has already checked each value against its type. */
 function milliseconds(properties: ClientProperties, key: string): number | null {
   const text = properties.text(key)
   return text === null ? null : Number.parseInt(text, 10)

@@ -1,9 +1,9 @@
-/** Longer values are cut: a message is one line of a terminal, not a copy of the file. Characters. */
+/** Maximum characters of a quoted value, so that a message fits one line of a terminal. */
 const SHOWN_LENGTH = 80
 
 /**
- * Text from a file or an option, safe for a terminal and for one line of a log: control characters, line separators and
- * marks that reorder text are written as \uXXXX, and long text is cut. Not for secrets: those are never shown at all.
+ * Makes text from a file or an option safe for a terminal and for one line of a log. It shortens long text, and writes
+ * control characters, line separators and bidirectional marks as \uXXXX. Never pass it a secret.
  */
 export function printable(text: string, maxLength: number = SHOWN_LENGTH): string {
   const cut = text.length > maxLength ? `${text.slice(0, maxLength)}…` : text

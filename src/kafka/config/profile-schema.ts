@@ -5,7 +5,7 @@ import { parseEndpoint } from './endpoint.js'
 import { printable } from './printable.js'
 import { holdsSecret } from './repair-command.js'
 
-/** What a saved cluster may have, checked when it is saved and when it is read. No message repeats a value that may be a secret. */
+/** The schema of a profile, checked when it is saved and when it is read. No message quotes a possible secret. */
 
 export const PROFILE_COLOURS = ['red', 'yellow', 'green', 'cyan', 'blue', 'magenta', 'gray'] as const
 export type ProfileColour = (typeof PROFILE_COLOURS)[number]
@@ -17,13 +17,15 @@ const MAX_LENGTH = 4096
 const EMPTY = 'it is empty: leave it out, or give a value'
 const TOO_LONG = `at most ${MAX_LENGTH} characters are allowed`
 
-/** Decoding puts U+FFFD in the place of a byte that is not UTF-8. No one could type such a label, or open such a path. */
+/** Refuses U+FFFD, which replaces bytes that are not UTF-8. No one could type such a label, or open such a path. */
 const decoded = (expected: string): z.ZodString =>
   z.string(expected).refine((value) => !value.includes('\uFFFD'), 'a character is not UTF-8: save the file as UTF-8')
 
 const text = decoded('a text is expected').min(1, EMPTY).max(MAX_LENGTH, TOO_LONG)
 
-/** Typed to confirm an election: the question is wrapped, so that it shows no difference between one space and several. */
+/**
+ * The operator types the label to confirm an election. The wrapped prompt cannot show repeated spaces, so drop them.
+ */
 const label = decoded('a text is expected')
   .overwrite((value) => value.trim().replace(/\s+/g, ' '))
   .min(1, EMPTY)
@@ -93,11 +95,11 @@ const repairCommands = fields({
 })
 
 const storedProfile = fields({
-  /** `h:p,h:p` */
+  /** A list of the form `host:port,host:port`. */
   bootstrapServers: servers.exactOptional(),
   /** Path of the Java client properties. */
   commandConfig: text.exactOptional(),
-  /** `h:p,h:p` of KRaft controllers. */
+  /** The KRaft controllers, in the same form. */
   bootstrapControllers: servers.exactOptional(),
   /** Path of the properties for the controllers, where their login differs. */
   controllerConfig: text.exactOptional(),
@@ -115,13 +117,13 @@ const storedProfile = fields({
     })
     .readonly()
     .exactOptional(),
-  /** The command that `sh` is appended to, to get a shell on a broker's host. */
+  /** The command that gives a shell on a broker's host when `sh` is appended, such as `ssh {host}`. */
   hostPrefix: hostCommand.exactOptional(),
   /** Path of server.properties on a broker's host. */
   serverProperties: pathOnHost.exactOptional(),
-  /** `path,path` of the log directories there. */
+  /** The log directories on a broker's host, separated by commas. */
   hostLogDirs: pathsOnHost.exactOptional(),
-  /** Path of server.log there. */
+  /** Path of server.log on a broker's host. */
   serverLog: pathOnHost.exactOptional(),
   /** Prints the end of a broker's log. It runs on this machine. */
   serverLogCommand: hostCommand.exactOptional(),
@@ -146,13 +148,13 @@ const storedFile = fields({
 export type RepairCommands = Readonly<z.infer<typeof repairCommands>>
 export type StoredProfile = z.infer<typeof storedProfile>
 
-/** What is wrong with one profile, a line each: `colour: one of red, ... is expected`. */
+/** Validates one profile. Returns a line for each problem, such as `colour: one of red, ... is expected`. */
 export function problemsOfProfile(profile: unknown): string[] {
   const { error } = storedProfile.safeParse(profile)
   return withoutValues(error?.issues ?? []).map(({ path, message }) => problemText(path, message))
 }
 
-/** What a file holds, by name; or what is wrong with it, a line each: `profile prod: colour: ...`. */
+/** Returns the profiles of a parsed file by name, or a line for each problem, such as `profile prod: colour: ...`. */
 export function readStoredProfiles(
   file: unknown,
 ): { readonly profiles: Readonly<Record<string, StoredProfile>> } | { readonly problems: readonly string[] } {
@@ -170,7 +172,7 @@ export function readStoredProfiles(
   }
 }
 
-/** Where a secret stands in a profile, it may stand in another field, too: then no message repeats a value. */
+/** If a profile has a secret, keeps only those issues. The others quote values, which may repeat the secret. */
 function withoutValues(issues: readonly z.core.$ZodIssue[]): readonly z.core.$ZodIssue[] {
   const secrets = issues.filter((issue) =>
     issue.code === 'unrecognized_keys'

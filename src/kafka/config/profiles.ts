@@ -13,7 +13,7 @@ import { ensureFolder, FILE_MODE } from './state-folder.js'
 /** A saved cluster. Never holds a secret: those stay in the properties file that `commandConfig` names. */
 export type Profile = StoredProfile & { readonly name: string }
 
-/** A profile as it may be shown: what looks like a secret in its commands is not. */
+/** Returns a profile for display, with anything that looks like a secret in its commands hidden. */
 export function maskedProfile(stored: Profile): Profile {
   const profile = { ...stored }
   for (const key of ['hostPrefix', 'serverLogCommand'] as const) profile[key] &&= maskedCommand(profile[key])
@@ -37,7 +37,7 @@ export class Profiles {
     return join(this.#folder, 'profiles.json')
   }
 
-  /** By name. @throws ConfigError if the file is damaged */
+  /** Returns the profiles sorted by name. @throws ConfigError if the file is damaged */
   async list(): Promise<Profile[]> {
     const all = this.#all()
     return Object.keys(all)
@@ -46,8 +46,8 @@ export class Profiles {
   }
 
   /**
-   * @param asker what named it, for the message: an option or a command
-   * @throws ConfigError if there is none of this name (the saved ones are named), or the file is damaged
+   * @param asker the option or command that named the profile, for the message
+   * @throws ConfigError if there is no such profile, or the file is damaged
    */
   async get(name: string, asker: string): Promise<Profile> {
     const all = this.#all()
@@ -60,7 +60,7 @@ export class Profiles {
     return { name, ...found }
   }
 
-  /** @throws ConfigError if the name is taken, or something in the profile cannot be used: one line each */
+  /** @throws ConfigError if the name is taken or the profile is invalid */
   async add(profile: Profile): Promise<void> {
     const { name, ...stored } = profile
     const problems = problemsOfProfile(stored).map((problem) => `profile ${printable(name)}: ${problem}`)
@@ -78,8 +78,8 @@ export class Profiles {
   }
 
   /**
-   * Replaces a saved profile with what `change` makes of it, and returns the result.
-   * @throws ConfigError if there is none of this name, or something in the result cannot be used: one line each
+   * Replaces a saved profile with the result of `change`, and returns that result.
+   * @throws ConfigError if there is no such profile, or the result is invalid
    */
   async update(name: string, change: (profile: Profile) => Profile): Promise<Profile> {
     const { name: _name, ...stored } = change(await this.get(name, 'profiles set'))
@@ -96,7 +96,7 @@ export class Profiles {
     await this.#write(rest)
   }
 
-  /** None where there is no file. @throws ConfigError if it is damaged */
+  /** Reads all profiles. A missing file has none. @throws ConfigError if the file is damaged */
   #all(): Readonly<Record<string, StoredProfile>> {
     const file = printable(this.file)
     let raw: Uint8Array
@@ -135,7 +135,7 @@ export class Profiles {
   }
 }
 
-/** As `--broker-endpoint` has them. */
+/** Formats the endpoints as values of `--broker-endpoint`. */
 export function endpointOptions(brokerEndpoints: Readonly<Record<string, string>>): string[] {
   return Object.entries(brokerEndpoints).map(([broker, endpoint]) => `${broker}=${endpoint}`)
 }

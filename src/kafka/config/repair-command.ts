@@ -2,13 +2,13 @@ import { parseJson } from '../../lib/json.js'
 import { ConfigError } from './config-error.js'
 import { printable } from './printable.js'
 
-/** What only a shell would act on; none runs. Quotes and backslashes, too: words with spaces are given as a list. */
+/** Characters that only a shell would interpret, including quotes and backslashes. No shell runs these commands. */
 const SHELL_ONLY = /[|&;<>()$`"'\\*?#~]/
 
 /**
- * A command for a broker's host, as given on the command line: words with spaces between them, or a JSON list of words where one has a
- * space or another character of a shell's. No shell ever sees it.
- * @throws ConfigError one line, without the command: it may hold a secret by mistake
+ * Parses a command for a broker's host into its arguments. It is either words separated by spaces, or a JSON list if a
+ * word contains a space or a shell character.
+ * @throws ConfigError which does not quote the command, since that may contain a secret
  */
 export function parseRepairCommand(text: string, option: string): string[] {
   const trimmed = text.trim()
@@ -43,15 +43,15 @@ const SECRET_VALUE = new RegExp(`(${SECRET_WORD}["']?\\s*[=:]\\s*)(.+)$`, 'is')
 const SECRET_FLAG = new RegExp(`^-{1,2}(?:[\\w-]*[-_])?${SECRET_WORD}$`, 'i')
 /** `https://user:password@host` */
 const URL_LOGIN = /(\w:\/\/[^/\s:@]*:)([^/\s@]+)(@)/g
-/** No word of a language, and no path: what keys and tokens look like. */
+/** Matches what looks like a key or token: a long mix of digits and both cases that is not a path. */
 const RANDOM_LOOKING = /^(?=.*\d)(?=.*[a-z])(?=.*[A-Z])[\w+=-]{24,}$/
 
-/** Whether a word of it looks like a secret: then it is not saved. */
+/** Whether an argument looks like a secret. Such a command is not saved in a profile. */
 export function holdsSecret(argv: readonly string[]): boolean {
   return argv.some((word, at) => maskedWord(word, argv[at - 1]) !== word && !RANDOM_LOOKING.test(word))
 }
 
-/** The command as it may be shown: whatever looks like a secret is not. Wider than what saving refuses. */
+/** Returns the command for display. Beyond what `holdsSecret` detects, it also hides random-looking words. */
 export function maskedCommand(argv: readonly string[]): string[] {
   return argv.map((word, at) => maskedWord(word, argv[at - 1]))
 }

@@ -10,43 +10,41 @@ import { stateFolders } from './state-folder.js'
 
 const DEFAULT_CLIENT_ID = 'kafka-recovery'
 const NO_LOGIN = { protocol: 'PLAINTEXT' } as const
-/** ms. Kafka's own default of 30 s is too long for someone who waits. */
+/** Kafka's own default of 30 s is too long for an operator who is waiting. */
 export const DEFAULT_REQUEST_TIMEOUT_MS = 10_000
 
-/** The connection options of the command line, as parsed; absent ones are left out. Routes replace no named server. */
+/** The connection options of the command line. The supervisor's `Routes` are used only where no server is named. */
 export interface ConnectionOptions extends Partial<Routes> {
   readonly bootstrapServer?: string
   readonly commandConfigFile?: string
   readonly bootstrapController?: string
   readonly controllerConfigFile?: string
   readonly profile?: string
-  /** `ID=host:port` */
+  /** Each has the form `ID=host:port`. */
   readonly brokerEndpoints: readonly string[]
   readonly readOnly: boolean
-  /** ms */
   readonly requestTimeoutMs?: number
 }
 
 export interface ResolvedConnection {
   readonly settings: ConnectionSettings
-  /** One line each, for stderr. */
+  /** Lines to print on stderr. */
   readonly warnings: readonly string[]
   /** Names of settings without effect here, for --verbose. */
   readonly ignored: readonly string[]
   readonly profile?: Profile
 }
 
-/** What is read besides options; by default that of this process. */
+/** The inputs other than options. They default to those of this process. */
 export interface ConnectionEnvironment extends ProviderEnvironment {
   /** Folder of the saved profiles. */
   readonly profilesFolder?: string
 }
 
 /**
- * Puts options, properties file and profile together: an option comes before the properties file, that before the profile.
- * Connects to nothing.
+ * Merges the options, the properties file and the profile, in that order of precedence. Opens no connection.
  *
- * @throws ConfigError with everything that is wrong, one line each
+ * @throws ConfigError with one line for each problem
  */
 export async function resolveConnection(
   options: ConnectionOptions,
@@ -85,20 +83,20 @@ export async function resolveConnection(
   const found = endpointsOf(brokers ?? [], namedEndpoints)
   const bootstrapServers = namedServers ?? found.servers
   const controllerConfigFile = options.controllerConfigFile ?? profile?.controllerConfig
-  const ownConfig =
+  const controllerConfig =
     controllerConfigFile === undefined
       ? null
       : await attempt(() => readCommandConfig(controllerConfigFile, environment, true, '--controller-config'))
-  problems.push(...(ownConfig?.problems ?? []))
+  problems.push(...(controllerConfig?.problems ?? []))
   const namedControllers =
     (await parsed(options.bootstrapController, '--bootstrap-controller')) ??
-    ownConfig?.bootstrapControllers ??
+    controllerConfig?.bootstrapControllers ??
     config?.bootstrapControllers ??
     (await parsed(profile?.bootstrapControllers, `profile ${profile?.name}`))
-  // Found controllers must not hide that the brokers need another login.
-  const mayFindControllers = namedControllers === null && (found.servers !== null || ownConfig !== null)
-  const ownLogin = ownConfig?.security ? loginOf(ownConfig.security) : null
-  const foundControllers = (mayFindControllers && options.findControllers?.(ownLogin)) || []
+  // If no broker fits the login, controllers found by the supervisor must not hide that error.
+  const mayFindControllers = namedControllers === null && (found.servers !== null || controllerConfig !== null)
+  const controllerLogin = controllerConfig?.security ? loginOf(controllerConfig.security) : null
+  const foundControllers = (mayFindControllers && options.findControllers?.(controllerLogin)) || []
   const controllers = foundControllers.length > 0 ? foundControllers : namedControllers
   const tunnel = options.tunnel && tunnelExcept(options.tunnel, [...namedEndpoints.values()])
   if (controllers === null && controllerConfigFile !== undefined && problems.length === 0) {
@@ -115,13 +113,15 @@ export async function resolveConnection(
         : `no servers to connect to: profile ${profile.name} names none; give --bootstrap-server, or bootstrap.servers in ${printable(commandConfigFile ?? '--command-config')}`,
     )
   }
-  const ownSecurity = ownConfig !== null ? ownConfig.security : foundControllers.length > 0 ? NO_LOGIN : security
-  if (problems.length > 0 || security === null || ownSecurity === null) throw new ConfigError([...new Set(problems)])
+  const controllerSecurity =
+    controllerConfig !== null ? controllerConfig.security : foundControllers.length > 0 ? NO_LOGIN : security
+  if (problems.length > 0 || security === null || controllerSecurity === null)
+    throw new ConfigError([...new Set(problems)])
   const clientId = config?.clientId ?? DEFAULT_CLIENT_ID
-  const ownPrefix =
+  const controllerPrefixWarning =
     options.bootstrapController === undefined
       ? null
-      : protocolWarning(options.bootstrapController, ownSecurity.protocol)
+      : protocolWarning(options.bootstrapController, controllerSecurity.protocol)
   const prefix = bootstrapServer === undefined ? null : protocolWarning(bootstrapServer, security.protocol)
   return {
     settings: {
@@ -131,8 +131,8 @@ export async function resolveConnection(
         : {
             controllers: {
               bootstrapServers: controllers,
-              clientId: ownConfig?.clientId ?? clientId,
-              security: ownSecurity,
+              clientId: controllerConfig?.clientId ?? clientId,
+              security: controllerSecurity,
               ...(tunnel && foundControllers.length > 0 && { tunnel }),
             },
           }),
@@ -147,10 +147,10 @@ export async function resolveConnection(
     warnings: [
       ...found.problems,
       ...(prefix === null ? [] : [`--bootstrap-server: ${prefix}`]),
-      ...(ownPrefix === null ? [] : [`--bootstrap-controller: ${ownPrefix}`]),
-      ...new Set([...(config?.warnings ?? []), ...(ownConfig?.warnings ?? [])]),
+      ...(controllerPrefixWarning === null ? [] : [`--bootstrap-controller: ${controllerPrefixWarning}`]),
+      ...new Set([...(config?.warnings ?? []), ...(controllerConfig?.warnings ?? [])]),
     ],
-    ignored: [...new Set([...(config?.ignored ?? []), ...(ownConfig?.ignored ?? [])])],
+    ignored: [...new Set([...(config?.ignored ?? []), ...(controllerConfig?.ignored ?? [])])],
     ...(profile === null ? {} : { profile }),
   }
 }
@@ -160,7 +160,7 @@ async function readProfile(name: string | undefined, environment: ConnectionEnvi
   return new Profiles(environment.profilesFolder ?? stateFolders(environment.env).profiles).get(name, '--profile')
 }
 
-/** What a timer of Node can wait for. */
+/** Whether the value is in the range that Node's timers support. */
 function isTimeout(milliseconds: number): boolean {
   return Number.isInteger(milliseconds) && milliseconds >= 1 && milliseconds < 2 ** 31
 }

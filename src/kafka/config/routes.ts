@@ -4,7 +4,7 @@ import type { ConnectionSettings } from './connection-settings.js'
 import { type Endpoint, endpointText } from './endpoint.js'
 import { tlsConnectionOptions } from './tls-settings.js'
 
-/** What decides whether a listener admits a client. It holds no secret. */
+/** The properties of a client that decide whether a listener accepts it. They contain no secret. */
 export interface Login {
   readonly protocol: string
   readonly mechanism: string | null
@@ -12,15 +12,15 @@ export interface Login {
 }
 
 /**
- * A broker as its supervisor shows it. An endpoint that `isDirect` needs no tunnel. `problem` is a clause that says why
- * this machine cannot reach the broker. The `id` is null while nothing shows it.
+ * A broker that the supervisor (Docker or Kubernetes) found. An endpoint that `isDirect` needs no tunnel. `problem` is
+ * a clause that says why this machine cannot reach the broker. The `id` is null while it is unknown.
  */
 export type FoundBroker = { readonly id: number | null } & (
   | { readonly endpoint: BrokerAddress; readonly isAdvertised: boolean; readonly isDirect?: true }
   | { readonly problem: string }
 )
 
-/** How a supervisor leads this machine to its nodes. */
+/** How this machine reaches the nodes that a supervisor runs. */
 export interface Routes {
   /** Lists the brokers on the listeners that fit a login. */
   readonly findBrokers: (login: Login) => readonly FoundBroker[]
@@ -42,7 +42,10 @@ export function tunnelExcept(tunnel: Tunnel, direct: readonly Endpoint[]): Tunne
   return (address) => (direct.map(endpointText).includes(endpointText(address)) ? null : tunnel(address))
 }
 
-/** The operator's endpoints replace the found ones. None is added if every broker is reached at its advertised address. */
+/**
+ * Merges the brokers that a supervisor found with the operator's `named` endpoints, which take precedence. If every
+ * broker is reachable at its advertised address, `endpoints` has only the named ones.
+ */
 export function endpointsOf(brokers: readonly FoundBroker[], named: ReadonlyMap<number, Endpoint>) {
   const namedOf = ({ id }: FoundBroker) => (id === null ? undefined : named.get(id))
   const found = brokers.flatMap((one) =>

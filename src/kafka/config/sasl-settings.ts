@@ -16,14 +16,14 @@ interface PasswordSettings {
 
 export type SaslSettings = PasswordSettings | OauthSettings | KerberosSettings | IamSettings
 
-/** Null: something cannot be used; the problems are noted in `properties`. Never part of a problem: a secret of the JAAS text. */
+/** Returns null if a setting is invalid. The problems are added to `properties`, and never quote a JAAS secret. */
 export async function readSaslSettings(
   properties: ClientProperties,
   environment: ProviderEnvironment,
 ): Promise<SaslSettings | null> {
-  // Its class is refused by name already, and what that class needs is not known here.
+  // The unknown login class is already reported, and there is no knowing which settings it needs.
   if (hasForeignClass(properties)) return null
-  // The mechanism stands under librdkafka's name or is a placeholder, so the default says nothing.
+  // The mechanism is set under librdkafka's name or is a placeholder, so assuming the default would mislead.
   if (properties.isSettled('sasl.mechanism')) return null
   const required = (modules: readonly string[]): JaasOptions | null => {
     const options = readLoginModule(properties, modules, environment)
@@ -81,7 +81,7 @@ function passwordLogin(
   const password = options.get('password')
   if (username === undefined) properties.problem(JAAS, 'has no option username')
   if (password === undefined) properties.problem(JAAS, 'has no option password')
-  // ScramLoginModule: delegation tokens go by an extension of SCRAM.
+  // With tokenauth, ScramLoginModule logs in with a delegation token, through an extension of SCRAM.
   if (mechanism !== 'PLAIN' && isOptionTrue(options, 'tokenauth')) {
     properties.problem(JAAS, 'option tokenauth (delegation tokens) is not supported')
     return null

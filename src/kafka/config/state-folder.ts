@@ -8,7 +8,7 @@ import { ConfigError, fileFailure } from './config-error.js'
 import { printable } from './printable.js'
 
 const NAME = 'kafka-recovery'
-/** For the owner alone. */
+/** Only the owner may read and write. */
 export const FILE_MODE = 0o600
 
 /** Where things are kept between runs; the folders need not exist yet. */
@@ -22,11 +22,11 @@ export interface StateFolders {
 }
 
 /**
- * `$KAFKA_RECOVERY_HOME` if it is set, else the XDG folders: state for journal and reports, config for profiles. A relative
- * XDG variable is passed over, as the XDG rules say.
+ * Returns the folders below `$KAFKA_RECOVERY_HOME` if it is set. Otherwise journals and reports go in the XDG state
+ * folder, and profiles in the XDG config folder. A relative XDG variable is ignored, as the specification requires.
  *
- * @throws ConfigError if KAFKA_RECOVERY_HOME is set, but not an absolute path: journals must not depend on the working directory; and if neither
- *   it nor a home directory nor the XDG variables are there
+ * @throws ConfigError if KAFKA_RECOVERY_HOME is relative, since journals must not depend on the working directory, or
+ * if neither these variables nor a home directory exist
  */
 export function stateFolders(env: Readonly<Record<string, string | undefined>> = process.env): StateFolders {
   const home = env.KAFKA_RECOVERY_HOME
@@ -57,13 +57,13 @@ export function inStateFolder(
   return name === 'salvages' ? salvages : join(dirname(journal), name)
 }
 
-/** The folders below which this user's default saves lie. There are two where the state is still in macOS's Logs. */
+/** The folders that hold records saved to the default location. There are two if the state is still in macOS's Logs. */
 export function defaultSalvageFolders(): string[] {
   const { journal, salvages } = stateFolders()
   return [...new Set([salvages, join(dirname(journal), 'salvages')])]
 }
 
-/** Where programs keep such things on this system: the XDG folders, or their like. */
+/** The platform's standard folders: those of ~/Library on macOS, and the XDG folders elsewhere. */
 function systemFolders(env: Readonly<Record<string, string | undefined>>): {
   state: string
   data?: string
@@ -93,9 +93,9 @@ function knownHome(): string {
 }
 
 /**
- * Makes a folder (mode 0700) and those above it, if they are not there.
+ * Creates a folder (mode 0700) and its missing parents.
  *
- * @throws ConfigError with folder and cause
+ * @throws ConfigError with the folder and the cause
  */
 export function ensureFolder(folder: string): void {
   try {

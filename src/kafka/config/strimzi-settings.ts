@@ -16,7 +16,7 @@ import { Secret } from './secret.js'
 const URL_OPTION = 'oauth.token.endpoint.uri'
 const JWT_ASSERTION = 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer'
 
-/** The options of Strimzi's JaasClientOauthLoginCallbackHandler (0.16). Null: a problem is noted in `properties`. */
+/** Reads the options of Strimzi's JaasClientOauthLoginCallbackHandler (0.16). Null after recording a problem. */
 export async function readStrimziSettings(
   properties: ClientProperties,
   jaasOptions: JaasOptions,
@@ -33,7 +33,7 @@ export async function readStrimziSettings(
     : { mechanism: 'OAUTHBEARER', handler: 'strimzi', token, extensions }
 }
 
-/** Strimzi takes the variable OAUTH_CLIENT_ID before the option oauth.client.id, and likewise for every option. */
+/** As in Strimzi, a variable such as OAUTH_CLIENT_ID overrides its option, here oauth.client.id. */
 function withEnvironment(options: JaasOptions, env: ProviderEnvironment['env']): JaasOptions {
   const merged = new Map(options)
   for (const [name, value] of Object.entries(env)) {
@@ -43,7 +43,7 @@ function withEnvironment(options: JaasOptions, env: ProviderEnvironment['env']):
   return merged
 }
 
-/** The file that NAME.location names, else the value of NAME. */
+/** Returns the file in the option `<name>.location`, or else the value of the option `<name>`. */
 function givenToken(options: JaasOptions, name: string, workingDirectory: string): Secret | TokenFile | null {
   const setting = `${name}.location`
   const path = optionText(options, setting)

@@ -6,17 +6,17 @@ import { readIdentity, readTrust, type TlsIdentity } from './tls-stores.js'
 
 type TlsVersion = 'TLSv1.2' | 'TLSv1.3'
 
-/** TLS as the properties ask for it; stores are read and decrypted. */
+/** The TLS settings of a properties file, with its stores read and decrypted. */
 export interface TlsSettings {
-  /** PEM, one certificate each. Null: no trust store is configured, Node's own list of authorities counts. */
+  /** One PEM text for each certificate. Null if no trust store is configured, so that Node's own authorities apply. */
   readonly trustedCertificates: readonly string[] | null
-  /** What the client proves itself with. Null: nothing. */
+  /** The client's certificate and key, or null if it has none. */
   readonly identity: TlsIdentity | null
-  /** False: any name in the broker's certificate will do; it must still be signed by someone trusted. */
+  /** If false, any name in the broker's certificate is accepted. It must still have a trusted signature. */
   readonly checkHostName: boolean
   readonly minVersion: TlsVersion
   readonly maxVersion: TlsVersion
-  /** OpenSSL's cipher list. Null: Node's default. */
+  /** The cipher list in OpenSSL's syntax. If null, Node's default applies. */
   readonly ciphers: string | null
 }
 
@@ -26,7 +26,7 @@ export function tlsConnectionOptions(tls: TlsSettings): ConnectionOptions {
     minVersion: tls.minVersion,
     maxVersion: tls.maxVersion,
     rejectUnauthorized: true,
-    // Java trusts whatever stands in the trust store, also a certificate that someone else signed.
+    // Java trusts every certificate in the trust store, even one that is not a root.
     ...(tls.trustedCertificates === null ? {} : { ca: [...tls.trustedCertificates], allowPartialTrustChain: true }),
     ...(tls.identity === null ? {} : { cert: tls.identity.certificateChain, key: tls.identity.privateKey.reveal() }),
     ...(tls.ciphers === null ? {} : { ciphers: tls.ciphers }),
@@ -34,7 +34,7 @@ export function tlsConnectionOptions(tls: TlsSettings): ConnectionOptions {
   }
 }
 
-/** Null: something cannot be used; the problems are noted in `properties`. */
+/** Returns null if a setting is invalid. The problems are added to `properties`. */
 export async function readTlsSettings(
   properties: ClientProperties,
   workingDirectory: string,
@@ -64,7 +64,7 @@ function readHostNameCheck(properties: ClientProperties): boolean {
   return true
 }
 
-/** ssl.protocol counts only where ssl.enabled.protocols is empty: Kafka sets the latter on each engine, by default too. */
+/** ssl.protocol matters only if ssl.enabled.protocols is empty, because Kafka applies even the latter's default. */
 function readVersions(properties: ClientProperties): Pick<TlsSettings, 'minVersion' | 'maxVersion'> | null {
   const protocol = properties.get('ssl.protocol')
   if (protocol !== null && !['', 'TLS', 'TLSv1.2', 'TLSv1.3'].includes(protocol.value)) {
@@ -128,8 +128,8 @@ const CIPHERS: Readonly<Record<string, string>> = {
 }
 
 /**
- * OpenSSL's name of a cipher suite that Java names as IANA does (`TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`). Those of TLS 1.3
- * have the same name in both. Null: this Node does not offer it.
+ * Translates a cipher suite's Java (IANA) name, such as `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`, to OpenSSL's. TLS 1.3
+ * suites have the same name in both. Returns null if this Node does not support the suite.
  */
 function opensslCipherSuite(name: string): string | null {
   const match = /^TLS_(\w+)_WITH_(\w+)$/.exec(name)

@@ -9,7 +9,7 @@ import { Secret } from './secret.js'
 import { certificatePem, pemCertificates, pemPrivateKey } from './stores/pem.js'
 import { type StoreContent, StoreError } from './stores/store-error.js'
 
-/** What the client proves itself with. */
+/** The certificates and key with which the client authenticates. */
 export interface TlsIdentity {
   /** PEM, the client's own certificate first, each followed by its issuer. */
   readonly certificateChain: string
@@ -32,8 +32,8 @@ const KEY_STORE = {
 type StoreKeys = typeof TRUST_STORE | typeof KEY_STORE
 
 /**
- * Trusted certificates, PEM; null: none are configured, or they cannot be used (then a problem is noted). The rules for
- * which settings go together are those of Kafka's DefaultSslEngineFactory.
+ * Returns the trusted certificates as PEM. Returns null if none are configured, or after adding a problem to
+ * `properties`. The rules for combining the settings are those of Kafka's DefaultSslEngineFactory.
  */
 export async function readTrust(properties: ClientProperties, workingDirectory: string): Promise<string[] | null> {
   const type = storeType(properties, TRUST_STORE)
@@ -78,7 +78,9 @@ export async function readTrust(properties: ClientProperties, workingDirectory: 
   )
 }
 
-/** Null: none is configured, or it cannot be used (then a problem is noted). */
+/**
+ * Returns the client's key and certificates. Null if none are configured, or after adding a problem to `properties`.
+ */
 export async function readIdentity(
   properties: ClientProperties,
   workingDirectory: string,
@@ -150,7 +152,7 @@ function pemIdentity(keyText: string, chain: readonly string[], password: string
   }
 }
 
-/** PKCS12 keeps certificates in any order; on the wire each is followed by its issuer. */
+/** Orders a chain as TLS requires, each certificate before its issuer. PKCS12 stores them in any order. */
 function ownToRoot(own: string, chain: readonly string[]): string[] {
   const ordered = [own]
   let current = new X509Certificate(own)
@@ -164,7 +166,7 @@ function ownToRoot(own: string, chain: readonly string[]): string[] {
 
 function storeType(properties: ClientProperties, { type }: StoreKeys): 'JKS' | 'PKCS12' | 'PEM' | null {
   const setting = properties.get(type)
-  // KeyStore.getInstance takes its names in any case, Kafka compares PEM exactly.
+  // KeyStore.getInstance ignores the case of a type's name, but Kafka compares PEM exactly.
   const name = setting === null ? 'JKS' : setting.value === 'PEM' ? 'PEM' : setting.value.toUpperCase()
   if (name === 'JKS' || name === 'PKCS12' || (name === 'PEM' && (setting === null || setting.value === 'PEM')))
     return name
@@ -187,15 +189,15 @@ function readStoreFile(
 }
 
 /**
- * JKS and PKCS12 are reported apart by content, whichever of the two the type says: Java does so, too (keystore.type.compat).
+ * Reads a JKS or PKCS12 store. As in Java (keystore.type.compat), the content decides the format, not the setting.
  *
- * @param keyPassword null: keys are not wanted
+ * @param keyPassword null if the keys are not needed
  */
 async function readStore(bytes: Buffer, password: string | null, keyPassword: string | null): Promise<StoreContent> {
   const { isJks, readJks } = await import('./stores/jks.js')
   if (isJks(bytes)) return readJks(bytes, password, keyPassword)
   const { readPkcs12 } = await import('./stores/pkcs12.js')
-  // Without a password Java reads just those that have none (keytool with the algorithms NONE).
+  // Without a password, Java reads only unprotected stores (keytool with the algorithms NONE).
   const content = readPkcs12(bytes, password ?? '')
   if (content.keys.length > 0 && keyPassword !== null && keyPassword !== password) {
     throw new StoreError('keyPassword', 'differs from ssl.keystore.password: PKCS12 stores have one password')

@@ -11,7 +11,7 @@ const DIGEST_SALT = 'Mighty Aphrodite'
 /** Algorithm of Sun's own key protection, 1.3.6.1.4.1.42.2.17.1.1, as DER. */
 const KEY_PROTECTOR_OID = Buffer.from('060a2b060104012a02110101', 'hex')
 
-/** Whether these are the first bytes of a JKS store. Java goes by content, too: it takes PKCS12 under the type JKS. */
+/** Whether the bytes begin like a JKS store. Java also goes by content: it accepts PKCS12 under the type JKS. */
 export function isJks(bytes: Buffer): boolean {
   return bytes.length >= 4 && bytes.readUInt32BE(0) === MAGIC
 }
@@ -20,8 +20,8 @@ export function isJks(bytes: Buffer): boolean {
  * Reads a JKS store, Java's own format before PKCS12, as sun.security.provider.JavaKeyStore does. The package jks-js
  * cannot return an Ed25519 or RSA-PSS key, and would load node-forge at each start.
  *
- * @param password null: the store's integrity is not checked, as in Java (trust stores only)
- * @param keyPassword of the private keys; null: keys are left out
+ * @param password if null, the store's integrity is not checked, as in Java (for trust stores only)
+ * @param keyPassword the password of the private keys; if null, the keys are left out
  * @throws StoreError
  */
 export function readJks(bytes: Buffer, password: string | null, keyPassword: string | null): StoreContent {
@@ -76,7 +76,10 @@ function checkDigest(bytes: Buffer, password: string): void {
   }
 }
 
-/** Sun's key protection: salt, key XOR a chain of SHA-1 over password and the digest before, digest over the plain key. */
+/**
+ * Decrypts a key in Sun's format: a salt, the key XORed with a keystream, and a SHA-1 digest of the password and the
+ * plain key. Each block of the keystream is the SHA-1 of the password and the previous block, starting from the salt.
+ */
 function recoverKey(encryptedKeyInfo: Buffer, password: string): Buffer {
   const found = encryptedKeyInfo.indexOf(KEY_PROTECTOR_OID)
   // The octet string follows the algorithm, whose length precedes the OID. Only an older Java adds a NULL parameter to it.

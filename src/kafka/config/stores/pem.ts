@@ -2,8 +2,8 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { StoreError } from './store-error.js'
 
 /**
- * Certificates in a PEM text, each as PEM of its own. Like Kafka's DefaultSslEngineFactory it takes PEM on a single line,
- * with blanks in the place of line ends, as it stands in a properties file.
+ * Splits a PEM text into its certificates. Like Kafka's DefaultSslEngineFactory, it accepts PEM on a single line with
+ * spaces for line breaks, as it is written in a properties file.
  *
  * @throws StoreError if there is none, or one is not an X.509 certificate
  */
@@ -35,7 +35,7 @@ export function pemPrivateKey(text: string, password: string | null): KeyObject 
   }
 }
 
-/** PEM of a DER certificate, after a look whether it is one. */
+/** Validates a DER certificate, and converts it to PEM. */
 export function certificatePem(der: Uint8Array, what: string): string {
   try {
     return new X509Certificate(der).toString()

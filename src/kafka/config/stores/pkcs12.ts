@@ -8,8 +8,9 @@ forge.pki.oids[TRUSTED_KEY_USAGE] = 'trustedKeyUsage'
 forge.pki.oids.trustedKeyUsage = TRUSTED_KEY_USAGE
 
 /**
- * Reads a PKCS12 store as Java's PKCS12 KeyStore does: a certificate counts as trusted only if it carries Java's mark (or
- * belongs to a key), so one that openssl wrote without a key trusts no one, in Java as here. Loaded only when needed.
+ * Reads a PKCS12 store as Java's KeyStore does. A certificate is trusted only if it has Java's trust attribute or
+ * belongs to a key. So a store that openssl wrote without a key trusts nothing, here as in Java. This module is loaded
+ * only when it is needed.
  *
  * @throws StoreError
  */
@@ -46,7 +47,7 @@ function parse(bytes: Buffer, password: string): forge.pkcs12.Pkcs12Pfx {
   try {
     return withUnparsedBags(() => forge.pkcs12.pkcs12FromAsn1(asn1, password))
   } catch (error) {
-    // Its messages are its own words, but not for an operator; only what they tell apart is used.
+    // node-forge's messages would not help an operator, so they only serve to classify the failure.
     const message = error instanceof Error ? error.message : ''
     if (/MAC could not be verified|password|decrypt/i.test(message)) {
       throw new StoreError(
@@ -62,8 +63,8 @@ function parse(bytes: Buffer, password: string): forge.pkcs12.Pkcs12Pfx {
 }
 
 /**
- * node-forge keeps the ASN.1 only of certificates and keys that it fails to parse. The others it would have to encode again,
- * which changes those of RSA-PSS. So its two parsers fail while `read` runs.
+ * Makes node-forge's certificate and key parsers fail while `read` runs. node-forge keeps the original ASN.1 only of
+ * what it fails to parse. Anything else would have to be encoded again, which alters RSA-PSS keys and certificates.
  */
 function withUnparsedBags<T>(read: () => T): T {
   const { certificateFromAsn1, privateKeyFromAsn1 } = forge.pki

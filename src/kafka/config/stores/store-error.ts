@@ -10,7 +10,7 @@ export class StoreError extends Error {
   }
 }
 
-/** What a client proves itself with. */
+/** A private key and its certificates, with which a client authenticates. */
 interface PrivateKeyEntry {
   /** PKCS#8, DER. */
   readonly privateKey: Uint8Array
@@ -18,7 +18,7 @@ interface PrivateKeyEntry {
   readonly chain: readonly Uint8Array[]
 }
 
-/** What a JKS or PKCS12 file holds, passwords dealt with. */
+/** The decrypted contents of a JKS or PKCS12 file. */
 export interface StoreContent {
   readonly trustedCertificates: readonly Uint8Array[]
   readonly keys: readonly PrivateKeyEntry[]
