@@ -2,35 +2,35 @@
 export type Compression = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 
 /**
- * One record batch as it lies in a log and comes from a broker (magic 2, KIP-98; DefaultRecordBatch). Its records are still compressed.
+ * A record batch as it is stored and fetched (magic 2, KIP-98; DefaultRecordBatch), with its records still compressed.
  */
 export interface RecordBatch {
   /** The whole batch, byte for byte, from its base offset on. */
   readonly bytes: Buffer
   readonly baseOffset: number
-  /** Inclusive. Compaction keeps it, also where the last records are gone. */
+  /** Inclusive. Compaction preserves it even if it removes the last records. */
   readonly lastOffset: number
-  /** The leader epoch in which it was written: part of what tells two records of the same offset apart. */
+  /** The leader epoch in which the batch was written. It distinguishes two records that have the same offset. */
   readonly leaderEpoch: number
   readonly compression: Compression
-  /** CreateTime: each record's own. LogAppendTime: `maxTimestamp` is that of all. */
+  /** With CreateTime each record has its own timestamp. With LogAppendTime all have `maxTimestamp`. */
   readonly timestampType: 'create' | 'append'
-  /** Of the first record at CreateTime, ms since 1970; null: it has none, or compaction has replaced it (KIP-534). */
+  /** The first record's CreateTime in ms since 1970. Null if it has none, or compaction has replaced it (KIP-534). */
   readonly baseTimestamp: number | null
   readonly maxTimestamp: number | null
-  /** Null: not idempotent. */
+  /** Null if the producer was not idempotent. */
   readonly producer: { readonly id: bigint; readonly epoch: number; readonly baseSequence: number } | null
   readonly isTransactional: boolean
-  /** Holds a marker of a transaction, no data. */
+  /** Whether the batch holds a transaction marker instead of data. */
   readonly isControl: boolean
-  /** Records that it holds; fewer than its offsets after compaction. */
+  /** The number of records. After compaction it can be less than the number of offsets. */
   readonly records: number
 }
 
 /** One record, decompressed. */
 export interface KafkaRecord {
   readonly offset: number
-  /** ms since 1970; null: it has none. */
+  /** Milliseconds since 1970, or null if the record has no timestamp. */
   readonly timestamp: number | null
   readonly key: Buffer | null
   readonly value: Buffer | null

@@ -3,17 +3,17 @@ import { compress as toSnappy } from 'snappyjs'
 import type { Compression } from './batch.js'
 import { compressBlock, compressBound } from './lz4-block.js'
 
-/** As Kafka's own producer frames them; brokers refuse LZ4 in other frames. */
+/** Compresses with the framing of Kafka's own producer. Brokers refuse LZ4 in any other framing. */
 export function compressed(compression: Compression, bytes: Buffer): Buffer {
   return COMPRESS[compression](bytes)
 }
 
-/** Node.js has it from 22.15 on. */
+/** Node.js has zstd from version 22.15 on. */
 const toZstd = 'zstdCompressSync' in zlib ? (zlib.zstdCompressSync as (bytes: Buffer) => Buffer) : null
 
 /**
- * The one to compress records with that came in `compression`: itself, or gzip where records can only be stored in its frames. No kept library compresses
- * zstd without compiling.
+ * Chooses the codec for records that were compressed with `compression`. It is the same one, except that gzip replaces
+ * zstd on a Node.js without it. No maintained library compresses zstd without a native build.
  */
 export function compressionFor(compression: Compression): Compression {
   return compression === 'zstd' && toZstd === null ? 'gzip' : compression
@@ -34,7 +34,7 @@ const COMPRESS: Readonly<Record<Compression, (bytes: Buffer) => Buffer>> = {
 }
 
 const LZ4_BLOCK_BYTES = 64 * 1024
-/** After a block that did not shrink, the next one is compressed only if so many of its first bytes do. */
+/** After a block that did not shrink, the next one is compressed only if a sample of this size shrinks. */
 const LZ4_PROBE_BYTES = 4 * 1024
 /** A block that keeps more of its size than this is stored as it is, which is faster for the broker too. */
 const LZ4_WORTHWHILE = 0.95
@@ -68,7 +68,7 @@ function storedZstd(bytes: Buffer): Buffer {
 
 /** Magic, version 1, readable from version 1 on. */
 const XERIAL_HEADER = Buffer.from('82534e4150505900' + '00000001' + '00000001', 'hex')
-/** Magic, blocks of 64 KiB that stand alone, and the checksum of these two bytes. */
+/** Magic, two bytes of flags for independent blocks of 64 KiB, and the checksum of those flags. */
 const LZ4_HEADER = Buffer.from('04224d18' + '6040' + '82', 'hex')
 /** Magic, one segment with its size in four bytes. */
 const ZSTD_HEADER = Buffer.from('28b52ffd' + 'a0', 'hex')

@@ -15,7 +15,7 @@ for (let index = 256; index < TABLES.length; index += 1) {
   TABLES[index] = (shorter >>> 8) ^ (TABLES[shorter & 0xff] ?? 0)
 }
 
-/** CRC-32C, as an unsigned 32 bit number. `before`: that of the bytes that precede these. */
+/** CRC-32C, as an unsigned 32-bit number. @param before the CRC of the preceding bytes, to continue from */
 export function crc32c(bytes: Buffer, before = 0): number {
   // The loop has no calls and only local names, so that its speed does not depend on what V8 inlines.
   const tables = TABLES

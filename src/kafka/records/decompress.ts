@@ -5,7 +5,7 @@ import type { Compression } from './batch.js'
 import { decompressBlock } from './lz4-block.js'
 import { MalformedBatchError } from './malformed-batch-error.js'
 
-/** Records of one batch are refused beyond this: a few compressed bytes can claim any size. */
+/** Maximum decompressed size of one batch. A few compressed bytes can claim any size. */
 const MAX_DECOMPRESSED_BYTES = 128 * 1024 * 1024
 
 /** @throws MalformedBatchError */
@@ -31,7 +31,7 @@ function broken(message: string): MalformedBatchError {
   return new MalformedBatchError('broken', message)
 }
 
-/** Collects what comes out, and stops what would be too much. */
+/** Collects decompressed pieces, and throws if they exceed `MAX_DECOMPRESSED_BYTES`. */
 class Pieces {
   readonly #pieces: Uint8Array[] = []
   #size = 0
@@ -54,10 +54,10 @@ class Pieces {
   }
 }
 
-/** Java's clients write blocks behind a header of their own (xerial), others one bare block. */
+/** Java clients write a header and then blocks (the xerial format). Other clients write one bare block. */
 const XERIAL_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00])
 const XERIAL_HEADER_BYTES = 16
-/** Three bytes can stand for at most 64: a block that claims more is a lie. */
+/** Three bytes of snappy expand to at most 64, so a block that claims a higher ratio is corrupt. */
 const SNAPPY_RATIO = 22
 
 function snappy(bytes: Buffer): Buffer {
@@ -87,7 +87,7 @@ const LZ4_BLOCK_BYTES: Readonly<Record<number, number>> = { 4: 1 << 16, 5: 1 << 
 /** Each block is decompressed here, and then copied at its real size. */
 let lz4Room = Buffer.alloc(0)
 
-/** One frame of blocks that stand alone: Kafka refuses others (Lz4BlockInputStream). */
+/** Decompresses one frame of independent blocks. Kafka refuses any other kind (Lz4BlockInputStream). */
 function lz4(bytes: Buffer): Buffer {
   if (bytes.readUInt32LE(0) !== LZ4_MAGIC) throw broken('no LZ4 frame')
   const flags = bytes.readUInt8(4)
@@ -123,8 +123,9 @@ function zstd(bytes: Buffer): Buffer {
 }
 
 /**
- * How long the frame is that begins here. It is walked through because the library makes room for whatever size a frame claims.
- * @param room what its content may take at most, bytes
+ * Returns the length of the zstd frame at the start of `bytes`, and checks its claimed sizes. The library would
+ * allocate whatever size a frame claims.
+ * @param room the maximum bytes of decompressed content
  */
 function zstdFrameBytes(bytes: Buffer, room: number): number {
   if (bytes.readUInt32LE(0) !== ZSTD_MAGIC) throw broken('no zstd frame')

@@ -7,13 +7,13 @@ import type { StoredRecord } from './stored-record.js'
 import { varintSize, writeVarint } from './varint.js'
 
 export interface NewBatch {
-  /** In ascending offsets; gaps are what compaction leaves. To produce: from 0 on, without gaps. */
+  /** In ascending offset order. Gaps stand for compaction. A batch for Produce starts at 0 and has no gaps. */
   readonly records: readonly KafkaRecord[]
-  /** Default: the first record's. */
+  /** Defaults to the first record's offset. */
   readonly baseOffset?: number
-  /** Default: the last record's. */
+  /** Defaults to the last record's offset. */
   readonly lastOffset?: number
-  /** Default -1, as producers send it: the leader writes its own into it. */
+  /** Defaults to -1, as producers send it. The leader fills in its own epoch. */
   readonly leaderEpoch?: number
   readonly compression?: Compression
   readonly timestampType?: RecordBatch['timestampType']
@@ -31,7 +31,7 @@ interface BatchHead extends Omit<NewBatch, 'records'> {
 /** The most bytes before a record's key: its length, its attributes, and the deltas of timestamp and offset. */
 const RECORD_HEAD_BYTES = 5 + 1 + 10 + 5
 
-/** One batch as it lies in a log and as Produce takes it, with its checksum. */
+/** Encodes a complete batch, with its checksum, in the format of log segments and Produce requests. */
 export function encodeBatch(batch: NewBatch): Buffer {
   const baseOffset = batch.baseOffset ?? batch.records[0]?.offset ?? 0
   const lastOffset = batch.lastOffset ?? batch.records.at(-1)?.offset ?? baseOffset
@@ -39,7 +39,7 @@ export function encodeBatch(batch: NewBatch): Buffer {
   return sealBatch(framed({ ...batch, baseOffset, lastOffset }, encoded), batch.producer ?? null)
 }
 
-/** Records of other batches in a new one, numbered from 0. It still lacks its producer and its checksum. */
+/** Builds a batch from records of other batches, with offsets from 0. `sealBatch` adds its producer and checksum. */
 export function draftBatch(records: readonly StoredRecord[], compression: Compression): Buffer {
   const baseTimestamp = records[0]?.timestamp ?? -1
   const encoded = Buffer.allocUnsafe(records.reduce((sum, { start, end }) => sum + RECORD_HEAD_BYTES + end - start, 0))

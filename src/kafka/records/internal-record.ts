@@ -1,25 +1,28 @@
 import { ByteReader, MalformedMessageError } from '../protocol/schema/bytes.js'
 
-/** What a record of an internal topic says. Schemas: Kafka's OffsetCommitKey, OffsetCommitValue, TransactionLogKey, TransactionLogValue. */
+/**
+ * A decoded record of `__consumer_offsets` or `__transaction_state`. The schemas are Kafka's OffsetCommitKey,
+ * OffsetCommitValue, TransactionLogKey and TransactionLogValue.
+ */
 export type InternalRecord =
   | {
       readonly kind: 'offsetCommit'
       readonly group: string
       readonly topic: string
       readonly partition: number
-      /** Null: the commit was deleted. */
+      /** Null for a tombstone, which deletes the commit. */
       readonly committed: { readonly offset: number; readonly metadata: string } | null
     }
-  /** What a group coordinator keeps beside offsets; `type` as Kafka calls it. */
+  /** A group coordinator's record other than an offset commit. `type` is Kafka's name for it. */
   | { readonly kind: 'group'; readonly type: string; readonly group: string }
   | {
       readonly kind: 'transaction'
       readonly transactionalId: string
-      /** Null: it was deleted, or is of a newer version. */
+      /** Null for a tombstone, and for a value of an unknown version. */
       readonly state: string | null
     }
 
-/** By the version of the key (CoordinatorRecordType of Kafka 4.4.0). */
+/** The record types by key version (CoordinatorRecordType of Kafka 4.4.0). */
 const GROUP_RECORDS: Readonly<Record<number, string>> = {
   2: 'GroupMetadata',
   3: 'ConsumerGroupMetadata',
@@ -43,7 +46,7 @@ const GROUP_RECORDS: Readonly<Record<number, string>> = {
   23: 'StreamsGroupTopology',
 }
 
-/** By their number (org.apache.kafka.coordinator.transaction.TransactionState). */
+/** The states, indexed by their id (org.apache.kafka.coordinator.transaction.TransactionState). */
 const TRANSACTION_STATES = [
   'Empty',
   'Ongoing',
@@ -55,7 +58,7 @@ const TRANSACTION_STATES = [
   'PrepareEpochFence',
 ]
 
-/** Null: no record that this program knows, shown as its bytes are. */
+/** Decodes a record of an internal topic. Returns null if it is of an unknown type or malformed. */
 export function internalRecord(topic: string, key: Buffer | null, value: Buffer | null): InternalRecord | null {
   if (key === null) return null
   try {

@@ -1,7 +1,7 @@
-/** Where the fields of a batch's header lie (magic 2; Kafka's DefaultRecordBatch). Bytes from its start. */
+/** The byte position of each field in a batch's header (magic 2; Kafka's DefaultRecordBatch). */
 export const AT = {
   baseOffset: 0,
-  /** Of what follows this field. */
+  /** The length counts the bytes after this field. */
   length: 8,
   leaderEpoch: 12,
   magic: 16,
@@ -17,7 +17,7 @@ export const AT = {
   records: 61,
 } as const
 
-/** Base offset and length: what a batch has before the bytes that its length counts. */
+/** The bytes of a batch that its length does not count: the base offset and the length itself. */
 export const LENGTH_END = 12
 
 export const ATTRIBUTE = {
@@ -28,5 +28,5 @@ export const ATTRIBUTE = {
   deleteHorizon: 0x40,
 } as const
 
-/** By their number in the attributes. */
+/** The codecs, indexed by their id in the attributes. */
 export const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const

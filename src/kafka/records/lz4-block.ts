@@ -1,8 +1,8 @@
 import { copyBytes, viewOf } from './copy-bytes.js'
 
 /**
- * LZ4's block format. A block is a series of sequences: a token with two lengths, so many literal bytes, and a match
- * that repeats earlier output. The last sequence has only literals.
+ * LZ4's block format. A block is a series of sequences. Each has a token with two lengths, the literal bytes, and a
+ * match that repeats earlier output. The last sequence has only literals.
  */
 
 const MIN_MATCH = 4
@@ -18,7 +18,7 @@ const SKIP_BITS = 4
 /** Where each hash of four bytes was last seen in the block that is being compressed. */
 const seenAt = new Uint16Array(1 << HASH_BITS)
 
-/** The most bytes that `compressBlock` writes for so many. */
+/** The most bytes that `compressBlock` writes for an input of this length. */
 export function compressBound(length: number): number {
   return length + Math.ceil(length / 255) + 16
 }

@@ -6,9 +6,9 @@ import { MalformedBatchError } from './malformed-batch-error.js'
 const MAGIC = 2
 
 /**
- * The complete batches of a fetch answer or of a segment, in their order, as views on `bytes`. One that is cut off at the end is left out: go on
- * behind the last one. Checksums are not looked at (isIntact).
- * @throws MalformedBatchError at the first one that is no batch; those before it have come
+ * Yields the complete batches of a fetch response or a segment, as views on `bytes`. An incomplete batch at the end is
+ * skipped, so the caller continues after the last one yielded. Checksums are not verified; see `isIntact`.
+ * @throws MalformedBatchError at the first invalid batch, after yielding those before it
  */
 export function* batchesIn(bytes: Buffer): Generator<RecordBatch, void, undefined> {
   for (let at = 0; ; ) {
@@ -20,8 +20,8 @@ export function* batchesIn(bytes: Buffer): Generator<RecordBatch, void, undefine
 }
 
 /**
- * How long the batch at this place says that it is, bytes; null: too little of it is there to tell.
- * @throws MalformedBatchError for a length or a format that cannot be
+ * Returns the size in bytes that the batch at `at` declares, or null if too little of its header is present.
+ * @throws MalformedBatchError for an impossible length or an unsupported format
  */
 function batchSize(bytes: Buffer, at = 0): number | null {
   // A message of magic 0 or 1 has its magic at the same place.
@@ -37,12 +37,16 @@ function batchSize(bytes: Buffer, at = 0): number | null {
   return size
 }
 
-/** Whether the batch is as it was written: its CRC-32C covers everything behind it, the base offset and the leader epoch not. */
+/** Verifies the batch's CRC-32C. It covers everything after the CRC field, so not the base offset or leader epoch. */
 export function isIntact({ bytes }: RecordBatch): boolean {
   return crc32c(bytes.subarray(AT.attributes)) === bytes.readUInt32BE(AT.crc)
 }
 
-/** @param at where the batch begins in its file or answer, for messages @throws MalformedBatchError */
+/**
+ * Parses a batch's header.
+ * @param at the batch's position in its file or response, for messages
+ * @throws MalformedBatchError
+ */
 export function parsed(bytes: Buffer, at: number): RecordBatch {
   const attributes = bytes.readInt16BE(AT.attributes)
   const compression = COMPRESSIONS[attributes & ATTRIBUTE.compression]

@@ -7,9 +7,9 @@ import { StoredRecord } from './stored-record.js'
 import { RecordReader } from './varint.js'
 
 /**
- * The records of a batch, decompressed, one by one: so that many small ones need no memory for all. Keys and values are views on the decompressed
- * batch: copy what is kept long.
- * @throws MalformedBatchError while they are read
+ * Yields a batch's records one by one, so that many small ones are never in memory together. Keys and values are views
+ * on the decompressed batch, so copy any that are kept for long.
+ * @throws MalformedBatchError during the iteration
  */
 export function* recordsOf(batch: RecordBatch): Generator<KafkaRecord, void, undefined> {
   const next = recordCursor(batch)

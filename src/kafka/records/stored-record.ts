@@ -3,8 +3,8 @@ import { MalformedBatchError } from './malformed-batch-error.js'
 import { RecordReader } from './varint.js'
 
 /**
- * A checked record that stays in its decompressed batch. A replay passes over each record several times, and buffers
- * for keys and values would cost more than all its decisions.
+ * A validated record that points into its decompressed batch. A replay visits each record several times, and creating
+ * buffers for keys and values would cost more than all the rest of that work.
  */
 export class StoredRecord {
   // The fields are only declared, because defining them as undefined first makes each record slower to build.
@@ -12,9 +12,9 @@ export class StoredRecord {
   declare readonly timestamp: number | null
   declare readonly isTombstone: boolean
   declare readonly headerCount: number
-  /** The length of key, value and headers, without the numbers between them. */
+  /** The total length of key, value and headers, without their length prefixes. */
   declare readonly payloadBytes: number
-  /** From `start` until `end`, these bytes hold key, value and headers. These are the same in any batch. */
+  /** The key, value and headers lie between `start` and `end`. They can be copied unchanged into another batch. */
   declare readonly bytes: Buffer
   declare readonly start: number
   declare readonly end: number

@@ -1,6 +1,6 @@
 import { MalformedBatchError } from './malformed-batch-error.js'
 
-/** Reads the signed variable length integers (zigzag) of records, and what they give the length of. Every read checks its bounds. */
+/** Reads the zigzag varints of records, and the fields whose lengths they give. Every read checks its bounds. */
 export class RecordReader {
   readonly bytes: Buffer
   #at = 0
@@ -68,14 +68,14 @@ export class RecordReader {
   }
 }
 
-/** Bytes that a number takes. */
+/** The number of bytes in the varint of `value`. */
 export function varintSize(value: number): number {
   let size = 1
   for (let rest = zigzag(value); rest >= 128; rest = Math.floor(rest / 128)) size += 1
   return size
 }
 
-/** @returns the place behind it */
+/** @returns the position after the varint */
 export function writeVarint(bytes: Buffer, at: number, value: number): number {
   let next = at
   let rest = zigzag(value)
