@@ -1,4 +1,4 @@
-/** A message that does not decode: cut short, a length that cannot be, a value out of range. Never a crash, never a guess. */
+/** A message that cannot be decoded, because it is truncated, or has an impossible length or value. */
 export class MalformedMessageError extends Error {
   override readonly name = 'MalformedMessageError'
 }
@@ -6,15 +6,16 @@ export class MalformedMessageError extends Error {
 const INITIAL_CAPACITY = 512
 
 /**
- * Structures in the arrays of one message, at most. A structure of some 18 bytes on the wire is some 300 in memory, so that a frame of
- * the size allowed could still fill it. The largest clusters tried with KRaft have two million partitions.
+ * Maximum structures in the arrays of one message. A structure of about 18 bytes on the wire takes about 300 in memory,
+ * so even a frame of the allowed size could exhaust the memory. The largest clusters tried with KRaft have two million
+ * partitions.
  */
 export const MAX_STRUCTURES = 4_000_000
 
-/** Reads Kafka's primitive wire types from one message. Every read checks its bounds: a hostile length cannot allocate. */
+/** Reads Kafka's primitive types from one message. Reads check their bounds, so a hostile length allocates nothing. */
 export class ByteReader {
   readonly #buffer: Buffer
-  /** For numbers. V8 compiles its methods to single loads, while those of a Buffer check again what `#advance` has. */
+  /** Reads the numbers. V8 compiles its methods to single loads, while a Buffer's repeat the check of `#advance`. */
   readonly #numbers: DataView
   #offset = 0
   #structures = 0
@@ -29,7 +30,7 @@ export class ByteReader {
     return this.#buffer.length - this.#offset
   }
 
-  /** Takes note that an array of so many structures is about to be read. */
+  /** Counts the structures of the next array against `MAX_STRUCTURES`. */
   structures(count: number): void {
     this.#structures += count
     if (this.#structures > MAX_STRUCTURES) {
@@ -86,7 +87,7 @@ export class ByteReader {
     throw new MalformedMessageError(`unsigned varint longer than 32 bits at byte ${this.#offset}`)
   }
 
-  /** Passes over the tagged fields of a header (KIP-482). */
+  /** Skips the tagged fields of a header (KIP-482). */
   skipTags(): void {
     for (let left = this.unsignedVarint(); left > 0; left -= 1) {
       this.unsignedVarint()
@@ -99,7 +100,7 @@ export class ByteReader {
     return this.#buffer.toString('utf8', at, at + length)
   }
 
-  /** The next bytes, as a view on the message: copy what is kept longer than the message. */
+  /** Returns the next bytes without copying them. Keeping the result keeps the whole message in memory. */
   view(length: number): Buffer {
     const at = this.#advance(length)
     return this.#buffer.subarray(at, at + length)

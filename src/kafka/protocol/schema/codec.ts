@@ -19,11 +19,11 @@ import {
 export interface Codec {
   encode(value: unknown): Buffer
   decode(buffer: Buffer): unknown
-  /** The same, in slices: metadata of 200,000 partitions takes some 300 ms. */
+  /** Like `decode`, but yields to the event loop, since the metadata of 200,000 partitions takes about 300 ms. */
   decodeInSlices(buffer: Buffer, slices: Slices): Promise<unknown>
 }
 
-/** Compiles the description of a message for one version. Done once for each message and version (rpc.ts keeps them). */
+/** Compiles a message's schema for one version. rpc.ts caches the result. */
 export function compileStruct(
   fields: Fields,
   version: number,
@@ -54,9 +54,9 @@ export function compileStruct(
   }
 }
 
-/** Topics, and the partitions in them. */
+/** How many levels of nested arrays are decoded in slices: topics, and their partitions. */
 const ARRAYS_IN_SLICES = 2
-const ELEMENTS_BETWEEN_LOOKS = 64
+const ELEMENTS_BETWEEN_CLOCK_CHECKS = 64
 
 function readSliced(codec: TypeCodec, reader: ByteReader, slices: Slices, levels: number): unknown {
   return levels === 0 || codec.readInSlices === undefined
@@ -103,7 +103,7 @@ function nullableCodec(type: WireShape & { kind: 'nullable' }, context: Context)
   }
 }
 
-const EXACT_UP_TO = 16
+const MAX_PREALLOCATED_ELEMENTS = 16
 
 function arrayCodec(type: WireShape & { kind: 'array' }, context: Context, nullAllowed: boolean): TypeCodec {
   const length = lengthCodec(context.flexible, 'int32')
@@ -119,9 +119,9 @@ function arrayCodec(type: WireShape & { kind: 'array' }, context: Context, nullA
     read(r) {
       const n = readLength(r)
       if (n === -1) return null
-      // A growing array keeps room for 17 elements, and most are replica lists of three. Beyond that, a claimed length is not
-      // worth an allocation before the elements are there.
-      if (n > EXACT_UP_TO) {
+      // A growing array reserves room for 17 elements, but most arrays are replica lists of three, so small ones get
+      // their exact size. Larger ones grow as they are read, because the claimed length may be false.
+      if (n > MAX_PREALLOCATED_ELEMENTS) {
         const values: unknown[] = []
         for (let i = 0; i < n; i++) values.push(element.read(r))
         return values
@@ -137,8 +137,8 @@ function arrayCodec(type: WireShape & { kind: 'array' }, context: Context, nullA
       for (let i = 0; i < n; i++) {
         const value = readSliced(element, r, slices, levels - 1)
         values.push(value instanceof Promise ? await value : value)
-        const look = levels > 1 || i % ELEMENTS_BETWEEN_LOOKS === 0
-        if (look && slices.due()) await slices.pause()
+        const checksClock = levels > 1 || i % ELEMENTS_BETWEEN_CLOCK_CHECKS === 0
+        if (checksClock && slices.due()) await slices.pause()
       }
       return values
     },
@@ -222,7 +222,7 @@ function structCodec(fields: Fields, context: Context): TypeCodec {
   }
 }
 
-/** A decoded struct with every field, those with a fallback at it, in the order of the schema. */
+/** The starting point of a decoded struct: all fields in schema order, set to their fallbacks or to null. */
 function templateOf(fields: Fields): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(fields).map(([name, field]) => [name, field.kind === 'versioned' ? field.fallback : null]),
@@ -240,7 +240,7 @@ function readTaggedFields(
     const size = r.unsignedVarint()
     const content = r.view(size)
     const field = known.get(tag)
-    // Unknown tags are skipped: that is what they are for (KIP-482).
+    // Unknown tags are skipped, as KIP-482 intends.
     if (field === undefined) continue
     const inner = new ByteReader(content)
     result[field.name] = field.codec.read(inner)

@@ -3,15 +3,14 @@ import { sharedSlices } from '../../../lib/slices.js'
 import { compileStruct } from './codec.js'
 import type { Fields, InputOf, OutputOf } from './types.js'
 
-/** One RPC: its key, the versions that this program speaks, and its two messages, each described once for all versions. */
+/** A Kafka API: its key, the versions that this program supports, and the schemas of its request and response. */
 export interface Rpc<Req extends Fields = Fields, Res extends Fields = Fields> {
   readonly name: string
   readonly apiKey: number
-  /** Lowest and highest version that this program speaks. */
   readonly versions: readonly [min: number, max: number]
   /** The first version with compact lengths and tagged fields (KIP-482). */
   readonly flexibleFrom: number
-  /** Whether it changes something in the cluster: refused at the transport when read-only. */
+  /** Whether the request changes the cluster. The transport refuses such requests in read-only mode. */
   readonly writes: boolean
   readonly request: Req
   readonly response: Res
@@ -28,7 +27,7 @@ export function rpc<const Req extends Fields, const Res extends Fields>(definiti
   return definition
 }
 
-/** Takes some milliseconds to decode. */
+/** A response of this size takes a few milliseconds to decode, so it is decoded in slices. */
 const LARGE_BYTES = 32 * 1024
 
 const codecsOf = memoize((definition: AnyRpc) =>
@@ -49,7 +48,7 @@ export function isFlexible(definition: AnyRpc, version: number): boolean {
   return version >= definition.flexibleFrom
 }
 
-/** The body of a request, without header. A value for a field that the version lacks is an error, not lost silently. */
+/** Encodes a request's body, without the header. Throws if a field is set that the version lacks. */
 export function encodeRequest<R extends AnyRpc>(definition: R, version: number, body: RequestInput<R>): Buffer {
   return codecsOf(definition)(version).request.encode(body)
 }
@@ -58,17 +57,17 @@ export function decodeRequest<R extends AnyRpc>(definition: R, version: number, 
   return codecsOf(definition)(version).request.decode(body) as RequestOf<R>
 }
 
-/** The body of a response, without header. Values for fields that the version lacks are left out, as a broker does. */
+/** Encodes a response's body, without the header. Like a broker, it drops fields that the version lacks. */
 export function encodeResponse<R extends AnyRpc>(definition: R, version: number, body: ResponseInput<R>): Buffer {
   return codecsOf(definition)(version).response.encode(body)
 }
 
-/** @throws MalformedMessageError when the bytes are not such a message, whole */
+/** @throws MalformedMessageError unless the bytes are exactly one such response */
 export function decodeResponse<R extends AnyRpc>(definition: R, version: number, body: Buffer): ResponseOf<R> {
   return codecsOf(definition)(version).response.decode(body) as ResponseOf<R>
 }
 
-/** The same, with others having their turn in between where the answer is large. @throws MalformedMessageError */
+/** Like `decodeResponse`, but yields to the event loop while it decodes a large response. */
 export async function decodeResponseInSlices<R extends AnyRpc>(
   definition: R,
   version: number,

@@ -1,21 +1,21 @@
 /**
- * The vocabulary in which a message is described, once: `rpc({ request: { topics: nullable(array({ topic: string })) } })`.
- * From that one description follow the TypeScript types (here), encoder and decoder (codec.ts), and the comparison with the
- * message definitions of a kafka-clients jar (test/real-brokers).
+ * The building blocks of message schemas, such as `{ topics: nullable(arrayOf({ topic: string })) }`. One schema yields
+ * the TypeScript types (here), the encoder and decoder (codec.ts), and the comparison with the message definitions of a
+ * kafka-clients jar (test/real-brokers).
  */
 
 export type Primitive = 'int8' | 'int16' | 'uint16' | 'int32' | 'int64' | 'bool' | 'string' | 'uuid' | 'bytes'
 
 export type WireShape =
   | { readonly kind: Primitive }
-  /** `shared`: equal lists are decoded as one shared object (shared-lists.ts); of int32 only. */
+  /** With `shared`, equal int32 lists are decoded as one object, to save memory (shared-lists.ts). */
   | { readonly kind: 'array'; readonly of: WireShape; readonly shared?: true }
   | { readonly kind: 'struct'; readonly fields: Fields }
   | { readonly kind: 'nullable'; readonly of: WireShape; readonly nullableFrom: number }
 
 /**
- * A type on the wire. `Out` is what decoding yields; `In` is what encoding takes: the same, but fields with a fallback may be
- * left out. Both are for the compiler alone and never present at run time.
+ * A type on the wire. Decoding yields `Out`. Encoding takes `In`, in which fields with a fallback are optional. `_out`
+ * and `_in` exist only for the compiler.
  */
 export type WireType<Out = unknown, In = Out> = WireShape & { readonly _out?: Out; readonly _in?: In }
 
@@ -41,9 +41,9 @@ type FieldOut<F> = F extends VersionedField<infer O, infer _I> ? O : F extends W
 type FieldIn<F> = F extends VersionedField<infer _O, infer I> ? I : F extends WireType<infer _O, infer I> ? I : never
 type OptionalKeys<F> = { [K in keyof F]: F[K] extends { readonly kind: 'versioned' } ? K : never }[keyof F]
 
-/** What decoding yields: every field is there, those that the version lacks with their fallback. */
+/** A decoded struct. It has every field; those that the version lacks have their fallback. */
 export type OutputOf<F> = { -readonly [K in keyof F]: FieldOut<F[K]> }
-/** What encoding takes: fields with a fallback may be left out. */
+/** A struct to encode, in which fields with a fallback are optional. */
 export type InputOf<F> = { readonly [K in Exclude<keyof F, OptionalKeys<F>>]: FieldIn<F[K]> } & {
   readonly [K in OptionalKeys<F>]?: FieldIn<F[K]>
 }
@@ -73,7 +73,7 @@ export function array<Out, In>(of: WireType<Out, In>): WireType<Out[], readonly 
   return { kind: 'array', of }
 }
 
-/** Ids of brokers: there are few such lists, repeated many times. */
+/** A list of broker ids. A cluster has few distinct lists, each repeated many times, so equal ones are shared. */
 export const brokerIds: WireType<readonly number[]> = { kind: 'array', of: int32, shared: true }
 
 /** An array of structs. */

@@ -9,7 +9,7 @@ export type OnUnsupportedField = 'refuse' | 'ignore'
 
 export interface TypeCodec {
   read(reader: ByteReader): unknown
-  /** Where it is worth while. `levels`: so many arrays within each other are gone through in slices. */
+  /** Only arrays and structs have this method. `levels` is how many levels of nested arrays are read in slices. */
   readInSlices?(reader: ByteReader, slices: Slices, levels: number): Promise<unknown>
   write(writer: ByteWriter, value: unknown): void
 }
@@ -66,7 +66,7 @@ export function lengthCodec(flexible: boolean, classic: 'int16' | 'int32'): Leng
 
 export function checkedLength(length: number, nullAllowed: boolean, remaining: number, what: string): number {
   if (length === -1 && nullAllowed) return length
-  // Everything that has a length takes at least one byte for each of its parts: a larger claim can only be a lie.
+  // Each element takes at least one byte, so a length above the remaining bytes must be false.
   if (length < 0 || length > remaining) {
     throw new MalformedMessageError(`${what} claims a length of ${length} where ${remaining} bytes are left`)
   }

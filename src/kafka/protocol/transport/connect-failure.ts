@@ -32,7 +32,7 @@ const NETWORK_CAUSES: Readonly<Record<string, string>> = {
 /** Docker's proxy and kubectl accept a connection while the broker is still starting, and then close it. */
 const NOT_LISTENING = 'the port is forwarded, but no broker listens behind it'
 
-/** Turns whatever ended an attempt to connect into one line that names the cause. Never carries the login. */
+/** Describes a failed connection attempt in one line that names the cause and contains no credentials. */
 export function describeConnectFailure(
   error: unknown,
   closedReason: Error | null,
@@ -71,8 +71,8 @@ export function describeConnectFailure(
 }
 
 /**
- * What an alert or a failed handshake means. Alerts come from the broker: it looks at the client's certificate after our side of the
- * handshake is over (TLS 1.3), so the first request meets them. `text`: OpenSSL's code and message.
+ * Explains a TLS alert or a failed handshake, from OpenSSL's code and message in `text`. In TLS 1.3 the broker checks
+ * the client's certificate after the client has finished its handshake, so its alert fails the first request.
  */
 function tlsCause(text: string, { tls }: TransportSettings): string {
   if (/alert[_ ](?:number )?.*certificate|unknown[_ ]ca|access[_ ]denied|alert number (?:4[2-9]|116)/i.test(text)) {
@@ -94,13 +94,13 @@ function tlsCause(text: string, { tls }: TransportSettings): string {
 
 const NO_LOGIN = 'wants no login: check security.protocol and the port'
 
-/** kafkajs's own names of the two answers that are about the listener, not about who logs in. */
+/** The two errors that mean a wrong listener or mechanism rather than wrong credentials. */
 const LISTENER_CAUSES = new Map<number, (mechanism: string) => string>([
   [ErrorCode.UNSUPPORTED_SASL_MECHANISM, (mechanism: string) => `does not offer ${mechanism}: check sasl.mechanism`],
   [ErrorCode.ILLEGAL_SASL_STATE, () => NO_LOGIN],
 ])
 
-/** Null: it was not the login that failed. */
+/** Explains a failed login, or returns null if `cause` is another kind of failure. */
 function refusedLogin(cause: Error, { sasl }: TransportSettings): string | null {
   // A TransportError here is a connection that broke before the login, whatever settings its hint names.
   if (sasl === null || cause instanceof TransportError) return null
@@ -112,7 +112,7 @@ function refusedLogin(cause: Error, { sasl }: TransportSettings): string | null 
   if (listener !== undefined) return `this listener ${listener(sasl.mechanism)}`
   if (!isRefusedLogin(cause) && !/SASL|authenticat/i.test(cause.name + cause.message)) return null
   const words = firstLine(cause.message)
-    // kafkajs's and Kafka's way to begin.
+    // Remove the prefixes that kafkajs and Kafka add.
     .replace(/^SASL .{1,40}? authentication failed: /, '')
     .replace(/^Authentication failed(?:: | during authentication )/, '')
   return `the login with ${sasl.mechanism} was refused: ${words}; check ${loginHints(sasl).check}`
@@ -121,7 +121,7 @@ function refusedLogin(cause: Error, { sasl }: TransportSettings): string | null 
 interface LoginHints {
   /** What to check when a broker refuses the login. */
   readonly check: string
-  /** The other service that a late login may be waiting for; null: there is none. */
+  /** A hint for a login that timed out, naming the other service that it depends on. Null if there is none. */
   readonly late: string | null
 }
 

@@ -1,4 +1,4 @@
-/** Answers above this are refused: the largest real one, metadata of 200,000 partitions, is some 15 MiB. */
+/** Larger responses are refused. The largest real one, the metadata of 200,000 partitions, has about 15 MiB. */
 export const MAX_FRAME_BYTES = 256 * 1024 * 1024
 
 export class FrameError extends Error {
@@ -6,13 +6,13 @@ export class FrameError extends Error {
 }
 
 /**
- * Cuts a TCP stream into Kafka's frames (int32 length, then that many bytes). Linear: the pieces of a large frame are joined
- * once, when the last one is there. A length that cannot be is an error before anything is allocated for it.
+ * Splits a TCP stream into Kafka's frames (an int32 length, then that many bytes). It takes linear time, because the
+ * pieces of a large frame are joined only when the last one arrives. An impossible length fails before any allocation.
  */
 export class FrameSplitter {
   #pieces: Buffer[] = []
   #buffered = 0
-  /** Bytes wanted before there is something to do: 4 for a length, then the frame with its length. */
+  /** The bytes needed for the next step: 4 to read a length, and then the whole frame. */
   #wanted = 4
 
   constructor(private readonly maxBytes = MAX_FRAME_BYTES) {}

@@ -7,17 +7,19 @@ import { FrameSplitter } from './frames.js'
 import { kafkaJsLogin } from './login.js'
 import type { TransportSettings } from './settings.js'
 
-/** kafkajs fails a request of its own (login) after this; ours have deadlines of their own. ms */
+/** In effect disables kafkajs's request timeout, since this program sets its own deadlines. */
 const KAFKAJS_TIMEOUT_MS = 2 ** 31 - 1
 
 /**
- * A login is renewed when so much of the time is over for which the broker keeps to it: as early as Kafka's own client may
- * (SaslClientAuthenticator: at 85 to 95 %). kafkajs would do it 10 s before the end, so at every request where it lasts no longer, and
- * a broker breaks the connection where that happens twice within a second (KafkaChannel, 4.4.0).
+ * The share of a SASL session's lifetime after which the login is renewed. Kafka's own client renews at 85 to 95 %
+ * (SaslClientAuthenticator).
+ *
+ * kafkajs would renew 10 s before the end. With a lifetime of 10 s or less, that means at every request, and a broker
+ * closes a connection that logs in again twice within a second (KafkaChannel, 4.4.0).
  */
 const RENEW_LOGIN_AT = 0.85
 
-/** kafkajs prints nothing: what there is to say, we say. */
+/** Keeps kafkajs from printing. This program reports the errors itself. */
 const SILENT_LOGGER = {
   namespace: () => SILENT_LOGGER,
   debug() {},
@@ -26,7 +28,7 @@ const SILENT_LOGGER = {
   error() {},
 }
 
-/** kafkajs's connection, with frames cut linearly and within bounds, and no timers of its own left behind. */
+/** kafkajs's connection, changed to split frames in linear time, limit their size, and leave no timers behind. */
 export class GuardedConnection extends KafkaJsConnection {
   readonly #frames = new FrameSplitter()
   #login: { readonly at: unknown; readonly ageMs: () => number } | null = null
@@ -35,7 +37,7 @@ export class GuardedConnection extends KafkaJsConnection {
   bytesReceived = 0
   closedReason: Error | null = null
   readonly #end = new AbortController()
-  /** Aborts when the connection has ended, by either side: what waits for anything else on it need not wait any longer. */
+  /** Aborts when either side closes the connection, so that waits on its behalf can stop early. */
   readonly ended = this.#end.signal
 
   override processData(chunk: Buffer): void {
@@ -53,7 +55,7 @@ export class GuardedConnection extends KafkaJsConnection {
     }
   }
 
-  /** False: there is no login yet, or it is to be renewed before the next request (KIP-368). */
+  /** False before the first login, and when the login must be renewed before the next request (KIP-368). */
   override isAuthenticated(): boolean {
     if (this.authenticatedAt === null) return false
     const lifeMs = Number(this.sessionLifetime.value)
@@ -70,15 +72,15 @@ export class GuardedConnection extends KafkaJsConnection {
     this.#end.abort()
     this.authHandlers?.onError()
     this.rejectRequests(this.closedReason)
-    // While it is being made kafkajs has a timer of its own, and a caller that waits: only an error ends both.
+    // While kafkajs is connecting, it has a timer and a waiting caller. Only a socket error releases both.
     if (this.isConnected()) this.socket?.destroy()
     else this.socket?.destroy(this.closedReason)
-    // Resolves at once: nothing is pending any more.
+    // This resolves at once, since no request is pending any more.
     void this.disconnect()
   }
 }
 
-/** A connection that is not connected yet. @param timeoutMs to connect. ms */
+/** Creates a connection without opening it. @param timeoutMs the time limit for connecting */
 export function guardedConnection(
   address: BrokerAddress,
   settings: TransportSettings,
@@ -104,23 +106,26 @@ export function guardedConnection(
           : connectTls({ ...expectedName(address), ...settings.tls, host, port, socket: plain }, onConnect)
       if (socket === plain) queueMicrotask(onConnect)
       socket.setNoDelay(true)
-      // Before kafkajs hears of it: it keeps the code to itself, and that shows what was wrong with a certificate.
+      // Record the error before kafkajs sees it. kafkajs drops its code, which says what is wrong with a certificate.
       socket.once('error', (error) => connection.abort(error))
-      // kafkajs does not listen to it: a connection that is closed without 'end' would leave its requests waiting.
+      // kafkajs does not listen for 'close', so a close without 'end' would leave its requests waiting.
       socket.once('close', () => connection.abort(new Error('closed by the broker')))
       return socket
     },
   })
   const queue = connection.requestQueue
   const schedule = queue.scheduleCheckPendingRequests.bind(queue)
-  // Without anything pending kafkajs sets a timer with a negative delay at every answer (a warning on Node 24).
+  // With nothing pending, kafkajs sets a timer with a negative delay at each response, and Node 24 warns of it.
   queue.scheduleCheckPendingRequests = () => {
     if (queue.pending.length > 0) schedule()
   }
   return connection
 }
 
-/** Whose certificate it has to be. Node looks at the host that it connects to, unless a server name is set, and that may not be an IP. */
+/**
+ * The options that check the certificate against the broker's name. Node checks the host that it connects to, unless
+ * `servername` is set. That must not be an IP address, so an IP address gets its own check.
+ */
 function expectedName(address: BrokerAddress): Pick<ConnectionOptions, 'servername' | 'checkServerIdentity'> {
   const name = address.certificateName ?? address.host
   if (isIP(name) === 0) return { servername: name }

@@ -3,9 +3,9 @@ import { ApiVersions } from '../rpc/api-versions.js'
 import { ByteReader } from '../schema/bytes.js'
 import { type AnyRpc, isFlexible } from '../schema/rpc.js'
 
-/** Message headers, where kafkajs knows older ones alone. */
+/** The headers of flexible versions (KIP-482), which kafkajs does not support. */
 
-/** kafkajs writes request header 1; header 2 is the same with an empty tag buffer behind it. */
+/** kafkajs writes version 1 of the request header. Version 2 only appends a tag buffer, which is added here. */
 export function requestPayload(body: Buffer, flexible: boolean): KafkaJsEncoder {
   const encoder = new KafkaJsEncoder(body.length + 1)
   if (flexible) encoder.writeBufferInternal(Buffer.of(0))
@@ -13,7 +13,7 @@ export function requestPayload(body: Buffer, flexible: boolean): KafkaJsEncoder 
   return encoder
 }
 
-/** Flexible answers have a tag buffer in the header, ApiVersions never (KIP-511). */
+/** Skips the tag buffer in a flexible response's header. An ApiVersions response never has one (KIP-511). */
 export function withoutHeader(payload: Buffer, rpc: AnyRpc, version: number): Buffer {
   if (!isFlexible(rpc, version) || rpc.apiKey === ApiVersions.apiKey) return payload
   const reader = new ByteReader(payload)

@@ -1,4 +1,4 @@
-// The parts of kafkajs 2.2.4 that are used and that it has no types for. kafkajs has no `exports` field: deep imports are open.
+// Types for the internals of kafkajs 2.2.4 that this program uses. It has no `exports` field, so deep imports work.
 declare module 'kafkajs/src/network/connection.js' {
   import type { Socket } from 'node:net'
 
@@ -30,9 +30,9 @@ declare module 'kafkajs/src/network/connection.js' {
       rejectAll(error: Error): void
     }
     socket?: Socket
-    /** process.hrtime() of the last login on this connection; null: none. */
+    /** The process.hrtime() of the last login on this connection, or null before the first. */
     authenticatedAt: [seconds: number, nanoseconds: number] | null
-    /** How long the broker keeps to that login, ms; 0: for ever. */
+    /** How many milliseconds the broker honours that login. 0 means no limit. */
     sessionLifetime: { readonly value: bigint }
     isAuthenticated(): boolean
     authHandlers: { onSuccess(raw: Buffer): void; onError(): void } | null

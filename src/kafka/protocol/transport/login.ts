@@ -2,17 +2,17 @@ import KafkaJsEncoder from 'kafkajs/src/protocol/encoder.js'
 import { ErrorCode } from '../error-codes.js'
 import type { BearerToken, SaslExchange, SaslLogin } from './settings.js'
 
-/** The broker refused the login, in words of its own. */
+/** A refused login, with a more precise message than the broker's error. */
 class LoginRefusedError extends Error {
   override readonly name = 'LoginRefusedError'
 }
 
-/** This side has no token, ticket or key to log in with. The message is the whole line, and never carries a secret. */
+/** The client has no token, ticket or key to log in with. The message is shown as it is, and contains no secret. */
 export class CredentialsError extends Error {
   override readonly name = 'CredentialsError'
 }
 
-/** One message of a login and the broker's answer to it, as kafkajs lets a login of someone else's making send them. */
+/** The function that kafkajs gives a custom SASL mechanism to send one message and read the response. */
 type SaslAuthenticate = (message: {
   readonly request: { readonly encode: () => Promise<Buffer> }
   readonly response: {
@@ -24,7 +24,7 @@ type SaslAuthenticate = (message: {
 /** Sends one message of a login, and returns the broker's challenge. */
 type Send = (bytes: Buffer) => Promise<Buffer>
 
-/** The login as kafkajs takes it. `host`: the broker's advertised name, also where it is reached through a tunnel. */
+/** Builds kafkajs's `sasl` option. `host` is the broker's advertised name, even if a tunnel leads to it. */
 export function kafkaJsLogin(login: SaslLogin, host: string): object {
   const provided = (run: (send: Send) => Promise<unknown>): object => ({
     mechanism: login.mechanism,
@@ -44,7 +44,7 @@ export function kafkaJsLogin(login: SaslLogin, host: string): object {
   }
 }
 
-/** Whether a broker answered that the login failed, in whatever words. */
+/** Whether the error means that a broker refused the login. */
 export function isRefusedLogin(error: unknown): boolean {
   if (error instanceof LoginRefusedError) return true
   return error instanceof Error && 'code' in error && error.code === ErrorCode.SASL_AUTHENTICATION_FAILED
@@ -67,9 +67,11 @@ async function kerberosLogin(send: Send, exchange: SaslExchange): Promise<void> 
 }
 
 /**
- * OAUTHBEARER. Not kafkajs's own: a broker does not refuse a token with an error, but with a challenge that shows why (RFC 7628,
- * 3.2.3; OAuthBearerSaslServer), which kafkajs takes for a success; the next request then breaks the connection. The answer to a
- * challenge is one byte, 0x01, and only then the broker says that the login failed.
+ * Logs in with OAUTHBEARER. kafkajs's implementation misses a refused token.
+ *
+ * A broker refuses a token with a challenge that gives the reason, not with an error (RFC 7628, 3.2.3;
+ * OAuthBearerSaslServer). It reports the failure only after the client has replied with the byte 0x01. kafkajs takes
+ * the challenge for a success, and its next request then breaks the connection.
  */
 async function bearerLogin(send: Send, token: BearerToken): Promise<void> {
   const challenge = await send(initialResponse(token))
@@ -77,7 +79,7 @@ async function bearerLogin(send: Send, token: BearerToken): Promise<void> {
   try {
     await send(Buffer.of(1))
   } catch {
-    // That it failed is known, and the challenge says more.
+    // This failure is expected, and the challenge has the more precise reason.
   }
   throw new LoginRefusedError(`the token was refused${statusIn(challenge)}`)
 }
@@ -88,7 +90,9 @@ function initialResponse({ value, extensions }: BearerToken): Buffer {
   return Buffer.from(`n,,\u0001auth=Bearer ${value}${more.join('')}\u0001\u0001`, 'utf8')
 }
 
-/** `invalid_token`, as the challenge (JSON) has it; only what looks like a code is repeated. */
+/**
+ * Extracts the status, such as `invalid_token`, from the JSON challenge. Only text that looks like a code is quoted.
+ */
 function statusIn(challenge: Buffer): string {
   const status = /"status"\s*:\s*"([a-z_]{1,40})"/.exec(challenge.toString('utf8'))?.[1]
   return status === undefined ? '' : ` (${status})`
@@ -98,7 +102,7 @@ function message(bytes: Buffer) {
   return { encode: async () => new KafkaJsEncoder(bytes.length + 4).writeBytes(bytes).buffer }
 }
 
-/** kafkajs hands an answer on with its length (4 bytes; -1: none) in front. */
+/** kafkajs passes a response on with its 4-byte length in front. */
 const BYTES = {
   decode: async (answer: Buffer) => answer.subarray(4),
   parse: async (decoded: Buffer) => decoded,

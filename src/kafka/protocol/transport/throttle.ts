@@ -1,35 +1,41 @@
 import { delay } from 'es-toolkit/promise'
 import { TransportError } from './transport-error.js'
 
-/** No quota of a broker asks for more: by default at most 1 s for requests, 11 s for bytes and changes. A longer time is not obeyed. ms */
+/**
+ * The longest pause that is obeyed. By default, a broker's quotas ask for at most 1 s (requests) or 11 s (bytes and
+ * mutations).
+ */
 const MAX_THROTTLE_MS = 60_000
 
-/** The pauses that a broker's quotas ask of one connection (KIP-219): what is sent meanwhile waits unread there, and would look as if it were never answered. */
+/**
+ * Pauses one connection as the broker's quotas ask (KIP-219). The broker does not read from a throttled connection, so
+ * a request sent during the pause would seem to get no response.
+ */
 export class Throttle {
-  /** Monotonic, ms: before this the broker reads nothing from this connection. */
+  /** The end of the pause, in the time of `performance.now()`. */
   #until = 0
 
-  /** `ended`: aborted when the connection ends. */
+  /** @param ended aborts when the connection closes */
   constructor(
     private readonly where: string,
     private readonly ended: AbortSignal,
   ) {}
 
-  /** An answer asked for a pause. ms; 0: none */
+  /** Records the throttle time of a response. 0 means no pause. */
   note(ms: number): void {
     if (ms > 0) this.#until = Math.max(this.#until, performance.now() + Math.min(ms, MAX_THROTTLE_MS))
   }
 
-  /** Whether it paused at any moment since then. Monotonic, ms */
+  /** Whether the connection was throttled at any moment since `startedAt`, a time of `performance.now()`. */
   wasOnSince(startedAt: number): boolean {
     return this.#until > startedAt
   }
 
   /**
-   * Waits until a request may be sent, or the connection has ended.
-   * @param until monotonic ms
+   * Waits until a request may be sent, or the connection has closed.
+   * @param until the request's deadline, in the time of `performance.now()`
    * @returns whether it had to wait
-   * @throws TransportError, never `sent`
+   * @throws TransportError with `sent` false, if the pause outlasts the deadline
    */
   async wait(api: string, until: number): Promise<boolean> {
     for (let waited = false; ; waited = true) {

@@ -6,7 +6,7 @@ import type { BrokerAddress } from './address.js'
 export interface Route {
   /** Does the slow part of the next connection ahead of it. */
   prepare(): Promise<void>
-  /** A socket of its own for one connection. The signal gives the attempt up. */
+  /** Opens a socket for one connection. The signal aborts the attempt. */
   connect(signal: AbortSignal): Promise<Socket>
 }
 

@@ -8,7 +8,7 @@ interface VersionRange {
   readonly max: number
 }
 
-/** What the broker said of itself when the connection was opened. */
+/** What a broker reported in ApiVersions when the connection was opened. */
 export interface BrokerVersions {
   readonly apis: ReadonlyMap<number, VersionRange>
   /** Finalized feature levels, such as metadata.version. */
@@ -25,7 +25,7 @@ export async function askVersions(
   ask: (version: number, body: RequestInput<typeof ApiVersions>) => Promise<ResponseOf<typeof ApiVersions>>,
 ): Promise<BrokerVersions> {
   let answer = await ask(API_VERSIONS_VERSION, SOFTWARE).catch((error: unknown) => {
-    // A broker that lacks our version answers error 35 in the form of version 0, which does not decode as ours.
+    // A broker that lacks this version sends UNSUPPORTED_VERSION in the format of version 0, which fails to decode.
     if (error instanceof TransportError && error.failure === 'malformed') return null
     throw error
   })
@@ -41,7 +41,7 @@ export async function askVersions(
   }
 }
 
-/** The highest version of a message that both sides speak; null: none. */
+/** The highest version of an API that both sides support, or null. */
 export function commonVersion(
   { apis }: BrokerVersions,
   { apiKey, versions }: AnyRpc,
