@@ -67,7 +67,7 @@ export async function copyLogs(request: CopyRequest, options: CopyOptions = {}):
   const { clusterId, folder } = request
   const found = await openCopy(request, false)
   return withHeldDirs(found.disks, found.target, async (held) => {
-    // Taking over a hold rolls an interrupted exchange back, so the directories must be read again.
+    // Acquiring an interrupted run's hold rolls its exchange back, so the directories must be read again.
     const opened = found.isHeld ? await openCopy(request, false) : found
     const { jobs, check } = await planWithRoom(request, opened, 'contents')
     await options.onChecked?.()

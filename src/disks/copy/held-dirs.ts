@@ -15,7 +15,7 @@ import type { BrokerDirs } from './request.js'
 const STAGING = /^kafka-recovery-copy-0\.[0-9a-f]{32}-delete$/
 const newStagingName = (): string => stagingName(randomBytes(16).toString('hex'))
 
-/** The disks of a broker that a hold keeps from starting. */
+/** The disks of a broker that is held down: a `Hold` keeps it from starting. */
 export interface Held extends Pick<Hold, 'confirm'> {
   readonly disks: Disks
 }
@@ -37,7 +37,7 @@ export async function withHold<T>(disks: Disks, target: BrokerDirs, work: (held:
   return work({ disks, confirm }).finally(release)
 }
 
-/** Ends a hold that a killed shell has left. @throws RefusedError if its shell still runs */
+/** Releases a hold that a killed shell left behind. @throws RefusedError if that shell still runs */
 export function releaseHold(disks: Disks, target: BrokerDirs): Promise<void> {
   return withHold(disks, target, async () => {})
 }

@@ -62,7 +62,7 @@ export interface CopyCheck {
   readonly target: BrokerDirs
   readonly bytes: number
   readonly displacedBytes: number
-  /** What is written and read back: `bytes`, and the displaced logs that cannot stay on their file system. */
+  /** The bytes to write and read back: `bytes`, plus the displaced logs that must leave their file system. */
   readonly writtenBytes: number
   /** The folders beside the log directories that get displaced logs. */
   readonly keptIn: readonly string[]

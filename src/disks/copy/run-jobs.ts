@@ -105,7 +105,10 @@ function bytesWrittenBy(work: PartitionWork | null): number {
   return (work?.bytes ?? 0) + (work?.leavingBytes ?? 0)
 }
 
-/** The peak use of each file system, less what a killed run left. A displaced log leaves its log directory only after the exchange. */
+/**
+ * Computes the peak use of each file system, less what a killed run left there. The old and the new log both take space
+ * in the log directory until the exchange.
+ */
 async function spaceFor(disks: Disks, jobs: readonly Job[], folder: string): Promise<Space[]> {
   const systems = new Map<string, { path: string; freeBytes: number; used: number; peak: number }>()
   const use = async (path: string, bytes: number) => {

@@ -50,7 +50,7 @@ export async function undoCopy(
   const { clusterId, target } = header
   const wasHeld = await isHeld(disks, target.dirs)
   return withHeldDirs(disks, target, async (held) => {
-    // Taking over a hold rolls an interrupted exchange back, so the directories must be read again.
+    // Acquiring an interrupted run's hold rolls its exchange back, so the directories must be read again.
     const jobs = await planUndoJobs(folder, wasHeld ? (await openCopyFolder(disks, folder)).dirs : dirs, 'contents')
     const { keptIn } = await checkJobs(disks, jobs, folder)
     return { clusterId, target, keptIn, partitions: await runJobs(jobs, 'restored', { ...held, folder }, options) }
