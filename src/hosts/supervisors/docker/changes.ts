@@ -16,7 +16,13 @@ interface TwinFacts {
   readonly nodeCount: number
 }
 
-/** Plans a change, or says why it is not possible. @param readAgain gives the node as it is after the confirmation */
+/**
+ * Plans a change to a node's container, or returns the reason why it is not possible.
+ *
+ * To hold a node is to stop it and keep Docker from restarting it. Its twin is a temporary container that runs the node
+ * with the controller role only (twin.ts).
+ * @param readAgain reads the node again after the operator has confirmed
+ */
 export function planChange(
   kind: ChangeKind,
   node: DockerNode,
@@ -99,8 +105,9 @@ const CHANGES: Record<ChangeKind, (node: CurrentNode, context: ChangeContext) =>
 }
 
 /**
- * A stop alone does not hold a container: with `restart: always`, the daemon starts it again after a reboot. The marker
- * is created first and removed last, so that the old policy is known wherever a run is killed.
+ * Stops a container and disables its restart policy. A stop alone is not enough: with `restart: always`, the daemon
+ * starts it again after a reboot. A marker container records the old policy. It is created first and removed last, so
+ * that the policy is known wherever a run is killed.
  */
 async function hold(node: NodeContainers, context: ChangeContext): Promise<void> {
   const { container } = node
@@ -125,7 +132,7 @@ async function hold(node: NodeContainers, context: ChangeContext): Promise<void>
 
 async function release(node: NodeContainers): Promise<void> {
   const policy = heldPolicyOf(node)
-  // A policy that someone has set during the hold stays.
+  // Restore the old policy, unless someone has set another during the hold.
   if (policy !== null && node.container.restartPolicy === 'no')
     await docker(['update', `--restart=${policy}`, node.container.id])
   if (node.hold !== null) await docker(['rm', node.hold.id], { mayBeMissing: true })

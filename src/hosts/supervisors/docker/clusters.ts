@@ -8,7 +8,7 @@ import { type Candidate, type DockerNode, hasId, readCandidate, runsKafka } from
 import { OWN_LABEL } from './own-containers.js'
 
 export interface DockerCluster {
-  /** What --docker takes: the Compose project if this is its only cluster, and else the first container. */
+  /** The value for --docker: the Compose project if this is its only cluster, and otherwise the first container. */
   readonly name: string
   readonly nodes: readonly DockerNode[]
   /** The containers whose node id is not known. */
@@ -61,7 +61,9 @@ export function containersOf({ nodes, unnamed }: DockerCluster): Container[] {
   return [...nodes.map(({ container }) => container), ...unnamed]
 }
 
-/** Every image with Kafka's files has a sample of the settings, so without an id only the command or the variables count. */
+/**
+ * Every Kafka image has a sample settings file, so without a node id only the command or the variables prove a node.
+ */
 function isNode(candidate: Candidate, others: readonly Candidate[]): boolean {
   const variables = settingsInVariables(candidate.layout, candidate.container.environment)
   const isSetUp =

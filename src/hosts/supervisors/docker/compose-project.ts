@@ -12,9 +12,9 @@ const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'doc
 export interface ComposeProject {
   /** The subject of a sentence about it. */
   readonly title: string
-  /** The containers that are proven to be its own. */
+  /** The containers that certainly belong to the project. */
   readonly own: readonly Container[]
-  /** The containers that share only its name or its folder, such as those of another checkout. */
+  /** The containers that share only the project's name or folder, such as those of another checkout. */
   readonly similar: readonly Container[]
 }
 

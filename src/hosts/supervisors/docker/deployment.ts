@@ -57,7 +57,7 @@ export async function findDeployment(
   }
 }
 
-/** The routes of a cluster in which no node id is known. Only servers that the operator names lead to it. */
+/** The routes of a cluster in which no node id is known. It can be reached only at servers that the operator names. */
 function noRoutesTo(cluster: string): Routes {
   return {
     findBrokers() {
@@ -66,7 +66,7 @@ function noRoutesTo(cluster: string): Routes {
   }
 }
 
-/** Docker copies files out of a stopped container too, so a hold would show nothing more. */
+/** Describes a container whose node id is unknown. Holding it would not help: Docker reads stopped containers too. */
 function unnamedNodeOf(container: Container, daemonNow: number): UnnamedNode {
   return {
     state: supervisedState({ container, hold: null, twin: null }, null, daemonNow),

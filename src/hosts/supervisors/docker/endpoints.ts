@@ -43,7 +43,7 @@ function publishedBroker(
       }
 }
 
-/** The address that tunnel.ts leads to. */
+/** A broker that is reached through `docker exec`. tunnel.ts recognises it by the container's name as the host. */
 function relayedBroker({ id, container, values }: DockerNode, protocol: string): FoundBroker {
   const offers = brokerListenersIn(values).map((offer) => ({ ...offer, protocol: protocolOf(offer.listener, values) }))
   const fitting = offers.find((offer) => offer.protocol === protocol)

@@ -17,7 +17,7 @@ export interface Candidate {
   /** Its settings as a properties file, in ISO-8859-1. */
   readonly text: string
   readonly values: NodeSettings['values']
-  /** Set if only the defaults of a layout that the container may not have name its log directory. */
+  /** Whether the log directory is only the default of an image layout that the container may not have. */
   readonly hasGuessedDirs: boolean
 }
 
@@ -86,9 +86,9 @@ export function logDirsOf({ container, values }: Omit<Candidate, 'id'>): string[
 
 /** A log directory that is on no volume, where a helper would find it empty. */
 interface MissingVolume {
-  /** For every command, since the node may be healthy. */
+  /** Printed by every command, even if the node is healthy. */
   readonly warning: string
-  /** For a command that needs its disks, with the way to them. Absent if the warning says all there is. */
+  /** Printed by a command that needs the disks, with the steps to reach them. Absent if there are no such steps. */
   readonly obstacle?: string
 }
 

@@ -12,7 +12,7 @@ export interface NodeContainers {
 /** The exit status after SIGKILL. */
 const KILLED = 137
 
-/** The restart policy from before the hold. Null if the node is not held: a container that was recreated since is not. */
+/** The restart policy from before the hold. Null if the node is not held, as when its container was recreated since. */
 export function heldPolicyOf({ container, hold }: NodeContainers): string | null {
   return hold?.labels[NODE_LABEL] === container.id ? (hold.labels[POLICY_LABEL] ?? null) : null
 }

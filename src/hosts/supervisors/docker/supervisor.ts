@@ -29,7 +29,7 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
     return node
   }
 
-  /** A container is followed by its name, which lasts when the operator recreates it. Each start generates new settings. */
+  /** Finds the container by name, which survives a recreation. The settings are read again after each start. */
   async function readAgain(broker: number): Promise<DockerNode & NodeContainers> {
     const { name } = nodeOf(broker).container
     const now = await inspect(name)
@@ -37,7 +37,7 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
     const known = nodeOf(broker)
     const isSameRun = now.container.id === known.container.id && runIdOf(now.container) === runIdOf(known.container)
     const read = isSameRun ? known : await readCandidate(now.container, known.layout, given)
-    // A file that a start is just rewriting names no node.
+    // If a start is just rewriting the settings file, it has no node id. Keep the known settings then.
     const node = hasId(read) ? read : now.container.id === known.container.id ? known : null
     if (node?.id !== broker) throw new HostError(`Container ${name} no longer runs node ${broker}.`)
     nodes.set(broker, { ...node, container: now.container })
@@ -69,7 +69,7 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
     accessTo,
     noShellText,
     async settingsOf({ broker, host }, disks) {
-      // Behind the operator's own prefix, the container's paths may lead anywhere.
+      // With --host-prefix the shell is not in the container, so the container's paths do not apply.
       if (given.hostPrefix !== undefined) return null
       const { container, file, values } = nodeOf(broker)
       const clusterId = clusterIdIn(container.environment)
@@ -100,7 +100,7 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
         previousExits.set(broker, { runId, exit: previousExitOf(now.container).catch(nullIfUnreadable) })
       const previousExit = wasRestarted ? await previousExits.get(broker)?.exit : null
       const state = supervisedState(now, previousExit ?? null, Date.now() + daemon.clockOffsetMs)
-      // Once a twin is removed, the node's older run shows again. It must not look like a new start that has failed.
+      // After a twin is removed, Docker shows the node's older run again. That must not look like a new, failed start.
       const isOlder = state.phase === 'stopped' && (state.runId ?? '') < (lastRunIds.get(broker) ?? '')
       if (!isOlder) lastRunIds.set(broker, state.runId)
       return { ...state, runId: lastRunIds.get(broker) ?? null }

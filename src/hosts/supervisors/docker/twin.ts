@@ -10,7 +10,7 @@ import { type Container, storageOf } from './container.js'
 import { type DockerNode, logDirsOf } from './node.js'
 import { ownName, ownOptions, scriptCall } from './own-containers.js'
 
-/** A log directory, or a key or trust store of the controller, that may exist only in the node's own container. */
+/** Returns a log directory or a TLS store of the controller that is on no volume, so that a twin could not see it. */
 export function pathThatTwinLacks(node: DockerNode): string | undefined {
   const { values, container } = node
   const stores = listenersIn(values, 'listeners', true)
@@ -63,7 +63,7 @@ export async function createTwin({ container, layout, values }: DockerNode): Pro
     await docker(['network', 'connect', ...addressOptions(container, network, '--alias'), network, name])
 }
 
-/** Starts a twin unless it runs. Its variables and settings can hold passwords, so they go through stdin into its memory. */
+/** Starts a twin unless it runs. Its variables and settings may contain passwords, so they are sent through stdin. */
 export async function startTwin(node: DockerNode, { run }: ChangeContext): Promise<void> {
   const name = ownName(node.container, 'controller')
   const exports = [...node.container.environment]

@@ -28,7 +28,11 @@ import { allowsExec, containerStatusOf, hasCondition } from './state.js'
 import { pauseStrimzi, resumeStrimzi, strimziClusterOf } from './strimzi-pause.js'
 import { isKnown } from './variables.js'
 
-/** Plans a change, or says why it is not possible. @param readAgain gives the node as it is after the confirmation */
+/**
+ * Plans a change to a node's pod, or returns the reason why it is not possible. To hold a pod is to stop Kafka in it
+ * and keep the kubelet from restarting it. held-pod.ts explains how, and what a helper and a loader are.
+ * @param readAgain reads the node again after the operator has confirmed
+ */
 export function planChange(
   kind: ChangeKind,
   scope: Scope,
@@ -41,7 +45,7 @@ export function planChange(
     if (editor !== null) await CHANGES[kind](editor)
     if (kind !== 'start' && kind !== 'restart') return
     await context.waitFor(async () => pendingStart(editor?.node ?? now, await readAgain()))
-    // The helper of a pod that has waited for its machine or its volumes starts only now.
+    // If the pod was waiting for its machine or its volumes, its helper has only now started, and must be stopped.
     if (editor !== null && !isHeld(editor.pod)) await editor.stop('helper')
   }
   return refusalOf(kind, node) ?? { ...previewOf(kind, scope, node), verify: verifierOf(kind, scope, node), perform }
@@ -61,7 +65,7 @@ export function planWithoutId(
   return refusalOf(kind, pod) ?? { ...previewOf(kind, scope, pod), verify: verifierOf(kind, scope, pod), perform }
 }
 
-/** A pod that does not exist cannot be tested. Its change says so when it is performed. */
+/** Returns the dry run of a change. A missing pod cannot be tested; the change reports that when it is performed. */
 function verifierOf(kind: ChangeKind, scope: Scope, node: Described): () => Promise<void> {
   return async () => {
     const { pod } = node
@@ -91,18 +95,19 @@ function isRelease(kind: ChangeKind): boolean {
 
 function refusalOf(kind: ChangeKind, node: Described): string | null {
   if (isRelease(kind) && isHeld(node.pod)) return null
-  const stranger = unknownOwnerOf(node)
-  if (stranger !== null) {
+  const unknownOwner = unknownOwnerOf(node)
+  if (unknownOwner !== null) {
     const setImage = `kubectl set image pod/${node.name} ${node.container.name}=${originalImageOf(node)}`
-    return `Pod ${node.name} belongs to ${stranger}, so this program only reads it. To hold it by hand, pause what manages it and run "${setImage}@held". To start it, run "${setImage}"`
+    return `Pod ${node.name} belongs to ${unknownOwner}, so this program only reads it. To hold it by hand, pause what manages it and run "${setImage}@held". To start it, run "${setImage}"`
   }
   if (isRelease(kind)) return null
   if (node.pod === null && awaitsLowerOrdinal(node))
     return `Pod ${node.name} does not exist, and cannot be held. If you skip this step, it starts as soon as the pods before it are ready`
-  // A container that has exited has lost its own files already, and only a helper can find the directories on its claims.
-  const isSought = (dir: string) =>
+  // A container that has exited has already lost any files outside its volumes. So the hold is allowed if only a helper
+  // can find the log directories on its claims.
+  const needsHelperToFind = (dir: string) =>
     !isKnown(dir) && !containerStatusOf(node)?.state?.running && claimPathsOf(node).length > 0
-  const unmounted = logDirsOf(node).find((dir) => mountOf(node, dir) === null && !isSought(dir))
+  const unmounted = logDirsOf(node).find((dir) => mountOf(node, dir) === null && !needsHelperToFind(dir))
   if (unmounted !== undefined)
     return `${isKnown(unmounted) ? unmounted : 'The log directory'} of pod ${node.name} is on no known volume, so a stop could delete its records`
   if (kind !== 'startController') return null
@@ -114,7 +119,10 @@ function refusalOf(kind: ChangeKind, node: Described): string | null {
   return subPathText(node)
 }
 
-/** Another operator may react to a held pod in any way, also if it manages the pod through a StatefulSet. */
+/**
+ * Names an owner that this program cannot pause. Another Kubernetes operator may react to a held pod in any way, even
+ * if it manages the pod through a StatefulSet.
+ */
 function unknownOwnerOf(node: Described): string | null {
   if (strimziClusterOf(node) !== undefined) return null
   const [above] = (node.owner ?? node.pod)?.metadata.ownerReferences ?? []
@@ -180,15 +188,18 @@ const CHANGES: Record<ChangeKind, (editor: PodEditor) => Promise<void>> = {
 }
 
 /**
- * Strimzi pauses before the pod changes. Its running reconciliation gives up on a pod in a crash loop, but can wait for
- * a held one without end. Of the pod, the image is changed first and restored last, so that wherever a run is killed,
- * the next one finds a node that is down.
+ * Stops Kafka in the pod, and keeps it from starting.
+ *
+ * Strimzi is paused before the pod changes. A running reconciliation gives up on a pod in a crash loop, but can wait
+ * forever for a held one. The pod's image is changed first and restored last, so that wherever a run is killed, the
+ * next run finds a node that is down.
  */
 async function hold(editor: PodEditor<Described>): Promise<void> {
   if (!isHeld(editor.pod)) {
     const image = await verifyHoldable(editor)
     await pauseStrimzi(editor)
-    // The helper of that wait, or of an earlier hold, would pass for proof that the kubelet has seen this one.
+    // A helper from the wait for Strimzi, or from an earlier hold, would falsely prove that the kubelet has seen this
+    // hold (see `isHoldInEffect`).
     await editor.stop('controller', 'loader', 'helper')
     const annotations = annotationsOfHold(editor.pod, mayBeKilledByProbe(editor.node))
     await editor.setImage(image, annotations)
@@ -228,7 +239,7 @@ async function release(editor: PodEditor<Described>): Promise<void> {
   await resumeStrimzi(editor.scope, editor.node)
   if (!isHeld(editor.pod)) return
   await editor.setImage(originalImageOf(editor.node), annotationsOfRelease(editor.pod))
-  // Of two releases at the same time, each has left the pause to the other.
+  // If two pods are released at the same time, each has seen the other as held, and neither has resumed Strimzi.
   await resumeStrimzi(editor.scope, editor.node)
 }
 
@@ -244,7 +255,9 @@ async function replace(editor: PodEditor): Promise<boolean> {
   }
 }
 
-/** A start is done once the kubelet has run the container. Until then, its back-off would pass for a new crash. */
+/**
+ * A start is finished once the kubelet has run the container. Before that, its back-off would look like a new crash.
+ */
 function pendingStart(before: KubernetesNode, now: KubernetesNode): PendingChange | null {
   if (now.pod === null || now.pod.metadata.deletionTimestamp) return { text: `Waiting for the new pod ${now.name}.` }
   if (isHeld(now.pod)) throw new HostError(`Another run has held pod ${now.name} again.`)

@@ -8,13 +8,15 @@ import { type KubernetesNode, setNameOf } from './node.js'
 import type { PodSettingsReader } from './settings-reader.js'
 import { containerStatusOf } from './state.js'
 
-/** One piece of work asks for a node's settings several times. */
+/** How long `recent` reuses a reading, since one operation asks for a node's settings several times. */
 const RECENT_MS = 2_000
 
 /** Follows the nodes of one cluster from pod to pod. */
 export class ClusterReader {
   readonly relays = new Relays()
-  /** Those of the last reading. They only explain a state, so they are empty if they cannot be read. */
+  /**
+   * The Kubernetes events of the last reading. They only explain a state, so a failure to read them leaves this empty.
+   */
   events: readonly ObjectEvent[] = []
   readonly #nodes: Map<number, KubernetesNode>
   #readAtMs = Number.NEGATIVE_INFINITY

@@ -9,7 +9,9 @@ import { isKnown } from './variables.js'
 const RELEASE_LABEL = 'app.kubernetes.io/instance'
 
 interface PodCluster {
-  /** Strimzi's name of the cluster, or else its Helm release if that has no other, or else its first set. */
+  /**
+   * Strimzi's cluster name, or else the Helm release if it has only this cluster, or else the name of the first set.
+   */
   readonly name: string
   readonly members: readonly Member[]
 }
@@ -44,13 +46,13 @@ export function findClusters(pods: readonly Described[], wanted: string | null):
   return (exact.length > 0 ? exact : byMember).sort((a, b) => a.name.localeCompare(b.name))
 }
 
-/** The nodes whose objects do not show their quorum, if they may be of one cluster with other nodes. */
+/** The nodes whose Kubernetes objects do not name their quorum, if the namespace seems to have several clusters. */
 export function nodesOfUnknownQuorum(pods: readonly Described[]): Described[] {
   if (findClusters(pods, null).length < 2) return []
   return pods.filter((pod) => isNode(pod) && !pod.isComplete && quorumOf(pod).length === 0)
 }
 
-/** The set or pod of this name as a cluster, on the operator's word alone. Empty if there is none. */
+/** Treats the set or pod of this name as a cluster, even if its image is not recognised. Empty if there is none. */
 export function clustersNamed(objects: Objects, name: string): PodCluster[] {
   const members = membersNamed(objects, [name])
   return members.slice(0, 1).map((first) => ({ name: setNameOf(first), members }))
@@ -65,7 +67,7 @@ export function sharesRelease(
   return release !== undefined && members.some((one) => labelOf(one, RELEASE_LABEL) === release)
 }
 
-/** The broker's image also runs clients. A set with claims counts even if its settings are hidden. */
+/** Clients run in the broker's image too, so the settings decide. If those are hidden, a set with claims counts. */
 function isNode({ values, isComplete, owner, definition }: Described): boolean {
   if (values.has('process.roles') || values.has('zookeeper.connect')) return true
   return !isComplete && owner !== null && definition.spec.volumes?.some((one) => one.persistentVolumeClaim) === true

@@ -85,7 +85,9 @@ function mountedFile({ definition }: Member, container: Container, path: string,
   return maps.get(name)?.[key ?? '']
 }
 
-/** What the init container of Bitnami's chart makes of its template, without the passwords and the external listener. */
+/**
+ * Completes the settings template as the init container of Bitnami's chart does, less passwords and external listener.
+ */
 function chartSettings(member: Member, namespace: string, maps: ConfigMaps): string | undefined {
   for (const container of member.definition.spec.initContainers ?? []) {
     const template = mountedFile(member, container, CHART_TEMPLATE, maps)

@@ -89,7 +89,7 @@ async function deploymentIn(
   }
 }
 
-/** An operator may generate all settings. Only its running pods then show that its controllers and brokers belong together. */
+/** A Kubernetes operator may generate all settings. Then only running pods show which nodes form one cluster. */
 async function withQuorums(declared: readonly Described[], settings: PodSettingsReader): Promise<Described[]> {
   const { nodes, unnamed } = await settings.read(nodesOfUnknownQuorum(declared))
   return declared.map((pod) => [...nodes, ...unnamed].find(({ name }) => name === pod.name) ?? pod)

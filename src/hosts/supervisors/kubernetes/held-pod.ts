@@ -7,13 +7,15 @@ import type { ContainerStatus, Pod } from './objects.js'
 import { containerStatusOf, lastTerminationOf } from './state.js'
 
 /**
- * Holds a node when it is appended to the image in its pod. The kubelet stops a container whose image has changed, and
- * can neither pull nor run this one, since it is no valid name. So one write is the hold, its mark, and the record of
- * the original. Owners compare revision hashes and not images, so they leave the pod alone.
+ * The suffix of an image name that holds a pod, which means that Kafka is stopped in it and cannot restart.
+ *
+ * The kubelet stops a container whose image has changed, and can neither pull nor run an invalid name such as
+ * `apache/kafka:4.0.0@held-by-kafka-recovery`. So a single write stops the node, marks it as held, and preserves the
+ * original name. The pod's owner compares revision hashes and not images, so it leaves the pod alone.
  */
 const HOLD_MARK = 'held-by-kafka-recovery'
 const HELD_IMAGE = new RegExp(`[@:-]${HOLD_MARK}(@.+)?$`)
-/** Records with a hold that a probe may have killed the node. The hold's own stop would hide that. */
+/** Records at the time of a hold that a probe may have killed the node, since the hold's own stop hides that exit. */
 export const PROBE_ANNOTATION = 'kafka-recovery/killed-by-probe'
 
 /**
@@ -57,8 +59,8 @@ function inverted(digest: string): string {
 }
 
 /**
- * Whether the last run ended as a probe's kill ends it. The events would prove it, but the kubelet drops most of those
- * of a long crash loop. Some images turn the status after SIGTERM into 0.
+ * Whether the last exit looks like a kill after a failed probe. The events would prove it, but the kubelet drops most
+ * events of a long crash loop. Some images exit with 0 after SIGTERM.
  */
 export function mayBeKilledByProbe(member: Member): boolean {
   const { ready } = containerStatusOf(member) ?? {}
@@ -102,7 +104,10 @@ export function isHoldInEffect(member: Member): boolean {
   return isHeld(pod) && isSeen && !pod?.metadata.deletionTimestamp && !containerStatusOf(member)?.state?.running
 }
 
-/** The container for a shell while Kafka's own does not run. A shell sees only the processes and locks of its container. */
+/**
+ * The ephemeral container for a shell while Kafka's own does not run. One that runs Kafka is preferred to the helper,
+ * because a shell sees only the processes and locks of its own container.
+ */
 export function shellContainerOf(member: Member): string | undefined {
   if (containerStatusOf(member)?.state?.running) return undefined
   const running = liveContainersOf(member, isHeld(member.pod) ? PURPOSES : ['helper']).filter(

@@ -41,7 +41,7 @@ export function withOwnChanges(
   return { ...ofRun, phase: 'stopped', uptimeMs: null, lastExit: { at, status: terminated.exitCode, event } }
 }
 
-/** The kubelet's count goes on after a start in the same pod, so that this start would pass for part of the crash loop. */
+/** The kubelet's restart count survives a hold, so a start after the release would look like part of the crash loop. */
 function hasNotExitedSinceHold(member: Member): boolean {
   const releasedAt = ownContainersOf(member).findLast(({ purpose }) => purpose === 'helper')?.state?.terminated
     ?.finishedAt

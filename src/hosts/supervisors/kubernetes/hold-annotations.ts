@@ -14,7 +14,10 @@ const EVICTION_GUARDS = [
   },
 ] as const
 
-/** Each guard's former value is kept beside it, or an empty one if it had none. A hold that was undone by hand has left it. */
+/**
+ * The annotations to set with a hold. Each guard's former value is saved in its `before` annotation, empty if it had
+ * none. An existing `before` is kept: it comes from a hold that was undone by hand, and has the true former value.
+ */
 export function annotationsOfHold(
   { metadata: { annotations = {} } }: Pod,
   wasKilledByProbe: boolean,

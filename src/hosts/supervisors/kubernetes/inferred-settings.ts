@@ -39,7 +39,8 @@ export function inferNode(
     }
   }
   if (!pod.isComplete && models.length === 0) {
-    // Kafka's defaults must not stand in for these, or a disk would look empty, an election clean, and the voters lost.
+    // Kafka's defaults must not replace these unknown values. A disk would look empty, an unclean election would look
+    // disabled, and the voters would look lost.
     const quorum = values.has('controller.quorum.bootstrap.servers') ? [] : ['controller.quorum.voters']
     for (const key of ['log.dir', UNCLEAN_SETTING, ...quorum]) values.set(key, values.get(key) ?? unknown(key))
   }
@@ -59,7 +60,9 @@ export function inferNode(
   return { ...pod, id, values }
 }
 
-/** The id in the pod's log directories, or anywhere on its claims if those are not known. Several ids show none. */
+/**
+ * The node id in the pod's log directories, or anywhere on its claims if those are unknown. Undefined if ids conflict.
+ */
 export function storedIdOf(pod: Described, stored: StoredNode | undefined): number | undefined {
   const dirs = logDirsOf(pod)
   const ids = [...(stored?.ids ?? [])].flatMap(([dir, id]) => (dirs.includes(dir) || !dirs.every(isKnown) ? id : []))
@@ -71,7 +74,10 @@ function onlyLogDirOf(pod: Member, { ids }: StoredNode): string | undefined {
   return ids.size === 1 && claimPathsOf(pod).length === 1 ? [...ids.keys()][0] : undefined
 }
 
-/** A directory or an advertised address may be computed from the model's number, in a way that is not known. */
+/**
+ * Adapts a setting of `model`, a running pod of the same set, to `pod`. A directory or an advertised address that may
+ * be computed from the model's ordinal or node id becomes unknown.
+ */
 function valueFrom(model: Described, key: string, pod: Described): string {
   const value = model.values.get(key) ?? ''
   if (model.name === pod.name || !/listeners$|log\.dirs?$/.test(key)) return value

@@ -5,7 +5,7 @@ import type { Argv } from '../../supervisor.js'
 
 export const ANSWER_MS = 60_000
 
-/** Where every call goes. The context is named each time, since the operator may switch it in another terminal. */
+/** The target of every kubectl call. Each names the context, since the user may switch it in another terminal. */
 export interface Scope {
   /** Null if kubectl has none, as in a pod, where it uses the service account. */
   readonly context: string | null

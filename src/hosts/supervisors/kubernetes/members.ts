@@ -2,9 +2,9 @@ import { APACHE, BITNAMI, CONFLUENT, type ImageLayout, STRIMZI } from '../../ima
 import { commandOf, type Member, setNameOf } from './node.js'
 import type { Container, Objects, Owner, PodDefinition } from './objects.js'
 
-/** The pods that may run a Kafka node, and those that their owners have yet to create. Only their settings prove it. */
+/** The existing and the not yet created pods that may run a Kafka node. Only their settings can prove that they do. */
 export function membersIn(objects: Objects): Member[] {
-  return placesIn(objects).flatMap((place) => {
+  return podSlotsIn(objects).flatMap((place) => {
     const kafka = kafkaContainerOf(place.definition.spec)
     return kafka === null ? [] : { ...place, ...kafka }
   })
@@ -12,7 +12,7 @@ export function membersIn(objects: Objects): Member[] {
 
 /** The pods of the sets that are known to run nodes, whatever their image. A pod's name stands for its set. */
 export function membersNamed(objects: Objects, names: readonly string[]): Member[] {
-  const places = placesIn(objects)
+  const places = podSlotsIn(objects)
   const sets = [...names, ...places.filter(({ name }) => names.includes(name)).map(setNameOf)]
   return places
     .filter((place) => sets.includes(setNameOf(place)))
@@ -26,7 +26,7 @@ export function membersNamed(objects: Objects, names: readonly string[]): Member
 
 type KafkaContainer = Pick<Member, 'container' | 'layout'>
 
-function placesIn(objects: Objects): Omit<Member, keyof KafkaContainer>[] {
+function podSlotsIn(objects: Objects): Omit<Member, keyof KafkaContainer>[] {
   const defined = objects.owners.flatMap((owner) => definitionsOf(owner).map((definition) => ({ owner, definition })))
   const pods = objects.pods.filter(({ metadata }) => !metadata.ownerReferences?.some(({ kind }) => kind === 'Job'))
   const names = new Set([...defined.map(({ definition }) => definition), ...pods].map(({ metadata }) => metadata.name))

@@ -3,7 +3,7 @@ import type { ImageLayout } from '../../image-layouts.js'
 import { logDirsIn, type NodeSettings } from '../../layout.js'
 import type { Container, Objects, Owner, Pod, PodDefinition } from './objects.js'
 
-/** The place of a Kafka node in a namespace, whether or not its pod exists. */
+/** A pod that runs a Kafka node, or that its owner is to create for one. */
 export interface Member {
   /** The name of its pod, which lasts when the pod is replaced. */
   readonly name: string
@@ -15,7 +15,7 @@ export interface Member {
   /** The container of `definition` that runs Kafka. */
   readonly container: Container
   readonly layout: ImageLayout
-  /** The reading that the above come from. */
+  /** The reading of the namespace from which the fields above come. */
   readonly objects: Objects
 }
 
@@ -86,7 +86,7 @@ export function isPartial({ subPath, subPathExpr }: NonNullable<Container['volum
   return Boolean(subPath || subPathExpr)
 }
 
-/** Says that a log directory may not outlast its pod. Null if all do. */
+/** Returns a warning if a log directory may not outlast its pod, or null. */
 export function noClaimText(node: Described, dirs: readonly string[] = logDirsOf(node)): string | null {
   for (const dir of dirs) {
     const { volume } = mountOf(node, dir) ?? {}

@@ -11,13 +11,16 @@ import type { Container } from './objects.js'
 const WHOLE_VOLUMES = '/mnt/kafka-recovery'
 const MEMORY_VARIABLE = 'RECOVERY_MEMORY_LIMIT'
 
-/** Says that a helper would miss a log directory. Null if it has them all. */
+/** Returns a warning if a log directory is on a subPath, which a helper cannot mount, or null. */
 export function subPathText(node: Described): string | null {
   const dir = logDirsOf(node).find((one) => (pathOnVolume(node, one) ?? one) !== one)
   return dir === undefined ? null : `${dir} of pod ${node.name} is on a subPath, which no ephemeral container may mount`
 }
 
-/** It has the security context of the Kafka container, so it passes every level of Pod Security that the pod passes. */
+/**
+ * Defines one of this program's ephemeral containers. It has the security context of the Kafka container, so it passes
+ * every level of Pod Security that the pod passes.
+ */
 export function ownContainer(node: Described, purpose: Purpose, name: string): Container {
   const { securityContext, workingDir, envFrom, volumeMounts = [] } = node.container
   const command = commandOf(node.container)

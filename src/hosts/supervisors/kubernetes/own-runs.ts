@@ -27,11 +27,12 @@ export async function runController(editor: PodEditor): Promise<void> {
 }
 
 /**
- * Lets a held broker recover its logs where no probe can kill it, if one has done so before.
+ * Lets a held broker recover its logs without probes, if a probe may have killed it before.
  *
- * A pod's probes cannot be changed, so the broker runs in a loader, shuts down cleanly as soon as it has started, and
- * then needs no recovery in its own container. That shutdown only restores the state from before this step. Example:
- * broker 2 alone can lead a partition. It leads for a moment, stays eligible through its clean stop, and leads again.
+ * A pod's probes cannot be changed. So the broker runs in an ephemeral container (the loader), shuts down cleanly as
+ * soon as it has started, and then needs no recovery in its own container. That shutdown only restores the state from
+ * before this step. Example: only broker 2 can lead a partition. It leads for a moment, stays eligible through its
+ * clean shutdown, and leads again.
  */
 export async function recoverLogs(editor: PodEditor): Promise<void> {
   if (liveContainersOf(editor.node, ['loader']).length === 0 && !(await needsLoader(editor))) return
@@ -60,7 +61,7 @@ async function needsLoader(editor: PodEditor): Promise<boolean> {
   const { node, pod } = editor
   const helper = shellContainerOf(node)
   if (helper === undefined || pod.metadata.annotations?.[PROBE_ANNOTATION] === undefined) return false
-  // A loader that cannot work in this pod must not block every start.
+  // Run at most one loader for each hold, so that one that cannot work in this pod does not block every start.
   if (lastOwnRunOf(node)?.purpose === 'loader') return false
   // Without a mounted file or Bitnami's entry point, a broker could run with other settings, such as a shorter retention.
   if (node.container.volumeMounts?.some(isPartial) || node.layout === BITNAMI) return false

@@ -8,13 +8,13 @@ interface Permission extends Pick<SupervisorPermission, 'purpose' | 'access'> {
   readonly resource: string
   readonly verbs: readonly string[]
   readonly needsOnlyOne?: true
-  /** The verb without which a hold could be neither used nor undone, and that no dry run of the hold tests. */
+  /** A verb that is needed to use or undo a hold, but that the hold's dry run does not test. */
   readonly verbOfHold?: string
 }
 
 /**
- * All that the program asks of a namespace.
- * @internal Exported for the test that holds the manual's Role against it.
+ * Every permission that the program needs in a namespace.
+ * @internal Exported for the test that compares the manual's Role with it.
  */
 export const PERMISSIONS: readonly Permission[] = [
   { resource: 'pods', verbs: ['get', 'list'], purpose: 'to find the nodes', access: 'read' },

@@ -81,7 +81,7 @@ export async function addContainer(
 
 /** The writes to one pod. Each change of the object names its uid, so that none can reach a successor of the same name. */
 export class PodEditor<Node extends Described = KubernetesNode> {
-  /** @param node is renewed by every write and wait, as is `pod` */
+  /** @param node is refreshed by every write and wait, as is `pod` */
   constructor(
     readonly scope: Scope,
     public node: Node,

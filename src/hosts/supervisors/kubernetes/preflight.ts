@@ -7,14 +7,14 @@ import { missingForHold } from './permissions.js'
 import { addContainer, imageChange, type PodTarget } from './pod-editor.js'
 import { strimziClusterOf } from './strimzi-pause.js'
 
-// These tests change nothing. Each throws a HostError that says what a change would fail for.
+// Checks that run before a change, and change nothing. Each throws a HostError that says why the change would fail.
 
 const serviceSchema = z.object({ spec: z.object({ publishNotReadyAddresses: z.boolean().optional() }) }).nullable()
 
 /**
- * A broker must not be stopped for work on its disks that a policy then prevents, nor Strimzi be paused for a hold that
- * is refused. The API server runs both writes through its admission without storing them.
- * @returns the image name that it admits for the hold
+ * Checks that the pod can be held, with server-side dry runs of both writes: the image and the helper container.
+ * Otherwise a broker could be stopped for disk work that a policy then prevents, or Strimzi paused for a refused hold.
+ * @returns the image name that the API server admits for the hold
  */
 export async function verifyHoldable(target: PodTarget): Promise<string> {
   const { scope, node, pod } = target
@@ -49,7 +49,10 @@ async function admittedImage(target: PodTarget): Promise<string> {
   throw refusals[0]
 }
 
-/** Unlike the helper, this container has the variables of Kafka's, which a policy may forbid. */
+/**
+ * Checks that a controller container can be added. Unlike the helper it has Kafka's variables, which a policy may
+ * forbid.
+ */
 export async function verifyController(target: PodTarget): Promise<void> {
   await requirePublishedName(target)
   if (liveContainersOf(target.node, ['controller']).length === 0) await addContainer(target, 'controller', true)

@@ -20,10 +20,10 @@ import { failureOf, type Scope } from './kubectl.js'
 import { type Described, dnsNameOf, type KubernetesNode, type Member } from './node.js'
 import { isKnown } from './variables.js'
 
-/** An admission policy forbids the command, or the image has no shell. Neither has a code. */
+/** Matches an exec that an admission policy forbids, or an image without a shell. Neither has an error code. */
 const REFUSED_EXEC = /denied the request|executable file.* not found/
 
-/** A pod's address and its login do not depend on its node id, so both are tested before a hold shows that id. */
+/** A pod's address and login do not depend on its node id, so they can be tested before a hold reveals that id. */
 type RoutedPod = Described & Partial<Pick<KubernetesNode, 'id'>>
 
 /**
@@ -89,7 +89,7 @@ function isForwardable(listener: Listener): boolean {
 }
 
 /** The login that a listener asks for. */
-function demandsOf(listener: Listener, values: Described['values']) {
+function requiredLoginOf(listener: Listener, values: Described['values']) {
   const own = (key: string) => values.get(`listener.name.${listener.name.toLowerCase()}.${key}`)?.trim()
   const protocol = protocolOf(listener, values)
   const mechanisms = own('sasl.enabled.mechanisms') ?? values.get('sasl.enabled.mechanisms')
@@ -116,7 +116,7 @@ function brokerOf(node: RoutedPod, scope: Scope, login: Login): FoundBroker {
     .map(({ listener, announced }) => ({
       listener,
       isForBrokers: listener.name === values.get('inter.broker.listener.name')?.trim().toUpperCase(),
-      ...demandsOf(listener, values),
+      ...requiredLoginOf(listener, values),
       ...routeOf(node, scope.namespace, listener, announced),
     }))
     .sort((a, b) => Number(a.isForBrokers) - Number(b.isForBrokers) || Number(b.isAdvertised) - Number(a.isAdvertised))
@@ -126,10 +126,10 @@ function brokerOf(node: RoutedPod, scope: Scope, login: Login): FoundBroker {
       (mechanisms.length === 0 || mechanisms.includes(login.mechanism ?? '')) &&
       (login.hasCertificate || !needsCertificate),
   )
-  // A listener that asks for no certificate would take its owner for an anonymous user.
+  // Prefer a listener that requires a certificate. On any other, a client with a certificate would be anonymous.
   const best = fitting.find(({ needsCertificate, isForBrokers }) => needsCertificate && !isForBrokers) ?? fitting[0]
   if (best !== undefined) return { id, endpoint: best.endpoint, isAdvertised: best.isAdvertised }
-  // A guess must not refuse the hold that shows the generated settings.
+  // The listeners are only a guess so far. Reporting a problem would prevent the hold that reveals the real ones.
   if (!isHeld(node.pod) && !showsListeners(node))
     return { id, ...routeOf(node, scope.namespace, offers[0]?.listener ?? parseListener(DEFAULT_LISTENER)) }
   if (offers.length === 0) {
@@ -145,7 +145,7 @@ function brokerOf(node: RoutedPod, scope: Scope, login: Login): FoundBroker {
   return { id, problem: [need, plain && chartLoginText(scope, node, plain.protocol)].filter(Boolean).join('. ') }
 }
 
-/** Without a login of their own, controllers are asked only if they admit everyone. Their disks are read otherwise. */
+/** Without a login for controllers, a controller is used only if it admits everyone. Otherwise its disk is read. */
 function controllerOf(node: RoutedPod, namespace: string, login: Login | null): BrokerAddress | null {
   const { id, values } = node
   const listener = listenersIn(values, 'listeners', true).map(parseListener).find(isForwardable)

@@ -12,7 +12,7 @@ import { allowsExec, containerStatusOf, runIdOf } from './state.js'
 import { parseStoredNode, type StoredNode, storedNodeArgs } from './stored-node.js'
 import { isKnown, unknown } from './variables.js'
 
-/** An exec hangs if the pod's machine has just failed. The declared settings then have to do. */
+/** An exec hangs if the pod's machine has just failed. After this timeout, the declared settings are used instead. */
 const EXEC_MS = 15_000
 
 /** Reads the settings of pods, and asks again only when a container has been started or has become ready. */

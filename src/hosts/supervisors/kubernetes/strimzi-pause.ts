@@ -43,8 +43,9 @@ function showsPause({ status }: Kafka): boolean {
 }
 
 /**
- * After a resume, the status shows the old pause until the next reconciliation ends, and would confirm a new one. One
- * reading has to show both facts, since the hold of another pod can set a pause and have it confirmed at any time.
+ * Whether the status still shows a pause that has been lifted. It does so until the next reconciliation ends, and would
+ * falsely confirm a new pause. Both facts must come from one reading, since the hold of another pod can set a pause and
+ * have it confirmed at any time.
  */
 function showsEndedPause(kafka: Kafka): boolean {
   return showsPause(kafka) && !asksForPause(kafka)
@@ -110,8 +111,9 @@ export async function resumeStrimzi(scope: Scope, member: Member): Promise<void>
 }
 
 /**
- * Adds the end of this program's pause to a node's marks. The pause is a part of each hold. One that has outlasted the
- * holds, as when someone has deleted the held pod, belongs to the whole cluster, so only its first node reports it.
+ * Adds the command that resumes Strimzi to a node's undo instructions. Each hold includes the pause. A pause that has
+ * outlasted all holds, as when someone has deleted the held pod, concerns the whole cluster, so only the first node
+ * reports it.
  */
 export async function withPauseUndone(
   marks: readonly NodeMark[],

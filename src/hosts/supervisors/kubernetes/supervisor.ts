@@ -63,7 +63,7 @@ export function kubernetesSupervisor(
       return allowsExec(node) ? null : `Pod ${node.name} has no running container in which to read its disks.${advice}`
     },
     async settingsOf({ broker }) {
-      // Behind the operator's own prefix, the container's paths may lead anywhere.
+      // With --host-prefix the shell is not in the container, so the container's paths do not apply.
       if (given.hostPrefix !== undefined) return null
       const node = await cluster.recent(broker)
       return {

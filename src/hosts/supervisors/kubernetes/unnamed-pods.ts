@@ -12,7 +12,7 @@ import type { PodSettingsReader } from './settings-reader.js'
 import { allowsExec, lastTerminationOf, supervisedState } from './state.js'
 import { logCommandOf } from './supervisor.js'
 
-/** A pod whose node id nothing shows. In a crash loop its volumes can be read only once it is held, by its name. */
+/** Describes a pod whose node id is unknown. In a crash loop its volumes can be read only after a hold by pod name. */
 export function unnamedNodeOf(scope: Scope, pod: Described, settings: PodSettingsReader): UnnamedNode {
   async function readAgain(): Promise<Described> {
     const members = membersNamed(await readObjects(scope), [pod.name]).filter(({ name }) => name === pod.name)

@@ -3,7 +3,7 @@ import type { ConfigMaps } from './namespace.js'
 import type { Member } from './node.js'
 import type { Container } from './objects.js'
 
-/** Stands for a value that only the pod knows. It looks like the reference of a config provider, on which nothing relies. */
+/** The placeholder for a value that only the pod knows. It looks like a config provider's, which is unknown too. */
 export function unknown(name: string): string {
   return `\${${name}}`
 }
