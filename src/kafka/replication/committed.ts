@@ -22,7 +22,7 @@ export function presumedCommittedIn(state: PartitionState, logs: readonly Replic
   return committedIn(state, logs).concat(logs.flatMap((log) => (log.highWatermark === null ? allRangesOf(log) : [])))
 }
 
-/** How many of the offsets that `leader` truncates are known to be committed. `logs`: those that `loss` compares. */
+/** A lower bound of the committed offsets that `leader` would truncate. `logs` are those that `loss` compares. */
 export function committedLossAtLeast(
   leader: ReplicaLog,
   loss: Loss,

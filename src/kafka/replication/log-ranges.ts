@@ -12,13 +12,15 @@ export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly 
 }
 
 /**
- * The offsets of `other` below the leader's log start that the leader may never have had. Its history begins at that
- * start, so nothing shows where an older epoch ended on its branch.
+ * The offsets of `other` below the leader's log start that the leader may never have had. The leader's epoch history
+ * begins at its log start, so nothing shows where an older epoch ended in its log.
  *
  * Example: broker 2 starts at offset 155 with epoch 3, and broker 1 has epoch 0 up to 41. Either broker 1 had fallen
- * behind, and all its records were deleted, or an unclean election had passed it over at 31, and 31-41 never were.
+ * behind, and retention has since deleted all those records. Or an unclean election chose a log that ended at 31, and
+ * broker 2 never had 31-41.
  *
- * A leader with missing segments has deleted nothing either, yet its followers adopt its log start.
+ * The same doubt applies to a leader with missing segments: Kafka has deleted nothing, yet the followers adopt its log
+ * start.
  */
 export function rangesOfUnknownBranch(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
   const [first] = leader.epochs
@@ -30,8 +32,8 @@ export function rangesOfUnknownBranch(leader: ReplicaLog, other: ReplicaLog): re
 
 /**
  * The offsets on a stopped broker's disk that its leader lacks, although they are of the leader's epoch or a later one.
- * That takes controllers which were restored from a backup. Such a leader forgets its own later epochs, so it may still
- * have the records: they are saved, and their loss is unknown.
+ * That happens only after the controllers were restored from a backup. Such a leader forgets its own later epochs, so
+ * it may still have the records. They are therefore saved, and their loss is unknown.
  */
 export function rangesOfReusedEpochs(
   leader: ReplicaLog,
@@ -73,8 +75,8 @@ export function unmatchedIn(log: ReplicaLog, ranges: readonly LostRange[]): read
 }
 
 /**
- * The offsets that a replica and its leader count to different epochs only because of compaction (see `missingFrom`).
- * Those that a diverged log really holds, or has truncated, are left out.
+ * The offsets that a replica and its leader assign to different epochs only because of compaction (see `missingFrom`).
+ * Offsets that a diverged log really holds are left out, and so are those in `cut`, which were truncated.
  */
 export function compactedGaps(
   leader: ReplicaLog,
@@ -89,9 +91,12 @@ export function compactedGaps(
 }
 
 /**
- * What was cut stays cut where epochs cannot show the opposite, as when retention later passes it. It also stays cut if
- * a log that equals the leader's lacks it: the leader then has only a compacted gap there, which it counts to the epoch
- * of the truncated records.
+ * The offsets that are truncated under `leader`: those of `held` that it lacks, and some of those that were truncated
+ * `before`.
+ *
+ * An earlier truncation still counts if epochs cannot disprove it, as when retention has since passed those offsets. It
+ * also counts if a log that equals the leader's lacks the offsets. The leader then has only a compacted gap there,
+ * which it assigns to the epoch of the truncated records.
  */
 export function cutFrom(
   leader: ReplicaLog,

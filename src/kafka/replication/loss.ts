@@ -16,19 +16,22 @@ import { SharedParts } from './shared-parts.js'
 import { agreement, type EpochHistory, epochAt, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
 
 /**
- * What `follower` loses when `leader` leads: its tail from where the two part, without what `leader` has deleted.
- * `offsets` null: one of the two has records without epochs, so records that Kafka keeps may differ without an error (Kafka compares epochs and ends
- * alone; measured on 4.4.0). The ranges are then what is lost at least.
+ * What `follower` loses under `leader`: its records after the point where the logs diverge, except those that the
+ * leader has deleted.
+ *
+ * `offsets` is null if either log has records without epochs. Kafka compares only epochs and end offsets, so the
+ * records that it keeps may then differ without any error (measured on 4.4.0). The ranges are a lower bound in that
+ * case.
  */
 export function lossOf(leader: EpochHistory, follower: EpochHistory & { readonly broker: number }): ReplicaLoss {
   const { broker, logStartOffset, logEndOffset } = follower
-  if (logEndOffset <= logStartOffset) return withoutRanges(broker, 0)
-  if (hasUnknownEpochs(leader) || hasUnknownEpochs(follower)) return withoutRanges(broker, null)
+  if (logEndOffset <= logStartOffset) return lossWithoutRanges(broker, 0)
+  if (hasUnknownEpochs(leader) || hasUnknownEpochs(follower)) return lossWithoutRanges(broker, null)
   const [from, to] = [Math.max(logStartOffset, leader.logStartOffset), agreement(leader, follower)]
-  // A list that has grown keeps room for more: this one has none, and many are kept.
+  // The copy drops the spare capacity of a grown array, since many of these lists stay in memory.
   const ranges = byEpoch(follower, to > from ? to : deletedUpTo(leader, follower), logEndOffset).slice()
   const isUnknown = to > from ? !isSameBetween(leader, follower, from, to) : mayHaveDiverged(leader, follower)
-  if (ranges.length === 0) return withoutRanges(broker, isUnknown ? null : 0)
+  if (ranges.length === 0) return lossWithoutRanges(broker, isUnknown ? null : 0)
   if (isUnknown) return { broker, offsets: null, ranges }
   return { broker, offsets: ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0), ranges }
 }
@@ -50,24 +53,27 @@ export function isSameBetween(leader: EpochHistory, follower: EpochHistory, from
 }
 
 /**
- * Up to where the follower's records count as deleted by retention or DeleteRecords: the leader's log start, except for
- * records that cannot have been in the leader's log.
+ * The offset below which the follower's records count as deleted by retention or DeleteRecords, and so not as lost. It
+ * is the leader's log start, except for records that cannot have been in the leader's log.
  */
 function deletedUpTo({ logStartOffset, epochs: [first] }: EpochHistory, follower: EpochHistory): number {
-  // An empty log that another reaches beyond has begun again at its start, and never held what lies below.
+  // If the follower reaches beyond an empty leader, the leader's log was reset, and never held the offsets below.
   if (first === undefined) return follower.logEndOffset > logStartOffset ? 0 : logStartOffset
-  // Epochs ascend, so what the leader has deleted had no later one than its first record.
+  // Epochs ascend, so no record that the leader has deleted had a later epoch than its first remaining one.
   const diverged = follower.epochs.find(({ epoch }) => epoch > first.epoch)
   return Math.min(logStartOffset, diverged?.startOffset ?? logStartOffset)
 }
 
-/** Whether the follower's records below the leader's log start lack epochs, and may be later than all that the leader has deleted. */
+/**
+ * Whether the follower has records without epochs below the leader's log start that may be newer than everything the
+ * leader has deleted.
+ */
 function mayHaveDiverged({ logStartOffset, epochs: [first] }: EpochHistory, follower: EpochHistory): boolean {
   const isBelow = follower.logStartOffset < Math.min(logStartOffset, epochsKnownFrom(follower))
   return isBelow && first !== undefined && (follower.epochs[0]?.epoch ?? 0) > first.epoch
 }
 
-/** Of the offsets in which these logs differ, those that a follower may keep: Kafka finds no difference below an epoch history. */
+/** The differing offsets that a follower may keep, because Kafka detects no divergence below an epoch history. */
 export function rangesBelowHistories(lacked: readonly LostRange[], logs: readonly ReplicaLog[]): LostRange[] {
   return within(lacked, 0, Math.max(0, ...logs.map(({ historyStart }) => historyStart ?? 0)))
 }
@@ -83,19 +89,19 @@ export function diskLogsOf({ replicas }: Pick<PartitionEvidence, 'replicas'>): L
   return replicas.flatMap((replica) => diskLog(replica) ?? [])
 }
 
-/** The log on this broker's disk. Undefined: the broker reported its log, or its disk was not read. */
+/** The log on this broker's disk. Undefined if the broker reported its log itself, or its disk was not read. */
 export function diskLogOn(broker: number, { replicas }: Pick<PartitionEvidence, 'replicas'>): LogOnDisk | undefined {
   return diskLog(replicas.find((replica) => replica.broker === broker))
 }
 
-/** "broker 3", or "disk of broker 3" where its log was read there. */
+/** "broker 3", or "disk of broker 3" if its log was read from the disk. */
 export function holderText(broker: number, evidence: Pick<PartitionEvidence, 'replicas'>): string {
   return `${diskLogOn(broker, evidence) === undefined ? '' : 'disk of '}broker ${broker}`
 }
 
 const losses = new SharedParts<ReplicaLoss>()
 
-function withoutRanges(broker: number, offsets: 0 | null): ReplicaLoss {
+function lossWithoutRanges(broker: number, offsets: 0 | null): ReplicaLoss {
   return losses.of(`${broker} ${offsets}`, () => ({ broker, offsets, ranges: [] }))
 }
 
@@ -125,10 +131,11 @@ export function rangesOf(log: ReplicaLog): LostRange[] {
 
 /**
  * The offsets that a new leader has kept, but reports under an older epoch than their batches have. A leader drops from
- * its history every epoch that is not below its own, which takes controllers that were restored from a backup.
+ * its history every epoch that is not below its own. It has such epochs only if the controllers were restored from a
+ * backup.
  *
- * Example: broker 1 has offsets 1-2 in epoch 4, and is elected in epoch 3. It then reports epoch 0 for them. Had it lost
- * them, its log would be shorter, or would have epoch 3 there.
+ * Example: broker 1 has offsets 1-2 in epoch 4, and is elected in epoch 3. It then reports epoch 0 for them. Had it
+ * lost them, its log would be shorter, or would have epoch 3 there.
  * @param before the leader's log while the partition was offline in `outageEpoch`
  */
 export function rangesOfDroppedEpochs(
@@ -143,7 +150,7 @@ export function rangesOfDroppedEpochs(
   return reported === undefined ? NONE : within(ahead, 0, reported.to + 1)
 }
 
-/** The number of distinct (epoch, offset) in these ranges, by interval arithmetic. */
+/** The number of distinct pairs of epoch and offset in these ranges, which may overlap. */
 export function distinctOffsets(ranges: readonly LostRange[]): number {
   if (ranges.length === 0) return 0
   let count = 0
@@ -158,7 +165,7 @@ export function distinctOffsets(ranges: readonly LostRange[]): number {
   return count
 }
 
-/** What is lost when `leader` is elected, of the replicas that can be (`eligible`). */
+/** What all replicas together lose if `leader` is elected. `eligible` are the logs of the candidates. */
 export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[], evidence: PartitionEvidence): Loss {
   const perReplica = answeredLogs(eligible, evidence)
     .filter(({ broker }) => broker !== leader.broker)
@@ -182,7 +189,7 @@ export function markTotalLoss(loss: Loss, leader: ReplicaLog, { seemsUnwritten }
     : loss
 }
 
-/** The logs that an election may cut: those that can be elected, and those that other brokers have reported, such as fenced ones. */
+/** The logs that an election may truncate: those of the candidates, and those of other brokers, such as fenced ones. */
 export function answeredLogs(
   eligible: readonly ReplicaLog[],
   evidence: Pick<PartitionEvidence, 'replicas'>,
@@ -219,19 +226,19 @@ export function lacksEpochs(leaderLog: ReplicaLog | null, log: ReplicaLog | null
 export interface ReplicaLoss {
   readonly broker: number
   /**
-   * Offsets that this replica would lose: up to so many records. Null: it or the leader has records whose epochs are
-   * unknown, or its log on a disk is not whole.
+   * The number of offsets that this replica would lose, an upper bound of the records. Null if it or the leader has
+   * records with unknown epochs, or if its log on a disk is incomplete.
    */
   readonly offsets: number | null
-  /** All that is lost; where `offsets` is null, what is lost at least. */
+  /** The lost offsets. If `offsets` is null, more may be lost. */
   readonly ranges: readonly LostRange[]
 }
 
 export interface Loss {
-  /** Distinct (epoch, offset) lost over all replicas; null if any may hold, or have held, more. */
+  /** The distinct pairs of epoch and offset lost by all replicas. Null if any may hold, or have held, more. */
   readonly known: number | null
   readonly atLeast: number
-  /** The partition keeps no record, and had or may have had some. Absent otherwise. */
+  /** Set if the partition keeps no record, although it had or may have had some. */
   readonly all?: true
   readonly perReplica: readonly ReplicaLoss[]
 }

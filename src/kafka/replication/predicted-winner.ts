@@ -1,11 +1,11 @@
 import { type BrokerState, isCountedOn, type PartitionState } from '../cluster/snapshot.js'
 
-/** By what a replica would be elected; the first three are roles that win over the order of the list. */
+/** Why a replica wins an election. The first three are roles, which take precedence over the assignment's order. */
 export type WinsBy = 'isr' | 'elr' | 'lastKnownLeader' | 'order'
 
 /**
- * Which broker the controller would make leader of a partition without one. `unknown`: the ISR is empty and the ELR was not reported, so
- * any of `among` may hold a role that wins.
+ * The broker that the controller would elect for an offline partition. It is `unknown` if the ISR is empty and the ELR
+ * was not reported, since any of `among` may then have a winning role.
  */
 export type PredictedWinner =
   | { readonly kind: 'broker'; readonly broker: number; readonly by: WinsBy }
@@ -13,24 +13,27 @@ export type PredictedWinner =
   | { readonly kind: 'unknown'; readonly among: readonly number[] }
 
 /**
- * unclean: an unclean election, or anything that touches a partition of a topic with unclean.leader.election.enable.
- * touch: whatever else makes the controller look at it: a re-ordered assignment, a preferred election, any broker that comes
- * back, its own timer (docs/contributing/kafka.md, an emptied leader: measured on 4.4.0).
+ * What makes the controller try to elect a leader.
+ * - unclean: an unclean election, or any trigger on a topic with unclean.leader.election.enable.
+ * - touch: any other trigger, such as a reordered assignment, a preferred election, a returning broker or the
+ *   controller's timer (measured on 4.4.0; see the emptied leader in docs/contributing/kafka.md).
  */
 export type ElectionCause = 'unclean' | 'touch'
 
 type Roles = Pick<PartitionState, 'isr' | 'elr' | 'lastKnownElr'>
 
 /**
- * The stock controller's choice for a partition without a leader, after Kafka's PartitionChangeBuilder.electAnyLeader:
- * the first of `order` in ISR, or in ELR when the ISR is empty; then the last known leader, if ISR and ELR are empty and it
- * is the only one; then, in an unclean election only, the first acceptable one of `order`.
+ * Predicts the leader that an unmodified controller elects for an offline partition. As in Kafka's
+ * PartitionChangeBuilder.electAnyLeader, it is the first acceptable broker of these:
+ * 1. the members of the ISR, or of the ELR if the ISR is empty, in the assignment's `order`;
+ * 2. the last known leader, if ISR and ELR are empty and it is the only one;
+ * 3. any replica in `order`, but only in an unclean election.
  *
- * Without ELR (4.0 and older, and ZooKeeper mode) the last leader stays in the ISR: brokers then tell empty lists, or none, and the
- * first two steps do what the last known leader does. ZooKeeper mode's own rule (PartitionLeaderElectionAlgorithms) is just that: the first
- * alive one in ISR, else of the list (measured on 3.9.2).
+ * Without ELR (4.0 and older, and ZooKeeper mode) the last leader stays in the ISR, and brokers report empty ELR lists
+ * or none. Step 1 then has the effect of step 2. ZooKeeper mode's own rule (PartitionLeaderElectionAlgorithms) is the
+ * same: the first live member of the ISR, or else of the assignment (measured on 3.9.2).
  *
- * `acceptable`: the broker is alive, not fenced, and the replica's log directory is online, as the controller knows it.
+ * @param acceptable whether the controller sees the broker as alive and unfenced, and the replica's directory as online
  */
 export function predictedWinner(
   state: Roles,
@@ -42,7 +45,7 @@ export function predictedWinner(
   const inIsr = order.find((broker) => isr.includes(broker) && acceptable(broker))
   if (inIsr !== undefined) return { kind: 'broker', broker: inIsr, by: 'isr' }
   if (isr.length === 0) {
-    // Without ELR an ISR never becomes empty: empty, and no ELR reported, means that one exists and was not shown to us.
+    // Without ELR the ISR never becomes empty. So an empty ISR means that an ELR exists, even if it was not reported.
     if (elr === null || lastKnownElr === null) return unknownWinner(order.filter(acceptable), cause)
     const inElr = order.find((broker) => elr.includes(broker) && acceptable(broker))
     if (inElr !== undefined) return { kind: 'broker', broker: inElr, by: 'elr' }
@@ -62,12 +65,12 @@ function unknownWinner(acceptable: readonly number[], cause: ElectionCause): Pre
   return { kind: 'unknown', among: acceptable }
 }
 
-/** The one predicted, null where it is no one or unknown. */
+/** The predicted leader, or null if there is none or it is unknown. */
 export function winnerOrNull(winner: PredictedWinner): number | null {
   return winner.kind === 'broker' ? winner.broker : null
 }
 
-/** Which broker the controller may elect at all: in Metadata.Brokers, and its replica not among the offline ones. */
+/** Whether the controller may elect a broker: Metadata lists it, and its replica is not offline. */
 export function acceptableAsLeader(
   state: Pick<PartitionState, 'offlineReplicas'>,
   brokers: ReadonlyMap<number, BrokerState>,

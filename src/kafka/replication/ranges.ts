@@ -28,7 +28,7 @@ export function within(ranges: readonly LostRange[], from: number, end: number):
   return parts
 }
 
-/** The ranges that one file can hold: those whose offsets and epochs continue the ones before. */
+/** The ranges that can be saved in one file, in which offsets and epochs must ascend. The others are skipped. */
 export function ascendingPart(ranges: readonly LostRange[]): LostRange[] {
   const part: LostRange[] = []
   for (const range of ranges) {
@@ -51,7 +51,7 @@ export function mergeRanges(ranges: readonly LostRange[]): LostRange[] {
     if (last === undefined || last.epoch !== range.epoch || last.to + 1 < range.from) merged.push(range)
     else if (range.to > last.to) merged[merged.length - 1] = { ...last, to: range.to }
   }
-  // A list that has grown keeps room for more, and these are kept for each partition.
+  // The copy drops the spare capacity of a grown array, since one of these lists is kept for each partition.
   return merged.slice()
 }
 
@@ -60,7 +60,7 @@ export function commonRanges(ranges: readonly LostRange[], others: readonly Lost
   return withoutRanges(ranges, withoutRanges(ranges, others))
 }
 
-/** Offsets from (inclusive) to (inclusive), all of one leader epoch (null: unknown). */
+/** A range of offsets in one leader epoch. Both ends are inclusive, and `epoch` is null if it is unknown. */
 export interface LostRange {
   readonly from: number
   readonly to: number

@@ -9,7 +9,7 @@ import { SharedParts } from './shared-parts.js'
 export interface Ranking {
   /** Every member of the assignment, in its order. */
   readonly replicas: readonly RankedReplica[]
-  /** Logs of the eligible ones, best first. */
+  /** The logs of the replicas that can be elected, best first. */
   readonly eligible: readonly ReplicaLog[]
 }
 
@@ -18,8 +18,8 @@ export function isEmptyLog(log: ReplicaLog): boolean {
 }
 
 /**
- * Compares a partition's replicas. Eligible: in the assignment, its broker alive and not fenced, the replica not offline, and its
- * log read in time and consistently. Local size is no criterion.
+ * Ranks a partition's replicas as candidates for leader. A replica is eligible if its broker is alive and unfenced, it
+ * is not offline, and its log was read in time and consistently. The size on disk plays no part.
  */
 export function rankReplicas(evidence: PartitionEvidence, context: RankingContext): Ranking {
   const reasons = new Map<number, string>()
@@ -38,7 +38,7 @@ export function rankReplicas(evidence: PartitionEvidence, context: RankingContex
   return { replicas: ranked.list(replicas), eligible }
 }
 
-/** Whether only the order of the assignment ranks the first of these before the other, which loses nothing under it. */
+/** Whether `other` loses nothing under `first`, and ranks after it only because of the assignment's order. */
 export function isAsGood(first: ReplicaLog, other: ReplicaLog, facts: RankFacts, strategy: Strategy): boolean {
   if (first.logEndOffset !== other.logEndOffset || first.logStartOffset !== other.logStartOffset) return false
   return decisiveCriterion(first, other, facts, strategy) === 'order' && lossOf(first, other).offsets === 0
@@ -72,7 +72,7 @@ function whyNotEligible(
 ): string | null {
   if (replica?.kind === 'notRead') return replica.reason
   const brokerState = brokers.get(broker) ?? 'down'
-  // What a broker reported just before it was fenced or died is no basis for a choice.
+  // A log that was reported just before its broker was fenced or died is no basis for a choice.
   if (!isCountedOn(brokerState)) return `broker ${broker} is ${brokerState}`
   if (!acceptableAsLeader(state, brokers)(broker)) return `the replica on broker ${broker} is offline`
   return replica === undefined ? `broker ${broker} was not asked for its log` : null
@@ -83,7 +83,15 @@ type RankFacts = Pick<PartitionEvidence, 'state' | 'standing'>
 
 type Comparison = (a: ReplicaLog, b: ReplicaLog) => number
 
-/** What ranks one log before another, in the order of its weight: the first that tells two apart decides. */
+/**
+ * The criteria that rank two logs, the most important first. The first one in which they differ decides.
+ * - harm: its election endangers fewer records of other replicas.
+ * - origin: it is the original log, and did not begin again at offset 0.
+ * - class: it has records with epochs, rather than records without, or no records.
+ * - epoch, end, start: it has the later last epoch, the higher log end, the lower log start.
+ * - role: it is in the ISR, or else the ELR, or else the last known ELR.
+ * - order: it comes earlier in the assignment.
+ */
 export type RankCriterion = 'harm' | 'origin' | 'class' | 'epoch' | 'end' | 'start' | 'role' | 'order'
 
 /** Compares two logs of one partition for sorting: the better one first. */
@@ -97,7 +105,7 @@ export function rankOrder(facts: RankFacts, strategy: Strategy): Comparison {
   }
 }
 
-/** What tells these two apart; null: nothing does. */
+/** The criterion that decides between two logs, or null if they are equal in all. */
 export function decisiveCriterion(
   a: ReplicaLog,
   b: ReplicaLog,
@@ -144,13 +152,13 @@ function criteria(strategy: Strategy): readonly Criterion[] {
   return strategy === 'rank' ? BY_RANK : END_FIRST
 }
 
-/** Records with epochs, then records without, then nothing. */
+/** Ranks logs with epochs first, then those without epochs, then empty ones. */
 function logClass(log: ReplicaLog): number {
   if (isEmptyLog(log)) return 2
   return log.lastWrittenEpoch.kind === 'epoch' ? 0 : 1
 }
 
-/** Compared within one class only, where either all have one or none has. */
+/** The 0 is harmless: only logs of one `logClass` are compared, and then all or none have an epoch. */
 function writtenEpoch(log: ReplicaLog): number {
   return log.lastWrittenEpoch.kind === 'epoch' && !isEmptyLog(log) ? log.lastWrittenEpoch.epoch : 0
 }
@@ -166,6 +174,6 @@ export interface RankedReplica {
   readonly eligible: boolean
   /** Why it is not eligible; null when it is. */
   readonly reason: string | null
-  /** From 1; null when not eligible. */
+  /** The best replica has rank 1. Null if the replica is not eligible. */
   readonly rank: number | null
 }

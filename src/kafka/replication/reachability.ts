@@ -7,24 +7,26 @@ interface LedByUnreachable extends TopicPartition {
   readonly leader: number
 }
 
-/** What the metadata calls served, and may not be. The lists are by topic, then partition. */
+/**
+ * Partitions that have a leader in the metadata, but may not be served. The lists are sorted by topic and partition.
+ */
 export interface Reachability {
-  /** Their leader refuses requests, or the metadata itself calls its replica offline. */
+  /** Their leader refuses requests, or the metadata lists the leader's replica as offline. */
   readonly unserved: readonly UnservedPartition[]
-  /** Their leader is in the metadata and does not answer: whether it serves is unknown. */
+  /** Their leader is in the metadata but does not answer this program, so it may or may not serve clients. */
   readonly ledByUnreachable: readonly LedByUnreachable[]
-  /** A broker leads them that has no address on the listener that was asked. They are not offline. */
+  /** Their leader has no address on the listener that this program uses. They are not offline. */
   readonly notOnListener: readonly TopicPartition[]
-  /** Why the metadata may be old, in one line; null: nothing says so. */
+  /** Why the metadata may be stale, in one line, or null. */
   readonly viewIsOld: string | null
 }
 
-type Seen = Pick<
+type SnapshotParts = Pick<
   ClusterSnapshot,
   'brokers' | 'partitions' | 'problems' | 'readAt' | 'controllerHeardAt' | 'refused' | 'stalledLeaders'
 >
 
-export function reachabilityOf(snapshot: Seen): Reachability {
+export function reachabilityOf(snapshot: SnapshotParts): Reachability {
   const misaddressed = snapshot.problems.flatMap(({ code, broker }) => (code === 'wrongBroker' ? (broker ?? []) : []))
   const silent = new Set(unreachableListed(snapshot.brokers).concat(snapshot.stalledLeaders ?? [], misaddressed))
   return {
@@ -37,7 +39,7 @@ export function reachabilityOf(snapshot: Seen): Reachability {
   }
 }
 
-function unservedIn({ partitions, refused = [] }: Seen): UnservedPartition[] {
+function unservedIn({ partitions, refused = [] }: SnapshotParts): UnservedPartition[] {
   const refusals = new PartitionMap<UnservedPartition>()
   for (const refusal of refused) refusals.set(refusal, refusal)
   const found: UnservedPartition[] = []
@@ -53,7 +55,7 @@ function unservedIn({ partitions, refused = [] }: Seen): UnservedPartition[] {
   return found
 }
 
-/** The partitions that their leaders cannot serve, and what to do. Null: there are none. */
+/** Names the partitions that their leaders cannot serve, and says what to do. Null if there are none. */
 export function unservedText({ unserved }: Reachability): string | null {
   if (unserved.length === 0) return null
   const leaders = brokerList([...new Set(unserved.map(({ leader }) => leader))].sort((a, b) => a - b))
@@ -66,7 +68,9 @@ function unreachableListed(brokers: readonly Broker[]): number[] {
   return brokers.flatMap(({ id, state, host }) => (state === 'unreachable' && host !== null ? [id] : []))
 }
 
-/** There may be 200,000, and they are the same list at most readings. */
+/**
+ * Caches the result for each list of partitions, which may have 200,000 entries and seldom changes between readings.
+ */
 const elsewhere = new WeakMap<readonly PartitionState[], readonly TopicPartition[]>()
 
 function leadersElsewhere(partitions: readonly PartitionState[]): readonly TopicPartition[] {
@@ -81,15 +85,16 @@ function leadersElsewhere(partitions: readonly PartitionState[]): readonly Topic
 }
 
 /**
- * Why the metadata may be old: without a controller no broker hears of a change, so a dead broker stays listed as alive and as leader; and a broker
- * that died a moment ago is listed until its session has run out. One line; null: nothing says that it is old.
+ * Says in one line why the metadata may be stale, or returns null. Without a controller, brokers learn of no change, so
+ * a dead broker stays listed as alive and as leader. Even with one, a broker that has just died is listed until its
+ * session expires.
  */
 export function viewIsOld({
   brokers,
   problems,
   controllerHeardAt,
   readAt,
-}: Pick<Seen, 'brokers' | 'problems' | 'readAt' | 'controllerHeardAt'>): string | null {
+}: Pick<SnapshotParts, 'brokers' | 'problems' | 'readAt' | 'controllerHeardAt'>): string | null {
   const codes = new Set(problems.flatMap(({ code, broker }) => (broker === null ? code : [])))
   const silent = unreachableListed(brokers)
   const reasons = [

@@ -12,11 +12,14 @@ import {
 } from './predicted-winner.js'
 import { eligibleLogs, isEmptyLog, rankOrder } from './rank.js'
 
-/** How a broker stopped. unclean: killed, crashed, power lost. Seldom known from outside: both are worked out. */
+/**
+ * How a broker stopped. `unclean` is a kill, a crash or a power loss. It is seldom known, so both cases are predicted.
+ */
 export type StopKind = 'clean' | 'unclean'
 /**
- * emptied: its log directory was replaced, or taken out of log.dirs. The mark of a clean stop goes with it, so the controller
- * mostly takes such a stop for an unclean one; both are worked out anyway.
+ * The disk with which a broker returns. It is `emptied` if its log directory was replaced, or removed from log.dirs.
+ * The clean shutdown marker goes with it, so the controller usually sees an unclean stop. Both cases are still
+ * predicted.
  */
 type DiskKind = 'old' | 'emptied'
 
@@ -27,12 +30,16 @@ export interface BrokerReturn {
 }
 
 /**
- * How much a leader-to-be has. nothing: a log in which there was never a record, or which was emptied. less: a replica that was read ranks higher, and one would lose
- * records. best: compared, and none that was read is better. ledLast: not read, but it led last. unknown: not read, and another may hold more.
+ * How the log of the predicted leader compares with the others.
+ * - nothing: it never had a record, or it was emptied.
+ * - less: another replica that was read ranks higher, and some replica would lose records.
+ * - best: no replica that was read is better.
+ * - ledLast: it was not read, but this replica was the last leader.
+ * - unknown: it was not read, and another replica may hold more.
  */
 type Holding = 'nothing' | 'less' | 'best' | 'ledLast' | 'unknown'
 
-/** What becomes of a partition. `mayLose`: who would be truncated, as far as was read. */
+/** The predicted outcome for a partition. `mayLose` lists the replicas that would be truncated, among those read. */
 export type LeaderEffect =
   /** A valid leader stays. */
   | { readonly kind: 'hasLeader' }
@@ -46,12 +53,13 @@ export type LeaderEffect =
       readonly mayLose: readonly number[]
     }
 
-/** Who is alive, and the topic's own unclean switch. */
+/** The state of each broker, and each topic's unclean.leader.election.enable. */
 type EffectContext = Pick<PlanningContext, 'brokers' | 'topicConfigs'>
 
 /**
- * A partition's state after a broker has come back. After an unclean stop the controller no longer trusts its log: it leaves
- * the ELR. The ISR of a cluster without ELR, and the last known ELR, stay (measured on 4.4.0, "ELR over an outage").
+ * A partition's state after a broker has returned. After an unclean stop the controller no longer trusts the broker's
+ * log, and removes it from the ELR. The last known ELR does not change, nor does the ISR of a cluster without ELR
+ * (measured on 4.4.0, "ELR over an outage").
  */
 export function stateAfterReturn(
   state: PartitionState,
@@ -71,7 +79,7 @@ function elrAfterReturn(
   return stop === 'clean' || elr === null || !elr.includes(broker) ? elr : elr.filter((id) => id !== broker)
 }
 
-/** What anything that touches the partition right now would do: a timer, a re-ordering, a broker that comes back. */
+/** Predicts what any trigger of an election would do now, such as a timer, a reordering or a returning broker. */
 export function effectOfTouch(evidence: PartitionEvidence, context: EffectContext): LeaderEffect {
   if (evidence.state.leader !== null) return { kind: 'hasLeader' }
   const { state } = evidence
@@ -91,7 +99,9 @@ export function effectOfReturn(
   return effectOf(winner, { ...evidence, state: stateAfterReturn(state, returning) }, context, returning)
 }
 
-/** Which replica leads an offline partition once a broker has returned. `acceptable`: the replicas that are alive before. */
+/**
+ * Which replica leads an offline partition once a broker has returned. `acceptable` applies to the time before that.
+ */
 export function winnerOfReturn(
   state: PartitionState,
   returning: Pick<BrokerReturn, 'broker' | 'stop'>,
@@ -99,22 +109,23 @@ export function winnerOfReturn(
   cause: ElectionCause,
 ): PredictedWinner {
   const after = { isr: state.isr, elr: elrAfterReturn(state, returning), lastKnownElr: state.lastKnownElr }
-  // It registers, and leaves the ELR where its stop was unclean, before it is unfenced: that alone may elect another.
-  const atRegistration = isTouchedAtRegistration(state, returning)
+  // The broker registers before it is unfenced. After an unclean stop it leaves the ELR at that point, which alone may
+  // elect another replica.
+  const atRegistration = electsAtRegistration(state, returning)
     ? predictedWinner(after, state.replicas, acceptable, cause)
-    : NOBODY
+    : NO_WINNER
   if (atRegistration.kind !== 'none') return atRegistration
   return predictedWinner(after, state.replicas, (broker) => broker === returning.broker || acceptable(broker), cause)
 }
 
-const NOBODY: PredictedWinner = { kind: 'none' }
+const NO_WINNER: PredictedWinner = { kind: 'none' }
 
 /**
- * Registering touches the partitions of which the broker is in the ISR; after an unclean stop also those of which it is in the ELR
- * (ReplicationControlManager.handleBrokerShutdown). Measured on 4.4.0 and 4.0.2 (test/real-brokers/twin/unclean-topics.test.ts, without-elr.test.ts). An ELR
- * that was not reported may name it.
+ * Whether a broker's registration triggers an election. It does if the broker is in the ISR, and after an unclean stop
+ * also if it is in the ELR (ReplicationControlManager.handleBrokerShutdown). An ELR that was not reported may include
+ * it. Measured on 4.4.0 and 4.0.2 (test/real-brokers/twin/unclean-topics.test.ts, without-elr.test.ts).
  */
-function isTouchedAtRegistration(
+function electsAtRegistration(
   { isr, elr }: PartitionState,
   { broker, stop }: Pick<BrokerReturn, 'broker' | 'stop'>,
 ): boolean {
@@ -123,8 +134,9 @@ function isTouchedAtRegistration(
 }
 
 /**
- * Replicas whose records an unclean election may lose without anyone having read them: those with a role; where no replica has one, all that were not
- * read. Empty for a leader by role: it has what was acknowledged. `evidence`: as it was before.
+ * The unread replicas whose records an unclean election may lose: those in the ISR, ELR or last known ELR, or all if
+ * these lists are empty. A leader that wins by its role has every acknowledged record, so it passes over none. The
+ * evidence must be from before the election.
  */
 export function passedOver(effect: LeaderEffect, { state, replicas }: PartitionEvidence): number[] {
   if (effect.kind !== 'leads' || effect.by !== 'order') return []
@@ -157,20 +169,20 @@ function effectOf(
   const others = eligibleLogs(evidence, { brokers: context.brokers, strategy: 'rank' }).filter(
     (log) => log.broker !== broker,
   )
-  const mayLose = others.filter((other) => isCut(other, log)).map((other) => other.broker)
-  // The best log may well end a divergence: that costs something, but is what ranking would choose.
+  const mayLose = others.filter((other) => mayLoseRecords(other, log)).map((other) => other.broker)
+  // Even the best log may truncate a diverged replica. It still counts as best, since the ranking would choose it.
   const best = [log, ...others].sort(rankOrder(evidence, 'rank'))[0]
   const holds = log.logEndOffset === 0 ? 'nothing' : best !== log && mayLose.length > 0 ? 'less' : 'best'
   return { kind: 'leads', broker, by, holds, mayLose }
 }
 
-/** Whether it may lose records under that leader. Those from below the leader's log start are none: retention has deleted them there. */
-function isCut(follower: ReplicaLog, leader: ReplicaLog): boolean {
+/** Whether the follower may lose records under that leader. Those below the leader's log start count as deleted. */
+function mayLoseRecords(follower: ReplicaLog, leader: ReplicaLog): boolean {
   const { offsets, ranges } = lossOf(leader, follower)
   return offsets === null || ranges.some(({ to }) => to >= leader.logStartOffset)
 }
 
-/** The log with which it would lead; null: not known. */
+/** The log with which the broker would lead, or null if it is unknown. */
 function leaderLog(
   broker: number,
   evidence: PartitionEvidence,
@@ -199,8 +211,8 @@ export function emptyLog(broker: number): ReplicaLog {
 }
 
 /**
- * A leader-to-be with less than others hold, or with an empty log although not every other replica is known to be empty: that
- * wipes data. What was not compared is no alarm here, and no comfort either.
+ * Whether the predicted election destroys data: the leader holds less than others, or it is empty while some other
+ * replica is not known to be. If the leader's log is unknown the result is false, which does not mean that it is safe.
  */
 export function isHarmful(effect: LeaderEffect, { replicas }: PartitionEvidence): boolean {
   if (effect.kind !== 'leads') return false
@@ -212,8 +224,8 @@ export function isHarmful(effect: LeaderEffect, { replicas }: PartitionEvidence)
 }
 
 /**
- * The log with which a broker that is up would lead, where neither it nor any other that was reported has a record: perhaps nothing was ever written
- * there. Null: some replica has records, or that log was not read.
+ * The predicted leader's log, if neither it nor any other reported log ever had a record, so that the partition may
+ * never have been written to. Null if some replica has records, or the leader's log was not read.
  */
 export function unwrittenLog(effect: LeaderEffect, { replicas }: PartitionEvidence): ReplicaLog | null {
   if (effect.kind !== 'leads' || effect.holds !== 'nothing') return null

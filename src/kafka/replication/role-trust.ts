@@ -13,7 +13,9 @@ export function isTrusted({ broker, isSuspect }: RoleHolder, outage: PartitionSt
   return !isSuspect && hasRole(broker, outage)
 }
 
-/** Whether that is proven. `isFlushed`: its broker has stopped in order, or has not stopped at all. */
+/**
+ * Whether the replica provably has all committed records. `isFlushed` means that its broker runs, or stopped cleanly.
+ */
 export function hasAllCommitted(
   { broker, isSuspect }: RoleHolder,
   outage: PartitionState,
@@ -26,9 +28,9 @@ export function hasAllCommitted(
  * Whether an unread replica may hold more than the partition's next leader. `copied` are further replicas of which the
  * leader is known to have every record.
  *
- * If the leader has no trusted log, every replica may. Otherwise only these do:
+ * If the leader has no trusted log, every replica may. Otherwise only these may:
  * - the last leader, which can have taken records without acknowledging them;
- * - a member of the ELR if the leader is none, because a killed broker leaves the ELR, and may have lost its log's end.
+ * - a member of the ELR, if the leader is not one: a killed broker leaves the ELR, and may have lost its log's end.
  *
  * Example: broker 2 is elected from the ELR while brokers 1 and 3 are unread. Only the last leader, 1, may be ahead.
  */

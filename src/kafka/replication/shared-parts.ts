@@ -1,29 +1,30 @@
 import { SharedLists } from '../../lib/shared-lists.js'
 
-const MOST = 20_000
+const MAX_CACHED = 20_000
 
 /**
- * Parts of decisions that many partitions have in common, each kept once, and lists of them, too: with 100,000 partitions that is a third of what their
- * decisions take (measured). Parts must not be changed by anyone. When there are too many different ones it starts again.
+ * Interns objects that the decisions of many partitions have in common, and lists of them. With 100,000 partitions such
+ * objects are a third of the decisions' memory (measured). They are shared, so they must never be mutated. The cache is
+ * cleared when it is full.
  */
 export class SharedParts<Part extends object> {
   readonly #byKey = new Map<string, Part>()
   readonly #indexes = new Map<Part, number>()
   #lists = new SharedLists<Part>((part) => this.#indexOf(part))
 
-  /** @param key says all that `make` makes */
+  /** @param key must identify the result of `make` completely */
   of(key: string, make: () => Part): Part {
     const known = this.#byKey.get(key)
     if (known !== undefined) return known
-    if (this.#byKey.size >= MOST) this.#byKey.clear()
+    if (this.#byKey.size >= MAX_CACHED) this.#byKey.clear()
     const part = make()
     this.#byKey.set(key, part)
     return part
   }
 
   list(parts: readonly Part[]): readonly Part[] {
-    if (this.#indexes.size >= MOST) {
-      // Indexes are given again from here on: lists that were known by the old ones must not be found.
+    if (this.#indexes.size >= MAX_CACHED) {
+      // The indexes are about to be reused, so the lists that are keyed by the old ones must go too.
       this.#indexes.clear()
       this.#lists = new SharedLists<Part>((part) => this.#indexOf(part))
     }
@@ -41,11 +42,11 @@ export class SharedParts<Part extends object> {
 
 const texts = new Map<string, string>()
 
-/** Equal texts as one; a text that was put together of many pieces is kept as one piece. */
+/** Interns a string, so that equal texts are kept in memory once. */
 export function sharedText(text: string): string {
   const known = texts.get(text)
   if (known !== undefined) return known
-  if (texts.size >= MOST) texts.clear()
+  if (texts.size >= MAX_CACHED) texts.clear()
   texts.set(text, text)
   return text
 }

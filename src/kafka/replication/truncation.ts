@@ -1,10 +1,10 @@
 import { count } from '../../lib/text/wording.js'
 import type { EpochStart, ReplicaLog } from '../cluster/replica-log.js'
 
-/** What truncation depends on. Offsets; the end is exclusive. */
+/** The parts of a log on which truncation depends. The end offset is exclusive. */
 export type EpochHistory = Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs'>
 
-/** A replica has records whose epochs no one kept: then truncation goes by the high watermark, which is not predictable. */
+/** Whether a log has records but no epochs. Kafka then truncates to the high watermark, which cannot be predicted. */
 export function hasUnknownEpochs(log: Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs'>): boolean {
   return log.logEndOffset > log.logStartOffset && log.epochs.length === 0
 }
@@ -14,18 +14,18 @@ export function epochAt(epochs: readonly EpochStart[], offset: number): number |
   return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? null
 }
 
-/**
- * From which offset on the epochs of this log's records are known: its log start, or above it where the history does not reach
- * down to it.
- */
+/** The first offset whose epoch is known: the log start, or the start of the epoch history if that is higher. */
 export function epochsKnownFrom(log: EpochHistory): number {
   return Math.max(log.logStartOffset, log.epochs[0]?.startOffset ?? log.logEndOffset)
 }
 
 /**
- * The offset (exclusive) up to which follower R keeps its log when L leads: Kafka's truncation by epochs
- * (AbstractFetcherThread.getOffsetTruncationState with LeaderEpochFileCache.endOffsetFor), repeated until leader and follower
- * agree. Below R's log start: nothing of it is kept. Both need known epochs.
+ * The offset (exclusive) up to which a follower keeps its log under this leader. If that is below its log start, it
+ * keeps nothing. Both logs need known epochs.
+ *
+ * This repeats Kafka's truncation by epochs (AbstractFetcherThread.getOffsetTruncationState with
+ * LeaderEpochFileCache.endOffsetFor) until the logs agree. Example: the follower has epoch 1 at offsets 0-14, and the
+ * leader has epoch 1 at 0-9 and epoch 2 from 10 on. The follower truncates to 10.
  */
 export function agreement(leader: EpochHistory, follower: EpochHistory): number {
   let end = follower.logEndOffset
@@ -34,21 +34,22 @@ export function agreement(leader: EpochHistory, follower: EpochHistory): number 
     while (entries > 0 && (follower.epochs[entries - 1]?.startOffset ?? end) >= end) entries -= 1
     const last = follower.epochs[entries - 1]
     if (last === undefined) return Math.min(end, leader.logEndOffset)
-    // A new leader notes its epoch at its log end when it takes over (measured), so every epoch of a follower is below its last:
-    // where its written ones end, its log ends.
+    // A new leader starts its epoch at its log end (measured), and that epoch is above all of the follower's. So the
+    // leader's last written epoch ends at its log end.
     const asked = endOfEpoch(leader.epochs, leader.epochs.length, leader.logEndOffset, last.epoch)
     if (asked.epoch === last.epoch && asked.endOffset >= end) return end
     const own = endOfEpoch(follower.epochs, entries, end, asked.epoch)
     const cut = own.epoch === asked.epoch ? Math.min(own.endOffset, asked.endOffset) : own.endOffset
-    // Each round drops at least the follower's last epoch or ends within it: it settles.
+    // The loop ends, because each round either drops the follower's last epoch or stops within it.
     if (cut >= end) return end
     end = cut
   }
 }
 
 /**
- * Kafka's LeaderEpochFileCache.endOffsetFor over the first `entries` of a history: the largest epoch up to the one asked for, and
- * where it ends. For an epoch below the first known one it answers that very epoch, and the first one's start.
+ * Kafka's LeaderEpochFileCache.endOffsetFor over the first `entries` of a history. Returns the largest epoch up to
+ * `asked`, and its end offset. For an epoch below the first known one, it returns `asked` itself, with the first
+ * epoch's start offset.
  */
 export function endOfEpoch(
   epochs: readonly EpochStart[],
@@ -68,9 +69,9 @@ export function endOfEpoch(
 }
 
 /**
- * What it means that a log starts below its leader epoch history, one line; null: it does not. Kafka cuts a follower by epochs and by where they end
- * (LeaderEpochFileCache.endOffsetFor): below the first entry it finds no difference, and followers keep what they have (measured on 3.9.2, 4.0.2 and
- * 4.4.0).
+ * A warning for a log that starts below its leader epoch history, or null. Kafka truncates a follower by the end
+ * offsets of epochs (LeaderEpochFileCache.endOffsetFor). So it detects no divergence below the first entry, and
+ * followers keep what they have there (measured on 3.9.2, 4.0.2 and 4.4.0).
  */
 export function partialEpochsText(log: ReplicaLog): string | null {
   if (log.epochCoverage !== 'partial') return null
