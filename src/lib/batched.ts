@@ -3,14 +3,14 @@ import { memoize } from 'es-toolkit/function'
 export interface Batching<Request> {
   /** Whether one more request may join these. The first one always does. */
   readonly fits?: (batch: readonly Request[], next: Request) => boolean
-  /** A batch goes on collecting until the one before it is answered. For a peer that answers one at a time anyway. */
+  /** Whether a batch keeps collecting until the previous one is answered. Suits a peer that answers one at a time. */
   readonly isSerial?: boolean
 }
 
 /**
- * Lets callers that know nothing of each other share requests: those of one turn of the event loop go to `answer`
- * together. None joins a batch that is under way, so no answer is older than its question.
- * @param answer gives one answer for each request, in their order. If it rejects, all of them do.
+ * Merges the requests that independent callers make in one turn of the event loop into one call of `answer`. A request
+ * never joins a batch that was already sent, so no answer is older than its request.
+ * @param answer returns one answer for each request, in order. If it rejects, all requests of the batch do.
  */
 export function batched<Request, Answer>(
   answer: (requests: readonly Request[]) => Promise<readonly Answer[]>,

@@ -1,8 +1,8 @@
-/** Time as a port: tests have clocks of their own, so that nothing in them waits. */
+/** The source of time. Tests supply their own, so that they never have to wait. */
 export interface Clock {
-  /** Milliseconds that never run backwards; for deadlines. */
+  /** Milliseconds that never run backwards, for deadlines. */
   monotonicMs(): number
-  /** Wall clock; for people. */
+  /** The wall clock, for times that are shown to people. */
   now(): Date
   sleep(ms: number): Promise<void>
 }
@@ -22,14 +22,14 @@ export function ageFromNow(): () => number {
   return () => Math.max(performance.now() - monotonic, Date.now() - wall)
 }
 
-/** The same for what calls back instead of waiting. Milliseconds everywhere. */
+/** Like `Clock`, for code that uses callbacks. All times are in milliseconds. */
 export interface Timers {
   now(): number
   /** Calls back once after `ms`; the returned function cancels it. */
   after(ms: number, run: () => void): () => void
 }
 
-/** Its time never runs backwards. */
+/** Timers whose `now` never runs backwards. */
 export const monotonicTimers: Timers = {
   now: () => performance.now(),
   after(ms, run) {
@@ -38,7 +38,7 @@ export const monotonicTimers: Timers = {
   },
 }
 
-/** Its time is that since the Unix epoch. Its timers keep no process alive. */
+/** Timers whose `now` is the time since the Unix epoch. They do not keep the process alive. */
 export const epochTimers: Timers = {
   now: () => Date.now(),
   after(ms, run) {

@@ -3,7 +3,7 @@ export type OnCount = (done: number, total: number) => void
 /** A report may redraw a screen, so a job makes about this many, however large it is. */
 const REPORTS = 100
 
-/** Returns what to call after each piece of work, with its share of `total`. What exceeds the total is not counted. */
+/** Returns a function that counts finished work towards `total`, and reports progress. The count stops at `total`. */
 export function counting(total: number, onCount: OnCount = () => {}): (amount?: number) => void {
   const stride = Math.ceil(total / REPORTS)
   let done = 0

@@ -1,11 +1,11 @@
 import { setMaxListeners } from 'node:events'
 
-/** Work took longer than it may. The message is what the caller said. */
+/** The work did not finish before its deadline. */
 export class DeadlineError extends Error {
   override readonly name = 'DeadlineError'
 }
 
-/** The result of `work`, which goes on unheard after `timeMs`. @throws DeadlineError with the text of `late` */
+/** Awaits `work`, without cancelling it at the deadline. @throws DeadlineError with the message that `late` returns */
 export async function withDeadline<T>(timeMs: number, late: () => string, work: () => Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const deadline = new Promise<never>((_, reject) => {
@@ -18,7 +18,7 @@ export async function withDeadline<T>(timeMs: number, late: () => string, work: 
   }
 }
 
-/** Null: it failed, or has not answered by then. */
+/** Awaits `answer`. Returns null if it rejects, or has not resolved in time. */
 export function answeredWithin<T>(timeMs: number, answer: Promise<T>): Promise<T | null> {
   return withDeadline(
     timeMs,
@@ -39,7 +39,7 @@ export function untilStopped<T>(work: Promise<T>, stop: AbortSignal): Promise<T>
   })
 }
 
-/** The same with null for a stop. */
+/** Like `untilStopped`, but returns null when the signal aborts. */
 export function unlessStopped<T>(work: Promise<T>, stop: AbortSignal): Promise<T | null> {
   return untilStopped(work, stop).catch((error: unknown) => (stop.aborted ? null : Promise.reject(error)))
 }

@@ -1,9 +1,9 @@
-/** Parts of at most `size` items, in order; none of no items. */
+/** Splits a list into chunks of at most `size` items. An empty list yields none. */
 export function* chunks<T>(items: readonly T[], size: number): Generator<readonly T[]> {
   for (let from = 0; from < items.length; from += size) yield items.slice(from, from + size)
 }
 
-/** Items by their key; keys and items in the order in which they first come. As Map.groupBy, which Node 20 lacks. */
+/** Groups items by key, in order of first appearance. It replaces Map.groupBy, which Node 20 lacks. */
 export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>()
   for (const item of items) addTo(groups, keyOf(item), item)
@@ -27,7 +27,7 @@ export function addTo<K, T>(groups: Map<K, T[]>, key: K, item: T): void {
   else group.push(item)
 }
 
-/** Counts one more, or `by` more, for that key. */
+/** Adds `by` to the count of that key. */
 export function countUp<K>(counts: Map<K, number>, key: K, by = 1): void {
   counts.set(key, (counts.get(key) ?? 0) + by)
 }

@@ -1,4 +1,6 @@
-/** Something is wrong with a file that the operator named. The message is one line: file, place, what, and what would be right. */
+/**
+ * A file that the operator named is unusable. The one-line message gives the file, the place, the fault and the fix.
+ */
 export class InputFileError extends Error {
   override readonly name = 'InputFileError'
 }

@@ -5,7 +5,7 @@ const MIB = 1024 * 1024
 
 /** Every limit on what an operator hands in. Each is above the needs of a cluster of 1,000,000 partitions. */
 export const LIMITS = {
-  /** Plans, partition lists, reports, scenarios, exports. Node.js holds no longer string. */
+  /** Plans, partition lists, reports, scenarios and exports. Node.js cannot hold a longer string. */
   documentBytes: 512 * MIB,
   /** The same from a pipe or device, whose size is unknown until it has been read. */
   streamBytes: 256 * MIB,

@@ -1,13 +1,13 @@
 import type { Clock } from './clock.js'
 
-/** Waits in pieces, so that a stop is seen soon. ms */
+/** Waits are split into pieces of this length, so that a stop is noticed soon. */
 const PIECE_MS = 250
 
 /** Keeps a transfer below a rate. A reader calls `ready` and `received`, and a writer calls `admit`. */
 export class Pace {
   private freeAt = 0
 
-  /** @param bytesPerSecond null: no limit */
+  /** @param bytesPerSecond null for no limit */
   constructor(
     private readonly clock: Clock,
     readonly bytesPerSecond: number | null,
@@ -19,13 +19,15 @@ export class Pace {
     await this.pause(this.freeAt - this.clock.monotonicMs())
   }
 
-  /** So many bytes have come. */
+  /** Counts received bytes, which delay the next `ready`. */
   received(bytes: number): void {
     if (this.bytesPerSecond === null) return
     this.freeAt = Math.max(this.freeAt, this.clock.monotonicMs()) + (bytes * 1000) / this.bytesPerSecond
   }
 
-  /** Resolves when so many bytes may be sent. Time since the last turn counts towards this one, but is not saved up. */
+  /**
+   * Resolves when these bytes may be sent. Time since the last call counts towards the wait, but allows no later burst.
+   */
   async admit(bytes: number): Promise<void> {
     if (this.bytesPerSecond === null) return
     const now = this.clock.monotonicMs()

@@ -2,11 +2,11 @@ export type RefusalReason =
   | 'readOnly'
   /** The plan, or the journal, is of another cluster than the one connected to. */
   | 'otherCluster'
-  /** An interrupted run has left assignments re-ordered: `restore` first. */
+  /** An interrupted run has left assignments reordered, so `restore` must run first. */
   | 'unfinishedJournal'
   /** Another process is changing this cluster right now. */
   | 'running'
-  /** No room, no permission, a broken disk: without a journal nothing is written to a cluster. */
+  /** The journal cannot be written, and nothing is written to a cluster without one. */
   | 'journalUnavailable'
   /** A plan that names a partition twice, or that does not fit together. */
   | 'malformedPlan'
@@ -19,7 +19,7 @@ export type RefusalReason =
   /** A declaration that the cluster contradicts. */
   | 'contradicted'
 
-/** Refused as a whole, before anything was sent that writes (exit 4). The message is one line: what, and what to do. */
+/** An operation was refused before it wrote anything (exit code 4). The one-line message says why, and what to do. */
 export class RefusedError extends Error {
   override readonly name = 'RefusedError'
   constructor(

@@ -1,12 +1,14 @@
-/** Members of a short list have an index below this: three of them and the length fit into one exact number. */
+/** The key of a short list packs three indexes below this limit, and the length, into one safe integer. */
 const INDEX_LIMIT = 2 ** 17
 const LONGEST_BY_NUMBER = 3
 const DEFAULT_MOST = 50_000
 
 /**
- * Equal lists become one object. A cluster has far fewer replica lists than partitions: kept once each, 200,000 partitions take 90 MB less (measured).
- * A change to one would be a change to all, so their type is readonly. They are not frozen, because V8 takes five to ten
- * times as long to filter or search a frozen array.
+ * Interns lists, so that equal ones become one object. A cluster has far fewer distinct replica lists than partitions,
+ * so this saves 90 MB with 200,000 partitions (measured).
+ *
+ * Shared lists must not be mutated, so their type is readonly. They are not frozen, because V8 takes five to ten times
+ * as long to filter or search a frozen array.
  */
 export class SharedLists<T> {
   readonly #empty: readonly T[] = []
@@ -14,15 +16,15 @@ export class SharedLists<T> {
   readonly #long = new Map<string, readonly T[]>()
 
   /**
-   * @param indexOf tells members apart: equal ones have the same whole number, others another
-   * @param most so many lists are remembered; then it starts again, and nothing is wrong but the memory
+   * @param indexOf maps equal members to the same integer, and different members to different ones
+   * @param most how many lists are cached. The cache is then cleared, which costs only memory.
    */
   constructor(
     private readonly indexOf: (member: T) => number,
     private readonly most = DEFAULT_MOST,
   ) {}
 
-  /** The list that stands for all of its kind. */
+  /** Returns the shared list that equals this one. */
   of(list: readonly T[]): readonly T[] {
     if (list.length === 0) return this.#empty
     let key = 0
@@ -51,7 +53,7 @@ export const brokerLists = new SharedLists<number>((id) => id)
 
 export const NONE: readonly never[] = []
 
-/** For a list that is kept for each partition: all empty ones are one, and others have no room to grow. */
+/** Compacts a list that is kept for each partition: empty ones are shared, and others lose their spare capacity. */
 export function orNone<T>(list: readonly T[]): readonly T[] {
   return list.length === 0 ? NONE : list.slice()
 }

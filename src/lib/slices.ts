@@ -1,9 +1,9 @@
-/** Longest stretch of work before others get their turn. ms */
+/** How long work may run before it yields to the event loop. */
 const SLICE_MS = 6
 
-/** Long work in slices, so that keys, timers and sockets are served in between. */
+/** Splits long work into time slices, so that key presses, timers and sockets are handled in between. */
 export interface Slices {
-  /** True when the present slice is used up: then await `pause`. */
+  /** Whether the current slice is used up. The caller should then await `pause`. */
   due(): boolean
   pause(): Promise<void>
 }
@@ -11,7 +11,10 @@ export interface Slices {
 let until = 0
 const waiting: (() => void)[] = []
 
-/** One of those that wait goes on in each turn of the event loop: thirty brokers that answer at once do not add their slices up. */
+/**
+ * Resumes one waiting job in each turn of the event loop. Otherwise the responses of thirty brokers, arriving together,
+ * would block it for thirty slices.
+ */
 function turn(): void {
   until = performance.now() + SLICE_MS
   waiting.shift()?.()
@@ -28,7 +31,7 @@ export const sharedSlices: Slices = {
     }),
 }
 
-/** `work` for each item; looks at the time after every `stride` of them (a power of two). */
+/** Calls `work` for each item, and checks the time after every `stride` items. `stride` must be a power of two. */
 export async function eachInSlices<T>(
   items: Iterable<T>,
   slices: Slices,

@@ -19,7 +19,7 @@ export async function loadStandardInput(limitBytes: number): Promise<void> {
   })
 }
 
-/** What stdin held, if `path` names it and the command line has given it this use. */
+/** The contents of stdin, if `path` is `-` and `loadStandardInput` has run. Otherwise null. */
 export function standardInput(path: string = STANDARD_STREAM): Buffer | null {
   return path === STANDARD_STREAM ? contents : null
 }
@@ -29,7 +29,7 @@ export function inputName(path: string): string {
   return standardInput(path) === null ? path : 'stdin'
 }
 
-/** A path that holds in any folder, and for Kafka's tools, which do not know `-`. */
+/** Makes a path absolute. `-` becomes /dev/stdin, since Kafka's tools do not understand it. */
 export function absoluteInput(path: string): string {
   return path === STANDARD_STREAM ? '/dev/stdin' : resolve(path)
 }

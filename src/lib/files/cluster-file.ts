@@ -4,14 +4,14 @@ import { dirname } from 'node:path'
 import { codeOf } from '../text/error-text.js'
 import { syncFolder } from './sync-folder.js'
 
-/** Files of which there is one for each cluster: drafts, what was seen of a cluster before. */
+/** Helpers for the files that are kept for each cluster, such as drafts and earlier observations. */
 
 /** A cluster id as part of a file name. Kafka's own are 22 characters of base64url; others may be anything. */
 export function clusterFileName(clusterId: string): string {
   return /^[\w-]{1,100}$/.test(clusterId) ? clusterId : createHash('sha256').update(clusterId).digest('hex')
 }
 
-/** The bytes of a file; null: there is none. */
+/** Reads a file, or returns null if it does not exist. */
 export async function readIfThere(path: string): Promise<Buffer | null> {
   return readFile(path).catch((error: unknown) => {
     if (codeOf(error) === 'ENOENT') return null
@@ -20,7 +20,7 @@ export async function readIfThere(path: string): Promise<Buffer | null> {
 }
 
 /**
- * Replaces a file whole or not at all, for its owner alone. Resolves once the new file would survive a power loss.
+ * Replaces a file atomically, with mode 0600. Resolves once the new file would survive a power loss.
  * @param flag `wx` rejects with EEXIST, instead of replacing a file
  */
 export async function replaceFile(

@@ -1,4 +1,4 @@
-/** Why the system does not write, and what helps. */
+/** Why a write to a folder failed, and how the operator can fix that. */
 interface FolderFault {
   readonly isFull: boolean
   /** False if `cause` only quotes the system's code. */
@@ -7,7 +7,7 @@ interface FolderFault {
   readonly remedy: string
 }
 
-/** Null: the error is not the system's. */
+/** Explains a failed system call. Returns null for any other error. */
 export function folderFault(error: unknown): FolderFault | null {
   if (!(error instanceof Error && 'code' in error && 'syscall' in error)) return null
   switch (error.code) {
@@ -38,7 +38,7 @@ export class StateFolderError extends Error {
   }
 }
 
-/** Writes to a part of the state folder. The system's own errors often name no path. @throws StateFolderError in their place */
+/** Runs a write to the state folder. @throws StateFolderError in place of a system error, which often names no path */
 export async function writingState<T>(folder: string, write: () => Promise<T>): Promise<T> {
   try {
     return await write()

@@ -16,14 +16,15 @@ const ABANDONED_MS = 30_000
 type Release = () => Promise<void>
 
 /**
- * Makes this process the only one that saves into a folder, or produces from it. Each first writes its own file and then looks for others, as journals do: of two that
- * start at once at least one gives way, and the file of a dead process keeps no one out.
+ * Makes this process the only one that saves into a folder, or replays from it. Each process first writes its own lock
+ * file, and then looks for others. So if two start at once, at least one gives way. The file of a dead process is
+ * ignored.
  *
- * @returns releases it
- * @throws RefusedError where another process saves into it, the system's error where it cannot be written to
+ * @returns a function that releases the lock
+ * @throws RefusedError if another process holds the lock; the system's error if the folder cannot be written
  */
 export function lockFolder(folder: string, processes: ProcessTable): Promise<Release> {
-  return lock(folder, PREFIX, (other) => passOrRefuse(other, folder, processes), processes)
+  return lock(folder, PREFIX, (other) => refuseIfHeld(other, folder, processes), processes)
 }
 
 /**
@@ -32,7 +33,7 @@ export function lockFolder(folder: string, processes: ProcessTable): Promise<Rel
  */
 export async function lockFileBriefly(folder: string, name: string, processes: ProcessTable): Promise<Release> {
   const check = (other: string, own: string): Promise<void> =>
-    passOrRefuse(other, join(folder, name), processes, () => isAbandoned(other, own))
+    refuseIfHeld(other, join(folder, name), processes, () => isAbandoned(other, own))
   const deadline = performance.now() + WAIT_MS
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -62,7 +63,7 @@ async function lock(
   const path = join(folder, own)
   const release = () => unlink(path).catch(() => {})
   try {
-    // A full disk takes the file, and refuses what is written to it.
+    // On a full disk the file is created and only its content fails, so this write needs the cleanup too.
     await writeFile(path, JSON.stringify(processes.self()), { flag: 'wx', mode: 0o600 })
     for (const name of await readdir(folder)) {
       if (name.startsWith(prefix) && name !== own) await check(join(folder, name), path)
@@ -74,14 +75,14 @@ async function lock(
   return release
 }
 
-async function passOrRefuse(
+async function refuseIfHeld(
   path: string,
   locked: string,
   processes: ProcessTable,
   abandoned?: () => Promise<boolean>,
 ): Promise<void> {
   const owner = processIdentity.safeParse(parseJson(await readFile(path, 'utf8').catch(() => ''))).data
-  // Half written: if its process lives, it is about to see our file and gives way.
+  // The file is half written. If its process is alive, that process will see our file and give way.
   if (owner === undefined) return
   const state = processes.stateOf(owner)
   if (state === 'running') {

@@ -1,7 +1,9 @@
 import { homedir } from 'node:os'
 import { isAbsolute } from 'node:path'
 
-/** The user's home, an absolute path. Null: HOME is not set and the user has no passwd entry (containers that run under any number). */
+/**
+ * The user's home as an absolute path. Null without HOME and a passwd entry, as in a container with an arbitrary uid.
+ */
 export function homeFolder(): string | null {
   try {
     const home = homedir()

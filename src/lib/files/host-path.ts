@@ -6,15 +6,15 @@ export interface HostPath {
   readonly path: string
 }
 
-/** `broker-3:/data/a`. It names the broker and not its address, so a stored path holds when the address changes. */
+/** Formats a path as `broker-3:/data/a`. It names the broker, so a stored path stays valid when the address changes. */
 export function hostPath(broker: number, path = ''): string {
   return `broker-${broker}:${path}`
 }
 
-/** A look parses several paths for each file, and nearly all are in their normal form already. */
+/** A fast check, since an inspection parses several paths for each file, and nearly all are normalised already. */
 const MAY_NEED_RESOLVING = /\/(\.|\/|$)/
 
-/** Null: it is a path of this machine. */
+/** Parses the result of `hostPath`. Returns null for a path on this machine. */
 export function parseHostPath(text: string): HostPath | null {
   const [, broker, path = ''] = /^broker-(\d{1,10}):(\/.*)?$/s.exec(text) ?? []
   if (broker === undefined) return null

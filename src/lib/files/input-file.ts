@@ -13,18 +13,21 @@ const CAUSES: Readonly<Record<string, string>> = {
   EPERM: 'may not be read by this user',
 }
 
-/** Reads a whole file that the operator named, or stdin for `-`. A missing, unreadable or too large file, and a directory: InputFileError. */
+/**
+ * Reads a file that the operator named, or stdin for `-`.
+ * @throws InputFileError if it is missing, unreadable, too large or a directory
+ */
 export async function readInputFile(path: string): Promise<Uint8Array> {
   return standardInput(path) ?? readUpTo(path, LIMITS.documentBytes)
 }
 
 /**
- * The same, of a file that has to be a regular one: for a program that lives on. A named pipe that no one writes to would hold a thread of Node's
- * for ever, and the end of the process with it. `limit`: bytes.
+ * Like `readInputFile`, but accepts only a regular file of at most `limit` bytes. A long-running process needs that: a
+ * named pipe without a writer would block one of Node's threads forever, and keep the process from exiting.
  */
 export async function readRegularFile(path: string, limit: number = LIMITS.documentBytes): Promise<Uint8Array> {
   const found = await stat(path).catch(() => null)
-  // What is missing or a directory is reported by the reading.
+  // `readUpTo` reports a missing file or a directory.
   if (found !== null && !found.isFile() && !found.isDirectory()) {
     throw new InputFileError(`${path}: is no regular file, one is expected`)
   }

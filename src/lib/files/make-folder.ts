@@ -3,8 +3,8 @@ import { dirname } from 'node:path'
 import { refuseInLogDir } from './log-directories.js'
 
 /**
- * Makes a folder and those above it that are missing, for their owner alone. One that exists stays as it is.
- * @throws InLogDirError, also for one that exists; the system's error; EEXIST where a file stands in its place
+ * Creates a folder and its missing parents with mode 0700. An existing folder is not changed.
+ * @throws InLogDirError, even if the folder exists; the system's error, which is EEXIST if a file has that name
  */
 export function makeFolder(folder: string): void {
   refuseInLogDir(folder)
@@ -13,7 +13,7 @@ export function makeFolder(folder: string): void {
 
 /** `makeFolder` without the check: for a new folder below a checked one, or one that is to become a log directory itself. */
 export function makeAnyFolder(folder: string): void {
-  // Node's own `recursive` never returns where the kernel calls an existing parent missing, as in /proc (Node 20.20).
+  // Node's `recursive` never returns if the kernel reports an existing parent as missing, as in /proc (Node 20.20).
   const parent = dirname(folder)
   if (parent !== folder && !existsSync(parent)) makeAnyFolder(parent)
   try {

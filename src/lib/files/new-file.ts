@@ -6,8 +6,8 @@ import { replaceFile } from './cluster-file.js'
 import { refuseInLogDir } from './log-directories.js'
 
 /**
- * Refuses a path that writeNewFile would refuse, before anything slow is done for it: it exists already (a dangling symbolic
- * link too), it is in a log directory, or nothing can be made in its folder.
+ * Fails early, before slow work, on a path that `writeNewFile` would refuse: one that exists (even as a dangling
+ * symbolic link), lies in a log directory, or has no writable folder.
  */
 export async function checkNewFile(path: string): Promise<void> {
   if ((await lstat(path).catch(() => null)) !== null) throw alreadyThere(path)

@@ -4,16 +4,18 @@ import { hostname } from 'node:os'
 import { z } from 'zod'
 import { codeOf } from '../text/error-text.js'
 
-/** running: that very process lives. elsewhere: another machine (or container), which cannot be asked from here. */
+/** The state of a lock's process. `elsewhere` means another machine or container, which cannot be checked from here. */
 export type HolderState = 'running' | 'gone' | 'elsewhere'
 
-/** Who we are, and whether another one still lives. A port: tests have no second process. */
+/** Identifies this process, and checks whether another one still runs. Tests supply their own. */
 export interface ProcessTable {
   self(): ProcessIdentity
   stateOf(owner: ProcessIdentity): HolderState
 }
 
-/** The processes of this machine; start times from /proc where there is one, else from ps; where neither has them, the pid has to do. */
+/**
+ * The processes of this machine. Start times come from /proc on Linux, and else from ps. Without one, the pid decides.
+ */
 export const systemProcesses: ProcessTable = {
   self: () => ({
     pid: process.pid,
@@ -26,7 +28,7 @@ export const systemProcesses: ProcessTable = {
     if (owner.host !== hostname()) return 'elsewhere'
     const boot = bootId()
     if (boot !== null && owner.bootId !== null && boot !== owner.bootId) return 'gone'
-    // Containers may share host name and boot id, and never each other's pids.
+    // Containers may share a host name and boot id, but cannot see each other's pids.
     const namespace = pidNamespace()
     if (namespace !== null && owner.pidNamespace !== null && namespace !== owner.pidNamespace) return 'elsewhere'
     if (!isAlive(owner.pid) || isZombie(owner.pid)) return 'gone'
@@ -41,7 +43,7 @@ function isAlive(pid: number): boolean {
     process.kill(pid, 0)
     return true
   } catch (error) {
-    // EPERM: it lives, and belongs to someone else.
+    // EPERM means that the process exists, and belongs to another user.
     return codeOf(error) !== 'ESRCH'
   }
 }
@@ -62,7 +64,7 @@ function startOf(pid: number): string | null {
   return process.platform === 'linux' ? startTicks(pid) : processStartTimeFromPs(pid)
 }
 
-/** When a process was started, to the second, by POSIX systems without /proc (lstart: BSD, macOS, and procps). Null: not reported. */
+/** A process's start time to the second, for systems without /proc (`lstart` of BSD, macOS and procps), or null. */
 export function processStartTimeFromPs(pid: number): string | null {
   const { stdout } = spawnSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
     encoding: 'utf8',
@@ -97,15 +99,17 @@ function readOrNull(path: string): string | null {
   }
 }
 
-/** Enough to tell whether the process that wrote a journal still runs: a pid alone is used again, also after a restart. */
+/** Identifies the process that wrote a journal or a lock. A pid alone is not enough, because pids are reused. */
 export const processIdentity = z.object({
   pid: z.int().positive(),
   host: z.string(),
-  /** Linux: /proc/sys/kernel/random/boot_id. Null: not reported here. */
+  /** From /proc/sys/kernel/random/boot_id. Null except on Linux. */
   bootId: z.string().nullable(),
-  /** Linux: start time in clock ticks since boot (/proc/PID/stat, field 22); elsewhere as ps shows it. Null: not reported here. */
+  /** Clock ticks since boot on Linux (/proc/PID/stat, field 22), and elsewhere the text from ps. Null if unknown. */
   startTicks: z.string().nullable(),
-  /** Linux: the namespace that the pid counts in: a container has its own. Null: not reported here, or by the first release. */
+  /**
+   * The Linux pid namespace, of which each container has its own. Null if unknown, and in files of the first release.
+   */
   pidNamespace: z.string().nullable().default(null),
 })
 export type ProcessIdentity = Readonly<z.output<typeof processIdentity>>

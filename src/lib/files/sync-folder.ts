@@ -1,7 +1,9 @@
 import { closeSync, fsync, openSync } from 'node:fs'
 import { promisify } from 'node:util'
 
-/** Only the sync waits for the disk. A salvage makes thousands, and the thread pool costs more than opening does. */
+/**
+ * Syncs a file. It is opened synchronously, since a salvage syncs thousands, and the thread pool costs more than that.
+ */
 export async function syncFile(path: string, flags = 'r+'): Promise<void> {
   const descriptor = openSync(path, flags)
   await promisify(fsync)(descriptor).finally(() => closeSync(descriptor))

@@ -1,8 +1,8 @@
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const
 
 /**
- * 512 B, 1.5 KiB, 12 GiB, 0.97 TiB: binary units, never more than three digits before the unit (of 1000 on it is the next one), so that two sizes side by
- * side are read in the same unit. Rounded down: free space never looks larger than it is.
+ * Formats a size in binary units: 512 B, 1.5 KiB, 12 GiB, 0.97 TiB. Above bytes, the next unit begins at 1000, so that
+ * the number has at most three digits. It rounds down, so that free space never looks larger than it is.
  */
 export function bytesText(bytes: number): string {
   let value = bytes

@@ -10,7 +10,7 @@ export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
 }
 
-/** A whole command, as lines: indented, quoted for a shell, continued with a backslash where it is wider than the terminal (null: there is none). */
+/** Formats a command as indented, shell-quoted lines, continued with backslashes to fit `width` (null for no limit). */
 export function commandLines(words: readonly string[], width: number | null): string[] {
   const lines: string[] = []
   let current = ' '

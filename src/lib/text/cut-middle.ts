@@ -2,8 +2,8 @@ import { displayWidth, headWithin, tailWithin } from './display-width.js'
 import { terminalText } from './terminal-text.js'
 
 /**
- * A name cut in its middle to `width` columns: the start shows the family, the end the member. Of `topic-12` the `-12` is kept as
- * long as there is room for it at all (topic names have up to 249 characters).
+ * Shortens a name to `width` columns by removing its middle, since similar names differ at either end. The `-12` of
+ * `topic-12` is kept whenever there is room for it. Topic names have up to 249 characters.
  */
 export function cutMiddle(text: string, width: number, ellipsis: string): string {
   const safe = terminalText(text)

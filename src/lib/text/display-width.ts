@@ -8,10 +8,10 @@ export function displayWidth(text: string): number {
   return PRINTABLE_ASCII.test(text) ? text.length : stringWidth(text)
 }
 
-/** Made when it is needed: the first one takes 20 ms, and most commands print ASCII alone. */
+/** Created on first use, because that takes 20 ms, and most commands print only ASCII. */
 let segmenter: Intl.Segmenter | undefined
 
-/** What is one character to a reader, combining marks included: nothing may be cut inside one. */
+/** Splits text into the characters that a reader sees, each with its combining marks. */
 export function graphemes(text: string): string[] {
   if (PRINTABLE_ASCII.test(text)) return text.split('')
   segmenter ??= new Intl.Segmenter('en')

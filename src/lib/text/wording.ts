@@ -1,4 +1,4 @@
-/** 1,204,331: as offsets and counts, which are whole numbers, are shown everywhere. `Intl.NumberFormat` does it too, and takes 12 ms to start. */
+/** Formats an integer as 1,204,331. `Intl.NumberFormat` would do the same, but takes 12 ms to start. */
 export function count(number: number): string {
   return number < 0 ? `-${inThousands(String(-number))}` : inThousands(String(number))
 }
@@ -14,7 +14,7 @@ export function brokerList(brokers: readonly number[]): string {
   return `brokers ${brokers.slice(0, -1).join(', ')} and ${last}`
 }
 
-/** "broker 2", "broker 2, 5 or 6": whichever of them. */
+/** "broker 2", "broker 2, 5 or 6". */
 export function anyBroker(brokers: readonly number[]): string {
   const last = brokers.at(-1)
   return brokers.length < 2 ? brokerList(brokers) : `broker ${brokers.slice(0, -1).join(', ')} or ${last}`
@@ -34,15 +34,15 @@ export function offsetsText(offsets: number): string {
 export interface ShownLoss {
   readonly known: number | null
   readonly atLeast: number
-  /** Of one partition: it loses all its records. */
+  /** For one partition: set if it loses all its records. */
   readonly all?: true
-  /** Of a sum: this many of its partitions lose all their records. Absent: none. */
+  /** For a total: how many of its partitions lose all their records. Absent if none does. */
   readonly allIn?: number
 }
 
 /**
- * Offsets that are lost; `361 + ?` while a replica of the assignment was not read: never a bare number then.
- * A total loss reads `ALL`, since `0 + ?` is also what a harmless election shows.
+ * Formats a number of lost offsets. A lower bound reads `361 + ?`, never a bare number. A total loss reads `ALL`, since
+ * `0 + ?` is also what a harmless election shows.
  * @param form `cell` fits a narrow column, and starts with the part that must not be cut off
  */
 export function lossText({ known, atLeast, all, allIn }: ShownLoss, form: 'sentence' | 'cell' = 'sentence'): string {
@@ -80,7 +80,7 @@ export function asSentence(text: string): string {
   return `${capitalized(text).replace(/\.$/, '')}.`
 }
 
-/** "Broker 2 (kafka-2.eu-a1)", "Broker 2" where its host is unknown: at the beginning of a sentence. */
+/** "Broker 2 (kafka-2.eu-a1)", or "Broker 2" if its host is unknown. It is capitalised to begin a sentence. */
 export function brokerWithHost(broker: number, host: string | null): string {
   return host === null ? `Broker ${broker}` : `Broker ${broker} (${host})`
 }
@@ -90,7 +90,7 @@ export function utcText(at: Date): string {
   return `${at.toISOString().slice(0, 19).replace('T', ' ')} UTC`
 }
 
-/** A record's time, ms since 1970, as utcText has it. Producers may send any number: what is no date stays a number. */
+/** Formats a record's timestamp like `utcText`. Producers may send any number, so an invalid date stays a number. */
 export function recordTimeText(ms: number): string {
   const at = new Date(ms)
   return Number.isNaN(at.getTime()) ? `${ms} ms` : utcText(at)
@@ -119,12 +119,12 @@ export function durationText(milliseconds: number): string {
     .join(' ')
 }
 
-/** Why nothing is written, and what to do. `what`: "nothing is elected". */
+/** The message for a write that read-only mode refuses. `what` is a clause such as "nothing is elected". */
 export function readOnlyText(what: string): string {
   return `read-only: ${what}; run it again without --read-only, and with no profile that is read-only`
 }
 
-/** Whether this is the text that was asked for. No one sees blanks at its ends. */
+/** Whether the operator has typed the requested text. Surrounding spaces are invisible, so they are ignored. */
 export function isTyped(text: string, asked: string): boolean {
   return text.trim() === asked
 }
