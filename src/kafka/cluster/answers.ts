@@ -1,38 +1,38 @@
 import type { ClusterSnapshot, LogDir } from './snapshot.js'
 
-// What the port (cluster.ts) answers, as types: the readers that make them import these, and not the port its readers.
+// The result types of `Cluster` (cluster.ts). They are separate so that its readers need not import it.
 
 /** Kafka's AclOperations that matter here (org.apache.kafka.common.acl.AclOperation). */
 export type AclOperation =
   'READ' | 'WRITE' | 'ALTER' | 'DESCRIBE' | 'CLUSTER_ACTION' | 'DESCRIBE_CONFIGS' | 'ALTER_CONFIGS' | 'IDEMPOTENT_WRITE'
 
-/** Whether each operation is allowed on a resource; one that is missing here was not reported. */
+/** Whether each operation is allowed on a resource. An operation without an entry was not reported. */
 export type AllowedOperations = ReadonlyMap<AclOperation, boolean>
 
-/** What this user may do, as the brokers' own authorizer says; without an authorizer everything. Nothing that writes is tried. */
+/** What the brokers' authorizer reports that this user may do. Without one, all is allowed. No write is attempted. */
 export interface Permissions {
   /** It includes IDEMPOTENT_WRITE only if the broker demands that of a producer. */
   readonly cluster: AllowedOperations
-  /** By topic, of those asked for. */
+  /** The operations on each topic that was asked about. */
   readonly topics: ReadonlyMap<string, AllowedOperations>
-  /** On a topic that no one has: what is allowed on every topic, and not just on some by name. */
+  /** The operations on a topic that does not exist, which shows what is allowed on all topics rather than by name. */
   readonly everyTopic: AllowedOperations
-  /** On the cluster, for the controllers' login. Absent: no controller was named. */
+  /** The operations of the controllers' login on the cluster. Absent if no controller was named. */
   readonly controllers?: AllowedOperations
 }
 
-/** What of a broker's own configuration a repair depends on. */
+/** The broker settings on which a repair depends. */
 export interface BrokerConfig {
-  /** log.dirs, in its order; without it the single log.dir. */
+  /** The entries of log.dirs in order, or else log.dir. */
   readonly logDirs: readonly string[]
-  /** metadata.log.dir; where it is not set Kafka takes the first of log.dirs. Null in ZooKeeper mode: there is none. */
+  /** metadata.log.dir, which defaults to the first of log.dirs. Null in ZooKeeper mode. */
   readonly metadataLogDir: string | null
   /** `broker`, `controller`; empty in ZooKeeper mode. */
   readonly processRoles: readonly string[]
 }
 
 export type BrokerConfigRead =
-  /** `voters`: the ids in controller.quorum.voters. Absent: it is not set, as with a dynamic quorum. */
+  /** `voters` has the ids in controller.quorum.voters. It is absent if that is not set, as with a dynamic quorum. */
   | {
       readonly kind: 'read'
       readonly config: BrokerConfig
@@ -44,28 +44,31 @@ export type BrokerConfigRead =
       /** Its default of min.insync.replicas, if it enforces that even on partitions with fewer replicas, as before Kafka 3.7. */
       readonly strictMinIsr?: number
     }
-  /** One line: what is not known, and what would help. */
+  /** `text` says in one line what is unknown, and what would help. */
   | { readonly kind: 'notRead'; readonly text: string }
 
 export type LogDirsRead =
-  /** `topics`: names of all that have a replica there, also of those that this user may not see. */
+  /** `topics` names every topic with a replica on the broker, including those that this user may not describe. */
   | { readonly kind: 'read'; readonly logDirs: readonly LogDir[]; readonly topics: ReadonlySet<string> }
   | { readonly kind: 'notAllowed' }
   | { readonly kind: 'error'; readonly text: string }
 
-/** A snapshot brought up to date in part. */
+/** A snapshot of which only a part was read again. */
 export interface RefreshedSnapshot {
   readonly snapshot: ClusterSnapshot
   /**
-   * Something outside of what was read must have changed too: a broker came or went, a log directory failed or came back, a
-   * partition was deleted. Only reading everything again shows what.
+   * Whether something outside that part must have changed too, because a broker came or went, a log directory failed or
+   * returned, or a partition was deleted. Only a full read shows what.
    */
   readonly fullReadNeeded: boolean
 }
 
 /**
- * What is known of GetReplicaLogInfo on one broker. `notConfigured`: no key was named, and no release defines one. `notOffered`: the
- * broker lacks ElectLeaders 3 or that key. `unknown`: not asked, or not reached. `proven`: it answered about a known partition. `refused`:
- * it closed the connection, stayed silent, or answered something else; it is never asked again.
+ * Whether one broker supports GetReplicaLogInfo (KIP-1275).
+ * - notConfigured: no API key was configured, and no Kafka release defines one.
+ * - notOffered: the broker lacks ElectLeaders 3 or that key.
+ * - unknown: the broker was not asked, or not reached.
+ * - proven: it answered for a known partition.
+ * - refused: it closed the connection, stayed silent, or answered something else. It is never asked again.
  */
 export type ReplicaLogInfoState = 'notConfigured' | 'notOffered' | 'unknown' | 'proven' | 'refused'

@@ -9,14 +9,14 @@ import type { UnloadedPartition } from './service.js'
 import type { ClusterSession } from './session.js'
 import { knownLeader, type PartitionState } from './snapshot.js'
 
-/** A coordinator answers from memory. */
+/** A short timeout suffices, since a coordinator answers from memory. */
 const ANSWER_MS = 5_000
 
 interface Coordinator {
   readonly topic: string
   readonly name: string
   readonly permission: string
-  /** The error code for each id. Null: the broker is too old for the request. */
+  /** Returns the error code for each id, or null if the broker is too old for the request. */
   ask(link: BrokerLink, ids: readonly string[], timeLeft: () => number): Promise<(readonly [string, number])[] | null>
 }
 
@@ -40,7 +40,10 @@ const COORDINATORS: readonly Coordinator[] = [
   },
 ]
 
-/** `Cluster.unloadedCoordinators`. Each of `brokers` gets one request for each kind of coordinator. */
+/**
+ * Finds the partitions of internal topics that their leaders have not loaded (`Cluster.unloadedCoordinators`). Each of
+ * `brokers` gets one request for each kind of coordinator.
+ */
 export async function askCoordinators(
   session: ClusterSession,
   partitions: readonly PartitionState[],

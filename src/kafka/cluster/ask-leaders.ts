@@ -18,11 +18,17 @@ import type {
   UnservedPartition,
 } from './snapshot.js'
 
-/** A leader answers from memory. One that takes longer must not hold up the snapshot. ms */
+/** A leader answers from memory. One that takes longer must not delay the snapshot. */
 const ANSWER_MS = 3_000
-/** A healthy broker gives these while a partition is created, moved or deleted; one without the log, for ever. */
+/**
+ * A healthy broker returns these briefly while a partition is created, moved or deleted. One without the log always
+ * does.
+ */
 const IN_TRANSIT = ['UNKNOWN_TOPIC_OR_PARTITION', 'NOT_LEADER_OR_FOLLOWER']
-/** Such refusals count once none has ended for `quiet` rounds. A leader gets on if some end in `progress` rounds. */
+/**
+ * Partitions with such errors are asked for again every `ms`. The errors count if none clears for `quiet` rounds in a
+ * row. They are dropped once some have cleared in `progress` rounds, since the leader is then catching up.
+ */
 const ROUNDS = { ms: 500, quiet: 6, progress: 3 }
 
 /** A request that a leader has left unanswered stays open for this long. */
@@ -55,7 +61,9 @@ export async function askLeaders(
     const askedAt = performance.now()
     const refusedOf = (asked: readonly TopicPartition[]) => refusalsOf(session, leader, link, asked, patienceMs)
     try {
-      return await lasting(await refusedOf(all), async (asked) => refusedOf(await stillLed(session, view, asked)))
+      return await withoutTransient(await refusedOf(all), async (asked) =>
+        refusedOf(await stillLed(session, view, asked)),
+      )
     } catch (error) {
       if (!(error instanceof TransportError)) throw error
       if (session.openRequests.has(leader) && !link.throttledSince(askedAt - listingMs) && !session.timeIsUp)
@@ -73,8 +81,9 @@ export async function askLeaders(
 }
 
 /**
- * Each request that meets a stuck disk occupies one of the broker's few request threads for good. So an unanswered one
- * stays open, and no other is sent until it has ended. @throws TransportError
+ * Asks a leader for the partitions' offsets, and returns those that it refuses. Each request that meets a stuck disk
+ * occupies one of the broker's few request threads for good. So an unanswered request stays open, and no other is sent
+ * until it has finished. @throws TransportError
  */
 async function refusalsOf(
   { openRequests }: ClusterSession,
@@ -110,15 +119,15 @@ async function refusalsOf(
   throw unanswered
 }
 
-/** Leaves out the refusals of partitions in transit. It takes no time if there are none. */
-async function lasting(
+/** Drops the refusals that prove temporary (see `ROUNDS`). It does not wait if none has an `IN_TRANSIT` error. */
+async function withoutTransient(
   first: UnservedPartition[],
   again: (asked: readonly UnservedPartition[]) => Promise<UnservedPartition[]>,
 ): Promise<UnservedPartition[]> {
-  const isFirm = ({ reason }: UnservedPartition): boolean => !IN_TRANSIT.includes(reason)
+  const isPermanent = ({ reason }: UnservedPartition): boolean => !IN_TRANSIT.includes(reason)
   let refused = first
   for (let quiet = 0, progress = 0; quiet < ROUNDS.quiet; ) {
-    if (refused.every(isFirm) || progress === ROUNDS.progress) return refused.filter(isFirm)
+    if (refused.every(isPermanent) || progress === ROUNDS.progress) return refused.filter(isPermanent)
     await systemClock.sleep(ROUNDS.ms)
     const left = await again(refused)
     quiet = left.length < refused.length ? 0 : quiet + 1
@@ -128,7 +137,7 @@ async function lasting(
   return refused
 }
 
-/** Those that the metadata still gives to the same leader. */
+/** The refusals whose partition still has the same leader in fresh metadata. */
 async function stillLed(session: ClusterSession, view: BrokerLink, refused: readonly UnservedPartition[]) {
   const { topics } = await readMetadata(view, [...new Set(refused.map(({ topic }) => topic))], session.requestTimeoutMs)
   const now = new PartitionMap<PartitionState>()

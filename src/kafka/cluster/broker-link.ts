@@ -4,23 +4,23 @@ import { type Answer, BrokerConnection, type RequestOptions } from '../protocol/
 import type { TransportSettings } from '../protocol/transport/settings.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 
-/** Connecting takes at most so long, however long a request may take: a dead host is to be noticed. ms */
+/** Limits connecting even for a request with a longer timeout, so that a dead host is noticed soon. */
 export const CONNECT_TIMEOUT_MS = 5_000
 
-/** The one connection to a broker: opened at the first request, opened again after it broke or stalled. */
+/** A connection to one broker that opens at the first request, and reopens after it broke or stalled. */
 export class BrokerLink {
   readonly address: BrokerAddress
   readonly #settings: TransportSettings
   #opening: Promise<BrokerConnection> | null = null
-  /** The timeout of the request that began `#opening`, ms. */
+  /** The timeout of the request that started `#opening`. */
   #openingTimeoutMs = Number.POSITIVE_INFINITY
-  /** When an answer last asked for a pause. Monotonic, ms. */
+  /** When a response last had a throttle time, in the time of `performance.now()`. */
   #throttledAt = Number.NEGATIVE_INFINITY
-  /** The same, once it is open. */
+  /** The result of `#opening`, once it has resolved. */
   #opened: BrokerConnection | null = null
-  /** Connections that still have requests in progress, and take no new ones. */
-  readonly #left = new Set<BrokerConnection>()
-  /** Aborted when the link was closed: ends an attempt to connect that is in progress. */
+  /** Replaced connections that still have requests in progress, and take no new ones. */
+  readonly #draining = new Set<BrokerConnection>()
+  /** Aborts when the link is closed, which cancels an attempt to connect. */
   readonly #closed = new AbortController()
 
   constructor(address: BrokerAddress, settings: TransportSettings, opened?: BrokerConnection) {
@@ -34,21 +34,21 @@ export class BrokerLink {
   async connection(timeoutMs: number): Promise<BrokerConnection> {
     const current = this.#opening
     if (current !== null) {
-      // An attempt that a request with far less time began says nothing about the broker when it times out.
-      const isHasty = 2 * this.#openingTimeoutMs < Math.min(timeoutMs, CONNECT_TIMEOUT_MS)
+      // If a request with a far shorter timeout started this attempt, its failure proves nothing, so try again.
+      const hadShortTimeout = 2 * this.#openingTimeoutMs < Math.min(timeoutMs, CONNECT_TIMEOUT_MS)
       const joinedAt = performance.now()
       try {
         const connection = await current
         if (connection.isOpen) return connection
       } catch (error) {
         const isUnanswered = error instanceof TransportError && ['timeout', 'connection'].includes(error.failure)
-        if (!isHasty || !isUnanswered) throw error
+        if (!hadShortTimeout || !isUnanswered) throw error
         return this.connection(Math.max(1, timeoutMs - (performance.now() - joinedAt)))
       }
     }
     if (this.#opening === current) {
       const { signal } = this.#closed
-      // A request that was in progress when it was closed must not open it again: no one would close that connection.
+      // A request in progress must not reopen a closed link, because nothing would close the new connection.
       if (signal.aborted) throw new TransportError('connection', 'the connection was closed by this program', false)
       const opening = BrokerConnection.open(
         this.address,
@@ -72,7 +72,8 @@ export class BrokerLink {
   }
 
   /**
-   * A connection that was lost, or whose login could not be renewed, before the request left is replaced by a new one, once.
+   * Sends a request. If the connection was lost, or its login could not be renewed, before the request was sent, it
+   * retries once on a new connection.
    * @throws TransportError
    */
   async request<R extends AnyRpc>(rpc: R, body: RequestInput<R>, options: RequestOptions): Promise<Answer<R>> {
@@ -80,53 +81,53 @@ export class BrokerLink {
     const timeLeft = () => Math.max(1, options.timeoutMs - (performance.now() - startedAt))
     const connection = await this.connection(options.timeoutMs)
     try {
-      return this.#noted(await connection.request(rpc, body, { ...options, timeoutMs: timeLeft() }))
+      return this.#recordThrottle(await connection.request(rpc, body, { ...options, timeoutMs: timeLeft() }))
     } catch (error) {
       if (!(error instanceof TransportError)) throw error
-      // A broker answers in order: behind a request that got stuck, nothing on this connection is answered (Kafka's own
-      // client disconnects as well).
+      // A broker answers in order, so a stuck request blocks all later ones on its connection. Kafka's own client
+      // disconnects too.
       if (error.failure === 'timeout' && (error.sent || !error.throttled)) connection.giveUp(error.message)
       if (error.failure === 'timeout' || error.sent || connection.isOpen) throw error
     }
     const renewed = await this.connection(timeLeft())
-    return this.#noted(await renewed.request(rpc, body, { ...options, timeoutMs: timeLeft() }))
+    return this.#recordThrottle(await renewed.request(rpc, body, { ...options, timeoutMs: timeLeft() }))
   }
 
-  #noted<R extends AnyRpc>(answer: Answer<R>): Answer<R> {
+  #recordThrottle<R extends AnyRpc>(answer: Answer<R>): Answer<R> {
     if (answer.throttleTimeMs > 0) this.#throttledAt = performance.now()
     return answer
   }
 
-  /** Whether the broker has limited this client since (monotonic ms): what it did not answer in time may be due to that. */
+  /** Whether the broker has throttled this client since a time of `performance.now()`. That may explain a timeout. */
   throttledSince(since: number): boolean {
     return this.#throttledAt >= since
   }
 
   /**
-   * An open connection is left to the requests that are in progress on it, and closed when they are done or have failed; the next request
-   * opens a new one. One that is still being opened stays.
+   * Makes the next request use a new connection. The current one closes once its requests have finished or failed. A
+   * connection that is still being opened is kept.
    */
   leaveConnection(): void {
     const left = this.#opened
     if (left === null) return
     this.#opening = null
     this.#opened = null
-    this.#left.add(left)
-    void left.closeWhenIdle().then(() => this.#left.delete(left))
+    this.#draining.add(left)
+    void left.closeWhenIdle().then(() => this.#draining.delete(left))
   }
 
-  /** The versions that the broker offers, if it was reached. @throws TransportError */
+  /** The highest version of an API that both sides support, or null. @throws TransportError */
   async versionFor(rpc: AnyRpc, timeoutMs: number): Promise<number | null> {
     return (await this.connection(timeoutMs)).versionFor(rpc)
   }
 
-  /** For good. An attempt to connect that is in progress ends at once. */
+  /** Closes the link permanently, and cancels an attempt to connect. */
   async close(): Promise<void> {
     const opening = this.#opening
     this.#opening = null
     this.#opened = null
     this.#closed.abort()
-    for (const left of this.#left) left.close()
+    for (const left of this.#draining) left.close()
     await opening?.then(
       (connection) => connection.close(),
       () => undefined,

@@ -1,10 +1,10 @@
 import type { MetadataRead } from './read-metadata.js'
 import { partitionName } from './snapshot.js'
 
-/** What one broker believes, as far as brokers are compared. */
+/** The parts of one broker's metadata that are compared with those of other brokers. */
 export interface BrokerView {
   readonly broker: number
-  /** Ascending. */
+  /** The brokers that it lists as alive, in ascending order. */
   readonly alive: readonly number[]
   /** Null in KRaft mode, where Metadata names a random broker. */
   readonly controller: number | null
@@ -31,11 +31,13 @@ export function isBehind(view: BrokerView, newer: BrokerView): boolean {
 }
 
 /**
- * Metadata has no version, so the newest view is found by these signs, the strongest first: no other view has a higher
- * leader epoch; every view has its broker alive; its broker is the controller; the most views agree with it.
- * Example: controller 1 loses ZooKeeper, and still names itself and brokers 1 and 2. Broker 2 has taken over, and names
- * only itself. Both have broker 2 alive, so its view is the newest.
- * @param preferred wins among equals
+ * Picks the broker with the newest metadata. Metadata has no version, so these signs decide, the strongest first: no
+ * other view has a higher leader epoch; every view lists its broker as alive; its broker is the controller; the most
+ * views agree with it.
+ *
+ * Example: controller 1 loses ZooKeeper, and still lists brokers 1 and 2 with itself as controller. Broker 2 has become
+ * the controller, and lists only itself. Both list broker 2 as alive, so its view is the newest.
+ * @param preferred the broker that wins a tie
  */
 export function newestView(views: readonly BrokerView[], preferred: number | null): BrokerView | undefined {
   const highest = new Map<string, number>()

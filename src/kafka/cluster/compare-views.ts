@@ -6,16 +6,16 @@ import type { QuorumRead } from './read-quorum.js'
 import type { ClusterSession } from './session.js'
 import type { Broker, ReadProblem } from './snapshot.js'
 
-/** A broker answers Metadata from memory. The first choice of a source waits less, as dead brokers are asked too. ms */
+/** A broker answers Metadata from memory. The first choice of a source waits less, since it also asks dead brokers. */
 const ANSWER_MS = { choice: 500, comparison: 3_000 }
-/** A view that is behind counts as stale once it has not changed in so many rounds. */
+/** A view that is behind counts as stale once it has not changed for `unchanged` rounds of `ms` each. */
 const ROUNDS = { ms: 250, unchanged: 12 }
 /** Maximum partitions that each broker is asked for. */
 const COMPARED_PARTITIONS = 1_000
 
 /**
- * In ZooKeeper mode no request shows how old a broker's view is, and one that has lost ZooKeeper keeps its last view for
- * ever. This makes the session read from the newest view, which is normally the controller's.
+ * Makes the session read from the broker with the newest metadata, normally the controller. In ZooKeeper mode no
+ * request shows how old a broker's metadata is, and a broker that has lost ZooKeeper keeps its last copy forever.
  */
 export async function chooseSourceInZookeeperMode(session: ClusterSession): Promise<void> {
   const known = await session.knownBrokers()
@@ -38,7 +38,7 @@ export async function compareViews(
   const ids = running.map(({ id }) => id)
   if (ids.length < 2 || quorum.kind === 'noQuorum') return []
   const lagging = running.filter(({ id }) => quorum.kind === 'read' && quorum.behind.has(id))
-  // An outage is read often, and the quorum vouches for the views meanwhile.
+  // An outage is read often, so skip the comparison as long as the quorum shows that all brokers have caught up.
   const isOutage = metadata.topics.some(({ partitions }) => partitions.some(({ leader }) => leader === null))
   const hasDoubt = lagging.length + session.views.stale.size > 0 || running.some(({ state }) => state === 'fenced')
   if (quorum.kind === 'read' && isOutage && !hasDoubt) return []
@@ -76,7 +76,7 @@ function staleProblem(broker: number, { kind }: QuorumRead): ReadProblem {
   return { code: 'staleView', broker, text }
 }
 
-/** Whole topics, since Metadata has no smaller unit. Those with a replica out of sync have changed last, so they go first. */
+/** Chooses the topics to compare, as Metadata has no smaller unit. Those out of sync changed last, so they go first. */
 function comparedTopics({ topics }: MetadataRead): string[] {
   const changed = topics.filter(({ partitions }) =>
     partitions.some(({ leader, isr, replicas }) => leader === null || isr.length < replicas.length),

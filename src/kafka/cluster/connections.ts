@@ -9,22 +9,22 @@ import { BrokerLink, CONNECT_TIMEOUT_MS } from './broker-link.js'
 import { type MetadataRead, readMetadata } from './read-metadata.js'
 import { ServersByCluster } from './servers-by-cluster.js'
 
-/** It did answer, but not in a way that this program understands. */
+/** The failures in which a broker did answer, but not in a way that this program understands. */
 const ANSWERED: ReadonlySet<TransportError['failure']> = new Set(['malformed', 'unsupported'])
 
 interface ConnectAttempt {
   readonly address: string
   readonly reason: string
-  /** It did answer, with what cannot be decoded. */
+  /** Whether the server answered, with a malformed or unsupported response. */
   readonly answered: boolean
-  /** Nothing runs there, or nothing gets through. A refused login or certificate shows that the broker is up. */
+  /** Whether nothing listens there, or nothing gets through. A refused login or certificate shows a running broker. */
   readonly isDown: boolean
 }
 
-/** No broker could be reached: which were tried, and why each failed. */
+/** No broker could be reached. The message lists each address that was tried, and why it failed. */
 export class NoBrokerReachableError extends Error {
   override readonly name = 'NoBrokerReachableError'
-  /** @param advice ends the message */
+  /** @param advice is appended to the message */
   constructor(
     readonly attempts: readonly ConnectAttempt[],
     advice?: string,
@@ -47,7 +47,7 @@ export function onlyIfAllDown(error: unknown): NoBrokerReachableError {
   throw error
 }
 
-/** Every broker of the cluster by id. Addresses come from the metadata, unless an endpoint was given for the broker. */
+/** The connections to a cluster's brokers. Addresses come from the metadata, unless the operator gave an endpoint. */
 export class BrokerConnections {
   readonly #settings: TransportSettings
   readonly #bootstrap: readonly BrokerAddress[]
@@ -55,12 +55,12 @@ export class BrokerConnections {
   readonly #whenAllDown: string | undefined
   #registered: readonly BrokerAddress[] = []
   readonly #links = new Map<number, BrokerLink>()
-  /** Links beside the brokers' own, for one purpose each (which cluster answers there, GetReplicaLogInfo); closed with the rest. */
-  readonly #heard = new Set<BrokerLink>()
+  /** Extra links for one purpose each, such as asking a server for its cluster id. They are closed with the others. */
+  readonly #extraLinks = new Set<BrokerLink>()
   #closed = false
   #bootstrapLink: BrokerLink | null = null
   #greeting: MetadataRead | null = null
-  /** What each bootstrap server has reported, also those that did not answer first. */
+  /** The first Metadata response of each bootstrap server, including those that were not the fastest. */
   readonly #greetings = new Map<string, MetadataRead>()
   #bootstrapping: Promise<BrokerLink> | null = null
   /** Which cluster each server that was named, or is advertised, belongs to. */
@@ -84,9 +84,11 @@ export class BrokerConnections {
   }
 
   /**
-   * Some broker to begin with. All bootstrap servers are tried at once, and the first to tell its brokers is taken: the dead cost
-   * no time, nor does one that accepts connections and then falls silent. Brokers' own endpoints are tried only when no
-   * bootstrap server answers: at the other end of a wrong tunnel is another cluster, and that must never be the one worked on.
+   * Connects to any broker. All bootstrap servers are tried at once, and the first to answer Metadata is used. So
+   * neither a dead server nor a silent one costs time.
+   *
+   * The operator's broker endpoints are tried only if no bootstrap server answers. A wrong tunnel may lead to another
+   * cluster, and the program must never work on that one.
    * @throws NoBrokerReachableError
    */
   bootstrap(timeoutMs: number): Promise<BrokerLink> {
@@ -121,17 +123,19 @@ export class BrokerConnections {
     return first.link
   }
 
-  /** Addresses that brokers have registered with the controllers: from now on they are tried with the bootstrap servers. */
+  /**
+   * Sets the addresses that brokers have registered with the controllers. They are tried with the bootstrap servers.
+   */
   alsoTry(registered: readonly BrokerAddress[]): void {
     this.#registered = registered
   }
 
-  /** What the present bootstrap server reported when it was chosen: its cluster and brokers, no topics. */
+  /** The Metadata response (cluster id and brokers, no topics) with which the current bootstrap server was chosen. */
   get greeting(): MetadataRead | null {
     return this.#greeting
   }
 
-  /** The bootstrap server that is used now is passed over for another one, if one answers sooner. */
+  /** Drops the current bootstrap server, so that the next `bootstrap` picks the fastest one again. */
   leaveBootstrap(): void {
     const left = this.#bootstrapLink
     this.#bootstrapLink = null
@@ -143,7 +147,7 @@ export class BrokerConnections {
     timeoutMs: number,
     attempts: ConnectAttempt[],
   ): Promise<{ readonly link: BrokerLink; readonly greeting: MetadataRead } | null> {
-    const links = addresses.map((address) => this.#linkToHear(address))
+    const links = addresses.map((address) => this.#openExtraLink(address))
     const answered = links.map(async (link) => {
       try {
         const reading = greet(link, timeoutMs)
@@ -167,41 +171,41 @@ export class BrokerConnections {
       }
     })
     const first = await Promise.any(answered).catch(() => null)
-    // The others are not waited for, but heard: one of another cluster is not to go unnoticed.
+    // Let the slower servers answer in the background, so that one of another cluster is noticed.
     for (const [index, link] of links.entries()) {
       if (link === first?.link) continue
-      const close = () => this.#closeHeard(link)
+      const close = () => this.#closeExtraLink(link)
       answered[index]?.then(close, close)
     }
-    if (first !== null) this.#heard.delete(first.link)
+    if (first !== null) this.#extraLinks.delete(first.link)
     return first
   }
 
-  /** A read that no one waits for may still be in progress when all is closed: what it begins is closed from the start. */
+  /** A background read may still run after `close`, so a link that it creates then is closed at once. */
   #newLink(address: BrokerAddress): BrokerLink {
     const link = new BrokerLink(address, this.#settings)
     if (this.#closed) void link.close()
     return link
   }
 
-  #linkToHear(address: BrokerAddress): BrokerLink {
+  #openExtraLink(address: BrokerAddress): BrokerLink {
     const link = this.#newLink(address)
-    this.#heard.add(link)
+    this.#extraLinks.add(link)
     return link
   }
 
-  async #closeHeard(link: BrokerLink): Promise<void> {
-    this.#heard.delete(link)
+  async #closeExtraLink(link: BrokerLink): Promise<void> {
+    this.#extraLinks.delete(link)
     await link.close()
   }
 
   /**
-   * Asks every bootstrap server and endpoint that has not reported its cluster yet, all at once. One that does not answer is waited for as long
-   * as connecting may take, or for `timeoutMs`, whichever is less.
+   * Asks all bootstrap servers and endpoints for their cluster id in parallel, unless it is known. Waits for at most
+   * `timeoutMs` or the connect timeout, whichever is less.
    */
   async askAllServers(timeoutMs: number): Promise<void> {
     const withinMs = Math.min(timeoutMs, CONNECT_TIMEOUT_MS)
-    const named = this.#bootstrap.map((address) => this.#ask(this.#linkToHear(address), true, withinMs))
+    const named = this.#bootstrap.map((address) => this.#ask(this.#openExtraLink(address), true, withinMs))
     const endpoints = [...this.#endpoints.keys()].flatMap((id) => {
       const link = this.link(id)
       return link === null ? [] : [this.#ask(link, false, withinMs)]
@@ -209,12 +213,12 @@ export class BrokerConnections {
     await Promise.all([...named, ...endpoints])
   }
 
-  async #ask(link: BrokerLink, own: boolean, timeoutMs: number): Promise<void> {
+  async #ask(link: BrokerLink, isExtra: boolean, timeoutMs: number): Promise<void> {
     await this.servers.asked(link.address, async () => (await readMetadata(link, [], timeoutMs)).clusterId)
-    if (own) await this.#closeHeard(link)
+    if (isExtra) await this.#closeExtraLink(link)
   }
 
-  /** Takes over what the metadata says of where the brokers are. */
+  /** Updates the brokers' addresses from a Metadata response. */
   learn(brokers: readonly { readonly id: number; readonly host: string; readonly port: number }[]): void {
     for (const { id, host, port } of brokers) {
       const endpoint = this.#endpoints.get(id)
@@ -228,7 +232,7 @@ export class BrokerConnections {
     }
   }
 
-  /** The brokers with an address. A broker that the cluster has dropped may be listed only by its own greeting. */
+  /** The brokers with a known address. One that the cluster has dropped may be listed only in its own metadata. */
   knownBrokers(clusterId: string): number[] {
     for (const greeting of this.#greetings.values()) {
       if (greeting.clusterId === clusterId) this.learn(greeting.brokers.filter(({ id }) => !this.#links.has(id)))
@@ -236,12 +240,14 @@ export class BrokerConnections {
     return [...this.#links.keys()]
   }
 
-  /** Another connection to where this one leads, for a question that may get stuck. The caller closes it, or it is closed with the rest. */
+  /**
+   * A separate link to the same address, for a request that may get stuck. The caller closes it, or else `close` does.
+   */
   apart(link: BrokerLink): BrokerLink {
-    return this.#linkToHear(link.address)
+    return this.#openExtraLink(link.address)
   }
 
-  /** Null: no one reported where this broker is. */
+  /** The link to a broker, or null if its address is unknown. */
   link(brokerId: number): BrokerLink | null {
     const known = this.#links.get(brokerId)
     if (known !== undefined) return known
@@ -252,13 +258,15 @@ export class BrokerConnections {
     return link
   }
 
-  /** A second connection to a broker, closed with the others. Null: its address is unknown. */
+  /** A second link to a broker, which is closed with the others. Null if its address is unknown. */
   furtherLink(brokerId: number): BrokerLink | null {
     const link = this.link(brokerId)
-    return link === null ? null : this.#linkToHear(link.address)
+    return link === null ? null : this.#openExtraLink(link.address)
   }
 
-  /** Null: not one of the brokers' own connections (a bootstrap server at another address). */
+  /**
+   * The broker that this link belongs to. Null for any other link, such as to a bootstrap server at another address.
+   */
   idOf(link: BrokerLink): number | null {
     for (const [id, known] of this.#links) if (known === link) return id
     return null
@@ -266,7 +274,7 @@ export class BrokerConnections {
 
   async close(): Promise<void> {
     this.#closed = true
-    const links = new Set([...this.#links.values(), ...this.#heard])
+    const links = new Set([...this.#links.values(), ...this.#extraLinks])
     if (this.#bootstrapLink !== null) links.add(this.#bootstrapLink)
     await Promise.all([...links].map((link) => link.close()))
   }
@@ -277,7 +285,10 @@ function showsNoBroker(error: unknown): boolean {
   return error.failure === 'connection' || error.failure === 'timeout'
 }
 
-/** The cluster and its brokers. A controller offers DescribeQuorum and no Metadata. @throws TransportError */
+/**
+ * Reads the cluster id and the brokers. A server with DescribeQuorum but no Metadata is a controller, and is refused.
+ * @throws TransportError
+ */
 async function greet(link: BrokerLink, timeoutMs: number): Promise<MetadataRead> {
   try {
     return await readMetadata(link, [], timeoutMs)
@@ -290,7 +301,7 @@ async function greet(link: BrokerLink, timeoutMs: number): Promise<MetadataRead>
   }
 }
 
-/** Kafka 2.4 brought what elects a chosen leader (KIP-455). Seen by what the broker offers. @throws TransportError */
+/** Electing a chosen leader needs AlterPartitionReassignments (KIP-455, Kafka 2.4). @throws TransportError */
 async function refuseTooOld(link: BrokerLink, timeoutMs: number): Promise<void> {
   if ((await link.versionFor(AlterPartitionReassignments, timeoutMs)) !== null) return
   const text = `${formatAddress(link.address)} is older than Kafka 2.4, the oldest version that this program works with`

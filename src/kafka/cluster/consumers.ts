@@ -1,6 +1,6 @@
 import type { TopicPartition } from './snapshot.js'
 
-// What consumers and transactions depend on, as the port (cluster.ts) answers it.
+// The state of consumer groups and transactions, as `Cluster` (cluster.ts) reports it.
 
 export const OFFSETS_TOPIC = '__consumer_offsets'
 
@@ -15,44 +15,46 @@ export interface PartitionOffset extends TopicPartition {
   readonly offset: number
 }
 
-/** Where a consumer group goes on reading one partition. */
+/** A consumer group's committed offset in one partition. */
 export interface CommittedOffset extends TopicPartition {
   readonly group: string
-  /** Of the next record that it wants. */
+  /** The offset of the next record to consume. */
   readonly offset: number
-  /** Of the last record before that; null: its client committed none. */
+  /** The leader epoch of the last consumed record. Null if the client committed none. */
   readonly leaderEpoch: number | null
-  /** What its client has stored with the offset. Absent: nothing. */
+  /** The text that the client stored with the offset, if any. */
   readonly metadata?: string
 }
 
 /** Where a share group continues in one partition that it reads. */
 export interface ShareOffset extends TopicPartition {
   readonly group: string
-  /** The stored start offset. Every record below it is done, but it trails the last acknowledgements. Null: unknown. */
+  /** The stored start offset, or null if unknown. All records below it are done, but it trails the acknowledgements. */
   readonly startOffset: number | null
-  /** `startOffset` plus the records completed above it; too high by what was produced during the read. Null: unknown. */
+  /**
+   * `startOffset` plus the records completed above it, or null if unknown. Records produced during the read inflate it.
+   */
   readonly offset: number | null
   /** Why `offset` is unknown; null when it is known. */
   readonly offsetReason: string | null
 }
 
-/** How far the coordinators could be read that lead an internal topic. */
+/** How completely the coordinators, which lead the partitions of an internal topic, could be read. */
 export interface CoordinatorsRead {
-  /** Partitions of the internal topic; 0: the cluster does not have it, so nothing is coordinated. Null: unknown. */
+  /** The internal topic's partition count. It is 0 if the topic does not exist, and null if it is unknown. */
   readonly partitions: number | null
-  /** Those without a leader: what they coordinate can neither be listed nor read. */
+  /** The partitions without a leader. Their groups or transactions can be neither listed nor read. */
   readonly offline: readonly number[]
-  /** One line for each other cause why something was not read. Empty: everything was read but for `offline`. */
+  /** One line for each other reason why something was not read. */
   readonly notRead: readonly string[]
 }
 
 export interface GroupOffsetsRead extends CoordinatorsRead {
-  /** Of the partitions that were asked for, by topic, partition and group. */
+  /** The offsets in the requested partitions, sorted by topic, partition and group. */
   readonly offsets: readonly CommittedOffset[]
   /** The same for share groups. */
   readonly shareOffsets: readonly ShareOffset[]
-  /** Consumer groups whose offsets were read. */
+  /** The number of consumer groups whose offsets were read. */
   readonly groups: number
   /** Every group that a coordinator has listed. Kafka before 2.6 does not report whether it has members (null). */
   readonly listed: ReadonlyMap<string, { readonly hasMembers: boolean | null }>
@@ -65,7 +67,7 @@ export interface CoordinatedTransaction {
   readonly producerEpoch: number
   /** As Kafka names it: Ongoing, PrepareCommit, PrepareAbort. */
   readonly state: string
-  /** Of those asked for; while it is being ended only those that lack its end marker. */
+  /** Its partitions among those requested. During a commit or an abort, only those that still lack the marker. */
   readonly partitions: readonly TopicPartition[]
 }
 
@@ -80,7 +82,10 @@ export interface ProducerInLog extends TopicPartition {
 export interface OpenInLog extends ProducerInLog {
   /** Offset of its first record. */
   readonly startOffset: number
-  /** Of the producer's last marker in this log, which rejects a marker with a lower one. Absent: it is 0, or there is no marker. */
+  /**
+   * The coordinator epoch of the producer's last marker in this log. A marker with a lower one is rejected. Absent if
+   * it is 0, or there is no marker.
+   */
   readonly coordinatorEpoch?: number
 }
 

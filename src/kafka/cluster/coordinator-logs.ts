@@ -12,8 +12,9 @@ export type CoordinatorLogsCluster = BatchesCluster & Pick<Cluster, 'readPartiti
 const TOPIC = '__transaction_state'
 
 /**
- * The last entry of each transactional id in a coordinator's logs. Null unless they were read whole. A coordinator logs
- * a transaction's partition before the producer may write to it, so its logs can stand in for its answer.
+ * Reads the last entry of each transactional id from a coordinator's logs. Returns null unless they were read
+ * completely. A coordinator logs a transaction's partition before the producer may write to it, so its logs can replace
+ * its answer.
  */
 export async function readLoggedTransactions(
   cluster: CoordinatorLogsCluster,

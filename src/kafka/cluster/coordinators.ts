@@ -10,12 +10,12 @@ import { OffsetTooLargeError } from './offset.js'
 import { readMetadata } from './read-metadata.js'
 import type { ClusterSession } from './session.js'
 
-/** A request to a coordinator, within the time that is left. */
+/** What a reader of one coordinator works with. */
 export interface CoordinatorReading {
   readonly link: BrokerLink
-  /** ms */
+  /** Returns the milliseconds until the deadline. */
   readonly timeLeft: () => number
-  /** Something was not read, one line; equal lines are one. */
+  /** Records in one line why something was not read. Equal lines are merged. */
   readonly notRead: (line: string) => void
 }
 
@@ -37,17 +37,17 @@ export function probeIdsOf({ indexes, total }: Omit<LedPartitions, 'leader'>): s
   return probes
 }
 
-/** No answer, or one with numbers that no broker should send. */
+/** Whether the error means no response, or one with numbers that no broker should send. */
 export function isUnusableAnswer(error: unknown): boolean {
   return (
     error instanceof TransportError || error instanceof OffsetTooLargeError || error instanceof NoBrokerReachableError
   )
 }
 
-/** So often a coordinator is asked again that has just been elected, and reads its partitions. ms */
+/** The pause between requests to a newly elected coordinator that is still loading its partitions. */
 const LOADING_RETRY_MS = 200
 
-/** An answer that is not "I am still loading", if one comes in time. @throws TransportError */
+/** Repeats a request while it fails with COORDINATOR_LOAD_IN_PROGRESS and time is left. @throws TransportError */
 export async function onceLoaded<Body extends { readonly errorCode: number }>(
   timeLeft: () => number,
   ask: () => Promise<{ readonly body: Body }>,
@@ -60,8 +60,9 @@ export async function onceLoaded<Body extends { readonly errorCode: number }>(
 }
 
 /**
- * Calls `read` for every broker that coordinates something: that leads a partition of this internal topic. All at once. Never fails as a whole.
- * @param durationMs for all of it. ms
+ * Calls `read` in parallel for each broker that leads a partition of this internal topic. A broker's failure is
+ * reported in the result, and is not thrown.
+ * @param durationMs the time limit for the whole read
  */
 export async function readCoordinators(
   session: ClusterSession,
@@ -75,7 +76,7 @@ export async function readCoordinators(
   const unknown = (line: string): CoordinatorsRead => ({ partitions: null, offline: [], notRead: [line] })
   try {
     const { link: anyLink } = await session.freshView()
-    // Not session.metadata: that would call fenced brokers down while others look at them.
+    // `session.metadata` would mark fenced brokers as down while other reads are still using them.
     const { topics } = await readMetadata(anyLink, [topic], timeLeft())
     const found = topics[0]
     if (found === undefined || found.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
@@ -94,7 +95,7 @@ export async function readCoordinators(
           if ((await session.identity(leader, link)).kind === 'wrong') {
             return notRead(`broker ${leader}: another broker answers at its address`)
           }
-          // Its own connection: large answers hold up nothing else.
+          // Use a separate connection, so that large responses delay no other request.
           const own = session.connections.apart(link)
           const reading = { link: own, timeLeft, notRead: (line: string) => notRead(`broker ${leader}: ${line}`) }
           const indexes = found.partitions.flatMap((state) => (state.leader === leader ? state.partition : []))

@@ -10,7 +10,7 @@ import {
 export type EpochAnswer =
   /** The largest epoch <= E that the log has, and where it ends in this log. */
   | { readonly kind: 'epoch'; readonly epoch: number; readonly endOffset: number }
-  /** Error 1: E is above the log's last epoch, or the log has no epochs. */
+  /** OFFSET_OUT_OF_RANGE: E is above the log's last epoch, or the log has no epochs. */
   | { readonly kind: 'above' }
 
 export interface EpochHistory {
@@ -25,7 +25,7 @@ const MAX_EPOCH = 2 ** 31 - 1
 
 type Phase = 'find last' | 'walk down' | 'confirm' | 'done' | 'moved'
 
-/** What is known before the search. A wrong last epoch does no harm. */
+/** Hints that shorten the search. A wrong last epoch does no harm. */
 export interface KnownBefore {
   /** Whether another broker leads the partition, so that this log may be truncated between two answers. */
   readonly isFollower?: boolean
@@ -40,7 +40,10 @@ interface EpochEnd {
   readonly endOffset: number
 }
 
-/** Empty where it does not reach down to the epoch at the log start: then it is not the same log, or not a whole history. */
+/**
+ * The epoch ends of an earlier reading, newest first. Empty if they do not reach down to the epoch at the log start,
+ * since it is then another log, or an incomplete history.
+ */
 function endsBefore(
   { epochs, logEndOffset }: Pick<ReplicaLog, 'epochs' | 'logEndOffset'>,
   logStartOffset: number,
@@ -54,38 +57,39 @@ function endsBefore(
 }
 
 /**
- * Finds a log's leader epoch history by asking `probe()` and taking in the answers, one at a time; pure. First the log's last
- * epoch, which is the largest E that is answered at all: from the partition's leader epoch down in growing strides, then by
- * halves. Then down from there, one epoch an answer.
+ * Finds a log's leader epoch history. The caller sends a fetch with the epoch E from `probe()`, and passes the answer
+ * to `accept()`; this class does no I/O. It first finds the log's last epoch, the largest E that is answered without an
+ * error: down from the partition's leader epoch in growing strides, then by bisection. From there it walks down, one
+ * epoch for each answer.
  *
- * Three traps, all measured on 4.4.0:
- * - For an E below the first epoch the broker answers {E, start of the first epoch}: epochs that never existed. Where the history
- *   reaches down to the log start, its first epoch is known beforehand (ListOffsets), and no epoch below it is taken. Elsewhere an
- *   end that repeats shows such answers, and they are dropped; so is an answer for E = 0, which no further answer can confirm.
- *   An epoch 0 in the answer for a greater E is real. No epoch lies below it, so it reaches down to the log start.
- * - A leader notes its epoch at its log end when it takes over, also when it never writes: epochs that end where the one before
- *   them ends are empty and left out. A first repeat at the log end only means that, and the walk goes on.
- * - Producers append between any two requests, so the log is described as of the answer that gave its newest epoch. Only an end
- *   below the one that was read before shows a truncation.
+ * It avoids three traps, all measured on 4.4.0:
+ * - For an E below the first epoch, the broker answers {E, start of the first epoch}, an epoch that never existed. If
+ *   the history reaches the log start, ListOffsets has given its first epoch, and no lower one is accepted. Otherwise a
+ *   repeated end offset reveals such answers, and they are dropped. So is the answer for E = 0, which no further answer
+ *   can confirm. An epoch 0 in the answer for a greater E is real, and reaches down to the log start.
+ * - A new leader starts its epoch at its log end, even if it never writes. An epoch that ends where the previous one
+ *   ends is therefore empty, and is left out. The first repeat at the log end means only that, so the walk continues.
+ * - Producers append between any two requests, so the log is described as of the answer that gave its newest epoch.
+ *   Only an end offset below an earlier one shows a truncation.
  */
 export class EpochSearch {
   readonly #start: number
   #end: number
-  /** Null: the log starts below the first entry of its history. */
+  /** The epoch at the log start. Null if the log starts below the first entry of its history. */
   readonly #first: number | null
   #phase: Phase
   /** All E >= this are above the last epoch, as far as known. */
   #above: number
   /** Whether the broker has confirmed `#above`, which at first rests on the metadata alone. */
   #isAboveConfirmed = false
-  /** The largest E that was answered, as far as known; -1: none yet. */
+  /** The largest E that was answered so far, or -1. */
   #answered = -1
   #stride = 1
   #probe: number
   readonly #hint: number | null
   /** The epoch of the leader that this replica follows. Null if it follows none. */
   readonly #followedEpoch: number | null
-  /** The history of before, newest first; empty: none that can be built upon. */
+  /** The epoch ends of an earlier reading, newest first. Empty if there is none that can be reused. */
   readonly #before: readonly EpochEnd[]
   /** Where the oldest epoch found begins: the log start, unless older records have no epochs. */
   #oldestStart: number
@@ -133,7 +137,7 @@ export class EpochSearch {
     return this.#beginsBelowStart
   }
 
-  /** The log was truncated while it was read: read start and end again, and search again. */
+  /** Whether the log was truncated during the search. The caller must then read its offsets again, and start over. */
   get moved(): boolean {
     return this.#phase === 'moved'
   }
@@ -152,7 +156,7 @@ export class EpochSearch {
     if (phase === 'find last') this.#findLast(answer)
     else if (phase === 'walk down') this.#walkDown(answer)
     else if (phase === 'confirm') this.#confirm(answer)
-    this.#takeFromBefore()
+    this.#reuseEarlierReading()
     if (phase === 'walk down' && this.#phase === 'done') this.#askAgainIfTruncatable()
   }
 
@@ -175,10 +179,10 @@ export class EpochSearch {
   }
 
   /**
-   * Logs that have the same epoch up to the same offset are equal below it: followers truncate by that rule (KIP-101, KIP-279). So from there on
-   * the history of before answers.
+   * Reuses the earlier reading below the first epoch end that it shares with this one. Logs that have the same epoch up
+   * to the same offset are equal below it; followers truncate by that rule (KIP-101, KIP-279).
    */
-  #takeFromBefore(): void {
+  #reuseEarlierReading(): void {
     const oldest = this.#ends.at(-1)
     const same = this.#before.findIndex((end) => end.epoch === oldest?.epoch && end.endOffset === oldest.endOffset)
     if (same === -1) return
@@ -215,7 +219,7 @@ export class EpochSearch {
   #lastFound(): void {
     const last = this.#ends[0]
     if (last === undefined) {
-      // Records, but error 1 for every E: no epochs are kept.
+      // The log has records, but every E was out of range, so it has no epochs.
       this.#phase = 'done'
     } else if (last.endOffset < this.#end) {
       // The rest of the log was truncated meanwhile, or is of an epoch that the metadata does not know.
@@ -230,7 +234,7 @@ export class EpochSearch {
   }
 
   #walkDown(answer: EpochAnswer): void {
-    // Below the last epoch everything is answered: anything else means that the log is another one now.
+    // Every E below the last epoch has an answer, so an error means that the log has changed.
     if (answer.kind === 'above') {
       this.#phase = 'moved'
       return
@@ -290,7 +294,7 @@ export class EpochSearch {
     return null
   }
 
-  /** What was found; call when `probe()` is null, or `lastWrittenKnown`. */
+  /** The history that was found. Call it once `probe()` is null, or `lastWrittenKnown` is true. */
   result(): EpochHistory {
     if (this.#start === this.#end) return { lastWrittenEpoch: { kind: 'none' }, epochs: [], epochCoverage: 'whole' }
     if (this.#ends.length === 0) return NO_EPOCHS
@@ -306,7 +310,7 @@ export class EpochSearch {
     return {
       lastWrittenEpoch: writtenEpoch(last.epoch),
       epochCoverage: this.#first !== null || epochs[0]?.epoch === 0 ? 'whole' : 'partial',
-      // A list that has grown keeps room for more: a copy has none, and it is kept for long.
+      // The copy drops the spare capacity of a grown array, since the list is kept for a long time.
       epochs: epochs.slice(),
     }
   }

@@ -2,8 +2,8 @@ import { errorText } from '../../lib/text/error-text.js'
 import type { LogDirsRead } from './answers.js'
 
 /**
- * Why a broker should not be made to read its segments, one line; null: all its directories are online. A disk that is going bad takes its directory
- * offline at the first error.
+ * Says in one line why a broker should not be made to read its segments, or returns null if all its directories are
+ * online. A read error on a failing disk takes the whole log directory offline.
  */
 export function readingDanger(broker: number, dirs: LogDirsRead): string | null {
   if (dirs.kind !== 'read') {
@@ -14,7 +14,7 @@ export function readingDanger(broker: number, dirs: LogDirsRead): string | null 
   return failed.length === 0 ? null : `broker ${broker} has a failed log directory: ${failed.join(', ')}`
 }
 
-/** The same, asked of the broker now. Never rejects: what it does not answer is a reason, too. */
+/** Asks the broker for its directories, and applies `readingDanger`. A failed request counts as a danger too. */
 export function readReadingDanger(
   cluster: { directories(broker: number): Promise<LogDirsRead> },
   broker: number,

@@ -19,8 +19,8 @@ import type { PartitionState } from './snapshot.js'
 import { groupByTopic } from './snapshot.js'
 
 /**
- * Asks for epochs, round by round, until every search has its answer.
- * @returns the partitions whose log moved; those are taken out of `readings`
+ * Sends the probes of all epoch searches in rounds, until each search has finished.
+ * @returns the partitions whose log changed meanwhile; they are removed from `readings`
  */
 export async function searchEpochs(
   link: BrokerLink,
@@ -39,22 +39,24 @@ export async function searchEpochs(
   }
 }
 
-/** A request for so few partitions costs a broker less than what comes with any request. */
-const FEWEST_PARTITIONS = 10
-/** A quota counts the last 11 s (quota.window.num, quota.window.size.seconds): a longer pause gains nothing. ms */
+/** Requests are not made smaller than this, since a request's fixed cost then exceeds that of its partitions. */
+const MIN_PARTITIONS_PER_REQUEST = 10
+/** A quota measures the last 11 s (quota.window.num, quota.window.size.seconds), so a longer pause gains nothing. */
 const LONGEST_PAUSE_MS = 10_000
 
 /**
- * How much is asked at once. A throttled fetch was worked out by the broker, and counted, before its answer was emptied: the same again, as soon
- * as the broker allows it, may exceed the quota for ever (60 s watched on 4.4.0, at 0.1 %). So from then on requests are halved, go one after the
- * other, and pauses grow.
+ * Adapts the requests to a broker's quota.
+ *
+ * The broker processes a throttled fetch and charges it to the quota before it empties the response. Repeating the same
+ * fetch as soon as allowed can therefore exceed the quota forever (watched for 60 s on 4.4.0, with a quota of 0.1 %).
+ * So after the first throttling, requests are halved and sent one at a time, and the pauses grow.
  */
 class Pace {
   partitionsPerRequest = PARTITIONS_PER_REQUEST
   #throttled = false
   #pauseFactor = 1
 
-  /** @param fetch gives the pause that the broker asked for where it emptied its answer, ms; 0: it answered */
+  /** @param fetch returns the throttle time in ms if the broker emptied its response, and otherwise 0 */
   async run<T>(
     requests: readonly (readonly T[])[],
     options: BrokerReadOptions,
@@ -76,10 +78,10 @@ class Pace {
 
   async #slowDown(pauseMs: number, asked: number, options: BrokerReadOptions): Promise<void> {
     this.#throttled = true
-    this.partitionsPerRequest = Math.max(FEWEST_PARTITIONS, Math.ceil(asked / 2))
+    this.partitionsPerRequest = Math.max(MIN_PARTITIONS_PER_REQUEST, Math.ceil(asked / 2))
     const waitMs = Math.min(pauseMs * this.#pauseFactor, Math.max(pauseMs, LONGEST_PAUSE_MS))
     this.#pauseFactor *= 2
-    // The next request then fails at once, and says why.
+    // If the pause would pass the deadline, skip it. The next request then fails at once, and names the quota.
     if (waitMs >= remainingTime(options)) return
     await new Promise<void>((resolve) => {
       setTimeout(resolve, waitMs).unref()
@@ -87,7 +89,7 @@ class Pace {
   }
 }
 
-/** @returns the pause that the broker asked for where it emptied its answer, ms; 0: it answered */
+/** @returns the throttle time in ms if the broker emptied its response, and otherwise 0 */
 async function fetchEpochs(
   link: BrokerLink,
   probes: readonly Probe[],
@@ -132,13 +134,13 @@ async function fetchEpochs(
   for (const probe of probes) {
     const reading = readings.get(probe)
     if (reading?.asked !== true) continue
-    // Over its quota a client gets an answer without partitions (FetchContext.getThrottledResponse; measured on 4.4.0). The next round asks
-    // again, once the connection may be used again; the deadline ends that.
+    // A client over its quota gets a response without partitions (FetchContext.getThrottledResponse; measured on
+    // 4.4.0). The next round asks again after the pause, until the deadline.
     if (throttleTimeMs > 0 && body.errorCode === 0) {
       reading.asked = false
       pauseMs = throttleTimeMs
     }
-    // An answer with fewer partitions than asked must not make us ask for ever.
+    // Any other missing partition fails, or it would be asked for forever.
     else fail(probe, body.errorCode)
   }
   return pauseMs

@@ -9,9 +9,10 @@ import type { WantedRecords } from './records.js'
 import type { PartitionState } from './snapshot.js'
 
 /**
- * Finds the epochs of logs by their records, on brokers that report no diverging epochs (2.4 to 2.6). The broker reads segments for it, which may
- * take a failing disk offline: where a directory has failed already the epochs stay unknown.
- * @returns the partitions whose log moved; those are taken out of `readings`
+ * Finds the epochs of logs from their record batches, on brokers that report no diverging epochs (2.4 to 2.6). That
+ * makes the broker read segments, which may take a failing disk offline. So if one of its directories has already
+ * failed, the epochs stay unknown.
+ * @returns the partitions whose log changed meanwhile; they are removed from `readings`
  */
 export async function searchEpochsInRecords(
   link: BrokerLink,

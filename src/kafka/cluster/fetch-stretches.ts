@@ -5,7 +5,7 @@ import { PartitionMap } from './partition-map.js'
 import type { EpochStretch } from './record-epoch-search.js'
 import type { FetchedRecords, FetchLimits, WantedRecords } from './records.js'
 
-/** One of them brings a whole batch, of up to a megabyte by default; the others what fits. */
+/** The first partition of a response gets a whole batch, by default up to 1 MB. The others get what fits. */
 const PARTITIONS_PER_REQUEST = 100
 const BYTES_PER_PARTITION = 64 * 1024
 

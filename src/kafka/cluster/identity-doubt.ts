@@ -2,8 +2,9 @@ import type { BrokerLink } from './broker-link.js'
 import type { ClusterSession } from './session.js'
 
 /**
- * Why what answers there is not, or may not be, that broker; null: no doubt. Where its identity cannot be asked for, the address that the cluster
- * advertises is believed, one of the operator's is not. @throws TransportError
+ * Says why the server on this link is not, or may not be, broker `id`. Returns null if there is no doubt. If the server
+ * cannot be asked for its identity, an advertised address is trusted, but the operator's endpoint is not.
+ * @throws TransportError
  */
 export async function identityDoubt(session: ClusterSession, id: number, link: BrokerLink): Promise<string | null> {
   const identity = await session.identity(id, link)

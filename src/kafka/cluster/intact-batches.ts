@@ -19,7 +19,7 @@ export interface BatchSearch {
   readonly until?: number
 }
 
-/** Where the intact batches end that could be read, and whether damage follows them. */
+/** Reads batches from `offset` on. Returns where the intact ones end, and whether damage follows them. */
 export async function intactPart(
   cluster: BatchCluster,
   broker: number,

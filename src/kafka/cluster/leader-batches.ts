@@ -35,7 +35,7 @@ export interface BatchSearch {
   accept(batch: RecordBatch): void
 }
 
-/** Gives the search a broker's batches in their order. False: they could not be read up to its end. */
+/** Passes a broker's batches to the search, in order. Returns false if they could not be read up to its end. */
 export async function searchBatches(
   { records }: BatchesCluster,
   broker: number,

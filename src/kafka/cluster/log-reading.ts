@@ -10,7 +10,7 @@ export interface ReplicaLogFailure {
   readonly cause: NotReadCause
   readonly reason: string
 }
-/** A log that no one else has seen yet: where it lies is added to it. */
+/** A log that the reader still owns, and may change to add its log directory. */
 type OwnLog = { -readonly [Key in keyof ReplicaLog]: ReplicaLog[Key] }
 export type OwnRead = OwnLog | ReplicaNotRead
 export type ReplicaLogResults = PartitionMap<OwnRead>
@@ -19,44 +19,44 @@ export type LogReadings = PartitionMap<LogReading>
 export interface BrokerReadOptions {
   readonly broker: number
   readonly history: boolean
-  /** performance.now() at which this broker is late. */
+  /** The time of `performance.now()` at which this broker counts as late. */
   readonly deadline: number
   readonly replicaLogInfo: ReplicaLogInfo
   /** Called for each log that starts below its epoch history. */
   readonly onShortHistory: (partition: PartitionState) => void
-  /** This broker's log as it was read before, where it was: what has not changed since is not asked again. */
+  /** Returns an earlier reading of this broker's log, if any. Its unchanged part is not requested again. */
   readonly before: (partition: PartitionState) => ReplicaLog | undefined
 }
 
-/** Partitions in one request: some 50 KB to send, some 50 KB to come back, each some milliseconds of work without a pause. */
+/** Maximum partitions per request. That is about 50 KB each way, which takes a few milliseconds to encode or decode. */
 export const PARTITIONS_PER_REQUEST = 2_000
-/** Beyond every log: so the answer is the diverging epoch, never records. */
+/** A fetch at this offset returns the diverging epoch, and never records. */
 export const BEYOND_EVERY_LOG = 9_000_000_000_000_000n
 
-/** Takes a partition out, with an error code of the broker's or a failure of our own. */
+/** Ends the reading of one partition, with the broker's error code or another failure. */
 export type Fail = (partition: TopicPartition, cause: number | ReplicaLogFailure) => void
 
 /** One replica's log, as far as it was read. */
 interface LogReading {
   readonly partition: PartitionState
   start: number | null
-  /** The epoch at the log start; null: none was reported, the history begins above it. */
+  /** The epoch at the log start. Null if none was reported, because the history begins above it. */
   firstEpoch: number | null
   end: number | null
   lastWritten: number | undefined
   highWatermark: number | null
-  /** Its epoch was asked for, and the answer is not there yet. */
+  /** Whether a request for its epoch is awaiting the response. */
   asked: boolean
   search: EpochSearch | null
-  /** In place of `search` where brokers report no diverging epochs. */
+  /** Replaces `search` on brokers that report no diverging epochs. */
   recordSearch: RecordEpochSearch | null
 }
 
-/** What any search for a log's epochs can say, whatever it asks the broker for. */
+/** What `EpochSearch` and `RecordEpochSearch` have in common. */
 interface LogSearch {
   readonly moved: boolean
   readonly lastWrittenKnown: boolean
-  /** An epoch or an offset; null: nothing more to ask. */
+  /** The epoch or offset to request next, or null if the search has finished. */
   probe(): number | null
 }
 
@@ -64,7 +64,7 @@ export interface Probe extends TopicPartition {
   readonly probe: number
 }
 
-/** What the searches want to know next. Those whose log moved are taken out of `readings`, and put into `moved`. */
+/** Collects the next probe of each search. A partition whose log has changed goes from `readings` to `moved`. */
 export async function nextProbes(
   readings: LogReadings,
   { history }: Pick<BrokerReadOptions, 'history'>,
@@ -88,7 +88,7 @@ export async function nextProbes(
   return probes
 }
 
-/** ms */
+/** The milliseconds until the deadline, and at least 1. */
 export function remainingTime({ deadline }: BrokerReadOptions): number {
   return Math.max(1, Math.round(deadline - performance.now()))
 }

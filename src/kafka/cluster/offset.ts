@@ -11,7 +11,7 @@ export function offsetFromWire(value: bigint): number {
   return Number(value)
 }
 
-/** -1 (and below) is Kafka's "not reported". @throws OffsetTooLargeError */
+/** Returns null for a negative value, by which Kafka means "not reported". @throws OffsetTooLargeError */
 export function knownOffsetFromWire(value: bigint): number | null {
   return value < 0n ? null : offsetFromWire(value)
 }

@@ -17,7 +17,10 @@ export interface OlderEpochs {
 
 export const NO_OLDER_EPOCHS: OlderEpochs = { epochs: [], beginsWithGap: false }
 
-/** Begins at the log start, because the follower of a compacted log has no batch below its history. */
+/**
+ * Finds the epochs of the records below a log's epoch history, from their batches. It begins at the log start, because
+ * the follower of a compacted log has no batch below its history.
+ */
 export class OlderEpochSearch {
   #search: RecordEpochSearch | null = null
   #beginsWithGap = false
@@ -43,15 +46,16 @@ export class OlderEpochSearch {
     if (this.#search.moved) return null
     const probe = this.#search.probe()
     if (probe !== null) return probe
-    // A compacted gap counts to the batch behind it, which can lie within the history, and then proves nothing.
+    // A compacted gap gets the epoch of the next batch. If that batch lies within the history, it proves nothing.
     const epochs = this.#search.result().epochs.filter(({ epoch }) => epoch <= Math.min(first.epoch, this.#latestEpoch))
     return { epochs, beginsWithGap: this.#beginsWithGap }
   }
 }
 
 /**
- * The epochs count in any case, since they show which records the log has. But a history that starts somewhere in epoch
- * 0 shows no deletion if the log begins with a gap: the follower of a compacted log notes epoch 0 at its first batch.
+ * Adds the older epochs to a log, and sets `historyStart`, which is evidence that records were deleted. A history that
+ * starts somewhere in epoch 0 is no such evidence if the log begins with a gap: the follower of a compacted log starts
+ * epoch 0 at its first batch.
  */
 export function withOlderEpochs({ log, first }: ShortLog, { epochs: older, beginsWithGap }: OlderEpochs): ReplicaLog {
   const last = older.at(-1)

@@ -4,8 +4,8 @@ import type { TopicPartition } from './snapshot.js'
 import { byTopicPartition, type PartitionLeader } from './snapshot.js'
 
 /**
- * A map by topic, then partition number. A Map by partitionName would keep a string of its own for each of some 100,000 partitions on each broker, and
- * make it again at each look-up.
+ * A map keyed by topic and partition number. A Map keyed by `partitionName` would keep a string for each of perhaps
+ * 100,000 partitions on each broker, and build one at each look-up.
  */
 export class PartitionMap<Value> {
   readonly #topics = new Map<string, Map<number, Value>>()
@@ -20,17 +20,17 @@ export class PartitionMap<Value> {
     else partitions.set(partition, value)
   }
 
-  /** @returns whether it was there */
+  /** @returns whether the entry existed */
   delete({ topic, partition }: TopicPartition): boolean {
     return this.#topics.get(topic)?.delete(partition) === true
   }
 
-  /** What is there of one topic. */
+  /** The entries of one topic, by partition number. */
   ofTopic(topic: string): ReadonlyMap<number, Value> | undefined {
     return this.#topics.get(topic)
   }
 
-  /** In the order in which topics, and in them partitions, were set first. Deleting the present one is allowed. */
+  /** Iterates by topic and then partition, in insertion order. The current entry may be deleted meanwhile. */
   *values(): Generator<Value> {
     for (const partitions of this.#topics.values()) yield* partitions.values()
   }
@@ -42,7 +42,7 @@ export class PartitionMap<Value> {
   }
 }
 
-/** Entries by the partition of their state; of several for one partition the last counts. */
+/** Indexes entries by their partition. Of several for one partition, the last wins. */
 export function byPartition<Entry extends { readonly state: TopicPartition }>(
   entries: readonly Entry[],
 ): PartitionMap<Entry> {
@@ -51,7 +51,7 @@ export function byPartition<Entry extends { readonly state: TopicPartition }>(
   return found
 }
 
-/** `byPartition` for so many entries that keys and sockets must be served meanwhile. */
+/** Like `byPartition`, but yields to the event loop, for long lists. */
 export async function byPartitionInSlices<Entry extends { readonly state: TopicPartition }>(
   entries: readonly Entry[],
 ): Promise<PartitionMap<Entry>> {
@@ -66,7 +66,7 @@ export function findPartition<T extends TopicPartition>(ordered: readonly T[], w
   return found !== undefined && byTopicPartition(found, wanted) === 0 ? found : undefined
 }
 
-/** Some broker leads it, as the snapshot shows. */
+/** Whether the partition has a leader in the snapshot. */
 export function hasLeader(
   partition: TopicPartition,
   { partitions }: { readonly partitions: readonly (TopicPartition & { readonly leader: PartitionLeader })[] },

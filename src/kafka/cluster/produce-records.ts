@@ -11,7 +11,9 @@ import { groupByTopic, type TopicPartition } from './snapshot.js'
 import { write } from './write.js'
 
 const ALL_IN_SYNC = -1
-/** Of the batches in one request, unless one alone is larger. Brokers take 100 MiB (socket.request.max.bytes). */
+/**
+ * Maximum bytes of batches per request, unless one batch is larger. Brokers accept 100 MiB (socket.request.max.bytes).
+ */
 const REQUEST_BYTES = 4 * 1024 * 1024
 
 interface Appending extends TopicPartition {
@@ -19,7 +21,10 @@ interface Appending extends TopicPartition {
   readonly timeoutMs: number
 }
 
-/** ClusterRecords.produce. A broker answers one request of a connection at a time, so the batches that wait for it share the next. */
+/**
+ * Implements `ClusterRecords.produce`. A broker answers one request of a connection at a time, so the batches that are
+ * waiting for it share the next request.
+ */
 export function producing(
   session: ClusterSession,
   linkTo: (leader: number) => Promise<BrokerLink>,
@@ -39,7 +44,7 @@ export function producing(
     )
     return all.map(() => body)
   }
-  // Of two batches for one partition in a request, a broker stores one, and its answer would pass for both.
+  // If a request has two batches for one partition, the broker stores only one, and its answer would count for both.
   const fits = (all: readonly Appending[], next: Appending): boolean =>
     all.every(({ topic, partition }) => partition !== next.partition || topic !== next.topic) &&
     all.reduce((sum, { batch }) => sum + batch.length, next.batch.length) <= REQUEST_BYTES
@@ -62,7 +67,7 @@ function answerIn(
   }
   const { errorCode: code } = answer
   if (code === ErrorCode.NONE) {
-    // For a batch that it has already, a leader reports that batch's timestamp as the time of the append (UnifiedLog.append).
+    // For a duplicate batch, the leader reports the batch's own timestamp as the append time (UnifiedLog.append).
     const isRepeated = answer.logAppendTimeMs >= 0n && answer.logAppendTimeMs === batch.readBigInt64BE(AT.maxTimestamp)
     return { kind: 'stored', baseOffset: Number(answer.baseOffset), ...(isRepeated && { isRepeated }) }
   }

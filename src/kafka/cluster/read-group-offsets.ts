@@ -26,17 +26,20 @@ import { readClusterOperations } from './read-permissions.js'
 import type { ClusterSession } from './session.js'
 import { byTopicPartition, groupByTopic, partitionName, type TopicPartition } from './snapshot.js'
 
-/** Groups in one request: each answer brings all that they have committed. */
+/** Maximum groups per request. The response may include all their committed offsets. */
 const GROUPS_PER_REQUEST = 100
-/** Of more partitions a group's offsets are asked for as a whole: naming them for each group would be longer than the answers. */
+/**
+ * Above this many partitions, all of a group's offsets are requested. Naming them would take more than the response.
+ */
 const NAMED_PARTITIONS = 100
-/** Most groups whose offsets are read: 10,000 take some 100 requests. */
+/** Maximum groups whose offsets are read, which takes about 100 requests. */
 export const MAXIMUM_GROUPS = 10_000
 
 /**
- * What consumer groups have committed for these partitions: one ListGroups to each coordinator, then one OffsetFetch for 100 groups, one after
- * the other. Never fails as a whole. Share groups are read likewise, with DescribeShareGroupOffsets.
- * @param durationMs for all of it; groups that are not read by then are counted in `notRead`. ms
+ * Reads the committed offsets of consumer groups in these partitions. Each coordinator gets one ListGroups, and then
+ * one OffsetFetch at a time for every 100 groups. Share groups are read likewise, with DescribeShareGroupOffsets. A
+ * broker's failure is reported in the result, and is not thrown.
+ * @param durationMs the time limit for the whole read; groups that are not read by then are counted in `notRead`
  */
 export async function readGroupOffsets(
   session: ClusterSession,
@@ -121,7 +124,7 @@ async function hasLoadedGroups({ link, timeLeft }: CoordinatorReading, led: LedP
 
 type WantedTopics = NonNullable<RequestInput<typeof OffsetFetch>['groups']>[number]['topics']
 
-/** In one request, or one for each group where brokers are older than Kafka 3.0. @throws TransportError */
+/** Sends one OffsetFetch for all groups, or one for each group before Kafka 3.0. @throws TransportError */
 export async function askOffsets(
   link: BrokerLink,
   groups: readonly string[],
@@ -186,7 +189,7 @@ interface ReportedShare extends TopicPartition {
   readonly lag: bigint
 }
 
-/** Also what a group that is one offset past the end reports. */
+/** Kafka's value for an unknown lag. A group that is one offset past the log end reports it too. */
 const UNKNOWN_LAG = -1n
 
 /**

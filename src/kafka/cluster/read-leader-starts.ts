@@ -10,12 +10,12 @@ import type { ClusterSession } from './session.js'
 import type { PartitionState } from './snapshot.js'
 
 /**
- * Where the logs of these partitions' leaders begin: one request to each leader for 2,000 partitions, all leaders at once. What is not in the answer
- * was not read. Never fails as a whole.
+ * Reads the log start of each partition's leader, or with `since` its first offset from that time on. All leaders are
+ * asked in parallel, with 2,000 partitions per request. A partition that could not be read is missing from the result.
  *
- * A leader notes its epoch at its log end when it takes over, so that a log that was empty then begins with that epoch, whether or not anything was written
- * since (UnifiedLog.assignEpochStartOffset; measured on 4.4.0: test/real-brokers/emptied-leader.test.ts).
- * @param durationMs for each leader. ms
+ * A new leader starts its epoch at its log end. So a log that was empty at the election begins with that epoch, whether
+ * or not anything was written since (UnifiedLog.assignEpochStartOffset; measured on 4.4.0 in
+ * test/real-brokers/emptied-leader.test.ts).
  */
 export function readLeaderStarts(
   session: ClusterSession,
@@ -26,7 +26,7 @@ export function readLeaderStarts(
   return readLeaderOffsets(session, partitions, since ? BigInt(since.getTime()) : EARLIEST_TIMESTAMP, durationMs)
 }
 
-/** The same for either end of the logs. @param timestamp EARLIEST_TIMESTAMP, LATEST_TIMESTAMP or a time */
+/** Reads one offset from each partition's leader. @param timestamp EARLIEST_TIMESTAMP, LATEST_TIMESTAMP or a time */
 export async function readLeaderOffsets(
   session: ClusterSession,
   partitions: readonly PartitionState[],

@@ -11,9 +11,9 @@ import { partitionsByTopic } from './snapshot.js'
 export type WantedPlacements = boolean | ((topic: string, partition: number, broker: number) => boolean)
 
 /**
- * The log directories of one broker. A failed one is listed with error 56, without replicas and sizes; a merely cordoned one is
- * no failure (measured on 4.4.0).
- * @param only null: every replica; else just these, which saves bytes
+ * Reads the log directories of one broker. A failed one is listed with KAFKA_STORAGE_ERROR, and without replicas or
+ * sizes. A cordoned one has no error (measured on 4.4.0).
+ * @param only the partitions to list, which shortens the response; null for all
  * @throws TransportError
  */
 export async function readLogDirs(

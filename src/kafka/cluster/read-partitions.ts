@@ -64,8 +64,9 @@ export function pickPartitions(
 }
 
 /**
- * DescribeTopicPartitions answers no leader also for a leader that has no address on this listener. With ELR a partition without a leader has an empty
- * ISR (KIP-966): what has members in it, and no leader, is asked for by Metadata, which tells them apart.
+ * Finds leaders that have no address on this listener, which DescribeTopicPartitions reports as no leader. With ELR, an
+ * offline partition has an empty ISR (KIP-966). So a partition with an ISR but no leader is read again with Metadata,
+ * which distinguishes the two cases.
  */
 async function findHiddenLeaders(session: ClusterSession, topics: Map<string, TopicRead>): Promise<void> {
   const doubtful = ({ leader, isr }: PartitionState) => leader === null && isr.length > 0

@@ -23,16 +23,16 @@ import type { ReplicaNotRead } from './replica-log.js'
 import type { IdentifiedPartition } from './replica-log-info.js'
 import type { PartitionState } from './snapshot.js'
 
-/** How often a log that is truncated meanwhile is read again before it is called moving. */
+/** How many times a log that keeps being truncated is read, before it fails as `moving`. */
 const ATTEMPTS_AT_MOVING_LOGS = 3
-/** So long GetReplicaLogInfo may take beside ListOffsets: it is only a short cut. ms */
-const REPLICA_LOG_INFO_SOON_MS = 500
+/** How long to wait for GetReplicaLogInfo. It only saves rounds, so the read continues without it. */
+const REPLICA_LOG_INFO_WAIT_MS = 500
 
 /**
- * Reads the logs of one broker's replicas, as docs/contributing/kafka.md measured it: log end and start by ListOffsets, the epochs by fetches
- * far beyond the end. All partitions share each round: one request to the broker (of at most 2,000 partitions).
+ * Reads the logs of one broker's replicas: their start and end with ListOffsets, and their epochs with fetches far
+ * beyond the end (see docs/contributing/kafka.md). The partitions share the requests of each round, up to 2,000 in one.
  * Afterwards every partition is in `results`.
- * @throws TransportError when the broker fails as a whole; results so far are in `results`
+ * @throws TransportError if the broker fails as a whole; `results` then has what was read so far
  */
 export async function readBrokerLogs(
   link: BrokerLink,
@@ -49,7 +49,7 @@ export async function readBrokerLogs(
   for (const partition of remaining) results.set(partition, { kind: 'notRead', broker, cause: 'moving', reason })
 }
 
-/** @returns the partitions whose log moved meanwhile */
+/** @returns the partitions whose log changed meanwhile */
 async function readOnce(
   link: BrokerLink,
   partitions: readonly PartitionState[],
@@ -71,7 +71,7 @@ async function readOnce(
       recordSearch: null,
     })
   })
-  // Whole directories fail with one code: one shared object says so for all of them.
+  // All replicas of a failed directory have the same error code, so they share one failure object.
   const failures = new Map<number | ReplicaLogFailure, ReplicaNotRead>()
   const fail: Fail = (partition, cause) => {
     const failure = failures.get(cause) ?? {
@@ -117,7 +117,7 @@ async function readOnce(
       epochs,
       epochCoverage,
       ...(search.beginsBelowStart && { hasMissingSegments: true }),
-      // It may come from a later answer than the end.
+      // The high watermark may come from a later response than the log end, and so exceed it.
       highWatermark: highWatermark === null ? null : Math.min(highWatermark, search.end),
       sizeBytes: null,
       logDir: null,
@@ -126,7 +126,7 @@ async function readOnce(
   return moved
 }
 
-/** Saves rounds where brokers offer it; where it is late the search does without. */
+/** Gets the last written epochs from brokers that support GetReplicaLogInfo, which saves rounds of the search. */
 async function askReplicaLogInfo(link: BrokerLink, readings: LogReadings, options: BrokerReadOptions): Promise<void> {
   const { broker, replicaLogInfo } = options
   if (replicaLogInfo.apiKey === null) return
@@ -136,7 +136,7 @@ async function askReplicaLogInfo(link: BrokerLink, readings: LogReadings, option
     if (topicId !== null) partitions.push({ topic, topicId, partition: partition.partition })
   }
   const asked = replicaLogInfo.lastWrittenEpochs(broker, link, partitions, remainingTime(options))
-  const epochs = await answeredWithin(REPLICA_LOG_INFO_SOON_MS, asked)
+  const epochs = await answeredWithin(REPLICA_LOG_INFO_WAIT_MS, asked)
   if (epochs === null) return
   for (const reading of readings.values()) {
     const { topicId, partition } = reading.partition
@@ -174,7 +174,7 @@ async function readOffsets(
   )
 }
 
-/** Above 2^53-1 a number would be rounded; and no log that is not damaged is so long. */
+/** A number would round an offset above 2^53-1, and only a damaged log has one. */
 function tooLarge(offset: bigint, broker: number): ReplicaLogFailure {
   return { cause: 'error', reason: `broker ${broker}: offset ${offset} is too large to be shown exactly` }
 }

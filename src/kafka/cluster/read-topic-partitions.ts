@@ -15,19 +15,21 @@ export interface DescribedTopic {
   readonly partitions: readonly PartitionState[]
 }
 
-/** A broker answers at most so many partitions at once (max.request.partition.size.limit), whatever is asked. */
+/** A broker returns at most this many partitions per response (max.request.partition.size.limit). */
 const PAGE = 2000
-/** Two million partitions: more than any cluster has. */
+/** Allows for two million partitions, more than any cluster has. */
 const MAX_PAGES = 1000
-/** All pages together may take so many times what one may: a broker that answers each just in time would keep us asking for hours. */
-const DEADLINES_IN_ALL = 3
+/** All pages together get this many timeouts. Otherwise a broker that answers each just in time could take hours. */
+const TIMEOUTS_FOR_ALL_PAGES = 3
 
-/** The broker answers them one after the other anyway: this many are on their way. Each answer waits in memory, some 100 KB. */
+/**
+ * Maximum requests in flight. The broker answers them in turn anyway, and each response takes about 100 KB of memory.
+ */
 const REQUESTS_AT_ONCE = 16
 
 /**
- * The same for many topics: as many of them in one request as fill a page, and several requests at once, since pages of one request follow each other, each
- * after a round trip. `partitions`: how many each has, as far as is known.
+ * Describes many topics. Each request names enough topics to fill one page, and several are sent at once, because the
+ * pages of a single request each need a round trip. `partitions` is each topic's expected partition count.
  * @throws TransportError
  */
 export async function describeManyTopics(
@@ -58,9 +60,10 @@ function inPages(topics: Iterable<{ readonly name: string; readonly partitions: 
 }
 
 /**
- * Partitions with ELR and last known ELR (KIP-966), page by page. A leader without an address on this listener is answered as none, with error 0: only
- * Metadata tells the two apart (measured on 4.4.0). Brokers sort the topics of a page by name, and so do we.
- * @param timeoutMs for each page; for all of them three times as long. ms
+ * Reads partitions with their ELR and last known ELR (KIP-966), page by page. A leader without an address on this
+ * listener is reported as no leader, without an error; only Metadata distinguishes the two (measured on 4.4.0). Brokers
+ * sort the topics of a page by name, so the request does too.
+ * @param timeoutMs the limit for each page; all pages together get three times as long
  * @throws TransportError
  */
 async function describeTopicPartitions(
@@ -70,7 +73,7 @@ async function describeTopicPartitions(
 ): Promise<DescribedTopic[]> {
   const found = new Map<string, { errorCode: number; partitions: PartitionState[] }>()
   const names = [...topics].sort().map((name) => ({ name }))
-  const endsAt = performance.now() + DEADLINES_IN_ALL * timeoutMs
+  const endsAt = performance.now() + TIMEOUTS_FOR_ALL_PAGES * timeoutMs
   let cursor: Cursor | null = null
   for (let page = 0; ; page++) {
     if (page === MAX_PAGES) throw new TransportError('malformed', `the answer has more than ${MAX_PAGES} pages`, true)
@@ -87,7 +90,7 @@ async function describeTopicPartitions(
       known.partitions.push(...topic.partitions.map((partition) => stateOf(name, topic.topicId, partition)))
       found.set(name, known)
     }
-    if (body.nextCursor === null || !goesOn(cursor, body.nextCursor)) break
+    if (body.nextCursor === null || !hasAdvanced(cursor, body.nextCursor)) break
     cursor = body.nextCursor
   }
   return [...found].map(([name, topic]) => ({ name, ...topic }))
@@ -103,8 +106,8 @@ function remainingTopics(names: readonly { name: string }[], cursor: Cursor | nu
   return cursor === null ? [...names] : names.filter(({ name }) => name >= cursor.topicName)
 }
 
-/** A page begins behind the one before it; a broker that leads back would keep us asking for ever. */
-function goesOn(before: Cursor | null, next: Cursor): boolean {
+/** Whether the cursor has advanced. A broker whose cursor went back would be asked forever. */
+function hasAdvanced(before: Cursor | null, next: Cursor): boolean {
   if (before === null) return true
   if (next.topicName !== before.topicName) return next.topicName > before.topicName
   return next.partitionIndex > before.partitionIndex
@@ -136,7 +139,7 @@ export interface ElrRead {
 /** The partitions that Metadata calls offline, each with the whole state from the last response that had it. */
 type Described = PartitionMap<PartitionState>
 
-/** ELR of the topics that have a partition without a leader: elsewhere nothing depends on it. */
+/** Reads the ELR of the topics that have an offline partition. Nothing depends on that of other topics. */
 export async function readElr(link: BrokerLink, metadata: MetadataRead, timeoutMs: number): Promise<ElrRead> {
   const problems: ReadProblem[] = []
   const described: Described = new PartitionMap()

@@ -1,7 +1,7 @@
 import type { EpochHistory } from './epoch-search.js'
 import { type EpochStart, type ReplicaLog, writtenEpoch } from './replica-log.js'
 
-/** Offsets of a log, both inclusive, whose records are all of one leader epoch; -1: their format keeps none. */
+/** A range of offsets, both inclusive, in one leader epoch. The epoch is -1 if the message format has none. */
 export interface EpochStretch {
   readonly epoch: number
   readonly from: number
@@ -9,20 +9,21 @@ export interface EpochStretch {
 }
 
 /**
- * Finds a log's leader epoch history by its records alone, for brokers that report no diverging epochs (Fetch before version 12): each batch
- * names the epoch in which it was written, and epochs only grow within a log. First the last record, then the first, then by halves wherever two
- * neighbours differ. Pure; asks for an offset at a time.
+ * Finds a log's leader epoch history from its record batches, for brokers that report no diverging epochs (Fetch before
+ * version 12). Each batch names its epoch, and epochs only grow within a log. So the search reads the last record, then
+ * the first, and then bisects between any two with different epochs. The caller fetches the offset from `probe()`, and
+ * passes the result to `accept()`; this class does no I/O.
  */
 export class RecordEpochSearch {
   readonly #start: number
   readonly #end: number
-  /** By offset; neighbours have different epochs. */
+  /** The ranges found so far, sorted by offset. Neighbours have different epochs. */
   #known: EpochStretch[] = []
   #moved = false
   /** Whether the last record is still to be read a second time. See `probe`. */
   #isUnconfirmed = false
 
-  /** The same replica's log when it was read before, with this very end. */
+  /** The epochs of an earlier reading of this log, if it had the same start and end. */
   readonly #before: readonly EpochStart[]
 
   /**
@@ -40,7 +41,7 @@ export class RecordEpochSearch {
     this.#before = isSame ? before.epochs : []
   }
 
-  /** The log changed while it was read: read start and end again, and search again. */
+  /** Whether the log changed during the search. The caller must then read its offsets again, and start over. */
   get moved(): boolean {
     return this.#moved
   }
@@ -72,7 +73,10 @@ export class RecordEpochSearch {
     return null
   }
 
-  /** @param found what a fetch at the offset of `probe()` brought, in the order of the log; the first holds that offset, or what compaction left behind it */
+  /**
+   * @param found the batches fetched at the offset from `probe()`, in log order. The first one contains that offset, or
+   * is the next one that compaction has left.
+   */
   accept(found: readonly EpochStretch[]): void {
     let next = this.probe()
     if (next === null) return
@@ -88,11 +92,14 @@ export class RecordEpochSearch {
     }
     this.#join(all.sort((a, b) => a.from - b.from || a.to - b.to))
     this.#isUnconfirmed = addsToEarlierAnswer && this.#known.length > 1
-    this.#takeFromBefore()
+    this.#reuseEarlierReading()
   }
 
-  /** Logs whose last record is of the same epoch at the same offset are equal below it: followers truncate by that rule (KIP-101, KIP-279). */
-  #takeFromBefore(): void {
+  /**
+   * Reuses the earlier reading if the last epochs match. Logs whose last record has the same epoch and offset are equal
+   * below it; followers truncate by that rule (KIP-101, KIP-279).
+   */
+  #reuseEarlierReading(): void {
     if (this.#before[0]?.startOffset !== this.#start || this.#known.at(-1)?.epoch !== this.#before.at(-1)?.epoch) return
     this.#known = this.#before.map(({ epoch, startOffset }, index) => {
       const next = this.#before[index + 1]?.startOffset ?? this.#end
@@ -114,7 +121,7 @@ export class RecordEpochSearch {
     this.#known = joined
   }
 
-  /** What was found; call when `probe()` is null, or `lastWrittenKnown`. */
+  /** The history that was found. Call it once `probe()` is null, or `lastWrittenKnown` is true. */
   result(): EpochHistory {
     const last = this.#known.at(-1)
     if (this.#start === this.#end) return { lastWrittenEpoch: { kind: 'none' }, epochs: [], epochCoverage: 'whole' }

@@ -3,7 +3,7 @@ import type { BrokerLink } from './broker-link.js'
 import { identityDoubt } from './identity-doubt.js'
 import type { ClusterSession } from './session.js'
 
-/** A connection to each broker for records alone: a broker answers in order, and what is small must not wait behind megabytes. */
+/** A separate connection to each broker for records. A broker answers in order, so they would delay small requests. */
 export class RecordLinks {
   readonly #session: ClusterSession
   readonly #links = new Map<number, BrokerLink>()
@@ -12,7 +12,7 @@ export class RecordLinks {
     this.#session = session
   }
 
-  /** @throws TransportError, also where another broker may answer */
+  /** @throws TransportError, also if the server at the broker's address may be another broker */
   async to(broker: number): Promise<BrokerLink> {
     const { connections } = this.#session
     const main = connections.link(broker)
@@ -20,7 +20,7 @@ export class RecordLinks {
     const doubt = await identityDoubt(this.#session, broker, main)
     if (doubt !== null) throw new TransportError('connection', doubt, false)
     const known = this.#links.get(broker)
-    // A broker that returned elsewhere has another address.
+    // A broker may have returned with another address.
     if (known !== undefined && known.address === main.address) return known
     void known?.close()
     const link = connections.apart(main)

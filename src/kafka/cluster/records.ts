@@ -1,44 +1,46 @@
 import type { TopicPartition } from './snapshot.js'
 
-/** Records of a cluster's replicas: the port through which salvage/ reads them and produces them again. */
+/** The interface through which salvage/ fetches records from replicas, and replays them. */
 export interface ClusterRecords {
   /**
-   * One Fetch as replica -3 (Kafka's FUTURE_LOCAL_REPLICA_ID) to this broker: record batches as they lie in its own logs, up to each log's end, above the
-   * high watermark, too; needs READ on the topic (docs/contributing/kafka.md). The broker reads its segments for it: on a failing disk that may take the log
-   * directory offline; look at its directories first. A partition is missing from the answer where the broker had no room left for it: ask again. Over a
-   * connection of its own for each broker.
+   * Fetches record batches from this broker's own logs, up to each log end, even above the high watermark. It sends one
+   * Fetch as replica -3 (Kafka's FUTURE_LOCAL_REPLICA_ID) on a separate connection, and needs READ on the topic
+   * (docs/contributing/kafka.md). A partition that did not fit in the response is missing, and must be requested again.
+   *
+   * Check the broker's log directories first: reading segments from a failing disk may take its directory offline.
    * @throws TransportError
    */
   fetch(broker: number, wanted: readonly WantedRecords[], limits: FetchLimits): Promise<FetchedRecords[]>
-  /** What producing to these topics has to respect. Those whose configuration may not be read are missing. @throws TransportError */
+  /**
+   * The settings that constrain producing. A topic whose settings may not be read is left out. @throws TransportError
+   */
   topicLimits(topics: readonly string[]): Promise<ReadonlyMap<string, TopicLimits>>
   /**
-   * Appends one batch, acks=all, to a partition led by `leader`. Not retried here.
-   * @throws RequestFailedError; with `sent` it may have been stored
+   * Appends one batch with acks=all to a partition led by `leader`. It does not retry.
+   * @throws RequestFailedError; if that has `sent`, the batch may have been stored
    */
   produce(leader: number, partition: TopicPartition, batch: Buffer, timeoutMs: number): Promise<ProduceAnswer>
 }
 
 export interface TopicLimits {
-  /** Of one batch, as it is stored; null: not reported. */
+  /** The maximum size of a stored batch. Null if it was not reported. */
   readonly maxMessageBytes: number | null
-  /** LogAppendTime: the broker replaces the records' own times. */
+  /** Whether the topic uses LogAppendTime, so that the broker replaces the records' timestamps. */
   readonly setsAppendTime: boolean
-  /** Of each key the newest value stays. */
   readonly isCompacted: boolean
   /** Records older than `retentionMs` are deleted. */
   readonly deletesByTime: boolean
-  /** Null: for ever, or not reported. */
+  /** Null if retention is unlimited, or was not reported. */
   readonly retentionMs: number | null
-  /** Of each replica. Null: no limit, or not reported. */
+  /** The limit for each replica. Null if there is none, or it was not reported. */
   readonly retentionBytes: number | null
-  /** How long a tombstone stays at least; null: not reported. */
+  /** The minimum time for which a tombstone is kept. Null if it was not reported. */
   readonly deleteRetentionMs: number | null
-  /** Null: not reported. */
+  /** Null if it was not reported. */
   readonly minInsyncReplicas: number | null
-  /** How far a record's timestamp may lie before the broker's clock; null: no limit. */
+  /** How far a record's timestamp may be behind the broker's clock. Null if there is no limit. */
   readonly maxAge: TimestampLimit | null
-  /** How far it may lie after the broker's clock; null: no limit. */
+  /** How far it may be ahead of the broker's clock. Null if there is no limit. */
   readonly maxLead: TimestampLimit | null
 }
 
@@ -54,13 +56,12 @@ export interface WantedRecords extends TopicPartition {
 }
 
 export interface FetchLimits {
-  /** Of the whole answer; its first batch comes whole, whatever its size. Brokers have a limit of their own (fetch.max.bytes, 55 MiB). Bytes. */
+  /** The limit of the whole response. Its first batch may exceed it. Brokers also apply fetch.max.bytes (55 MiB). */
   readonly maxBytes: number
-  /** Of each partition but the first; left out: `maxBytes`. Bytes. */
+  /** The limit of each partition except the first. It defaults to `maxBytes`. */
   readonly maxBytesPerPartition?: number
-  /** How long the broker holds the request while it has no record for it. Left out: it answers at once. */
+  /** How long the broker waits for records if it has none. By default it answers at once. */
   readonly waitMs?: number
-  /** ms */
   readonly timeoutMs: number
 }
 
@@ -75,17 +76,18 @@ export type FetchedRecords = TopicPartition &
     | { readonly kind: 'outOfRange' }
     /** The offset is only in tiered storage, and the broker did not deliver it from there. */
     | { readonly kind: 'remote'; readonly localStartOffset: number }
-    /** Over its quota the client gets no partitions; ask again after so long, ms. */
+    /** The client is over its quota, and should ask again after `pauseMs`. */
     | { readonly kind: 'throttled'; readonly pauseMs: number }
     | { readonly kind: 'error'; readonly code: number; readonly text: string; readonly retriable: boolean }
   )
 
 /**
- * A batch that is sent again, among the last five of its producer, is `stored` at the offset of the first time, and not twice; an older one is refused with
- * OUT_OF_ORDER_SEQUENCE_NUMBER (measured on 4.4.0). duplicate: what Kafka's protocol also has for it, without an offset.
+ * The result of producing one batch. If one of a producer's last five batches is sent again, it is reported as `stored`
+ * at its first offset, and is not stored twice. An older one is refused with OUT_OF_ORDER_SEQUENCE_NUMBER (measured on
+ * 4.4.0). `duplicate` is the protocol's DUPLICATE_SEQUENCE_NUMBER, which has no offset.
  */
 export type ProduceAnswer =
-  /** `isRepeated`: the leader had the batch already. It does not show that in a topic with LogAppendTime. */
+  /** `isRepeated` is set if the leader already had the batch. That cannot be detected in a topic with LogAppendTime. */
   | { readonly kind: 'stored'; readonly baseOffset: number; readonly isRepeated?: true }
   | { readonly kind: 'duplicate' }
   | {

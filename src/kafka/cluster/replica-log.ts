@@ -5,8 +5,8 @@ export interface EpochStart {
 }
 
 /**
- * The epoch of a log's last record. `none`: the log is empty. `unknown`: it has records, but no epochs are kept for them (old
- * message format, or its checkpoint lost).
+ * The epoch of a log's last record. It is `none` if the log is empty, and `unknown` if the log has records but no
+ * epochs, because of an old message format or a lost checkpoint.
  */
 export type LastWrittenEpoch =
   { readonly kind: 'epoch'; readonly epoch: number } | { readonly kind: 'none' } | { readonly kind: 'unknown' }
@@ -14,7 +14,7 @@ export type LastWrittenEpoch =
 const SHARED_EPOCHS = 4096
 const writtenEpochs: LastWrittenEpoch[] = []
 
-/** An epoch as the last written one. One object for each: most logs of a cluster end in one of few. */
+/** Wraps an epoch as a `LastWrittenEpoch`. The objects are shared, since most logs end in one of a few epochs. */
 export function writtenEpoch(epoch: number): LastWrittenEpoch {
   if (epoch < 0 || epoch >= SHARED_EPOCHS) return { kind: 'epoch', epoch }
   writtenEpochs[epoch] ??= { kind: 'epoch', epoch }
@@ -22,13 +22,17 @@ export function writtenEpoch(epoch: number): LastWrittenEpoch {
 }
 
 /**
- * For which of a log's records the leader epoch is known. `whole`: for all (also of an empty log). `partial`: the log starts below the first entry of its
- * history, so the epochs of the oldest records are unknown. Seen where those batches could not be read, and in copies of
- * compacted logs whose oldest records are lost. `none`: for no record.
+ * Which of a log's records have a known leader epoch.
+ * - whole: all of them. An empty log counts as whole.
+ * - partial: not the oldest ones, because the log starts below its epoch history. This occurs if those batches could
+ *   not be read, and in copies of compacted logs whose oldest records are lost.
+ * - none: no record.
  */
 export type EpochCoverage = 'whole' | 'partial' | 'none'
 
-/** One replica's log as its broker reported it. Offsets; end is exclusive. Start = end: empty. */
+/**
+ * One replica's log as its broker reported it. The end offset is exclusive, and equals the start if the log is empty.
+ */
 export interface ReplicaLog {
   readonly kind: 'read'
   readonly broker: number
@@ -36,12 +40,12 @@ export interface ReplicaLog {
   readonly logEndOffset: number
   readonly lastWrittenEpoch: LastWrittenEpoch
   /**
-   * The leader epoch history, ascending. The first entry starts at the log start, or above it (`epochCoverage` partial);
-   * entries that start at or after the log end (a leader that never wrote) are left out. Empty: an empty log, or one without
-   * epochs.
+   * The leader epoch history, ascending. The first entry starts at the log start, or above it if `epochCoverage` is
+   * partial. Epochs without records, from a leader that never wrote, are left out. The list is empty if the log is
+   * empty or has no epochs.
    */
   readonly epochs: readonly EpochStart[]
-  /** Does not depend on whether the whole history was read. */
+  /** It is valid even if only the end of the history was read. */
   readonly epochCoverage: EpochCoverage
   /**
    * Where the broker's own epoch history starts, if the log has records below it. Their epochs were read from the batches.
@@ -55,9 +59,9 @@ export interface ReplicaLog {
    * Absent: nothing shows that.
    */
   readonly hasMissingSegments?: true
-  /** Null: not reported. After a crash it is that of the last checkpoint. */
+  /** Null if it was not reported. After a crash it comes from the last checkpoint. */
   readonly highWatermark: number | null
-  /** Null: not reported. */
+  /** Null if it was not reported. */
   readonly sizeBytes: number | null
   readonly logDir: string | null
 }
@@ -69,13 +73,15 @@ export function showsDeletion({ logStartOffset, historyStart }: ReplicaLog): boo
 
 /**
  * Why a replica's log was not read.
- * down, fenced, offlineLogDir: the cluster itself says that it cannot serve. late: no answer within the recovery duration.
- * moving: the log kept changing while it was read. The rest: refused although the cluster calls it alive and online.
+ * - down, fenced, offlineLogDir: the cluster itself reports that the replica cannot serve.
+ * - late: the broker did not answer within the recovery duration.
+ * - moving: the log kept changing while it was read.
+ * - the others: the read failed, although the cluster lists the replica as alive and online.
  */
 export type NotReadCause =
   'down' | 'fenced' | 'offlineLogDir' | 'late' | 'moving' | 'permission' | 'wrongBroker' | 'connection' | 'error'
 
-/** The cluster itself says that the replica cannot serve now. */
+/** Whether the cluster itself reports that the replica cannot serve now. */
 export function isAway(cause: NotReadCause): boolean {
   return cause === 'down' || cause === 'fenced' || cause === 'offlineLogDir'
 }
@@ -90,7 +96,7 @@ export interface LogOnDisk {
   readonly log: ReplicaLog
   /** False: it is damaged, or may have been emptied, so the replica may have held more. */
   readonly isWhole: boolean
-  /** The offsets behind the end of `log` that are left out, because an earlier incident has saved them or given them up. */
+  /** How many offsets after the end of `log` are left out, because an earlier incident saved them or gave them up. */
   readonly settledOffsets?: number
 }
 
@@ -100,9 +106,13 @@ export interface ReplicaNotRead {
   readonly cause: NotReadCause
   /** One line for the operator. */
   readonly reason: string
-  /** What a fenced broker reported anyway: it cannot be elected, and an election cuts it as any other. */
+  /**
+   * The log that a fenced broker reported anyway. It cannot be elected, but an election truncates it like any other.
+   */
   readonly shown?: ReplicaLog
-  /** Added from the incident record (recovery/comparison/disk-logs.ts). Never beside `shown`. */
+  /**
+   * The log on the broker's disk, from the incident state (recovery/comparison/disk-logs.ts). Never set with `shown`.
+   */
   readonly onDisk?: LogOnDisk
 }
 
@@ -128,7 +138,9 @@ export function mayHoldUnseen(replica: ReplicaRead): boolean {
   return reportedLog(replica) === undefined && diskLog(replica)?.isWhole !== true
 }
 
-/** Where a log begins. `epoch`: that of its first record, or of the leader that found it empty; null: none is kept. */
+/**
+ * Where a log begins. `epoch` is that of its first record, or of the leader that found it empty, or null if unknown.
+ */
 export interface LogStart {
   readonly offset: number
   readonly epoch: number | null
@@ -158,13 +170,12 @@ export interface UnknownLoss {
   readonly cause: UnknownLossCause
 }
 
-/** A partition with every replica of its assignment, in assignment order. */
+/** A partition's state, and what is known of each replica's log, in assignment order. */
 export interface PartitionEvidence {
   readonly state: import('./snapshot.js').PartitionState
   readonly replicas: readonly ReplicaRead[]
-  /** When it was read. */
   readonly readAt: Date
-  /** Added by the assessment (assessment/steps/assessed-evidence.ts). Absent: the logs alone give the order. */
+  /** Added by the assessment (assessment/steps/assessed-evidence.ts). Without it, the logs alone decide the ranking. */
   readonly standing?: ReplicaStanding
   /** Added by the assessment: the offsets that none of these logs has, and that a salvage, a stopped replica or a commit shows. */
   readonly elsewhere?: readonly { readonly from: number; readonly to: number; readonly epoch: number | null }[]

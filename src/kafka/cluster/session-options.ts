@@ -10,7 +10,7 @@ export interface ConnectOptions {
   readonly onExchange?: (exchange: Exchange) => void
 }
 
-/** What configuration says, as the connections take it: the one place where secrets are revealed to the transport. */
+/** Converts the settings for the transport. This is the only place where secrets are revealed to it. */
 export function sessionOptions(settings: ConnectionSettings, { onExchange }: ConnectOptions = {}): SessionOptions {
   const { security } = settings
   return {

@@ -19,20 +19,22 @@ export interface SessionOptions {
   readonly endpoints: ReadonlyMap<number, BrokerAddress>
   readonly transport: TransportSettings
   readonly requestTimeoutMs: number
-  /** GetReplicaLogInfo's api key (`unstable.getReplicaLogInfoApiKey`); null: it is not used, since no release defines a key. */
+  /**
+   * The API key of GetReplicaLogInfo (`unstable.getReplicaLogInfoApiKey`). No release defines one, so null disables it.
+   */
   readonly replicaLogInfoApiKey: number | null
   /** The advice that ends the message when every broker is down. */
   readonly whenAllDown?: string
 }
 
-/** So many others are asked then, at most: some of them may be cut off or down, too. */
-const QUORUM_SECOND_OPINIONS = 8
-/** So long the first reading waits for servers that did not answer first, to hear of which cluster they are. ms */
-const SERVERS_HEARD_WITHIN_MS = 250
+/** Maximum other brokers to ask when one cannot describe the quorum. Some of them may be cut off or down too. */
+const MAX_OTHER_BROKERS_ASKED = 8
+/** How long the first reading waits for the slower bootstrap servers to report their cluster id. */
+const SLOW_SERVERS_WAIT_MS = 250
 
 /** What the last comparison of the brokers' views has shown. */
 interface ComparedViews {
-  /** The broker to read from. Null: any will do that the quorum does not show to be behind. */
+  /** The broker to read metadata from. If null, any broker is used that the quorum does not show to be behind. */
   source: number | null
   stale: ReadonlySet<number>
   /** In ZooKeeper mode, the monotonic time since which every snapshot has shown a cluster without topics. */
@@ -42,11 +44,11 @@ interface ComparedViews {
 /** The last attempt to reach a broker, which failed. */
 export interface Silence {
   readonly error: NoBrokerReachableError
-  /** Monotonic. ms */
+  /** The monotonic time of the attempt, in milliseconds. */
   readonly at: number
-  /** Whether it was waited out, instead of being refused at once. */
+  /** Whether the attempt timed out, instead of being refused at once. */
   readonly hasHung: boolean
-  /** The brokers that were unfenced then. Null: the registered addresses were not tried. */
+  /** The brokers that were unfenced at that time. Null if the registered addresses were not tried. */
   readonly unfenced: string | null
 }
 
@@ -56,33 +58,38 @@ interface SessionState {
   readonly replicaLogInfo: ReplicaLogInfo
   readonly forgottenEpochs: ForgottenEpochs
   readonly brokers: Map<number, BrokerState>
-  /** Brokers that serve, and have no address on the listener that is asked. */
+  /** Running brokers that have no address on the listener that this program uses. */
   notOnListener: ReadonlySet<number>
   readonly identities: Map<number, { readonly link: BrokerLink; readonly identity: Promise<Identity> }>
-  /** Brokers at endpoints of the operator's whose identity could not be asked for, with the reason: what they report is shown, and nothing is written by it. */
+  /**
+   * The brokers at the operator's endpoints whose identity could not be checked, with the reason. What they report is
+   * shown, but no write is based on it.
+   */
   readonly unvouched: Map<number, string>
   clusterId: string | null
   controller: number | null
   silence: Silence | null
-  /** Every server that was named has been asked for its cluster. */
+  /** Resolves once every named server has been asked for its cluster id. */
   allAsked: Promise<void> | null
-  /** Those that were tried at first have had their time to answer. */
-  heard: boolean
+  /** Whether the first reading has already waited for the slower bootstrap servers. */
+  hasAwaitedServers: boolean
   readonly quorum: ClusterQuorum
   readonly views: ComparedViews
   /** The leaders that still owe the answer to an earlier request. */
   readonly openRequests: Set<number>
   /** See migration.ts. */
   readonly fencedButListed: Set<number>
-  /** Broker that a bootstrap connection leads to, where its address is an advertised one. */
+  /** The broker behind the bootstrap connection, if its address is an advertised one. */
   bootstrap: { readonly link: BrokerLink; readonly broker: number } | null
 }
 
-/** Connections, who is where, who is alive, whose view is fresh. */
+/**
+ * The connections to one cluster, with what is known of its brokers: addresses, liveness, and freshness of metadata.
+ */
 export class ClusterSession {
   readonly options: SessionOptions
   readonly #state: SessionState
-  /** Monotonic, ms: when the read that this session is for has to be over; null: each request has its own deadline alone. */
+  /** The deadline of the whole read, in the time of `performance.now()`. If null, only each request has a timeout. */
   readonly #until: number | null
 
   constructor(options: SessionOptions, state?: SessionState, until: number | null = null) {
@@ -98,7 +105,7 @@ export class ClusterSession {
       controller: null,
       silence: null,
       allAsked: null,
-      heard: false,
+      hasAwaitedServers: false,
       views: { source: null, stale: new Set(), emptySinceMs: null },
       openRequests: new Set(),
       fencedButListed: new Set(),
@@ -106,7 +113,7 @@ export class ClusterSession {
     }
   }
 
-  /** The same session for one read that takes at most so long in all: what has not answered by then has not answered. */
+  /** A view of this session in which all requests together must finish within `timeMs`. */
   within(timeMs: number): ClusterSession {
     return new ClusterSession(this.options, this.#state, performance.now() + timeMs)
   }
@@ -142,12 +149,12 @@ export class ClusterSession {
     return this.connections.knownBrokers(clusterId)
   }
 
-  /** What is left of the time for the whole read. ms; Infinity: no one set one. */
+  /** The time left for the whole read, or Infinity if it has no deadline. */
   get timeLeftMs(): number {
     return this.#until === null ? Number.POSITIVE_INFINITY : Math.max(1, this.#until - performance.now())
   }
 
-  /** How much is left of this time, and of the session's own, whenever it is called; ms, never 0. */
+  /** Starts a countdown that ends no later than the session's deadline. It returns the milliseconds left, never 0. */
   countdown(durationMs: number): () => number {
     const deadline = performance.now() + Math.min(durationMs, this.timeLeftMs)
     return () => Math.max(1, Math.round(deadline - performance.now()))
@@ -157,12 +164,14 @@ export class ClusterSession {
     return this.timeLeftMs <= 1
   }
 
-  /** For the next request. ms */
+  /** The timeout for the next request, shortened to the session's deadline. */
   get requestTimeoutMs(): number {
     return Math.min(this.options.requestTimeoutMs, this.timeLeftMs)
   }
 
-  /** The controller as Metadata shows it. In ZooKeeper mode writing requests must go to it (elsewhere: error 41). */
+  /**
+   * The controller that Metadata names. In ZooKeeper mode writes must go to it; other brokers return NOT_CONTROLLER.
+   */
   get controller(): number | null {
     return this.#state.controller
   }
@@ -172,18 +181,20 @@ export class ClusterSession {
     return this.connections.idOf(link) ?? this.#bootstrapBroker(link)
   }
 
-  /** As of the last read; null: never heard of. */
+  /** The broker's state at the last read, or null if the broker is unknown. */
   brokerState(id: number): BrokerState | null {
     return this.#state.brokers.get(id) ?? null
   }
 
-  /** Why nothing may be written: some broker at an endpoint of the operator's may be another one; null: none is in doubt. */
+  /**
+   * Why writes must be refused: the broker at one of the operator's endpoints could not be identified. Otherwise null.
+   */
   get unvouched(): string | null {
     const [text] = this.#state.unvouched.values()
     return text ?? null
   }
 
-  /** Brokers that serve, and have no address on the listener that is asked, as the last snapshot found. */
+  /** The running brokers that had no address on this program's listener in the last snapshot. */
   get notOnListener(): ReadonlySet<number> {
     return this.#state.notOnListener
   }
@@ -192,7 +203,7 @@ export class ClusterSession {
     this.#state.notOnListener = brokers
   }
 
-  /** When a controller was last heard, in this session; null: never. */
+  /** When a controller last answered in this session, or null. */
   get controllerHeardAt(): Date | null {
     return this.#state.quorum.heardAt
   }
@@ -206,7 +217,7 @@ export class ClusterSession {
     this.#state.silence = silence
   }
 
-  /** Fails a question at once while no broker answers. A hung one would hold up each question again. @throws TransportError */
+  /** Fails at once while no broker answers, so that a hung one does not delay every request. @throws TransportError */
   refuseWhileSilent(broker: number): void {
     if (this.silence !== null) throw new TransportError('timeout', `broker ${broker} does not answer`, false)
   }
@@ -222,7 +233,7 @@ export class ClusterSession {
     return known?.link === link ? known.broker : null
   }
 
-  /** Id of the cluster; every later answer has to name the same one. @throws NoBrokerReachableError, ClusterChangedError */
+  /** The cluster id, which every later response must repeat. @throws NoBrokerReachableError, ClusterChangedError */
   async clusterId(): Promise<string> {
     if (this.#state.clusterId === null) {
       const link = await this.connections.bootstrap(this.requestTimeoutMs)
@@ -233,8 +244,8 @@ export class ClusterSession {
   }
 
   /**
-   * Metadata from a broker whose view is fresh, as far as that is known. Where that broker falls silent or breaks off,
-   * another one is asked, once: any of them knows.
+   * Reads metadata from a broker that is up to date, as far as is known. If that broker times out or disconnects, one
+   * other broker is tried.
    * @throws NoBrokerReachableError, TransportError, ClusterChangedError
    */
   async metadata(topics: readonly string[] | null): Promise<MetadataRead> {
@@ -245,7 +256,7 @@ export class ClusterSession {
       if (!(error instanceof TransportError) || error.failure === 'unsupported') throw error
       this.connections.leaveBootstrap()
       this.views.source = null
-      // Asked through a broker that does not answer, the quorum seems gone: to be asked again through another one.
+      // Through a silent broker the quorum seemed to be gone, so it must be read again through another one.
       this.#state.quorum.forget()
       return this.#metadataFrom((await this.freshView(link)).link, topics)
     }
@@ -256,7 +267,7 @@ export class ClusterSession {
     for (const id of this.fencedButListed) {
       const answers = await this.connections
         .link(id)
-        ?.connection(SERVERS_HEARD_WITHIN_MS)
+        ?.connection(SLOW_SERVERS_WAIT_MS)
         .catch(() => null)
       if (answers || listed.topics.some(({ partitions }) => isInSync(id, partitions))) this.fencedButListed.delete(id)
     }
@@ -276,7 +287,8 @@ export class ClusterSession {
     const up = new Set(read.brokers.map(({ id }) => id))
     for (const [id, before] of state.brokers) {
       if (up.has(id)) continue
-      // Metadata lists neither: what a fenced broker holds can be read, and a dead one shows when it is asked.
+      // Metadata omits both fenced and dead brokers. A fenced one stays fenced here, since its logs can be read. If it
+      // has died, the next request to it shows that.
       state.brokers.set(id, state.notOnListener.has(id) ? 'unreachable' : before === 'fenced' ? before : 'down')
     }
     for (const id of up) state.brokers.set(id, 'up')
@@ -285,20 +297,20 @@ export class ClusterSession {
     if (broker !== undefined) state.bootstrap = { link, broker: broker.id }
   }
 
-  /** The quorum, not older than two seconds since it was reported. @throws NoBrokerReachableError */
+  /** The state of the quorum, cached for up to two seconds. @throws NoBrokerReachableError */
   quorum(): Promise<QuorumRead> {
     return this.#state.quorum.read(this.requestTimeoutMs, (link) => this.#othersToAsk(link))
   }
 
   /**
-   * The link for a question that a controller answers. Once such a question got stuck it is one of its own: no read has to wait behind it. The
-   * caller closes it, unless it is `link` itself.
+   * The link for a request that a broker forwards to the controller. Once such a request has got stuck, it is a
+   * separate link, so that no read waits behind it. The caller closes it, unless it is `link` itself.
    */
   forControllers(link: BrokerLink): BrokerLink {
     return this.#state.quorum.forControllers(link)
   }
 
-  /** Brokers that may know the quorum where this one does not; at an endpoint of the operator's only those that are who they should be. */
+  /** Other brokers to ask for the quorum. One at an operator's endpoint is asked only if its identity is confirmed. */
   async #othersToAsk(link: BrokerLink): Promise<BrokerLink[]> {
     const broker = this.brokerAt(link)
     const candidates = [...this.#state.brokers.keys()].flatMap((id) => {
@@ -306,7 +318,7 @@ export class ClusterSession {
       return other === null || other === link ? [] : [{ id, other }]
     })
     const trusted = await Promise.all(
-      candidates.slice(0, QUORUM_SECOND_OPINIONS).map(async ({ id, other }) => {
+      candidates.slice(0, MAX_OTHER_BROKERS_ASKED).map(async ({ id, other }) => {
         if (!this.connections.hasEndpoint(id)) return other
         const identity = await answeredWithin(QUORUM_SOON_MS, this.identity(id, other))
         return identity?.kind === 'confirmed' ? other : null
@@ -316,8 +328,9 @@ export class ClusterSession {
   }
 
   /**
-   * A broker that has caught up with the controller, where DescribeQuorum or a comparison of views shows it; else any, with `stale` saying so.
-   * @param not one that has just failed
+   * Picks a broker whose metadata is up to date, according to DescribeQuorum or a comparison of the brokers' views. If
+   * there is none, it picks any broker, and `stale` says why its metadata may be old.
+   * @param not a link to avoid, because it has just failed
    * @throws NoBrokerReachableError
    */
   async freshView(not: BrokerLink | null = null): Promise<{ link: BrokerLink; stale: string | null }> {
@@ -331,7 +344,8 @@ export class ClusterSession {
     }
     if (quorum.kind === 'noQuorum') return { link: preferred, stale: `view may be stale: ${quorum.text}` }
     const preferredBroker = this.brokerAt(preferred)
-    // One that the quorum has not heard of for minutes is in no list any more (OBSERVER_SESSION_TIMEOUT_MS of Kafka's LeaderState): that is not caught up.
+    // The quorum drops a broker that has not fetched for minutes (OBSERVER_SESSION_TIMEOUT_MS in Kafka's LeaderState),
+    // so a broker that is not listed has not caught up.
     const caughtUp = [...quorum.quorum.observers.keys(), ...quorum.quorum.voters.map(({ id }) => id)].filter(
       (id) => !quorum.behind.has(id),
     )
@@ -349,7 +363,7 @@ export class ClusterSession {
     return { link: preferred, stale: 'view may be stale: no broker that has caught up with the controller was reached' }
   }
 
-  /** A broker that owes an answer may soon have no thread left for any request. */
+  /** Avoids a broker with an unanswered request, which may soon have no request thread left. */
   async #unlessStalled(link: BrokerLink): Promise<BrokerLink> {
     if (this.openRequests.size === 0 || !this.openRequests.has(this.brokerAt(link) ?? -1)) return link
     for (const [id, state] of this.#state.brokers) {
@@ -366,7 +380,7 @@ export class ClusterSession {
     return null
   }
 
-  /** Who is at the other end of a broker's connection; asked once for each connection. @throws TransportError */
+  /** Checks whether the server on this link is broker `id`. Each link is checked once. @throws TransportError */
   async identity(id: number, link: BrokerLink): Promise<Identity> {
     this.refuseWhileSilent(id)
     const known = this.#state.identities.get(id)
@@ -384,19 +398,20 @@ export class ClusterSession {
   }
 
   /**
-   * What was reported so far of servers of other clusters among those that were named; null: nothing. At the first time those that have
-   * not answered yet are waited for, a moment only: the dead are to cost reading no time.
+   * Describes the named servers that have reported another cluster id so far, or returns null. The first call waits
+   * briefly for servers that have not answered yet; a longer wait would let dead ones delay the reading.
    */
   async mixture(): Promise<string | null> {
     const state = this.#state
     if (state.clusterId === null) return null
-    if (!state.heard) await this.connections.servers.heard(Math.min(SERVERS_HEARD_WITHIN_MS, this.timeLeftMs))
-    state.heard = true
+    if (!state.hasAwaitedServers) await this.connections.servers.heard(Math.min(SLOW_SERVERS_WAIT_MS, this.timeLeftMs))
+    state.hasAwaitedServers = true
     return this.connections.servers.mixture(state.clusterId)
   }
 
   /**
-   * Before anything is written: every bootstrap server and endpoint that answers has to be of this cluster. They are asked once, all at once.
+   * Checks before a write that every bootstrap server and endpoint that answers belongs to this cluster. They are asked
+   * only once, in parallel.
    * @throws MixedClustersError, NoBrokerReachableError
    */
   async refuseMixedClusters(): Promise<void> {
@@ -430,7 +445,9 @@ function connectionsOf(
   }
 }
 
-/** Mid-session another cluster answers: a tunnel or a DNS name was moved under us. Nothing read before is valid. */
+/**
+ * Another cluster answers during the session, as when a tunnel or a DNS name has moved. Earlier readings are invalid.
+ */
 class ClusterChangedError extends Error {
   override readonly name = 'ClusterChangedError'
   constructor(before: string, now: string) {

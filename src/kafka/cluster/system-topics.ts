@@ -10,13 +10,15 @@ export interface SystemTopic {
   readonly internal: boolean
   /** What stops working while the topic is offline. */
   readonly owner: string
-  /** What losing records does to the owner, and what to do. Starts with the topic's name; no final period. */
+  /**
+   * What losing records does to the owner, and what to do. It starts with the topic's name, and has no final period.
+   */
   readonly lossWarning: string
-  /** What producing old records again does to the owner, and what to do. Same form as `lossWarning`. */
+  /** What replaying old records does to the owner, and what to do. It has the same form as `lossWarning`. */
   readonly produceWarning: string
 }
 
-/** Classifies a topic by its name. Null: an ordinary topic. */
+/** Classifies a topic by its name. Returns null for an ordinary topic. */
 export function systemTopic(topic: string): SystemTopic | null {
   const kind = kindOf(topic)
   if (kind === null) return null
@@ -58,8 +60,8 @@ const REMOTE_LOSS =
   'Kafka loses track of the remote segments that they describe. Tiered topics can no longer serve those segments, and retention never deletes them. Keep the files in remote storage'
 
 /**
- * The sentences on what a loss in these partitions means. No application reads the metadata of tiered storage, so it
- * has its own. `usual`: those for any other topic.
+ * The sentences that explain a loss in these partitions. `usual` are those for ordinary topics. No application reads
+ * the metadata of tiered storage, so that topic has its own sentence.
  */
 export function lossEffects(partitions: readonly TopicPartition[], ...usual: readonly string[]): string[] {
   const remote = partitions.filter(({ topic }) => topic === REMOTE_METADATA).length

@@ -7,9 +7,9 @@ export interface CopyingReplica extends TopicPartition {
 }
 
 export interface ReplicationThrottle {
-  /** Null: it is the default of all brokers. */
+  /** Null if the throttle is the default of all brokers. */
   readonly broker: number | null
   readonly setting: string
-  /** Null: the broker hides the value. */
+  /** Null if the broker hides the value. */
   readonly bytesPerSecond: number | null
 }

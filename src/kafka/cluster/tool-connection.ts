@@ -4,11 +4,11 @@ import { type Broker, type ClusterSnapshot, hasRole, type PartitionState } from 
 /** Maximum broker addresses that are added to the servers of a printed command. */
 export const MAX_ADDED = 5
 
-/** How Kafka's tools connect. Never a secret: the file is named, and not read. */
+/** How a printed command of Kafka's own tools connects. It only names the properties file, so it has no secret. */
 export interface ToolConnection {
   /** `--bootstrap-server` */
   readonly servers: string
-  /** Absolute path of a file of client properties; null: none is needed. */
+  /** The absolute path of the client properties, or null if none are needed. */
   readonly commandConfig: string | null
 }
 
@@ -17,7 +17,7 @@ export function connectingWords({ servers, commandConfig }: ToolConnection): str
   return ['--bootstrap-server', servers, ...(commandConfig === null ? [] : ['--command-config', commandConfig])]
 }
 
-/** To brokers that are up, where only the brokers are known. A login is not known then: its file has to be added. */
+/** A connection to the running brokers, for callers that know no login. The operator must add its file if needed. */
 export function connectionTo(brokers: readonly Broker[]): ToolConnection {
   const up = brokers.filter(({ state }) => state === 'up')
   return { servers: serversToAdd([], { brokers: up, partitions: [] }).join(',') || 'HOST:PORT', commandConfig: null }

@@ -5,40 +5,40 @@ import type { ClusterSnapshot } from './snapshot.js'
 
 /** What is known of a cluster that is being watched, and how old it is. */
 export interface WatchedCluster {
-  /** Null: nothing was read yet. */
+  /** Null until the first read has succeeded. */
   readonly snapshot: ClusterSnapshot | null
-  /** When everything was read, not just what is wrong. */
+  /** When the whole cluster was last read, rather than only its unhealthy parts. */
   readonly fullReadAt: Date | null
   readonly reading: boolean
-  /** Why the last read failed, one line; null: it did not. What is shown is then older than it should be. */
+  /** Why the last read failed, in one line, or null if it succeeded. After a failure, `snapshot` is out of date. */
   readonly failure: string | null
-  /** Since when no read has succeeded; null: the last one did. */
+  /** Since when reads have been failing, or null if the last one succeeded. */
   readonly failingSince: Date | null
-  /** Time between the reads, as it is now: longer than asked for when reads take long. ms */
+  /** The current interval between reads. It exceeds the requested one if reads are slow. */
   readonly refreshMs: number
 }
 
 export interface WatchOptions {
-  /** Time between reads of what is wrong. ms */
+  /** The interval between refreshes of the cluster's unhealthy parts. */
   readonly refreshMs: number
-  /** Time between reads of everything. ms */
+  /** The interval between reads of the whole cluster. */
   readonly fullReadMs: number
   readonly clock: Timers
 }
 
 export interface Watcher {
   readonly current: () => WatchedCluster
-  /** @returns ends the subscription */
+  /** @returns a function that unsubscribes */
   subscribe(listener: () => void): () => void
-  /** Reads everything now; resolves when that is done. For after an election, and for the operator's own key. */
+  /** Reads the whole cluster now, as after an election or when the operator asks for it. */
   readNow(): Promise<void>
   stop(): void
 }
 
-/** A read may take this share of the time at most: a cluster that answers slowly is asked less often. */
+/** The maximum share of the time that is spent reading, so that a slow cluster is asked less often. */
 const READING_SHARE = 0.2
 
-/** Watches a cluster: what is wrong often, everything now and then, never two reads at once. */
+/** Polls a cluster: its unhealthy parts often, and all of it less often. Reads never overlap. */
 export function watchCluster(cluster: Cluster, options: WatchOptions): Watcher {
   const { clock } = options
   const listeners = new Set<() => void>()
@@ -51,7 +51,7 @@ export function watchCluster(cluster: Cluster, options: WatchOptions): Watcher {
     refreshMs: options.refreshMs,
   }
   let fullReadDueAt = clock.now()
-  let underWay: Promise<void> | null = null
+  let pendingRead: Promise<void> | null = null
   let cancelNext: (() => void) | null = null
   let stopped = false
 
@@ -97,11 +97,11 @@ export function watchCluster(cluster: Cluster, options: WatchOptions): Watcher {
   function run(full: boolean): Promise<void> {
     cancelNext?.()
     cancelNext = null
-    underWay = read(full).finally(() => {
-      underWay = null
+    pendingRead = read(full).finally(() => {
+      pendingRead = null
       if (!stopped) cancelNext = clock.after(state.refreshMs, () => void run(clock.now() >= fullReadDueAt))
     })
-    return underWay
+    return pendingRead
   }
 
   void run(true)
@@ -112,8 +112,8 @@ export function watchCluster(cluster: Cluster, options: WatchOptions): Watcher {
       return () => listeners.delete(listener)
     },
     async readNow() {
-      // One that is in progress began before whatever this is asked for happened: it does not count.
-      while (underWay !== null) await underWay
+      // A read in progress began before this call, so it may miss the change that the caller wants to see.
+      while (pendingRead !== null) await pendingRead
       if (!stopped) await run(true)
     },
     stop() {
