@@ -32,7 +32,9 @@ export function countUp<K>(counts: Map<K, number>, key: K, by = 1): void {
   counts.set(key, (counts.get(key) ?? 0) + by)
 }
 
-/** All of `first`, then the items of `second` with new keys. `both` combines two of one key; by default the first stays. */
+/**
+ * All of `first`, then the items of `second` with new keys. `both` combines two of one key; by default the first stays.
+ */
 export function unionBy<K, T>(
   first: readonly T[],
   second: readonly T[],

@@ -34,8 +34,8 @@ export async function openSource(source: ReplicaFolder, wanted: PartitionToCopy,
 }
 
 /**
- * Verifies every batch of the source while it fills `folder` with segments, the topic id and the epochs, and nothing else.
- * Kafka recovers each segment that has no offset index, even after a clean shutdown, and so rebuilds its indexes,
+ * Verifies every batch of the source while it fills `folder` with segments, the topic id and the epochs, and nothing
+ * else. Kafka recovers each segment that has no offset index, even after a clean shutdown, and so rebuilds its indexes,
  * its aborted transactions and the producer state from the batches.
  * @throws PartitionRefusal
  */

@@ -41,7 +41,10 @@ export type BrokerConfigRead =
       readonly zookeeper?: readonly string[]
       /** Set during a migration from ZooKeeper to KRaft. */
       readonly isMigrating?: true
-      /** Its default of min.insync.replicas, if it enforces that even on partitions with fewer replicas, as before Kafka 3.7. */
+      /**
+       * Its default of min.insync.replicas, if it enforces that even on partitions with fewer replicas, as before Kafka
+       * 3.7.
+       */
       readonly strictMinIsr?: number
     }
   /** `text` says in one line what is unknown, and what would help. */

@@ -4,7 +4,9 @@ import type { TopicPartition } from './snapshot.js'
 
 export const OFFSETS_TOPIC = '__consumer_offsets'
 
-/** The partition of __consumer_offsets that stores a group: Java's hash of its id, as in GroupCoordinator.partitionFor. */
+/**
+ * The partition of __consumer_offsets that stores a group: Java's hash of its id, as in GroupCoordinator.partitionFor.
+ */
 export function coordinatingPartition(group: string, partitions: number): number {
   let hash = 0
   for (let index = 0; index < group.length; index += 1) hash = (Math.imul(hash, 31) + group.charCodeAt(index)) | 0

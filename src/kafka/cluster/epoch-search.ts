@@ -100,8 +100,9 @@ export class EpochSearch {
   /**
    * @param logStartOffset as ListOffsets reported
    * @param logEndOffset as ListOffsets reported
-   * @param leaderEpoch the partition's leader epoch. A log has a higher one only if the controllers were restored from a backup
-   * @param firstEpoch the epoch at the log start, as ListOffsets reported it for the earliest timestamp; null: it reported none
+   * @param leaderEpoch the partition's leader epoch. A log has a higher one only if the controllers were restored from
+   * a backup
+   * @param firstEpoch the epoch that ListOffsets reported for the earliest offset, or null if it reported none
    */
   constructor(
     logStartOffset: number,
@@ -143,8 +144,8 @@ export class EpochSearch {
   }
 
   /**
-   * A re-check that needs no history may stop here. Without an epoch at the log start it goes on, because only the oldest
-   * epoch shows whether the history is whole.
+   * A re-check that needs no history may stop here. Without an epoch at the log start it goes on, because only the
+   * oldest epoch shows whether the history is whole.
    */
   get lastWrittenKnown(): boolean {
     if (this.#phase === 'walk down') return this.#first !== null && this.#lastWrittenIndex() !== null

@@ -13,8 +13,8 @@ const BYTES_PER_FETCH = 1024 * 1024
 const FETCHES_PER_SEARCH = 32
 
 /**
- * The logs of the partitions that this broker leads. A log is null if it was not read, or if the broker has a failed log
- * directory and must not be made to read its segments.
+ * The logs of the partitions that this broker leads. A log is null if it was not read, or if the broker has a failed
+ * log directory and must not be made to read its segments.
  */
 export async function fetchableLogsOf(
   cluster: BatchesCluster,

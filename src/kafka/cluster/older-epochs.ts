@@ -29,7 +29,9 @@ export class OlderEpochSearch {
 
   constructor(private readonly short: ShortLog) {}
 
-  /** Returns the next offset to fetch, or the epochs. Null: the batches could not be read, or have changed meanwhile. */
+  /**
+   * Returns the next offset to fetch, or the epochs. Null: the batches could not be read, or have changed meanwhile.
+   */
   accept(stretches: readonly EpochStretch[]): number | OlderEpochs | null {
     const { log, first } = this.short
     const [oldest] = stretches
@@ -66,7 +68,9 @@ export function withOlderEpochs({ log, first }: ShortLog, { epochs: older, begin
   return beginsWithGap ? whole : { ...whole, historyStart: null }
 }
 
-/** A broker never says where epoch 0 starts. Below epoch 1, it answers the same whether or not its history has epoch 0. */
+/**
+ * A broker never says where epoch 0 starts. Below epoch 1, it answers the same whether or not its history has epoch 0.
+ */
 function isStartHidden(older: { readonly epoch: number }, first: EpochStart): boolean {
   return older.epoch === 0 && first.epoch <= 1
 }

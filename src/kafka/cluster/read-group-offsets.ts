@@ -214,8 +214,8 @@ async function fetchShareOffsets(
 }
 
 /**
- * Start offsets and lags of these share groups, in one request to their coordinator. It names no partitions: for a named one,
- * Kafka answers -1 both where the group does not read it and where the group's state is unavailable.
+ * Start offsets and lags of these share groups, in one request to their coordinator. It names no partitions: for a
+ * named one, Kafka answers -1 both where the group does not read it and where the group's state is unavailable.
  * @throws TransportError
  */
 async function askCoordinator(

@@ -12,8 +12,8 @@ interface TopicRead {
 }
 
 /**
- * Reads just these partitions, from a broker whose view is fresh. Never creates a topic by asking. Without ELR it is one request, however many
- * partitions the topics have.
+ * Reads these partitions from a broker with fresh metadata, and never causes a topic to be created. Without ELR it
+ * takes one request, however many partitions the topics have.
  * @throws NoBrokerReachableError, TransportError, ClusterChangedError
  */
 export async function readPartitions(

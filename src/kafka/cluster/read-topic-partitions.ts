@@ -131,7 +131,9 @@ function stateOf(topic: string, topicId: string, partition: WirePartition): Part
 }
 
 export interface ElrRead {
-  /** The state with ELR and last known ELR, where they were reported. An offline partition may have a leader by then. */
+  /**
+   * The state with ELR and last known ELR, where they were reported. An offline partition may have a leader by then.
+   */
   withElr(state: PartitionState): PartitionState
   readonly problems: readonly ReadProblem[]
 }

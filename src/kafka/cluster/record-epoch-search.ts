@@ -53,9 +53,10 @@ export class RecordEpochSearch {
   /**
    * The offset of the record whose epoch is wanted next, or null if there is nothing more to ask.
    *
-   * A history of several epochs that was joined from several answers ends with a second look at the last record, because
-   * a follower can truncate between two answers. Example: epoch 1 has offsets 100 to 239. The follower truncates to 100
-   * and fetches epoch 0 up to 150. The answers then place the start of epoch 1 at 150, where it never was.
+   * A history of several epochs that was joined from several answers ends with a second look at the last record,
+   * because a follower can truncate between two answers. Example: epoch 1 has offsets 100 to 239. The follower
+   * truncates to 100 and fetches epoch 0 up to 150. The answers then place the start of epoch 1 at 150, where it never
+   * was.
    */
   probe(): number | null {
     if (this.#moved || this.#start === this.#end) return null

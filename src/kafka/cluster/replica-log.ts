@@ -48,9 +48,9 @@ export interface ReplicaLog {
   /** It is valid even if only the end of the history was read. */
   readonly epochCoverage: EpochCoverage
   /**
-   * Where the broker's own epoch history starts, if the log has records below it. Their epochs were read from the batches.
-   * DeleteRecords and retention leave such a log if the broker is killed before it has checkpointed the new log start.
-   * Null: it starts somewhere in epoch 0, which no request shows. Absent: no such records were seen.
+   * Where the broker's own epoch history starts, if the log has records below it. Their epochs were read from the
+   * batches. DeleteRecords and retention leave such a log if the broker is killed before it has checkpointed the new
+   * log start. Null: it starts somewhere in epoch 0, which no request shows. Absent: no such records were seen.
    */
   readonly historyStart?: number | null
   /**
@@ -177,16 +177,24 @@ export interface PartitionEvidence {
   readonly readAt: Date
   /** Added by the assessment (assessment/steps/assessed-evidence.ts). Without it, the logs alone decide the ranking. */
   readonly standing?: ReplicaStanding
-  /** Added by the assessment: the offsets that none of these logs has, and that a salvage, a stopped replica or a commit shows. */
+  /**
+   * Added by the assessment: the offsets that none of these logs has, and that a salvage, a stopped replica or a commit
+   * shows.
+   */
   readonly elsewhere?: readonly { readonly from: number; readonly to: number; readonly epoch: number | null }[]
-  /** Added by the assessment: the offsets that only an earlier reading of a stopped replica, or a group, shows to be committed. */
+  /**
+   * Added by the assessment: the offsets that only an earlier reading of a stopped replica, or a group, shows to be
+   * committed.
+   */
   readonly committedEarlier?: NonNullable<PartitionEvidence['elsewhere']>
   /**
    * Added by the assessment: why the loss is unknown under a leader, where the logs alone suggest something else. An
    * emptied last leader is listed although it was read. Ask `unknownLossesOf`.
    */
   readonly unknownOn?: readonly { readonly leader: number; readonly replicas: readonly UnknownLoss[] }[]
-  /** Added by the assessment: nothing suggests that the partition ever had a record, and no unread replica will return. */
+  /**
+   * Added by the assessment: nothing suggests that the partition ever had a record, and no unread replica will return.
+   */
   readonly seemsUnwritten?: true
 }
 

@@ -28,7 +28,9 @@ export type SupervisorRisk = 'untestedStrimzi'
 export interface SupervisedState {
   /** The supervisor's own name for the node, such as `unit kafka.service` or `container kafka-1`. */
   readonly name: string
-  /** `restarting` means that no process runs, and that the supervisor will start one. `stopped` means that it will not. */
+  /**
+   * `restarting` means that no process runs, and that the supervisor will start one. `stopped` means that it will not.
+   */
   readonly phase: 'running' | 'stopping' | 'restarting' | 'stopped'
   /** Differs for each process that the supervisor starts. Null if none has run. */
   readonly runId: string | null

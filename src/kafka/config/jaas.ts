@@ -38,7 +38,9 @@ export function parseJaasConfig(text: string): JaasResult {
   return parseEntry(tokenizeJaas(text))
 }
 
-/** Reads the section KafkaClient of a JAAS file (java.security.auth.login.config), which has to hold one login module. */
+/**
+ * Reads the section KafkaClient of a JAAS file (java.security.auth.login.config), which has to hold one login module.
+ */
 export function parseJaasFile(text: string): JaasResult {
   const tokens = tokenizeJaas(text)
   const start = tokens.findIndex((token, at) => textOf(token) === 'KafkaClient' && isCharacter(tokens[at + 1], '{'))
@@ -133,8 +135,8 @@ const TOKEN = new RegExp(
 
 /**
  * Splits a JAAS text into tokens, by the rules of java.io.StreamTokenizer (Java 17) with slash-slash and slash-star
- * comments, and `-`, `_`, `$` as word characters. Its oddities are kept, for instance: a lone `/` starts a comment to the
- * end of the line; a word that starts with a digit, `.` or `-` is a number; a line end closes a quoted string.
+ * comments, and `-`, `_`, `$` as word characters. Its oddities are kept, for instance: a lone `/` starts a comment to
+ * the end of the line; a word that starts with a digit, `.` or `-` is a number; a line end closes a quoted string.
  */
 function tokenizeJaas(text: string): JaasToken[] {
   return [...text.matchAll(TOKEN)].flatMap(({ 0: character, groups = {} }): JaasToken | [] => {

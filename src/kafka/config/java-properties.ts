@@ -23,7 +23,8 @@ const BLANKS_AFTER_BACKSLASH = /(?<!\\)(?:\\\\)*\\[ \t\f]+$/
 const MALFORMED_ESCAPE = /^(?!\s*[#!])(?:[^\\]|\\.)*?\\u(?![\dA-Fa-f]{4})/
 
 /**
- * Reads the text of a .properties file as java.util.Properties does (measured against Java 17, see test/kafka/config/fixtures).
+ * Reads the text of a .properties file as java.util.Properties does (measured against Java 17, see
+ * test/kafka/config/fixtures).
  *
  * @param file name for messages
  * @throws ConfigError if a \u escape is malformed; never quotes a value

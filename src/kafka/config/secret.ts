@@ -3,8 +3,8 @@ import { inspect } from 'node:util'
 const HIDDEN = '[hidden]'
 
 /**
- * A password, private key or client secret. However it is printed (string, JSON, console.log, an error's cause) it shows
- * `[hidden]`; only `reveal()` gives the value, so that a search for that word finds every place that uses one.
+ * A password, private key or client secret. However it is printed (string, JSON, console.log, an error's cause) it
+ * shows `[hidden]`; only `reveal()` gives the value, so that a search for that word finds every place that uses one.
  */
 export class Secret {
   readonly #value: string

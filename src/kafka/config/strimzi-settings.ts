@@ -116,7 +116,9 @@ function readGrant(
   return null
 }
 
-/** Strimzi is more lenient than Kafka: it takes `pem` in any case, and ignores the options that the type does not use. */
+/**
+ * Strimzi is more lenient than Kafka: it takes `pem` in any case, and ignores the options that the type does not use.
+ */
 function tlsOptions(options: JaasOptions): JaasOptions {
   const store = 'oauth.ssl.truststore'
   const used = new Map(options)

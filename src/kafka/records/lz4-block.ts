@@ -57,7 +57,11 @@ export function compressBlock(source: Buffer, target: Buffer): number {
   return copyBytes(input, anchor, rest, output, writeToken(target, written, rest, 0))
 }
 
-/** Decompresses to the start of `target`. @returns the length @throws RangeError if the block is broken or does not fit */
+/**
+ * Decompresses to the start of `target`.
+ * @returns the length
+ * @throws RangeError if the block is broken or does not fit
+ */
 export function decompressBlock(source: Buffer, target: Buffer): number {
   const input = viewOf(source)
   const output = viewOf(target)

@@ -11,7 +11,10 @@ export function makeFolder(folder: string): void {
   makeAnyFolder(folder)
 }
 
-/** `makeFolder` without the check: for a new folder below a checked one, or one that is to become a log directory itself. */
+/**
+ * `makeFolder` without the check: for a new folder below a checked one, or one that is to become a log directory
+ * itself.
+ */
 export function makeAnyFolder(folder: string): void {
   // Node's `recursive` never returns if the kernel reports an existing parent as missing, as in /proc (Node 20.20).
   const parent = dirname(folder)

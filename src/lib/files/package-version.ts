@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs'
 
-/** The version in package.json, which lies three folders above this file. The bundle has it built in, with the commit (build/version.mjs). */
+/**
+ * The version in package.json, which lies three folders above this file. The bundle has it built in, with the commit
+ * (build/version.mjs).
+ */
 export function packageVersion(): string {
   const text = readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')
   return (JSON.parse(text) as { readonly version: string }).version

@@ -1,6 +1,11 @@
-/** JavaScript throws these for a mistake in a program, and so do this program's own assertions. A subclass is an expected failure. */
+/**
+ * JavaScript throws these for a mistake in a program, and so do this program's own assertions. A subclass is an
+ * expected failure.
+ */
 const MISTAKES: ReadonlySet<unknown> = new Set([TypeError, RangeError, ReferenceError])
-/** Node.js also uses those classes for bad input, such as a malformed URL. Only these of its codes mean a wrong call. */
+/**
+ * Node.js also uses those classes for bad input, such as a malformed URL. Only these of its codes mean a wrong call.
+ */
 const WRONG_CALLS: ReadonlySet<unknown> = new Set([
   'ERR_INVALID_ARG_TYPE',
   'ERR_OUT_OF_RANGE',
@@ -12,8 +17,8 @@ let describeInternalError = (error: Error): string => error.message
 /**
  * The text of whatever was thrown. It is not escaped, and can have several lines.
  *
- * Many callers catch every error, show its text and go on, so that a failure never abandons an election or closes the console.
- * An internal error therefore often never reaches `main`, and is recognised here instead.
+ * Many callers catch every error, show its text and go on, so that a failure never abandons an election or closes the
+ * console. An internal error therefore often never reaches `main`, and is recognised here instead.
  */
 export function errorText(error: unknown): string {
   if (!(error instanceof Error)) return String(error)

@@ -16,7 +16,10 @@ const MARK_ALONE = /(?<![^ ])[\p{M}\p{Grapheme_Extend}\p{Emoji_Modifier}\u0e33\u
 
 const PRINTABLE_ASCII = /^[\x20-\x7e]*$/
 
-/** Text that is safe to show in one line of a terminal: each unsafe character as `\x1b`, `\u202e` or `\u{1f3fb}`. Idempotent. */
+/**
+ * Text that is safe to show in one line of a terminal: each unsafe character as `\x1b`, `\u202e` or `\u{1f3fb}`.
+ * Idempotent.
+ */
 export function terminalText(text: string): string {
   // Most text is plain ASCII, which needs no escaping.
   return PRINTABLE_ASCII.test(text) ? text : text.replace(UNSAFE, escaped).replace(MARK_ALONE, escaped)

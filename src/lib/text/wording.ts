@@ -101,7 +101,10 @@ export function secondsText(milliseconds: number): string {
   return `${(milliseconds / 1000).toFixed(1)} s`
 }
 
-/** A span of time in its two largest units: `0 s`, `59 s`, `3 min 20 s`, `2 h 5 min`, `3 d 4 h`. Milliseconds in, rounded down. */
+/**
+ * A span of time in its two largest units: `0 s`, `59 s`, `3 min 20 s`, `2 h 5 min`, `3 d 4 h`. Milliseconds in,
+ * rounded down.
+ */
 export function durationText(milliseconds: number): string {
   const seconds = Math.max(0, Math.floor(milliseconds / 1000))
   const units: readonly (readonly [number, string])[] = [

@@ -100,7 +100,9 @@ function noNodeText(name: string | null, project: ComposeProject | null, others:
   ].join(' ')
 }
 
-/** One cluster may span several projects, so another project's container is foreign only if a node id occurs in both. */
+/**
+ * One cluster may span several projects, so another project's container is foreign only if a node id occurs in both.
+ */
 async function ownerOf(
   server: Endpoint,
   { nodes }: DockerCluster,

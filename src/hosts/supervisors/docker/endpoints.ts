@@ -69,7 +69,9 @@ function occupies({ phase, ports }: Container, { address, outside }: Container['
   return phase !== 'stopped' && ports.some((port) => port.outside === outside && overlaps(port.address))
 }
 
-/** One route for each published port of a broker's listeners, except those on the loopback address of a remote daemon. */
+/**
+ * One route for each published port of a broker's listeners, except those on the loopback address of a remote daemon.
+ */
 function routesTo({ container, values }: DockerNode, daemonHost: string) {
   return brokerListenersIn(values).flatMap(({ listener, announced }) => {
     const protocol = protocolOf(listener, values)

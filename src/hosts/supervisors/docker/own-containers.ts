@@ -33,7 +33,8 @@ export function ownName({ name }: Pick<Container, 'name'>, purpose: Purpose): st
  * inherited anonymous volumes if the node's container has been removed meanwhile.
  */
 export function ownOptions({ id }: Container, purpose: Purpose): string[] {
-  // An image that Compose has built carries its project's label, and Compose must not take this container for a service.
+  // An image that Compose has built carries its project's label, and Compose must not take this container for a
+  // service.
   const labels = [`${OWN_LABEL}=${purpose}`, `${NODE_LABEL}=${id}`, `${PROJECT_LABEL}=`]
   return [...labels.map((label) => `--label=${label}`), `--volumes-from=${id}`, '--no-healthcheck']
 }

@@ -4,7 +4,10 @@ import { boundHostOf, brokerListenersIn } from '../../listeners.js'
 import { Relays } from '../relays.js'
 import type { DockerNode } from './node.js'
 
-/** Reaches `CONTAINER:PORT` through the engine, which needs neither a published port nor a route to the daemon's machine. */
+/**
+ * Reaches `CONTAINER:PORT` through the engine, which needs neither a published port nor a route to the daemon's
+ * machine.
+ */
 export function tunnelThroughEngine(nodes: readonly DockerNode[]): Tunnel {
   const relays = new Relays()
   return ({ host: name, port }) => {

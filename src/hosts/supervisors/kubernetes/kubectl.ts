@@ -25,7 +25,10 @@ export class KubectlError extends HostError {
 interface CallOptions {
   /** Sent to stdin, where other users of this machine cannot see it. */
   readonly input?: string
-  /** A second input without secrets, for /dev/fd/3. Both inputs are then pipes, since kubectl cannot open Node's sockets by name. */
+  /**
+   * A second input without secrets, for /dev/fd/3. Both inputs are then pipes, since kubectl cannot open Node's sockets
+   * by name.
+   */
   readonly secondInput?: string
   readonly timeoutMs?: number
 }

@@ -73,7 +73,9 @@ function likeliestOf(found: readonly KafkaContainer[]): KafkaContainer | null {
 
 const NODE_VARIABLE = /\bKAFKA_(CFG_)?(NODE_ID|BROKER_ID|PROCESS_ROLES|ADVERTISED_LISTENERS)\b/
 
-/** Unlike Docker, Kubernetes shows neither the command nor the variables of an image, so its name is the last resort. */
+/**
+ * Unlike Docker, Kubernetes shows neither the command nor the variables of an image, so its name is the last resort.
+ */
 function layoutOf(container: Container): ImageLayout | null {
   const { env = [], volumeMounts = [], image = '' } = container
   const command = commandOf(container).join(' ')

@@ -46,7 +46,9 @@ export function ordinalOf({ name }: Member): number {
   return Number(/-(\d+)$/.exec(name)?.[1])
 }
 
-/** The name of the pod's set or Deployment. It comes from the pod's name, since a set can be deleted without its pods. */
+/**
+ * The name of the pod's set or Deployment. It comes from the pod's name, since a set can be deleted without its pods.
+ */
 export function setNameOf({ name, definition }: Pick<Member, 'name' | 'definition'>): string {
   return name.replace(definition.metadata.labels?.['pod-template-hash'] ? /(-[^-]+){2}$/ : /-\d+$/, '')
 }

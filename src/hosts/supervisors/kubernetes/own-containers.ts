@@ -72,7 +72,9 @@ export function pathOnVolume(node: Described, path: string): string | null {
   return found && (isPartial(found.mount) ? posix.join(WHOLE_VOLUMES, found.mount.name, found.inVolume) : path)
 }
 
-/** An ephemeral container shares the pod's memory limit, but cannot see it. A JVM would size its heap by the machine's. */
+/**
+ * An ephemeral container shares the pod's memory limit, but cannot see it. A JVM would size its heap by the machine's.
+ */
 function environmentOf({ name: containerName, env = [], resources }: Container): Container['env'] {
   const own = env.map((variable) => {
     const field = variable.valueFrom?.resourceFieldRef

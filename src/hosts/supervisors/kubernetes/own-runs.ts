@@ -63,7 +63,8 @@ async function needsLoader(editor: PodEditor): Promise<boolean> {
   if (helper === undefined || pod.metadata.annotations?.[PROBE_ANNOTATION] === undefined) return false
   // Run at most one loader for each hold, so that one that cannot work in this pod does not block every start.
   if (lastOwnRunOf(node)?.purpose === 'loader') return false
-  // Without a mounted file or Bitnami's entry point, a broker could run with other settings, such as a shorter retention.
+  // Without a mounted file or Bitnami's entry point, a broker could run with other settings, such as a shorter
+  // retention.
   if (node.container.volumeMounts?.some(isPartial) || node.layout === BITNAMI) return false
   if (!hasBrokerRole(node.values)) return false
   const dataDirs = node.values.has('log.dirs') ? listOf(node.values.get('log.dirs')) : logDirsOf(node).slice(-1)

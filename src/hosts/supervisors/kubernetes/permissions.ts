@@ -64,13 +64,19 @@ export const PERMISSIONS: readonly Permission[] = [
   },
 ]
 
-/** The names of the permissions that a hold needs beyond its own writes, and that the operator lacks. @throws HostError */
+/**
+ * The names of the permissions that a hold needs beyond its own writes, and that the operator lacks.
+ * @throws HostError
+ */
 export async function missingForHold(scope: Scope, isStrimzi: boolean): Promise<string[]> {
   const needed = PERMISSIONS.flatMap((one) => (one.verbOfHold ? { ...one, verbs: [one.verbOfHold] } : []))
   return (await checkPermissions(scope, isStrimzi, needed)).flatMap(({ name, granted }) => (granted ? [] : name))
 }
 
-/** Asks the API server what the operator may do, as `kubectl auth can-i` does. It stores no review. @throws HostError */
+/**
+ * Asks the API server what the operator may do, as `kubectl auth can-i` does. It stores no review.
+ * @throws HostError
+ */
 export async function checkPermissions(
   scope: Scope,
   isStrimzi: boolean,

@@ -41,8 +41,8 @@ function urlOf({ namespace }: Scope, { name }: Member): string {
  * only the list of ephemeral containers from it, and refuses a list that lacks one. So no resource version is needed,
  * which each report of the kubelet would outdate.
  *
- * A Role for `kubectl debug` allows only a patch, which only a recent kubectl sends to this subresource. The pod is named
- * in a file, because kubectl would otherwise first get the subresource, which that Role does not allow.
+ * A Role for `kubectl debug` allows only a patch, which only a recent kubectl sends to this subresource. The pod is
+ * named in a file, because kubectl would otherwise first get the subresource, which that Role does not allow.
  */
 export async function addContainer(
   { scope, node, pod: now }: PodTarget,
@@ -79,7 +79,9 @@ export async function addContainer(
   return name
 }
 
-/** The writes to one pod. Each change of the object names its uid, so that none can reach a successor of the same name. */
+/**
+ * The writes to one pod. Each change of the object names its uid, so that none can reach a successor of the same name.
+ */
 export class PodEditor<Node extends Described = KubernetesNode> {
   /** @param node is refreshed by every write and wait, as is `pod` */
   constructor(

@@ -27,8 +27,8 @@ const REFUSED_EXEC = /denied the request|executable file.* not found/
 type RoutedPod = Described & Partial<Pick<KubernetesNode, 'id'>>
 
 /**
- * Reaches the nodes through relays in their pods. A node keeps its address inside Kubernetes, so certificates and Kerberos
- * principals are checked against that name.
+ * Reaches the nodes through relays in their pods. A node keeps its address inside Kubernetes, so certificates and
+ * Kerberos principals are checked against that name.
  * @param latest the node as it was last read, since its pod and its running container can change
  */
 export function routesTo(
@@ -73,7 +73,9 @@ function isOwnName(node: RoutedPod, namespace: string, host: string): boolean {
   return own.startsWith(other) || other.startsWith(own)
 }
 
-/** An advertised IP address changes with the pod, and a Service's name may stand for several pods, so neither is used. */
+/**
+ * An advertised IP address changes with the pod, and a Service's name may stand for several pods, so neither is used.
+ */
 function routeOf(node: RoutedPod, namespace: string, { port }: Listener, announced?: Listener) {
   const host = announced?.host && isKnown(announced.host) ? announced.host : null
   const isOwn = host !== null && isOwnName(node, namespace, host)
@@ -101,7 +103,10 @@ function requiredLoginOf(listener: Listener, values: Described['values']) {
   }
 }
 
-/** Whether the settings prove each listener's port and protocol. Kafka's defaults do not count where a script may add keys. */
+/**
+ * Whether the settings prove each listener's port and protocol. Kafka's defaults do not count where a script may add
+ * keys.
+ */
 function showsListeners({ isComplete, values }: Described): boolean {
   const isDeclared = values.has('listeners')
   const isShown = ({ listener }: { listener: Listener }) =>

@@ -32,7 +32,10 @@ export function allowsExec(member: Member): boolean {
   return containerStatusOf(member)?.state?.running !== undefined && !isMachineSilent(member)
 }
 
-/** When a kubelet stops reporting, Kubernetes marks its pods as not ready, and leaves the rest of their status as it was. */
+/**
+ * When a kubelet stops reporting, Kubernetes marks its pods as not ready, and leaves the rest of their status as it
+ * was.
+ */
 function isMachineSilent({ pod }: Member): boolean {
   return (
     hasCondition(pod, 'Ready', 'False') && hasCondition(pod, 'ContainersReady', 'True') && !pod?.spec.readinessGates

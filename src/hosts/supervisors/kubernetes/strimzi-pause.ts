@@ -53,7 +53,8 @@ function showsEndedPause(kafka: Kafka): boolean {
 
 /**
  * Pauses Strimzi, whose roller deletes a pod that does not answer. A pause that someone else has set stays theirs.
- * During a long wait, a pod in a crash loop gets a helper, so that its disks can be read. That does not disturb the roller.
+ * During a long wait, a pod in a crash loop gets a helper, so that its disks can be read. That does not disturb the
+ * roller.
  */
 export async function pauseStrimzi(editor: PodEditor<Described>): Promise<void> {
   const [{ scope }, name] = [editor, strimziClusterOf(editor.node)]

@@ -3,8 +3,9 @@ import type { Described } from './node.js'
 import { strimziClusterOf } from './strimzi-pause.js'
 
 /**
- * Changes were run against Strimzi 0.45, which is the first to offer Kafka 3.9, and against 1.2, which offers up to 4.3.
- * The pods' version of Kafka stands for the operator's own, which a pause removes from the status of the Kafka resource.
+ * Changes were run against Strimzi 0.45, which is the first to offer Kafka 3.9, and against 1.2, which offers up to
+ * 4.3. The pods' version of Kafka stands for the operator's own, which a pause removes from the status of the Kafka
+ * resource.
  */
 const TESTED_KAFKA = /^(3\.9|4\.[0-3])\./
 

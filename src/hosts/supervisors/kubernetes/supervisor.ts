@@ -107,7 +107,9 @@ export function logCommandOf(scope: Scope, member: Member): Argv {
   return scriptCall('show_pod_logs', ...kubectlArgv(scope, 'logs', member.name, '-c', name, '--tail', '5000'))
 }
 
-/** Null if the image chooses the user. The files of a volume belong to `fsGroup`, so that group decides about access. */
+/**
+ * Null if the image chooses the user. The files of a volume belong to `fsGroup`, so that group decides about access.
+ */
 function userOf({ definition, container }: KubernetesNode): FoundNode['user'] {
   const { runAsUser: uid, runAsGroup, fsGroup } = { ...definition.spec.securityContext, ...container.securityContext }
   const gid = fsGroup ?? runAsGroup

@@ -53,8 +53,8 @@ const TOKEN = /#.*|(?:"[^"]*"|'[^']*'|`[^`]*`|\$\((?:[^()]|\([^()]*\))*\)|[^\s;&
 /**
  * Follows the assignments of a start script without running it. Returns the variables, and the words of its commands.
  *
- * All pods of a StatefulSet have one template, so a script usually computes the node id, as in
- * `export KAFKA_NODE_ID=$((${HOSTNAME##*-} + 1))`. Whatever needs a program's output, or depends on a condition, is unknown.
+ * All pods of a StatefulSet have one template, so a script usually computes the node id, as in `export
+ * KAFKA_NODE_ID=$((${HOSTNAME##*-} + 1))`. Whatever needs a program's output, or depends on a condition, is unknown.
  */
 export function followScript(script: string, given: Environment): { variables: Environment; words: string[] } {
   const variables = new Map(given)

@@ -82,7 +82,8 @@ function checkDigest(bytes: Buffer, password: string): void {
  */
 function recoverKey(encryptedKeyInfo: Buffer, password: string): Buffer {
   const found = encryptedKeyInfo.indexOf(KEY_PROTECTOR_OID)
-  // The octet string follows the algorithm, whose length precedes the OID. Only an older Java adds a NULL parameter to it.
+  // The octet string follows the algorithm, whose length precedes the OID. Only an older Java adds a NULL parameter to
+  // it.
   const at = found + (encryptedKeyInfo[found - 1] ?? 0)
   if (found < 0 || found > 16 || encryptedKeyInfo[at] !== 0x04) {
     throw new StoreError('store', 'its key uses an unknown protection method')

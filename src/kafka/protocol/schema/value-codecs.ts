@@ -4,7 +4,9 @@ import type { Primitive } from './types.js'
 
 /** Codecs of values that have no parts of their own; codec.ts puts arrays and structs together from them. */
 
-/** What an encoder does with a value for a field that the version lacks: a request refuses, a response leaves it out. */
+/**
+ * What an encoder does with a value for a field that the version lacks: a request refuses, a response leaves it out.
+ */
 export type OnUnsupportedField = 'refuse' | 'ignore'
 
 export interface TypeCodec {
