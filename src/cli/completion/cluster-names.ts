@@ -11,34 +11,35 @@ import { readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { parseJson } from '../../lib/json.js'
 
-/** Names of a cluster that a shell can offer. Kept in a file from one press of the tab key to the next. */
+/** The broker ids and topics that shell completion offers. They are cached in a file between presses of Tab. */
 export interface ClusterNames {
-  /** As the connection names them: `a:9092,b:9092`. */
+  /** The bootstrap servers, which identify the cached cluster: `a:9092,b:9092`. */
   readonly servers: string
-  /** ms since 1970 */
+  /** When the names were read, in milliseconds since 1970. */
   readonly readAt: number
   readonly brokers: readonly number[]
   /** By topic: how many partitions it has, and which of them have no leader. */
   readonly topics: Readonly<Record<string, { readonly partitions: number; readonly offline: readonly number[] }>>
 }
 
-/** Someone waits for the cursor: after this time older names are offered, or none. ms */
+/** The user is waiting at the prompt, so after this time the cached names are offered, or none. */
 const TIME_LIMIT_MS = 1_500
-/** Names of this age are offered without asking the cluster. ms */
+/** Cached names younger than this are offered without asking the cluster. */
 const FRESH_MS = 30_000
 
 /**
- * The names of the cluster that these options name, from the file or from the cluster; of the last one that was asked where they name none.
- * @throws whatever is wrong with the options; null: unknown
+ * Returns the names of the cluster that the `given` options select, from the cache or from the cluster itself. If the
+ * options select no cluster, returns the cached names of the last one. Returns null if no names are known.
+ * @throws if the connection options are invalid
  */
 export async function clusterNames(given: ReadonlyMap<string, readonly string[]>): Promise<ClusterNames | null> {
   const file = inStateFolder('names.json')
-  const kept = await readNames(file)
+  const cached = await readNames(file)
   const last = (option: string) => given.get(option)?.at(-1)
   const [bootstrapServer, commandConfigFile, profile] = ['--bootstrap-server', '--command-config', '--profile'].map(
     last,
   )
-  if (bootstrapServer === undefined && commandConfigFile === undefined && profile === undefined) return kept
+  if (bootstrapServer === undefined && commandConfigFile === undefined && profile === undefined) return cached
   const { settings } = await resolveConnection({
     brokerEndpoints: given.get('--broker-endpoint') ?? [],
     readOnly: true,
@@ -48,10 +49,10 @@ export async function clusterNames(given: ReadonlyMap<string, readonly string[]>
     ...(profile === undefined ? {} : { profile }),
   })
   const servers = settings.bootstrapServers.map(endpointText).join()
-  const known = kept?.servers === servers ? kept : null
+  const known = cached?.servers === servers ? cached : null
   if (known !== null && Date.now() - known.readAt < FRESH_MS) return known
   const reading = connectCluster(sessionOptions(settings)).then((cluster) =>
-    // Metadata alone: one request.
+    // With these options, the snapshot costs only one Metadata request.
     cluster.within(TIME_LIMIT_MS).snapshot({ logDirs: false, elr: false, configs: false, quorum: false }),
   )
   const snapshot = await answeredWithin(TIME_LIMIT_MS, reading)
@@ -65,7 +66,7 @@ export async function clusterNames(given: ReadonlyMap<string, readonly string[]>
 function namesOf(servers: string, { brokers, partitions, readAt }: ClusterSnapshot): ClusterNames {
   const topics = new Map<string, { partitions: number; offline: number[] }>()
   for (const { topic, partition, leader } of partitions) {
-    // Whatever a server answers goes to a shell.
+    // These names go to a shell, so a name that Kafka would not allow is dropped.
     if (!isTopicName(topic)) continue
     const names = topics.get(topic) ?? { partitions: 0, offline: [] }
     topics.set(topic, names)
@@ -80,32 +81,32 @@ function namesOf(servers: string, { brokers, partitions, readAt }: ClusterSnapsh
   }
 }
 
-/** This program alone writes it: what cannot be read counts as nothing. */
+/** Reads the cache. Only this program writes it, so its shape is not checked. An unreadable file is a cache miss. */
 async function readNames(file: string): Promise<ClusterNames | null> {
   const bytes = await readIfThere(file).catch(() => null)
   return (parseJson(String(bytes)) as ClusterNames | undefined) ?? null
 }
 
-/** More of them are not offered one by one, but as their topics. */
-const MOST_PARTITIONS = 200
+/** If more partitions than this match, their topics are offered instead. */
+const MAX_PARTITIONS = 200
 
 /**
- * Partitions that begin like this, those without a leader first: others are offered where none of them fits. Where they are many, their topics
- * with a dash.
+ * Returns the partition names that start with `prefix`. Offline partitions are preferred: others are returned only if
+ * no offline one matches. Too many matches in several topics are shortened to their topics, such as `orders-`.
  */
-export function partitionNames({ topics }: Pick<ClusterNames, 'topics'>, begun: string): string[] {
+export function partitionNames({ topics }: Pick<ClusterNames, 'topics'>, prefix: string): string[] {
   const matching = (numbers: (topic: ClusterNames['topics'][string]) => Iterable<number>) =>
     Object.entries(topics)
-      // `orders-1` begins partitions of `orders`, and of `orders-1`.
-      .filter(([topic]) => topic.startsWith(begun) || begun.startsWith(`${topic}-`))
+      // The prefix `orders-1` matches partitions of the topic `orders`, and of the topic `orders-1`.
+      .filter(([topic]) => topic.startsWith(prefix) || prefix.startsWith(`${topic}-`))
       .flatMap(([topic, of]) => {
         const names = Array.from(numbers(of), (partition) => `${topic}-${partition}`).filter((name) =>
-          name.startsWith(begun),
+          name.startsWith(prefix),
         )
         return names.length === 0 ? [] : [{ topic, names }]
       })
   const offline = matching(({ offline }) => offline)
   const found = offline.length > 0 ? offline : matching(({ partitions }) => Array(partitions).keys())
   const all = found.flatMap(({ names }) => names)
-  return found.length === 1 || all.length <= MOST_PARTITIONS ? all : found.map(({ topic }) => `${topic}-`)
+  return found.length === 1 || all.length <= MAX_PARTITIONS ? all : found.map(({ topic }) => `${topic}-`)
 }

@@ -5,8 +5,9 @@ import { clusterNames, partitionNames } from './cluster-names.js'
 import { typedWords, type Wanted, wantedAt, wordsOf } from './wanted.js'
 
 /**
- * What the completions of a shell call: prints a line for each word that fits, then a space and its description. `<file>` or `<dir>` alone: the shell
- * offers its files or folders. Never fails and never asks: the worst that the tab key can do is to offer nothing.
+ * Answers a shell's completion request. Prints one line for each matching word: the word, a space and its description.
+ * The line `<file>` or `<dir>` asks the shell to complete a path itself. It never fails or prompts, so the worst that
+ * Tab can do is to offer nothing.
  */
 export async function offerWords(
   build: BuildProgram,
@@ -18,13 +19,13 @@ export async function offerWords(
     const values = await valuesOf(wanted)
     context.output.text([...wanted.offers.map(({ word, description }) => `${word} ${description}`), ...values])
   } catch {
-    // No such profile, a damaged file, no home directory: the command itself reports it.
+    // The command itself will report an unknown profile, a damaged file or a missing home directory.
   }
 }
 
-async function valuesOf({ values, begun, before, given }: Wanted): Promise<string[]> {
-  const fitting = (words: readonly string[]) =>
-    words.filter((word) => word.startsWith(begun)).map((word) => `${before}${word}`)
+async function valuesOf({ values, prefix, before, given }: Wanted): Promise<string[]> {
+  const matching = (words: readonly string[]) =>
+    words.filter((word) => word.startsWith(prefix)).map((word) => `${before}${word}`)
   switch (values.kind) {
     case 'none':
     case 'any':
@@ -33,15 +34,15 @@ async function valuesOf({ values, begun, before, given }: Wanted): Promise<strin
     case 'dir':
       return [`<${values.kind}>`]
     case 'words':
-      return fitting(values.words)
+      return matching(values.words)
     case 'profile':
-      return fitting((await new Profiles(stateFolders().profiles).list()).map(({ name }) => name))
+      return matching((await new Profiles(stateFolders().profiles).list()).map(({ name }) => name))
     default: {
       const names = await clusterNames(given)
       if (names === null) return []
-      if (values.kind === 'broker') return fitting(names.brokers.map(String))
-      if (values.kind === 'topic') return fitting(Object.keys(names.topics))
-      return fitting(partitionNames(names, begun))
+      if (values.kind === 'broker') return matching(names.brokers.map(String))
+      if (values.kind === 'topic') return matching(Object.keys(names.topics))
+      return matching(partitionNames(names, prefix))
     }
   }
 }

@@ -1,9 +1,12 @@
 /**
- * What each shell loads. They hold no words of the programs: those come from the program itself, each time, through offerWords().
- * A line `<file>` asks for the shell's own files.
+ * The completion script of each shell. The scripts contain no commands or options: they ask the program each time (see
+ * offerWords). The line `<file>` in its answer makes the shell complete a path itself.
  */
 
-/** For bash 3.2 (macOS) and newer, without the bash-completion package. Bash breaks words at `:` and `=`, and completes the last part alone. */
+/**
+ * For bash 3.2 (macOS) and newer, without the bash-completion package. Bash splits words at `:` and `=`, and completes
+ * only the last part.
+ */
 const bash = `_kafka_recovery() {
   local line kind typed="\${COMP_LINE:0:COMP_POINT}"
   typed="\${typed##*[[:blank:]]}"
@@ -25,7 +28,7 @@ const bash = `_kafka_recovery() {
 }
 complete -F _kafka_recovery kafka-recovery kafka-unclean-recovery`
 
-/** As a file of $fpath it has to be called _kafka-recovery; it can be sourced, too. */
+/** The script can be sourced, or stored in $fpath, where its file must be named _kafka-recovery. */
 const zsh = `#compdef kafka-recovery kafka-unclean-recovery
 _kafka-recovery() {
   local line

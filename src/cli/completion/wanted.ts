@@ -1,19 +1,19 @@
 import type { Argument, Command, Option } from 'commander'
 
-/** One word that a shell can offer; its description is shown by shells that can. */
+/** A word that the shell can offer. Only some shells show the description. */
 interface Offer {
   readonly word: string
   readonly description: string
 }
 
-/** What can stand where the last word is being typed. */
+/** The possible completions of the word that is being typed. */
 export interface Wanted {
-  /** Commands and options that fit there. */
+  /** The matching commands or options. */
   readonly offers: readonly Offer[]
   readonly values: Values
-  /** The part of the value that is there already. */
-  readonly begun: string
-  /** What precedes the value in the same word: `--plan=`. */
+  /** The part of the value that has been typed so far. */
+  readonly prefix: string
+  /** The text before the value in the same word, such as `--plan=`. */
   readonly before: string
   /** Options that were given with a value, by name. */
   readonly given: ReadonlyMap<string, readonly string[]>
@@ -24,37 +24,38 @@ export function wantedAt(program: CommandWords, typed: readonly string[]): Wante
   const given = new Map<string, readonly string[]>()
   const current = typed.at(-1) ?? ''
   let command = program
-  let open: OptionWords | undefined
-  let count = 0
+  let awaitingValue: OptionWords | undefined
+  let argumentCount = 0
   for (const word of typed.slice(0, -1)) {
-    if (open !== undefined) {
-      given.set(open.name, [...(given.get(open.name) ?? []), word])
-      open = undefined
+    if (awaitingValue !== undefined) {
+      given.set(awaitingValue.name, [...(given.get(awaitingValue.name) ?? []), word])
+      awaitingValue = undefined
     } else if (word.startsWith('-')) {
       const { option, value } = optionIn(command, word)
-      if (value === null) open = option?.values.kind === 'none' ? undefined : option
+      if (value === null) awaitingValue = option?.values.kind === 'none' ? undefined : option
       else if (option !== undefined) given.set(option.name, [...(given.get(option.name) ?? []), value])
     } else {
       const next: CommandWords | undefined =
-        count === 0 ? command.commands.find(({ name }) => name === word) : undefined
+        argumentCount === 0 ? command.commands.find(({ name }) => name === word) : undefined
       command = next ?? command
-      count += next === undefined ? 1 : 0
+      argumentCount += next === undefined ? 1 : 0
     }
   }
-  if (open !== undefined) return { offers: [], values: open.values, begun: current, before: '', given }
+  if (awaitingValue !== undefined)
+    return { offers: [], values: awaitingValue.values, prefix: current, before: '', given }
   const { option, value } = optionIn(command, current)
   if (option !== undefined && value !== null) {
-    return { offers: [], values: option.values, begun: value, before: `${option.name}=`, given }
+    return { offers: [], values: option.values, prefix: value, before: `${option.name}=`, given }
   }
-  const values = command.arguments[Math.min(count, command.arguments.length - 1)] ?? { kind: 'none' }
-  const commands = count === 0 ? command.commands : []
+  const values = command.arguments[Math.min(argumentCount, command.arguments.length - 1)] ?? { kind: 'none' }
+  const commands = argumentCount === 0 ? command.commands : []
   const asksForOption = current.startsWith('-') || (commands.length === 0 && ['none', 'any'].includes(values.kind))
   return {
     offers: (asksForOption ? command.options : commands)
       .filter(({ name }) => name.startsWith(current))
       .map(({ name, description }) => ({ word: name, description })),
     values: asksForOption ? { kind: 'none' } : values,
-    begun: current,
+    prefix: current,
     before: '',
     given,
   }
@@ -70,8 +71,8 @@ function optionIn(command: CommandWords, word: string): { option: OptionWords | 
 }
 
 /**
- * Words as the program would get them. Bash hands them over broken at `:` and `=`, and all shells as they are typed: a variable stands for its value in
- * the environment, `~` for the home directory.
+ * Converts the shell's words to the arguments that the program would receive. Bash passes them split at `:` and `=`, so
+ * they are joined again. All shells pass them unexpanded, so quotes, variables and `~` are resolved here.
  */
 export function typedWords(words: readonly string[], env: Readonly<Record<string, string | undefined>>): string[] {
   const joined: string[] = []
@@ -90,12 +91,12 @@ export function typedWords(words: readonly string[], env: Readonly<Record<string
   )
 }
 
-/** What a value can be, taken from the program's own definition. `any`: free text, nothing is offered. */
+/** The kind of value that an option or argument takes. `any` is free text, for which nothing is offered. */
 type Values =
   | { readonly kind: 'none' | 'any' | 'file' | 'dir' | 'profile' | 'broker' | 'topic' | 'partition' }
   | { readonly kind: 'words'; readonly words: readonly string[] }
 
-/** By the name that the definition gives a value: `--plan <file>`. */
+/** The kind of value for each placeholder in the commands' definitions, such as `file` in `--plan <file>`. */
 const KINDS: Readonly<
   Record<string, Values['kind'] & ('file' | 'dir' | 'profile' | 'broker' | 'topic' | 'partition')>
 > = {
@@ -121,7 +122,7 @@ export interface CommandWords {
   readonly description: string
   readonly options: readonly OptionWords[]
   readonly commands: readonly CommandWords[]
-  /** In their order; the last one may stand for many. */
+  /** The positional arguments in order. The last one may be repeated. */
   readonly arguments: readonly Values[]
 }
 

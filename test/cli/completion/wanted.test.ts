@@ -49,14 +49,14 @@ describe('where a word is being typed', () => {
   })
 
   it('how to connect is found before and behind the command, also in one word', () => {
-    const { given, values, begun, before } = wanted(
+    const { given, values, prefix, before } = wanted(
       'kafka-recovery --profile prod status --bootstrap-server=a:1 --profile=x',
     )
     expect([...given]).toEqual([
       ['--profile', ['prod']],
       ['--bootstrap-server', ['a:1']],
     ])
-    expect({ values, begun, before }).toEqual({ values: { kind: 'profile' }, begun: 'x', before: '--profile=' })
+    expect({ values, prefix, before }).toEqual({ values: { kind: 'profile' }, prefix: 'x', before: '--profile=' })
   })
 })
 
