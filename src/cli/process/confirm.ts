@@ -5,8 +5,8 @@ import type { CommandContext } from './context.js'
 import { CliError, EXIT, InterruptedError } from './exit.js'
 
 /**
- * Lets a person confirm a write by typing `phrase` exactly. Without a terminal nothing prompts: refused. `yes`: confirmed
- * already, on the command line.
+ * Asks the operator to confirm a write by typing `phrase` exactly, unless `yes` (--yes) has already confirmed it.
+ * Without a terminal, the write is refused.
  */
 export async function confirm(context: CommandContext, phrase: string, yes: boolean): Promise<void> {
   if (yes) return
@@ -14,7 +14,7 @@ export async function confirm(context: CommandContext, phrase: string, yes: bool
   if (!(await confirmPart(context, phrase))) throw mismatch('', phrase)
 }
 
-/** As `confirm`, but an empty answer leaves this part out: false. Any other text than `phrase` cancels the whole. */
+/** Like `confirm`, but returns false for an empty answer, which skips this part. Any other wrong answer throws. */
 export async function confirmPart(context: CommandContext, phrase: string): Promise<boolean> {
   const answer = await ask(context, `Type "${terminalText(phrase)}" to go on: `)
   if (isTyped(answer, phrase)) return true
@@ -22,7 +22,6 @@ export async function confirmPart(context: CommandContext, phrase: string): Prom
   throw mismatch(answer, phrase)
 }
 
-/** Throws where no one can be asked. */
 function refuseWithoutTerminal({ output }: CommandContext): void {
   if (output.canAsk) return
   throw new CliError(
@@ -35,7 +34,7 @@ export function mismatch(answer: string, phrase: string): CliError {
   return new CliError(EXIT.refused, mismatchText(terminalText(answer), terminalText(phrase)))
 }
 
-/** One line from the terminal; empty at the end of the input. */
+/** Reads one line from the terminal. The answer is empty at the end of the input. */
 export async function ask({ output, interruption }: CommandContext, question: string): Promise<string> {
   try {
     return await interruption.whileReading(output.ask(question, interruption.signal))

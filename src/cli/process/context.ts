@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import type { Interruption } from './interruption.js'
 import type { Output } from './output.js'
 
-/** What every command is handed beside its options. */
+/** What every command receives besides its options. */
 export interface CommandContext {
   readonly output: Output
   readonly interruption: Interruption
@@ -13,7 +13,7 @@ export interface CommandContext {
 /** Builds a program's commands; `finish` gets the exit code of the one that ran. */
 export type BuildProgram = (context: CommandContext, finish: (exit: number) => void) => Command
 
-/** A command: does its work and returns the exit code. What ends it early is thrown. */
+/** Runs a command and returns its exit code. A failure that stops the command early is thrown. */
 export type CommandHandler<Options> = (
   context: CommandContext,
   options: Options,

@@ -2,17 +2,17 @@ import { errorText, lacksAddressSpace } from '../../lib/text/error-text.js'
 /** The exit codes that scripts rely on (docs/reference/scripts.md, "Exit codes"). */
 export const EXIT = {
   done: 0,
-  /** Something failed, was left undone or needing a decision. */
+  /** Something failed, was left undone or needs a decision. */
   failed: 1,
   /** Wrong usage or malformed input; nothing was sent. */
   usage: 2,
   /** No broker could be reached, or the login failed. */
   unreachable: 3,
-  /** Read-only, not confirmed, a plan of another cluster, an unfinished journal. */
+  /** Refused because of --read-only, a missing confirmation, another cluster's plan or an unfinished journal. */
   refused: 4,
 } as const
 
-/** An error that ends the command, with its exit code. One line: what, where, what to do. */
+/** An error that stops the command with an exit code. Its one line says what happened, where, and what to do. */
 export class CliError extends Error {
   override readonly name = 'CliError'
   constructor(
@@ -23,7 +23,7 @@ export class CliError extends Error {
   }
 }
 
-/** Ended by a signal, after tidying up. */
+/** A signal stopped the command, which has cleaned up. */
 export class InterruptedError extends CliError {
   constructor(signal: keyof typeof SIGNAL_EXITS) {
     super(SIGNAL_EXITS[signal], `stopped by ${signal}`)
@@ -33,7 +33,7 @@ export class InterruptedError extends CliError {
 /** 128 + the signal's number, as shells count. */
 export const SIGNAL_EXITS = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
 
-/** Errors of other layers, by their name: this module is loaded at every start, theirs are not. */
+/** The exit codes of other layers' errors. They are matched by name, so that startup need not load those layers. */
 const EXIT_OF_ERROR: Readonly<Record<string, number>> = {
   InputFileError: EXIT.usage,
   ConfigError: EXIT.usage,
@@ -50,12 +50,12 @@ export function exitOfError(error: unknown): number {
   return error instanceof Error ? (EXIT_OF_ERROR[error.name] ?? EXIT.failed) : EXIT.failed
 }
 
-/** One line, whatever was thrown; never a stack trace. */
+/** Describes any thrown value in one line, without a stack trace. */
 export function messageOf(error: unknown): string {
   if (lacksAddressSpace(error)) {
     return 'not enough address space for WebAssembly: raise ulimit -v, or set NODE_OPTIONS=--disable-wasm-trap-handler'
   }
-  // Several problems (a ConfigError) come as several lines.
+  // A ConfigError has one line for each problem.
   return (
     errorText(error)
       .trim()

@@ -3,18 +3,21 @@ import { InterruptedError, SIGNAL_EXITS } from './exit.js'
 
 type Signal = keyof typeof SIGNAL_EXITS
 
-/** SIGINT, SIGTERM and SIGHUP, as a command sees them: it is reported, and ends in its own way. */
+/** Reports SIGINT, SIGTERM and SIGHUP to a command, so that the command can stop cleanly. */
 export interface Interruption {
-  /** Aborted by the first of them. */
+  /** Aborted by the first signal. */
   readonly signal: AbortSignal
-  /** Its exit code; null: none came. */
+  /** The exit code for the first signal, or null if none has arrived. */
   readonly exit: number | null
   /**
-   * Waits for something that may be given up at any time (reading). A signal makes it throw an InterruptedError; what was
-   * in progress is left to the caller's `finally`.
+   * Waits for work that is safe to abandon at any time, such as a read. A signal makes it throw an InterruptedError.
+   * The work itself is not cancelled: the caller's `finally` must clean up.
    */
   whileReading<T>(work: Promise<T>): Promise<T>
-  /** From here on a signal lets the work end in order; each further one is answered with this line. Null: it ends what is being read again. */
+  /**
+   * Protects a write from signals. From this call on, a repeated signal no longer exits the process, and `say` gets a
+   * line for the operator at each signal. Pass null to remove the protection.
+   */
   deferTo(say: ((line: string) => void) | null): void
   dispose(): void
 }
@@ -68,12 +71,14 @@ export function listenForSignals(): Interruption {
 const TERMINALS = [0, 1, 2].filter((descriptor) => isatty(descriptor))
 
 /**
- * Ends the process with that exit code, also where the terminal is gone: there Node 20 aborts at its own exit, because it cannot give the
- * terminal its old modes back (nodejs/node#51519, measured on 20.20.2), and a core dump would hold passwords. A hangup's own effect
- * ends it then, which shells tell as 129, too. To be called when everything is in order again: listeners of `exit` are not reported then.
+ * Exits the process with this code, even if the terminal has been hung up.
+ *
+ * After a hangup, Node 20 aborts in process.exit() because it cannot restore the terminal's modes (nodejs/node#51519,
+ * measured on 20.20.2), and the core dump would contain passwords. So the process dies of SIGHUP instead, which shells
+ * report as 129. Listeners of `exit` do not run in that case, so call this only after cleaning up.
  */
 export function leaveProcess(exit: number): never {
-  // What was a terminal is none any more: it was hung up.
+  // A descriptor that is no longer a terminal has been hung up.
   if (TERMINALS.some((descriptor) => !isatty(descriptor))) {
     process.removeAllListeners('SIGHUP')
     process.kill(process.pid, 'SIGHUP')

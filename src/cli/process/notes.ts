@@ -7,21 +7,22 @@ import { failuresOf } from '../../views/report.js'
 import type { Output } from './output.js'
 
 /**
- * What was not done, on stderr. For a script each is one line, `topic-partition: code: reason` (docs/reference/scripts.md). On a terminal those with the same
- * reason are one line, and none at all where stdout, on the same terminal, has the reasons (`isInText`).
+ * Prints on stderr why partitions were not handled. A script gets one line for each, `topic-partition: code: reason`
+ * (docs/reference/scripts.md). On a terminal, partitions with the same reason share a line. Nothing is printed if
+ * stdout is a terminal too and already shows the reasons (`isInText`).
  */
 export function noteReported(output: Output, reported: readonly Remark[], all: boolean, isInText = false): void {
-  const script = output.stderrColumns === null
-  if (!script && isInText && output.columns !== null) return
-  for (const line of reasonLines(reported, all || script)) output.note(line)
+  const isScript = output.stderrColumns === null
+  if (!isScript && isInText && output.columns !== null) return
+  for (const line of reasonLines(reported, all || isScript)) output.note(line)
 }
 
-/** What could not be read, on stderr, one line each, the same line once. */
+/** Prints a warning on stderr for each distinct problem of a read. */
 export function noteProblems(output: Output, problems: readonly ReadProblem[]): void {
   for (const text of new Set(problems.map(({ text }) => text))) output.note(`warning: ${text}`)
 }
 
-/** On stderr: each partition that was not done, and where some assignment is not known to be as before. */
+/** Prints on stderr the partitions that failed, and how to restore assignments that may still be changed. */
 export function noteFailures(
   output: Output,
   report: RecoveryReport,

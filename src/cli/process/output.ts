@@ -4,39 +4,39 @@ import { exitOfError, messageOf } from './exit.js'
 import type { Terminal } from './terminal.js'
 
 /**
- * Where a command's words go: data to stdout, everything else to stderr. Each line is made safe for a terminal here, once for all,
- * and on a terminal it is broken at words where it is wider than that.
+ * A command's output: data goes to stdout, and everything else to stderr. This is the one place where lines are made
+ * safe for a terminal, and wrapped to its width.
  */
 export interface Output extends Pick<Terminal, 'ask' | 'showStatus'> {
   readonly json: boolean
-  /** Width of the terminal that stdout is; null: a pipe or a file, where nothing is cut. */
+  /** The width of stdout's terminal. Null for a pipe or a file, where lines are never shortened. */
   readonly columns: number | null
-  /** Width of the terminal that stderr is, where progress bars may be drawn; null: it is none. */
+  /** The width of stderr's terminal, where progress bars are drawn. Null for a pipe or a file. */
   readonly stderrColumns: number | null
-  /** Someone sits there and can answer: stderr is a terminal, and there is a keyboard. */
+  /** Whether a prompt can be answered: stderr is a terminal, and there is a keyboard. */
   readonly canAsk: boolean
-  /** Lines of data, in text form. */
+  /** Writes lines of text to stdout. */
   text(lines: Iterable<TextLine>): void
-  /** A document of data; one line. */
+  /** Writes a JSON document to stdout, as one line. */
   document(value: unknown): void
   /**
-   * A document with a list that need not fit into memory: `head`, and under `key` the entries. Where they end with an error the document is closed, and
-   * says it as `error`.
+   * Streams a JSON document whose list may not fit into memory: the fields of `head`, then the entries under `key`. If
+   * `entries` throws, the document is still closed, and reports the failure in its field `error`.
    */
   documentWithList(head: object, key: string, entries: AsyncIterable<unknown>): Promise<void>
   /** One line for the operator, on stderr. */
   note(line: TextLine): void
-  /** A document was written: an error that comes now must not add a second one. */
+  /** Whether a JSON document was written. A later error must not add a second one. */
   readonly hasDocument: boolean
-  /** No one reads stdout any more. */
+  /** Whether stdout takes no more output, for example because its reader has exited. */
   readonly closed: boolean
-  /** Why stdout could not be written (a full disk); null: it could, or its reader went away, which is its right. */
+  /** The error code of a failed write to stdout, as on a full disk, or null. A closed pipe is not a failure. */
   readonly failure: string | null
   /** Resolves once everything written has left this process. */
   flushed(): Promise<void>
 }
 
-/** Written at once, of a long document. */
+/** A streamed document is written in blocks of about this size. */
 const BLOCK_CHARACTERS = 64 * 1024
 
 export function processOutput(json: boolean, terminal: Terminal): Output {
