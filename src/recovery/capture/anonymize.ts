@@ -3,8 +3,9 @@ import { type Scenario, withPartitions } from '../../simulator/scenario.js'
 import { UNKNOWN_DIRECTORY, UNKNOWN_FAILED_DIRECTORY } from './directories.js'
 
 /**
- * The same cluster with other names of topics, racks, directories and of itself. Equal names stay equal, and their order stays. Broker ids, sizes, offsets and
- * epochs stay as they are; so do names of internal topics, since rules depend on them. Topic ids are left out. Hosts are in no scenario.
+ * Replaces the cluster id and the names of topics, racks and log directories, and drops topic ids. Equal names stay
+ * equal, and keep their sort order. Broker ids, sizes, offsets and epochs are unchanged. So are the names of internal
+ * topics, because rules depend on them. A scenario never contains host names.
  */
 export function anonymized(scenario: Scenario): Scenario {
   const { brokers, topics, faults, refuse } = scenario
@@ -71,7 +72,7 @@ function renamedTopics(names: readonly string[]): Rename {
   return (name) => (isConfluent(name) ? `_confluent-${numbered(name)}` : numbered(name))
 }
 
-/** Numbers the names in their order, with as many digits each, so that a list sorted by name keeps it. */
+/** Numbers the names in sort order. The numbers are padded with zeros, so that the new names sort the same way. */
 function renamed(names: readonly string[], prefix: string, kept: ReadonlySet<string> = new Set()): Rename {
   const distinct = [...new Set(names)].filter((name) => !kept.has(name)).sort()
   const digits = String(distinct.length).length

@@ -6,7 +6,7 @@ import type { ScenarioDirectories } from './directories.js'
 type Partition = NonNullable<Scenario['topics'][number]['partitions']>[number]
 type Log = NonNullable<Partition['logs']>[string]
 
-/** Equal lists of a reading are one object (docs/architecture.md), and so are their copies: a copy of the cluster keeps them. */
+/** Memoizes `copy`. A reading shares one object among equal lists, and the scenario keeps that sharing. */
 function copier<From extends object, To>(copy: (list: From) => To): (list: From) => To {
   const copies = new Map<From, To>()
   return (list) => {
@@ -16,7 +16,7 @@ function copier<From extends object, To>(copy: (list: From) => To): (list: From)
   }
 }
 
-/** The partitions of one topic. */
+/** Converts the partitions of one topic to the scenario's format. */
 export function scenarioPartitions(
   evidences: readonly PartitionEvidence[],
   directories: ScenarioDirectories,
@@ -34,7 +34,10 @@ interface Copiers {
   readonly epochsOf: (epochs: ReplicaLog['epochs']) => [number, number][]
 }
 
-/** One partition with the logs that were read. A fenced broker's log is one of them: only an election may not count on it. */
+/**
+ * Converts one partition and the logs that were read. That includes a fenced broker's log, which is valid although an
+ * election cannot rely on it.
+ */
 function scenarioPartition(
   { state, replicas }: PartitionEvidence,
   directories: ScenarioDirectories,
@@ -52,7 +55,7 @@ function scenarioPartition(
       continue
     }
     logs[replica.broker] = scenarioLog(log, logDir, epochsOf(log.epochs))
-    // Read a moment later than the state: the partition may have got a new leader in between.
+    // The log was read just after the metadata, so the partition may have got a new leader in between.
     leaderEpoch = Math.max(leaderEpoch, log.epochs.at(-1)?.epoch ?? 0)
   }
   const leader = leaderOf(state)
@@ -72,7 +75,10 @@ function scenarioPartition(
   }
 }
 
-/** -1: none. Of a leader without an address on this listener only its ISR is known: the metadata lists it as offline there. */
+/**
+ * Returns the leader's id, or -1 if there is none. Metadata does not name a leader that has no address on this
+ * listener, but lists it as an offline replica. So it is taken to be the ISR member that is listed as offline.
+ */
 function leaderOf({ leader, isr, offlineReplicas }: PartitionState): number {
   if (leader !== 'notOnListener') return leader ?? -1
   return isr.find((id) => offlineReplicas.includes(id)) ?? isr[0] ?? -1
@@ -88,7 +94,8 @@ function scenarioLog(
     logStartOffset,
     logEndOffset,
     epochs,
-    // Unknown: nothing is known to be committed. Read a moment later than the log end it may lie above it.
+    // If the high watermark is unknown, nothing is known to be committed. It is read just after the log end offset, so
+    // it may exceed that offset.
     highWatermark: Math.min(highWatermark ?? 0, logEndOffset),
     ...(sizeBytes === null ? {} : { sizeBytes }),
   }

@@ -24,8 +24,8 @@ function simulatedId(clusterId: string): string {
 }
 
 /**
- * The cluster as it was read, as a scenario. Pure. What was not read stands in it as such: `notRead` of a partition, `refuse` where a permission is
- * missing, `faults` of brokers that did not answer.
+ * Converts a reading to a scenario for the simulator. The scenario also reproduces what could not be read: as `notRead`
+ * in a partition, as `refuse` for a missing permission, and as `faults` of brokers that did not answer.
  */
 function scenarioOf(reading: ClusterReading): Scenario {
   const {
@@ -83,18 +83,21 @@ function personalityOf({ mode, method, replicaLogInfoApiKey }: Capabilities): Sc
   return replicaLogInfoApiKey === 95 ? 'kip1275Moved' : 'kip1275'
 }
 
-/** A scenario that names no leader has its first voter lead. */
+/** An unknown quorum leader is omitted, which makes the scenario's first voter the leader. */
 function leaderOf({ leader }: Quorum): { readonly leader?: number } {
   return leader === 'unknown' ? {} : { leader: leader ?? -1 }
 }
 
-/** The controller counts on a broker that only this program cannot reach. */
+/** A broker that only this program cannot reach is still up for the controller. */
 function stateOf({ state, host }: Broker): Pick<Scenario['brokers'][number], 'state' | 'notOnListener'> {
   if (state === 'down' || state === 'fenced') return { state }
   return state === 'unreachable' && host === null ? { state: 'up', notOnListener: true } : { state: 'up' }
 }
 
-/** What differs from Kafka's defaults, and an unclean election that was switched off on purpose: controllers go by that. */
+/**
+ * Returns the topic's settings that differ from Kafka's defaults. unclean.leader.election.enable is kept even when
+ * false, if it is set for the topic or the whole cluster, because controllers respect that over their own value.
+ */
 function configOf(config: TopicConfig | undefined): Record<string, string> {
   if (config === undefined) return {}
   const { minInsyncReplicas, uncleanLeaderElection, uncleanLeaderElectionOfBroker, cleanupPolicy, remoteStorage } =
@@ -115,7 +118,7 @@ type Refusal = NonNullable<Scenario['refuse']>[number]
 const CLUSTER_OPERATIONS = ['ALTER', 'DESCRIBE', 'CLUSTER_ACTION', 'DESCRIBE_CONFIGS'] as const satisfies AclOperation[]
 const TOPIC_OPERATIONS = ['READ', 'DESCRIBE', 'DESCRIBE_CONFIGS'] as const satisfies AclOperation[]
 
-/** What this user may not do: a copy of the cluster refuses it, too. */
+/** Lists the operations that this user is denied, so that the simulator denies them too. */
 function refusalsOf({ permissions }: ClusterReading, topics: readonly string[]): Refusal[] {
   const ofTopics = TOPIC_OPERATIONS.flatMap((operation): Refusal[] => {
     const refused = topics.filter((name) => permissions.topics.get(name)?.get(operation) === false)
@@ -132,13 +135,14 @@ function refusalsOf({ permissions }: ClusterReading, topics: readonly string[]):
 
 type Fault = NonNullable<Scenario['faults']>[number]
 
-/** What a broker answers that has no better reason (UNKNOWN_SERVER_ERROR). */
+/** Kafka's error code UNKNOWN_SERVER_ERROR. */
 const UNKNOWN_ERROR = -1
 const READS_LOGS = ['ListOffsets', 'Fetch'] as const
 
 /**
- * Brokers that are up and did not report their logs do not report them in a copy either: late ones stay silent, others refuse. What follows from the state
- * of a broker or directory, or from a permission, needs no fault.
+ * Returns the faults that make a live broker fail to report its logs in the simulator, as it did in the cluster. A
+ * broker that timed out stays silent, and others return an error. A failure that follows from the state of a broker or
+ * directory, or from a permission, needs no fault.
  */
 function faultsOf(brokers: readonly Broker[], evidences: readonly PartitionEvidence[]): Fault[] {
   const refused = new Map<number, { readonly cause: NotReadCause; readonly partition: TopicPartition }[]>()
@@ -151,12 +155,12 @@ function faultsOf(brokers: readonly Broker[], evidences: readonly PartitionEvide
   }
   return brokers.flatMap(({ id, state, host }): Fault[] => {
     if (state === 'unreachable') return host === null ? [] : [{ broker: id, api: '*', closeConnection: true }]
-    const some = state === 'up' ? (refused.get(id) ?? []) : []
-    const [first] = some
+    const failures = state === 'up' ? (refused.get(id) ?? []) : []
+    const [first] = failures
     if (first === undefined) return []
     if (!answered.has(id) && first.cause === 'late') return READS_LOGS.map((api) => ({ broker: id, api, silent: true }))
     if (!answered.has(id)) return [{ broker: id, api: 'ListOffsets', error: UNKNOWN_ERROR }]
-    return some.map(({ partition: { topic, partition } }) => ({
+    return failures.map(({ partition: { topic, partition } }) => ({
       broker: id,
       api: 'ListOffsets',
       error: UNKNOWN_ERROR,
@@ -166,14 +170,14 @@ function faultsOf(brokers: readonly Broker[], evidences: readonly PartitionEvide
   })
 }
 
-/** moving: it would have been read on a quiet cluster, which a copy is. */
+/** The cause `moving` needs no fault: the log would have been read on an idle cluster, and a simulated one is idle. */
 function needsFault(cause: NotReadCause): boolean {
   return cause === 'late' || cause === 'connection' || cause === 'wrongBroker' || cause === 'error'
 }
 
 export interface Capture {
   readonly scenario: Scenario
-  /** Of the real cluster. */
+  /** The snapshot of the real cluster. */
   readonly snapshot: ClusterSnapshot
 }
 

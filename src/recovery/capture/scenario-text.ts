@@ -1,8 +1,8 @@
 import type { Scenario } from '../../simulator/scenario.js'
 
 /**
- * The text of a scenario file in pieces, one for each topic: a line for each broker and partition, so that it can be read, compared and edited. Each time it is gone
- * through it begins again.
+ * Returns the text of a scenario file in pieces, one for each topic. Each broker and partition has its own line, so
+ * that the file is easy to read, compare and edit. The result can be iterated more than once.
  */
 export function scenarioText(scenario: Scenario): Iterable<string> {
   return { [Symbol.iterator]: () => pieces(scenario) }
