@@ -19,7 +19,7 @@ type Credentials = Awaited<ReturnType<Provider>>
 
 /** Seconds for which a signature is valid, as in AWS's libraries. */
 const SIGNATURE_SECONDS = 900
-/** Temporary credentials are renewed so long before they expire. ms */
+/** Temporary credentials are renewed this long before they expire. */
 const RENEW_BEFORE_MS = 5 * 60_000
 const REGION = /(?<![a-z])[a-z]{2,4}(?:-gov|-iso[a-z]?|-de)?-(?:north|south|east|west|central)(?:east|west)?-\d+/g
 
@@ -34,7 +34,7 @@ export interface IamSigner {
 export function iamSigner(settings: IamSettings): IamSigner {
   // The SDK is bundled, so its advice to upgrade Node.js for later versions does not apply, and would garble the console.
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= 'true'
-  const credentialsIn = keptCredentials(settings)
+  const credentialsIn = cachedCredentials(settings)
   return {
     async payload(host) {
       const region = await regionOf(host, settings)
@@ -86,16 +86,16 @@ async function regionOf(host: string, { profile }: IamSettings): Promise<string>
 }
 
 /** All brokers share one request for credentials. Those without an expiry are read again, since a file may be replaced. */
-function keptCredentials(settings: IamSettings): (region: string) => Promise<Credentials> {
-  let kept: Credentials | null = null
+function cachedCredentials(settings: IamSettings): (region: string) => Promise<Credentials> {
+  let cached: Credentials | null = null
   let reading: Promise<Credentials> | null = null
   return async (region) => {
-    if (kept?.expiration !== undefined && kept.expiration.getTime() - Date.now() > RENEW_BEFORE_MS) return kept
+    if (cached?.expiration !== undefined && cached.expiration.getTime() - Date.now() > RENEW_BEFORE_MS) return cached
     reading ??= readCredentials(settings, region).finally(() => {
       reading = null
     })
-    kept = await reading
-    return kept
+    cached = await reading
+    return cached
   }
 }
 
@@ -104,11 +104,11 @@ async function readCredentials({ profile, role }: IamSettings, region: string): 
   const init = { ignoreCache: true, parentClientConfig: { region: async () => region } }
   if (profile !== null) {
     const advice = 'check awsProfileName, or run aws sso login'
-    return explained(fromIni({ ...init, profile }), `profile ${printable(profile)} has none`, advice)
+    return provideOrExplain(fromIni({ ...init, profile }), `profile ${printable(profile)} has none`, advice)
   }
   // As in Java, keys in the environment come first even where AWS_PROFILE is set.
   const own = (): Promise<Credentials> =>
-    explained(
+    provideOrExplain(
       createCredentialChain(fromEnv(), fromNodeProviderChain(init)),
       'none found in the environment, ~/.aws or the role of this host',
       'set AWS_PROFILE or awsProfileName, or run aws sso login',
@@ -120,7 +120,7 @@ async function readCredentials({ profile, role }: IamSettings, region: string): 
     clientConfig: { region: role.stsRegion ?? region, ...(role.useFips ? { useFipsEndpoint: true } : {}) },
   })
   const advice = "check awsRoleArn, awsStsRegion and the role's trust policy"
-  return explained(provider, `role ${printable(role.arn, 200)} cannot be assumed`, advice)
+  return provideOrExplain(provider, `role ${printable(role.arn, 200)} cannot be assumed`, advice)
 }
 
 function givenKeys({ keys }: AssumedRole): Credentials | null {
@@ -130,7 +130,7 @@ function givenKeys({ keys }: AssumedRole): Credentials | null {
 }
 
 /** Only the code of the SDK's error is shown: its text may quote a credential process or an answer of STS. */
-async function explained(provider: Provider, what: string, advice: string): Promise<Credentials> {
+async function provideOrExplain(provider: Provider, what: string, advice: string): Promise<Credentials> {
   try {
     return await provider()
   } catch (error) {

@@ -74,7 +74,7 @@ function bind(koffi: Koffi): GssLibrary {
 
 let hasTypes = false
 
-/** Null: the file is missing, or is another library. */
+/** Binds the functions of a library file. Returns null if the file is missing, or is another library. */
 function functionsOf(koffi: Koffi, file: string): ReadonlyMap<string, (...args: unknown[]) => unknown> | null {
   if (!hasTypes) {
     koffi.struct('Bytes', { length: 'size_t', value: 'void *' })

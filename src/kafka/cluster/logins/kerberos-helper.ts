@@ -21,7 +21,10 @@ interface Challenge {
 export type HelperRequest = Challenge | { readonly kind: 'close'; readonly login: number }
 export type HelperAnswer = { readonly login: number } & ({ readonly step: SaslStep } | { readonly failure: string })
 
-/** The last message: no security layer, no buffer size, no other identity. Kafka protects the connection with TLS alone. */
+/**
+ * The client's last message, which asks for no security layer, buffer size or authorization identity. Kafka protects
+ * the connection only with TLS.
+ */
 const NO_SECURITY_LAYER = Buffer.of(1, 0, 0, 0)
 
 const logins = new Map<
@@ -66,7 +69,7 @@ async function begin({ login, settings, host }: Challenge): Promise<SaslStep> {
   gssLibrary()
   const name = (await hostName(host)).toLowerCase()
   const service = `${settings.serviceName}/${name}`
-  // First the name as it is, as in Java. Then by the rules of krb5.conf, which may map it to another name or realm.
+  // Try the name unchanged first, as Java does. Then apply krb5.conf, which may map it to another name or realm.
   const targets = [{ principal: service }, { hostBased: `${settings.serviceName}@${name}` }]
   const failures = new Set<string>()
   for (const source of settings.sources) {

@@ -5,12 +5,14 @@ import { CredentialsError } from '../../protocol/transport/login.js'
 import type { SaslExchange } from '../../protocol/transport/settings.js'
 import type { HelperAnswer, HelperRequest } from './kerberos-helper.js'
 
-/** Characters: enough for the failures of a cache and a keytab, with their paths. */
+/** Maximum characters of a failure's text. It fits the failures of a ticket cache and a keytab, with their paths. */
 const FAILURE_LENGTH = 600
 
 /**
- * Begins Kerberos logins. The system's library runs in a helper process: it blocks for half a minute where a KDC is silent,
- * and Node cannot exit while one of its threads is blocked, so neither a timeout nor Ctrl-C would stop the program.
+ * Returns a function that begins a Kerberos login to a host.
+ *
+ * The system's library runs in a helper process. It blocks for half a minute if a KDC is silent, and Node cannot exit
+ * while one of its threads is blocked. In this process, neither a timeout nor Ctrl-C could stop the program.
  */
 export function kerberosLogins(settings: KerberosSettings): (host: string) => SaslExchange {
   let helper: Helper | null = null
@@ -32,9 +34,9 @@ export function kerberosLogins(settings: KerberosSettings): (host: string) => Sa
 
 class Helper {
   readonly #process: ChildProcess
-  /** Who waits for an answer, by login. */
+  /** The callbacks that wait for an answer, by login number. */
   readonly #waiting = new Map<number, (answer: HelperAnswer) => void>()
-  /** Why the process is not running; null: it is. */
+  /** Why the process stopped, or null while it runs. */
   #failure: string | null = null
 
   constructor(configFile: string | null) {
@@ -43,7 +45,7 @@ class Helper {
       execArgv: [],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-      // Ctrl-C goes to the whole process group, and a run that stops in order may still have to log in.
+      // Ctrl-C goes to the whole process group, and a run that is stopping cleanly may still have to log in.
       detached: true,
     })
     const kill = (): void => void this.#process.kill('SIGKILL')

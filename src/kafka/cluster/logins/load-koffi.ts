@@ -8,12 +8,12 @@ import { errorText } from '../../../lib/text/error-text.js'
 
 export type Koffi = typeof koffi
 
-/** As build/native.mjs names it. */
+/** The native module's file name, which must match build/native.mjs. */
 const FILE = `koffi-${process.platform}-${process.arch}.node`
 
 /**
- * The native module that calls C functions: an asset of the single executable, else the file that the build put beside the
- * bundle, else the package koffi, for an archive that was built on another platform.
+ * Loads koffi, the native module that calls C functions. The single executable has it as an asset. Otherwise the build
+ * has put it beside the bundle. An archive that was built on another platform needs the npm package instead.
  * @throws Error with one line for the operator
  */
 export function loadKoffi(): Koffi {

@@ -14,9 +14,12 @@ import { tlsConnectionOptions } from '../../config/tls-settings.js'
 import { CredentialsError } from '../../protocol/transport/login.js'
 import type { BearerToken } from '../../protocol/transport/settings.js'
 
-/** A token is asked for again when less than this share of its life is left (Kafka's ExpiringCredentialRefreshConfig: 0.8). */
+/** A token is refreshed after this share of its lifetime, as in Kafka's ExpiringCredentialRefreshConfig. */
 const REFRESH_AT = 0.8
-/** Tokens end at a whole second (RFC 7519), so up to this much earlier. Else a login would be renewed with a token that is all but over. */
+/**
+ * A token's expiry is a whole second (RFC 7519), so it can expire this much earlier than its lifetime suggests. Without
+ * this margin, a login could be renewed with a token that is about to expire.
+ */
 const CLAIM_ROUNDING_MS = 1_000
 const MAX_ATTEMPTS = 4
 const DEFAULT_TIMEOUT_MS = 10_000
@@ -32,7 +35,7 @@ class TokenError extends CredentialsError {
 
 class RetriableTokenError extends TokenError {}
 
-/** The token for each login. @throws CredentialsError */
+/** Returns a function that provides the token for each login. That function throws CredentialsError. */
 export function oauthTokens({ token, extensions }: OauthSettings): () => Promise<BearerToken> {
   const value = 'url' in token ? fetchedTokens(token) : async () => reveal(token)
   return async () => ({ value: await value(), extensions })
@@ -55,16 +58,16 @@ function reveal(value: string | Secret | TokenFile): string {
 
 /** Asks the endpoint as Kafka's and Strimzi's handlers do, and keeps each token for most of its life. */
 function fetchedTokens(endpoint: TokenEndpoint): () => Promise<string> {
-  let kept: { readonly value: string; readonly keepMs: number; readonly ageMs: () => number } | null = null
+  let cached: { readonly value: string; readonly keepMs: number; readonly ageMs: () => number } | null = null
   let fetching: Promise<string> | null = null
   const fetchAndKeep = async (): Promise<string> => {
     const { value, lifeMs } = await fetchToken(endpoint)
-    kept = { value, keepMs: (lifeMs - CLAIM_ROUNDING_MS) * REFRESH_AT, ageMs: ageFromNow() }
+    cached = { value, keepMs: (lifeMs - CLAIM_ROUNDING_MS) * REFRESH_AT, ageMs: ageFromNow() }
     return value
   }
   return async () => {
-    if (kept !== null && kept.ageMs() < kept.keepMs) return kept.value
-    // All brokers are connected to at once: they share what is being fetched.
+    if (cached !== null && cached.ageMs() < cached.keepMs) return cached.value
+    // Connections to all brokers open at the same time, so they share one request.
     fetching ??= fetchAndKeep().finally(() => {
       fetching = null
     })
@@ -74,7 +77,7 @@ function fetchedTokens(endpoint: TokenEndpoint): () => Promise<string> {
 
 interface FetchedToken {
   readonly value: string
-  /** 0: not reported, so it is not kept. */
+  /** The token's lifetime, or 0 if it is unknown. Such a token is not cached. */
   readonly lifeMs: number
 }
 
@@ -108,7 +111,7 @@ async function requestToken(endpoint: TokenEndpoint): Promise<FetchedToken> {
     const text = `${shown} answered ${status} to the request for a token; check ${denied ? names.credentials : names.url}`
     throw status >= 500 || status === 429 ? new RetriableTokenError(text) : new TokenError(text)
   }
-  // JwtResponseParser of Kafka: the first of the two that is not blank.
+  // Like Kafka's JwtResponseParser, take the first of these two fields that is not blank.
   const value = ['access_token', 'id_token']
     .map((name) => field(body, name))
     .find((token): token is string => typeof token === 'string' && token.trim() !== '')
@@ -119,7 +122,10 @@ async function requestToken(endpoint: TokenEndpoint): Promise<FetchedToken> {
   return { value, lifeMs: seconds > 0 && seconds < 2 ** 31 ? seconds * 1000 : claimedLifeMs(value) }
 }
 
-/** Not by fetch, which takes no certificate authority for one request. Follows no redirect. `body` is undefined unless it is JSON. */
+/**
+ * Posts a form, and follows no redirect. It does not use fetch, which accepts no certificate authority for a single
+ * request. The returned `body` is undefined unless the response is JSON.
+ */
 async function post(
   endpoint: TokenEndpoint,
   url: URL,
@@ -159,8 +165,9 @@ function addressOf(endpoint: TokenEndpoint): { readonly url: URL; readonly shown
 }
 
 /**
- * Some issuers leave expires_in out; then the token itself says (RFC 7519: exp and iat, in s), which is all that Kafka's own client
- * looks at. Their difference does not depend on this machine's clock. 0: not reported.
+ * Returns the lifetime from the token's own claims, exp and iat (RFC 7519, in seconds), or 0 if it lacks them. Some
+ * issuers omit expires_in, and Kafka's own client reads only the claims. Their difference does not depend on this
+ * machine's clock.
  */
 function claimedLifeMs(token: string): number {
   const claims = parseJson(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString('utf8'))

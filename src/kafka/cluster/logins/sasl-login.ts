@@ -2,7 +2,7 @@ import { once } from 'es-toolkit/function'
 import type { SaslSettings } from '../../config/sasl-settings.js'
 import type { SaslLogin } from '../../protocol/transport/settings.js'
 
-/** The login as the transport takes it. The code of a mechanism is loaded when its first login begins. */
+/** Converts SASL settings to a login for the transport. A mechanism's code is loaded at its first login. */
 export function saslLogin(settings: SaslSettings): SaslLogin {
   switch (settings.mechanism) {
     case 'OAUTHBEARER': {
