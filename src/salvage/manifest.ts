@@ -8,54 +8,54 @@ import { isoTime } from '../lib/iso-time.js'
 
 const id = z.int().min(0).max(2_147_483_647)
 const offset = z.int().min(0)
-/** Producers may send any number, also above 2^53. */
+/** A producer may set any timestamp, even one above 2^53. */
 export const timestamp = z.number().nullable()
 
 const replica = {
-  // Nothing that leads out of the folder.
+  // The topic name becomes part of a path, so it must not be able to lead out of the folder.
   topic: z.string().refine(isTopicName, 'is not the name of a topic'),
-  /** Null: the cluster reports none (before Kafka 2.8). */
+  /** Null if the cluster reports no topic ids (before Kafka 2.8). */
   topicId: z.string().nullable(),
   partition: id,
   broker: id,
-  /** What the election truncates on this replica. A file's first and last batch may reach beyond. */
+  /** The offsets that the election truncates on this replica. A file's first and last batch may extend beyond them. */
   ranges: z.array(z.strictObject({ from: offset, to: offset, epoch: id.nullable() })),
 }
 
-/** One file of record batches, byte for byte as the replica holds them: a Kafka segment. */
+/** A saved file. It is a Kafka segment: record batches, byte for byte as the replica holds them. */
 const file = z.strictObject({
   ...replica,
-  /** Other replicas that hold exactly the same records of these ranges (equal epochs and offsets): saved once. */
+  /** Other replicas that hold the same records (equal epochs and offsets), which are saved only once. */
   alsoOn: z.array(id),
   /** Relative to the folder: `<topic>-<partition>/broker-<id>/<20-digit base offset>.log`. */
   path: z.string(),
   batches: offset,
-  /** Those in `ranges`, control records not counted. Fewer than offsets after compaction. */
+  /** The number of records in `ranges`, without control records. After compaction it is below the number of offsets. */
   records: offset,
   bytes: offset,
-  /** Of the records in `ranges`, ms since 1970; null: none, or they have no time. */
+  /** The earliest timestamp in `ranges`, in milliseconds since 1970. Null if no record has a timestamp. */
   firstTimestamp: timestamp,
   lastTimestamp: timestamp,
   sha256: z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in hexadecimal digits'),
   complete: z.boolean(),
-  /** One line: why it is not complete; null: it is. */
+  /** Why the save of this replica is incomplete, in one line. Null if it is complete. */
   reason: z.string().nullable(),
 })
 
-/** `broker` holds them, or held them. `reason` is one line. */
+/** Records that `broker` holds or held, but that are not saved. `reason` says why, in one line. */
 const missingRecords = z.strictObject({ ...replica, reason: z.string() })
 
-/** manifest.json of a salvage folder: what was saved of which replica. */
+/** The manifest.json of a salvage folder, which lists what was saved from each replica. */
 export const manifestSchema = z.strictObject({
   format: z.literal(1, 'is another format: use the version of this program that took the salvage'),
   clusterId: z.string().min(1),
-  /** Null: taken from a mounted disk, with a report instead of a plan. */
+  /** Null for a salvage from a mounted disk, which follows an election's report instead of a plan. */
   planId: z.string().nullable(),
   takenAt: isoTime,
-  /** Of this program. */
+  /** The version of the program that took the salvage. */
   version: z.string(),
   files: z.array(file),
-  /** What the election truncates and no file holds. While a salvage is taken, what is still to be read. Empty: all is saved. */
+  /** Records that the election truncates and no file holds. During a save, this includes what is still to be read. */
   missing: z.array(missingRecords),
 })
 
@@ -65,10 +65,10 @@ export type SalvageManifest = ReadonlyDeep<Omit<z.output<typeof manifestSchema>,
   readonly takenAt: Date
 }
 
-/** Why records are missing that no take has come to yet. */
+/** The reason given for missing records that no save has reached yet. */
 export const NOT_READ_YET = 'interrupted, or still running: run the same salvage again, it goes on where it stopped'
 
-/** Leaves out the offsets that these files have supplied, from another replica or by another save. */
+/** Removes from the `earlier` missing records the offsets that these files hold, from any replica or save. */
 export function notInFiles(earlier: readonly MissingRecords[], files: readonly SalvagedFile[]): MissingRecords[] {
   const byPartition = groupBy(files, partitionName)
   return earlier.flatMap((missing) => {

@@ -2,10 +2,10 @@ import { bytesText } from '../lib/text/bytes.js'
 import { counted } from '../lib/text/wording.js'
 import type { SalvageEvent } from './events.js'
 
-/** How far a take is, for a bar and its line. */
+/** The progress of a save, for a progress bar and its text. */
 export interface SalvageProgress {
   readonly partitions: number
-  /** Estimated; null: unknown. */
+  /** An estimate of the bytes to save, or null if it is unknown. */
   readonly totalBytes: number | null
   readonly bytes: number
 }
@@ -23,12 +23,12 @@ export function salvageAfter(progress: SalvageProgress, event: SalvageEvent): Sa
   }
 }
 
-/** Of the bytes, 0 to 1; 0 where their total is unknown. */
+/** The fraction of the bytes that is saved, at most 0.99 since the total is an estimate. 0 if the total is unknown. */
 export function shareSaved({ totalBytes, bytes }: SalvageProgress): number {
   return totalBytes === null || totalBytes === 0 ? 0 : Math.min(0.99, bytes / totalBytes)
 }
 
-/** How long it may take yet, at the speed so far. ms; null: too early to say, or the total is unknown. */
+/** Estimates the remaining time from the speed so far. Returns null if it is too early, or the total is unknown. */
 export function remainingSalvageMs(progress: SalvageProgress, elapsedMs: number): number | null {
   const share = shareSaved(progress)
   return share === 0 || elapsedMs < 1000 ? null : (elapsedMs * (1 - share)) / share

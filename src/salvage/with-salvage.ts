@@ -6,8 +6,9 @@ import type { TakeReport } from './events.js'
 const GIVE_UP = 'elect without saving (--no-salvage) to give the records up'
 
 /**
- * The plan after its salvage was taken. A partition that lacks damaged records, or those of a failing broker that the
- * operator has not agreed to read, gets a warning that has to be acknowledged. One that lacks any others is left out.
+ * Updates a plan with the result of its salvage. If the unsaved records of a partition are damaged, or on a failing
+ * broker that the operator has not agreed to read, the partition gets a warning that must be acknowledged. If they were
+ * merely not read, the partition is dropped from the election, because another attempt may save them.
  */
 export function withSalvage(plan: Plan, { partitions, unsaved, failingBrokers }: TakeReport): Plan {
   const incomplete = new Map(partitions.map((one) => [partitionName(one), one.incomplete]))
@@ -16,7 +17,7 @@ export function withSalvage(plan: Plan, { partitions, unsaved, failingBrokers }:
   return withoutUnfinishedSaves(withWarnings(plan, incomplete), new Set(unfinished.map(partitionName)), next)
 }
 
-/** The plan after its salvage has failed as a whole, without the partitions that needed it. */
+/** Updates a plan after its whole salvage has failed, by dropping the partitions that needed it. */
 export function withFailedSalvage(plan: Plan, needing: Plan['partitions'], reason: string): Plan {
   const unsaved = needing.map(partitionName)
   return withoutUnfinishedSaves(
@@ -26,7 +27,7 @@ export function withFailedSalvage(plan: Plan, needing: Plan['partitions'], reaso
   )
 }
 
-/** `incomplete`: by partition name, why records of it are not saved. */
+/** @param incomplete why some records of a partition are not saved, by partition name */
 function withWarnings(plan: Plan, incomplete: ReadonlyMap<string, string | null>): Plan {
   const partitions = plan.partitions.map((planned) => {
     const text = incomplete.get(partitionName(planned)) ?? null

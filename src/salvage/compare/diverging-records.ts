@@ -10,47 +10,48 @@ import { errorText } from '../../lib/text/error-text.js'
 import { replicaBatches } from '../reading/replica-batches.js'
 import { type ShownEntry, shownIn } from '../show/shown-record.js'
 
-/** What looking asks of a cluster. Nothing of it writes. */
+/** The cluster operations that a comparison needs. None of them writes. */
 export type ClusterToCompare = Pick<Cluster, 'directories'> & { readonly records: Pick<ClusterRecords, 'fetch'> }
 
 export interface CompareRecordsOptions {
-  /** At most so many of the first records, and of the last ones. */
+  /** Maximum records to read at each end of a replica's diverging part. */
   readonly records: number
   readonly clock: Clock
-  /** Of each request, ms. */
+  /** The timeout of each request. */
   readonly timeoutMs: number
 }
 
-/** The records of one replica from where the logs part. */
+/** The records of one replica after the point where the logs diverge. */
 export type SeenReplica = { readonly broker: number } & (
   | {
       readonly kind: 'seen'
       readonly first: readonly ShownEntry[]
-      /** Behind `first`; empty where that has all. */
+      /** The last records. Empty if `first` already holds them all. */
       readonly last: readonly ShownEntry[]
-      /** Offsets between them that were not read. */
+      /** The number of unread offsets between `first` and `last`. */
       readonly between: number
     }
   | { readonly kind: 'notRead' /** One line. */; readonly reason: string }
 )
 
 export interface SeenPartition extends TopicPartition {
-  /** The first offset at which some log differs, or where all end; null: no log could be compared. */
+  /** The first offset at which the logs differ, or their common end. Null if no log could be compared. */
   readonly from: number | null
-  /** Whether some log that was compared goes on there; else they are the same, and end at `from`. */
+  /** Whether any compared log continues at `from`. If none does, the logs are identical. */
   readonly parts: boolean
   /** In the order of the assignment. */
   readonly replicas: readonly SeenReplica[]
 }
 
-/** Of one answer: some screens of records. Bytes. */
+/** Maximum size of a response, which is enough for a few screens of records. */
 const MAX_BYTES = 256 * 1024
-/** Partitions that are looked at together. */
-const AT_ONCE = 8
+/** Maximum partitions that are compared concurrently. */
+const CONCURRENCY = 8
 
 /**
- * Reads the first and the last records beyond the point where the logs of each partition part. The brokers read their disks for it: one with a failed
- * log directory, or that does not report its directories, is left out. Never fails as a whole.
+ * Reads each replica's first and last records after the point where the logs diverge. This makes the brokers read their
+ * disks, so a broker is skipped if it has a failed log directory or does not report its directories. It never rejects:
+ * failures are reported for each replica.
  */
 export async function compareRecords(
   cluster: ClusterToCompare,
@@ -61,14 +62,15 @@ export async function compareRecords(
   const seen: SeenPartition[] = []
   const waiting = evidences.entries()
   await Promise.all(
-    Array.from({ length: AT_ONCE }, async () => {
-      for (const [index, evidence] of waiting) seen[index] = await lookAt(cluster, evidence, dangerOf, options)
+    Array.from({ length: CONCURRENCY }, async () => {
+      for (const [index, evidence] of waiting)
+        seen[index] = await comparePartition(cluster, evidence, dangerOf, options)
     }),
   )
   return seen
 }
 
-async function lookAt(
+async function comparePartition(
   cluster: ClusterToCompare,
   { state, replicas }: PartitionEvidence,
   dangerOf: (broker: number) => Promise<string | null>,
@@ -124,7 +126,7 @@ async function readEnds(
   return { broker, kind: 'seen', first, last: await read(lastFrom, options.records), between: lastFrom - next }
 }
 
-/** The offset behind an entry. */
+/** The offset after an entry. */
 function endOf(entry: ShownEntry | undefined): number | null {
   if (entry === undefined) return null
   return (entry.kind === 'unreadable' ? entry.lastOffset : entry.offset) + 1

@@ -1,7 +1,7 @@
 import { folderFault } from '../../lib/files/folder-fault.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 
-/** The folder of a salvage could not be written to. What is in it stays, and the next run goes on there. */
+/** A salvage's folder could not be written. Its contents stay, and the next run resumes from them. */
 export class SalvageFolderError extends Error {
   override readonly name = 'SalvageFolderError'
   /** Whether the manifest lists what was saved up to the failure, and all of that is synced. */
@@ -9,8 +9,9 @@ export class SalvageFolderError extends Error {
 }
 
 /**
- * For a run that cannot begin. One line: the folder, the cause, what to do. Other errors than the system's stay as they are.
- * @param done what is true of the run besides
+ * Converts a file system error that prevents a run from starting into one line with the folder, the cause and the
+ * remedy. Other errors are returned unchanged.
+ * @param done the end of the message, such as "this run has saved nothing"
  */
 export function cannotBegin(folder: string, error: unknown, done: string): unknown {
   const fault = folderFault(error)

@@ -29,7 +29,7 @@ export interface Room {
 export async function roomForSave(folder: string, writtenBytes = 0): Promise<Room> {
   let existing = folder
   while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing)
-  // A save asks after each write, and its folder cannot change meanwhile.
+  // A save calls this after each write. Its folder cannot change meanwhile, so only the first call checks it.
   if (writtenBytes === 0) {
     refuseInLogDir(folder)
     // The trailing slash makes the check fail for a file.

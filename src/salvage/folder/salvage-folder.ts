@@ -19,14 +19,13 @@ import { cannotBegin, SalvageFolderError } from './folder-error.js'
 import { roomForSave } from './room.js'
 import { writeBack } from './write-back.js'
 
-/** What of this machine saving into a folder depends on. */
 export interface FolderPorts {
   readonly processes: ProcessTable
-  /** Wall clock. */
+  /** The wall clock. */
   readonly now: () => Date
 }
 
-/** What a folder is to be used for. */
+/** The salvage that a folder is opened for. */
 interface Purpose extends Pick<SalvageManifest, 'clusterId' | 'planId'> {
   readonly partitions: readonly (TopicPartition & { readonly topicId: string | null })[]
 }
@@ -35,21 +34,21 @@ const SYNCED_AT_ONCE = 64
 
 const NOTHING_SAVED = 'this run has saved nothing'
 
-/** The folder of a salvage that this process alone saves into. */
+/** A salvage's folder, locked so that only this process saves into it. */
 export class SalvageFolder {
   private constructor(
     readonly path: string,
     private readonly head: Omit<SalvageManifest, 'files' | 'missing'>,
-    /** What an earlier take has saved, checked, and what it was missing. */
+    /** The verified files of an earlier take, and the records that it was missing. */
     readonly earlier: Pick<SalvageManifest, 'files' | 'missing'>,
-    /** Only then can it hold files that were kept aside. */
+    /** Whether the folder held an earlier take. Only such a folder can contain `*.old` files. */
     private readonly isResumed: boolean,
     private readonly release: () => Promise<void>,
   ) {}
 
   /**
-   * Makes the folder, or goes on in that of an interrupted take.
-   * @throws InputFileError for a folder of something else, RefusedError where another process saves into it
+   * Creates and locks the folder, or resumes an interrupted take in it.
+   * @throws InputFileError if the folder holds something else, RefusedError if another process is saving into it
    */
   static async open(path: string, purpose: Purpose, { processes, now }: FolderPorts): Promise<SalvageFolder> {
     if (path === '') throw new InputFileError('the name of the folder for the salvage is empty')
@@ -59,13 +58,13 @@ export class SalvageFolder {
       if (folderFault(error)?.isKnown === true) throw cannotBegin(path, error, NOTHING_SAVED)
       throw new InputFileError(`${path}: no folder can be made here (${errorText(error)}): name another folder`)
     }
-    // What is there is looked at before anything is written to it.
+    // Check the contents before anything, even the lock, is written to the folder.
     const before = await earlierTake(path, purpose)
     const release = await lockFolder(path, processes).catch((error: unknown) => {
       throw cannotBegin(path, error, NOTHING_SAVED)
     })
     try {
-      // Again: another take may have ended between the two.
+      // Read the manifest again, because another take may have finished before the lock was acquired.
       const earlier = before === null ? await earlierTake(path, purpose) : await readManifest(path)
       const kept = await keptFiles(path, earlier)
       const { clusterId, planId } = purpose
@@ -77,12 +76,13 @@ export class SalvageFolder {
     }
   }
 
-  /** Replaces the manifest for the last time: resolves when all of the salvage is on the disk. @throws SalvageFolderError */
+  /** Syncs all files, and writes the final manifest. @throws SalvageFolderError */
   async finish(files: readonly SalvagedFile[], missing: readonly MissingRecords[]): Promise<void> {
     const folders = new Set(files.flatMap(({ path }) => [dirname(path), dirname(dirname(path))]))
     if (files.length > SYNCED_AT_ONCE) await writeBack(this.path)
     try {
-      // Many at once, and after everything was written: the file system then flushes once for many. One by one it took most of the time.
+      // Concurrent syncs after the last write let the file system flush many files at once. Syncing them one by one
+      // would take most of a save's time.
       for (const some of chunks(files, SYNCED_AT_ONCE)) {
         await Promise.all(some.map(({ path }) => syncFile(join(this.path, path))))
       }
@@ -107,9 +107,9 @@ export class SalvageFolder {
   }
 
   /**
-   * @param needed what is still to be written, bytes; 0 if that is unknown
-   * @param written what this save has written, bytes
-   * @throws SalvageFolderError where there is no room for it
+   * @param needed the bytes still to be written, or 0 if that is unknown
+   * @param written the bytes that this save has written
+   * @throws SalvageFolderError if there is not enough free space
    */
   async checkRoom(needed: number, written: number): Promise<void> {
     const { freeBytes, usableBytes } = await roomForSave(this.path, written)
@@ -120,7 +120,7 @@ export class SalvageFolder {
     )
   }
 
-  /** The system's error about a file in this folder, for the operator. */
+  /** Converts a file system error in this folder into a message for the operator. */
   failure(error: unknown): SalvageFolderError {
     const { cause, remedy } = folderFault(error) ?? {
       cause: `cannot be written to (${errorText(error)})`,
@@ -137,7 +137,7 @@ export class SalvageFolder {
   }
 }
 
-/** The manifest of what this folder holds; null: nothing yet. @throws InputFileError where it is of something else */
+/** Returns the folder's manifest, or null if it is empty. @throws InputFileError if it holds something else */
 async function earlierTake(path: string, purpose: Purpose): Promise<SalvageManifest | null> {
   const { clusterId, planId } = purpose
   const names = await readdir(path).catch((error: unknown) => {
@@ -157,29 +157,34 @@ async function earlierTake(path: string, purpose: Purpose): Promise<SalvageManif
       `${path}: holds a salvage of cluster ${earlier.clusterId}, this is ${clusterId}: name a new folder`,
     )
   }
-  if (earlier.planId !== planId && !goesOn(earlier, purpose)) {
+  if (earlier.planId !== planId && !canResume(earlier, purpose)) {
     const held = earlier.planId === null ? 'what a mounted disk held' : `the salvage of plan ${earlier.planId}`
     throw new InputFileError(`${path}: holds ${held}, this is ${planId ?? 'a mounted disk'}: name a new folder`)
   }
   return earlier
 }
 
-/** Without a plan file each run makes a plan of its own: it goes on with what an interrupted one has saved of the same topics. */
-function goesOn({ planId, files, missing }: SalvageManifest, purpose: Purpose): boolean {
+/**
+ * Whether a take may resume the unfinished take of another plan. Without a plan file, each run makes a plan with a new
+ * id, so it is enough that the topics are the same.
+ */
+function canResume({ planId, files, missing }: SalvageManifest, purpose: Purpose): boolean {
   if (planId === null || purpose.planId === null || missing.length === 0) return false
   const topicIds = new Map(purpose.partitions.map((one) => [partitionName(one), one.topicId]))
   return [...files, ...missing].every((one) => sameTopic(one, topicIds.get(partitionName(one)) ?? null))
 }
 
-/** As salvagedPath makes them. */
+/** Matches the paths that salvagedPath() makes. */
 const SEGMENT = /^[^/]+-\d+\/broker-\d+\/\d{20}\.log$/
-/** Of what an earlier take wrote and no manifest vouches for. */
+/** The suffix for files of an earlier take that the manifest does not confirm. */
 const OLD = '.old'
 
 /**
- * What an earlier take has saved for good. A file that was being written when it stopped keeps what the manifest knows of it. What is damaged, or behind
- * that, or in no manifest, is read again; until all is saved it stays as `*.old`, for its replica may have been cut meanwhile.
- * @returns with what is damaged among `missing`: this take may be of another disk, or of other partitions
+ * Verifies the files of an earlier take, and returns those that can be kept. A file that was being written when the
+ * take stopped is truncated to its size in the manifest. Data that is damaged, beyond that size or not in the manifest
+ * is read again. Until everything is saved, it stays as `*.old`, because its replica may have been truncated meanwhile.
+ *
+ * Damaged files are added to `missing`, since this take may cover another disk or other partitions.
  */
 async function keptFiles(
   folder: string,
@@ -207,7 +212,7 @@ async function keptFiles(
   return { files: kept, missing }
 }
 
-/** Everything was saved again: what was kept aside is not needed any more. */
+/** Deletes the `*.old` files, which are not needed once everything has been saved again. */
 async function removeOld(folder: string): Promise<void> {
   for (const path of await filesBelow(folder)) if (path.endsWith(`.log${OLD}`)) await unlink(join(folder, path))
 }
@@ -237,7 +242,7 @@ async function isKept(folder: string, { path, bytes, sha256 }: SalvagedFile): Pr
   return true
 }
 
-/** Of the first `bytes` of a file. */
+/** Hashes the first `bytes` bytes of a file. */
 async function sha256Of(path: string, bytes: number): Promise<string> {
   const hash = createHash('sha256')
   if (bytes > 0) for await (const piece of createReadStream(path, { end: bytes - 1 })) hash.update(piece as Buffer)

@@ -2,7 +2,9 @@ import { open, readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { loadKoffi } from '../../kafka/cluster/logins/load-koffi.js'
 
-/** With more unwritten data on the machine, such as a running broker's, writing it all could cost more than it saves. */
+/**
+ * With more dirty data than this on the machine, such as a running broker's, flushing could cost more than it saves.
+ */
 const MAX_DIRTY_KB = 128 * 1024
 
 /**
@@ -17,6 +19,6 @@ export async function writeBack(folder: string): Promise<void> {
     const handle = await open(folder)
     await promisify(syncfs.async)(handle.fd).finally(() => handle.close())
   } catch {
-    // This is another system, or the native module is missing.
+    // The system is not Linux, or the native module is missing.
   }
 }

@@ -14,20 +14,20 @@ import { delayBeforeRetry, SAVE_RETRIES } from '../../lib/retry.js'
 export interface ResumingOptions {
   readonly clock: Clock
   readonly stop: AbortSignal
-  /** How long a read may deliver nothing before it is left out. ms */
+  /** How long a read may deliver nothing before it is skipped. */
   readonly patienceMs: number
-  /** While the page after a skipped span hangs too, the next span is this many times as long. */
+  /** If the page after a skipped span also hangs, the next skipped span is this many times as long. */
   readonly skipGrowth: number
   readonly notice: (line: string) => void
 }
 
-/** Bytes of a file that are left out; `end` is exclusive. */
+/** A skipped range of bytes in a file. `end` is exclusive. */
 interface Span {
   readonly at: number
   readonly end: number
 }
 
-/** A disk that has answered no read for this long is not asked again in this pass. ms */
+/** A disk that has answered no read for this long is not read again in this pass. */
 const SILENT_DISK_MS = 300_000
 
 /** A local read that hangs keeps one of the four threads of Node.js, and writing the salvage needs one too. */
@@ -35,24 +35,25 @@ const localReads = pLimit(3)
 let hangingLocalReads = 0
 
 /**
- * The disks for one pass of a save. A lost connection is made again, and the call is repeated.
+ * Wraps the disks for one pass of a save. After a lost connection, it reconnects and repeats the call.
  *
- * A read that hangs is left out like a bad sector, so that the records behind it are still saved. It cannot be
- * cancelled, and holds up all that shares its shell, so from then on its file is read through a spare shell, one read
- * at a time. What was left out is not damaged: `hasUnread` says in which folders a gap proves nothing.
+ * A read that hangs is skipped like a bad sector, so that the records after it are still saved. Such a read cannot be
+ * cancelled, and blocks everything that shares its shell. From then on, its file is therefore read through a spare
+ * shell, one read at a time. Skipped bytes are not known to be damaged: `hasUnread` reports the folders in which a gap
+ * proves nothing.
  */
 export class ResumingDisks {
   readonly files: Disks
-  /** Whether something was left out that another pass may be able to read. */
+  /** Whether something was skipped that another pass may be able to read. */
   hasSkipped = false
   readonly #unreadFolders = new Set<string>()
-  /** Has an entry for each file in which a read got no answer. */
+  /** The skipped spans by path. Every file in which a read got no answer has an entry, which may be empty. */
   readonly #skipped = new Map<string, Span[]>()
   readonly #shellFiles = new WeakMap<Shell, Files>()
   readonly #unreachable = new Map<number | null, HostError>()
   readonly #spareReads = pLimit(1)
   readonly #noticed = new WeakSet<HostError>()
-  /** Counts the calls that have ended. Retries are limited only while it stands still. */
+  /** The number of finished calls. Failures count towards the retry limit only while this does not change. */
   #progress = 0
   #silentMs = 0
 
@@ -121,7 +122,7 @@ export class ResumingDisks {
     const bytes = await this.#reconnecting(path, read).catch(nullIfUnanswered)
     this.#silentMs = bytes === null ? this.#silentMs + clock.monotonicMs() - begunMs : 0
     if (bytes !== null) return bytes
-    // The caller repeats a longer read page by page, which finds the place.
+    // Only a read within one page skips a span. The caller repeats a longer read page by page to find the bad page.
     if ((at % PAGE_BYTES) + length <= PAGE_BYTES) {
       const page = at - (at % PAGE_BYTES)
       const before = spans.find(({ end }) => end === page)
@@ -137,7 +138,7 @@ export class ResumingDisks {
     const host = parseHostPath(path)?.broker ?? null
     for (let failures = 0, seen = this.#progress; ; seen = this.#progress) {
       if (failures > 0) await clock.sleep(delayBeforeRetry(SAVE_RETRIES, failures))
-      // Reading that was abandoned must not go on for gigabytes.
+      // After a stop, abandoned reads must not continue for gigabytes.
       const ended = stop.aborted ? new HostError('stopped') : this.#unreachable.get(host)
       if (ended !== undefined) throw ended
       try {
@@ -160,7 +161,7 @@ export class ResumingDisks {
     }
   }
 
-  /** Gives a call without an answer a code, so that the reader of a log goes on behind it. */
+  /** Rethrows an error. An unanswered call gets an error code, so that the log's reader continues after that place. */
   #failed(folder: string, error: unknown): never {
     const isUnanswered = error instanceof UnansweredError
     if (isUnanswered || ['EACCES', 'EPERM'].includes(errorCode(error))) this.#unreadFolders.add(folder)
@@ -174,7 +175,7 @@ function nullIfUnanswered(error: unknown): null {
   throw error
 }
 
-/** Null: this read hangs, or an earlier one still does. */
+/** Reads from a local disk. Returns null if this read hangs, or an earlier one still does. */
 function readLocally(read: () => Promise<Buffer>, patienceMs: number): Promise<Buffer | null> {
   return localReads(async () => {
     if (hangingLocalReads > 0) return null

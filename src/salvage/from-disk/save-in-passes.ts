@@ -6,19 +6,19 @@ import { DEFAULT_REQUEST_TIMEOUT_MS } from '../../kafka/config/resolve-connectio
 import { ResumingDisks, type ResumingOptions } from './resuming-disks.js'
 
 interface PassOptions extends Pick<ResumingOptions, 'clock' | 'stop' | 'notice'> {
-  /** How long the first pass waits for a read. ms */
+  /** How long the first pass waits for a read. */
   readonly requestTimeoutMs?: number | undefined
-  /** For both passes together. ms */
+  /** The time limit for both passes together. */
   readonly timeLimitMs?: number | undefined
 }
 
-/** The second pass waits this many times as long, by default two minutes. A read from a failing disk can take one. */
+/** The second pass waits this many times as long, by default two minutes. A failing disk can take a minute per read. */
 const SECOND_PATIENCE = 12
 
 /**
- * Saves from disks that may be dying. The first pass leaves out what does not answer soon, and so secures all the rest.
- * If it left something out, a second pass returns to that, waits longer, and skips less.
- * @param pass reads the logs afresh, and saves into the same folder each time. It gets the time that is left.
+ * Saves from disks that may be dying. The first pass skips reads that do not answer quickly, to secure everything else.
+ * If it skipped any, a second pass retries them, waits longer and skips less.
+ * @param pass reads the logs from scratch within the remaining time, and saves into the same folder each time
  */
 export async function saveInPasses<Result>(
   disks: Disks,

@@ -8,14 +8,16 @@ import type { MissingRecords } from '../manifest.js'
 import type { RecordsOnlyOnDisk, ReplicaFoundOnDisk } from './lost-on-disk.js'
 
 export interface CheckedReplica extends ReplicaFoundOnDisk {
-  /** Damage that held no wanted offset. The manifest lists the rest, unless another copy has made up for it. */
+  /**
+   * Damage outside the wanted offsets. The manifest lists damage inside them, unless another copy had those records.
+   */
   readonly otherDamage: readonly Damage[]
-  /** Every wanted offset is saved, whatever other damage there is. */
+  /** Whether every wanted offset is saved, regardless of other damage. */
   readonly isWantedSaved: boolean
   readonly isSaved: boolean
 }
 
-/** Decides which replicas count as saved. @param missing of the manifest, after the take */
+/** Decides which replicas count as saved. @param missing the manifest's missing records after the take */
 export function checkReplicas(
   { plan, replicas }: RecordsOnlyOnDisk,
   missing: readonly MissingRecords[],

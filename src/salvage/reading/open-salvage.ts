@@ -4,7 +4,10 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import type { SalvageManifest } from '../manifest.js'
 import { MANIFEST_NAME, readManifest } from '../manifest-file.js'
 
-/** A salvage by its manifest. The files of a partition are checked when it is chosen (saved-partition.ts): damage to one does not hide the others. */
+/**
+ * A salvage whose manifest has been read. A partition's files are checked only when it is selected
+ * (saved-partition.ts), so that one damaged partition does not block the others.
+ */
 export interface OpenedSalvage {
   readonly folder: string
   readonly manifest: SalvageManifest

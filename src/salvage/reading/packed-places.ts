@@ -1,9 +1,12 @@
 import { RecordReader, varintSize, writeVarint } from '../../kafka/records/varint.js'
 import type { Place, Span } from './places.js'
 
-/** Compact forms for the places of all records of a replay. In a compacted log, each record can be a span of its own. */
+/**
+ * Compact encodings of the places (leader epoch and offset) of all records in a replay. They are needed because in a
+ * compacted log each record can be a span of its own.
+ */
 
-/** Up to so many spans, packing saves nothing. */
+/** Packing saves no memory for this many spans or fewer. */
 const UNPACKED_SPANS = 4
 
 /** The same spans in the same order, at about three bytes each. */
@@ -69,7 +72,7 @@ export class PlaceBits {
     let count = 0
     for (const [epoch, pages] of this.epochs) {
       for (const [number, page] of pages) {
-        // Most bytes of a small partition's page are empty, and are passed over whole.
+        // Most bytes of a small partition's page are zero, and are skipped whole.
         for (let bit = 0; bit < PAGE_OFFSETS; bit += page[bit >> 3] === 0 ? 8 : 1)
           if (isSet(page, bit) && passes({ epoch, offset: number * PAGE_OFFSETS + bit })) count += 1
       }

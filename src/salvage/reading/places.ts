@@ -1,7 +1,9 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { countBefore } from '../../lib/groups.js'
 
-/** The identity of a record in a partition's history. An epoch has one leader, so no two records share it (KIP-101). */
+/**
+ * A record's identity within its partition. An epoch has only one leader, so no two records share a place (KIP-101).
+ */
 export interface Place {
   readonly epoch: number
   readonly offset: number

@@ -7,26 +7,27 @@ import type { Clock } from '../../lib/clock.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 
-/** A replica's log could not be read; one line. */
+/** A replica's log could not be read. The message is one line. */
 class ReplicaReadError extends Error {
   override readonly name = 'ReplicaReadError'
 }
 
 export interface ReplicaReadOptions {
   readonly clock: Clock
-  /** Of one request, ms. */
+  /** The timeout of each request. */
   readonly timeoutMs: number
-  /** Of one answer; bytes. Default: 4 MiB. */
+  /** Maximum size of a response, by default 4 MiB. */
   readonly maxBytes?: number
   readonly signal?: AbortSignal
 }
 
 const MAX_BYTES = 4 * 1024 * 1024
-const LEAST_BYTES = 64 * 1024
+const MIN_BYTES = 64 * 1024
 const RETRY: RetryPolicy = { retries: 6, firstDelayMs: 200, maxDelayMs: 3000 }
 
 /**
- * The record batches of one replica, from the one that holds offset `from` to the log end, some at a time. Its broker reads its disk for them.
+ * Streams a replica's record batches, from the batch that holds offset `from` to the log end. This makes the broker
+ * read its disk.
  * @throws ReplicaReadError
  */
 export async function* replicaBatches(
@@ -51,8 +52,8 @@ export async function* replicaBatches(
     let fault: string
     if (typeof answer === 'string') fault = answer
     else if (answer.kind === 'throttled') {
-      // The quota counted what the emptied answer would have held: the same again may exceed it for ever.
-      size = Math.max(Math.min(LEAST_BYTES, maxBytes), Math.floor(size / 2))
+      // The quota counted the bytes that the throttled response would have held, so the same size might never pass.
+      size = Math.max(Math.min(MIN_BYTES, maxBytes), Math.floor(size / 2))
       await clock.sleep(answer.pauseMs)
       continue
     } else if (answer.kind === 'outOfRange') {
@@ -80,7 +81,10 @@ export async function* replicaBatches(
   }
 }
 
-/** @throws ReplicaReadError where the first one is damaged; what follows a damaged one is left out, to be asked for again */
+/**
+ * Returns the batches before the first damaged one. The caller fetches the rest again.
+ * @throws ReplicaReadError if the very first batch is damaged
+ */
 function intactBatches(bytes: Buffer, where: string): RecordBatch[] {
   const intact: RecordBatch[] = []
   try {

@@ -4,13 +4,13 @@ import { recordsOf } from '../../kafka/records/read-records.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { byPlace, countBefore, type Place, PlaceSet, placeOf, spanOf } from './places.js'
 
-/** open: no saved marker says how it ended; the elected log may have one. */
+/** `open` means that no saved marker ends the transaction. The elected leader's log may have one. */
 export type TransactionOutcome = 'committed' | 'aborted' | 'open'
 
-/** other: markers of Kafka's own metadata log. */
+/** `other` is any other control record, such as those of Kafka's metadata log. */
 export type ControlKind = 'commit' | 'abort' | 'other'
 
-/** What a control batch says (ControlRecordType: its key holds a version and a type, int16 each). */
+/** Reads a control batch's type from its key, which is a version and a type, int16 each (Kafka's ControlRecordType). */
 export function controlKind(batch: RecordBatch): ControlKind {
   try {
     for (const { key } of recordsOf(batch)) {
@@ -31,7 +31,7 @@ export interface Marker extends Place {
 /** A batch without its records. */
 export type BatchHeader = Omit<RecordBatch, 'bytes'>
 
-/** What was saved of one producer. */
+/** The saved markers and batches of one transactional producer. */
 interface TransactionalProducer {
   /** Ascending. */
   readonly markers: Marker[]
@@ -40,8 +40,9 @@ interface TransactionalProducer {
 }
 
 /**
- * How the transactions of one partition ended, as far as its saved markers tell. Replicas whose logs part may hold several transactions of a producer, each
- * without the markers of the other: a marker ends only what its producer epoch fits.
+ * Determines from the saved markers how the transactions of one partition ended. Diverged replicas may each hold a
+ * transaction of the same producer without the other's markers. So a marker ends a transaction only if its producer
+ * epoch fits.
  */
 export class Transactions {
   private readonly producers = new Map<bigint, TransactionalProducer>()
@@ -53,7 +54,7 @@ export class Transactions {
     for (const { epoch, from, to } of ranges) if (epoch !== null) this.read.addSpan({ epoch, from, to })
   }
 
-  /** Takes note of markers, and of what they may end; in any order. */
+  /** Notes a marker, or a data batch that a marker may end. Batches may be added in any order. */
   add(batch: RecordBatch): void {
     this.read.addSpan(spanOf(batch))
     if (!batch.isTransactional || batch.producer === null) return
@@ -75,13 +76,13 @@ export class Transactions {
     producer.markers.splice(markersUpTo(producer, place), 0, marker)
   }
 
-  /** Null: the batch belongs to none. */
+  /** Returns how a batch's transaction ended, or null if it is not a transactional data batch. */
   outcomeOf(batch: BatchHeader): TransactionOutcome | null {
     if (!batch.isTransactional || batch.isControl || batch.producer === null) return null
     return this.markerOf(batch)?.outcome ?? 'open'
   }
 
-  /** The marker that ended the transaction of a data batch; null: none is known. */
+  /** Returns the marker that ended the transaction of a data batch, or null if none is known. */
   markerOf(batch: BatchHeader): Marker | null {
     if (!batch.isTransactional || batch.producer === null) return null
     const producer = this.producers.get(batch.producer.id)
@@ -90,14 +91,16 @@ export class Transactions {
     // Later markers have no lower producer epoch, so only the next one can end the transaction.
     const next = producer.markers[markersUpTo(producer, place)]
     if (next === undefined) return null
-    // Before KIP-890 many transactions share an epoch: behind a gap, the marker may belong to a later one.
+    // Before KIP-890, many transactions share a producer epoch. After a gap, the marker may belong to a later one.
     if (next.producerEpoch === batch.producer.epoch) return this.read.connects(place, next) ? next : null
     if (next.producerEpoch !== batch.producer.epoch + 1 || !beginsEpoch(producer, next)) return null
     // A gap can also hide the restart of an older producer, whose next transaction this marker ends.
     return this.read.connects(place, next) || this.commitsBump(producer) ? next : null
   }
 
-  /** A producer's COMMIT markers, each with the place before which its transaction has no record; null: unknown. */
+  /**
+   * Lists a producer's COMMIT markers. `begin` is the earliest possible place of the transaction, or null if unknown.
+   */
   commitsOf(id: bigint): { readonly marker: Marker; readonly begin: Place | null }[] {
     const { markers = [], epochs } = this.producers.get(id) ?? {}
     return markers.flatMap((marker, index) => {
@@ -118,7 +121,7 @@ export class Transactions {
   }
 }
 
-/** Since KIP-890 every marker begins an epoch; before it, an abort by the coordinator does. */
+/** Whether a marker begins its producer epoch. Since KIP-890 all do. Before it, only the coordinator's aborts do. */
 function beginsEpoch({ epochs }: TransactionalProducer, marker: Marker): boolean {
   const first = epochs.get(marker.producerEpoch)?.first
   return first === undefined || byPlace(first, marker) > 0

@@ -10,7 +10,7 @@ export class ScratchError extends Error {
   override readonly name = 'ScratchError'
 }
 
-/** Work that a stop has abandoned fails on this descriptor, and opens no new file. */
+/** The descriptor after close(). Work that was abandoned at a stop fails on it, instead of opening a new file. */
 const CLOSED = -1
 
 /** A temporary file that is created at the first write. It has no name, so that not even a kill leaves keys behind. */

@@ -2,7 +2,7 @@ import { BloomFilter, hashOf } from './bloom-filter.js'
 import { HashFile } from './hash-file.js'
 
 export interface ScratchBounds {
-  /** The memory for the first entries, which stay in maps. */
+  /** The memory for entries in ordinary maps. Later entries go to the temporary file. */
   readonly mapBytes: number
   /** The size of the file's index and of each filter, a power of two. More keys per bucket only cost time. */
   readonly buckets: number
@@ -13,7 +13,7 @@ export interface ScratchBounds {
 const ENTRY_BYTES = 120
 const MIB = 1024 * 1024
 
-/** The bounds for about so many keys. With one filter they add up to 56 MiB at most. */
+/** Returns the bounds for about this many keys. With one filter, they add up to at most 56 MiB. */
 export function boundsFor(keys: number): ScratchBounds {
   const buckets = 2 ** Math.min(22, Math.max(18, Math.floor(Math.log2(keys))))
   return { mapBytes: 4 * MIB, buckets, bufferBytes: 4 * MIB }
@@ -74,7 +74,10 @@ export class Scratch {
     }
   }
 
-  /** Empties the buffer if it is more than half full, so that the next entries need no room on the disk. @throws ScratchError */
+  /**
+   * Flushes the buffer if it is more than half full, so that the next entries need no disk space.
+   * @throws ScratchError
+   */
   makeRoom(): void {
     this.file?.makeRoom()
   }

@@ -5,7 +5,10 @@ import { savedBatches } from '../reading/saved-partition.js'
 import type { Transactions } from '../reading/transactions.js'
 import { type OffsetRange, type ShownEntry, shownIn } from './shown-record.js'
 
-/** Which records of a partition. Offsets, both inclusive; `broker`: saved from it, or the same as on it. */
+/**
+ * Selects records of a partition. `from` and `to` are inclusive offsets. `broker` selects the files that were saved
+ * from that broker, or whose records it also holds.
+ */
 export interface ShownPart {
   readonly broker?: number
   readonly from?: number
@@ -20,7 +23,7 @@ export function filesOf({ files }: SavedPartition, part: ShownPart): SalvagedFil
   })
 }
 
-/** What a file holds of this part, some entries at a time; memory does not grow with the file. @throws InputFileError */
+/** Streams a file's entries within this part, in constant memory. @throws InputFileError */
 export async function* savedEntries(
   { folder }: OpenedSalvage,
   file: SalvagedFile,

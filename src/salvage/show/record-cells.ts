@@ -5,10 +5,10 @@ import { terminalText } from '../../lib/text/terminal-text.js'
 import { count, counted, recordTimeText } from '../../lib/text/wording.js'
 import type { ShownEntry } from './shown-record.js'
 
-/** Columns that a key, a value and a header may take before they are cut. */
+/** Maximum columns for a key, a value and a header. Longer ones are shortened. */
 const WIDTHS = { key: 60, value: 160, header: 40 } as const
 
-/** A record in words, for the command line and the console. Every text is safe for a terminal. */
+/** A record as table cells, for the command line and the console. Every text is safe for a terminal. */
 export interface RecordCells {
   readonly offset: string
   readonly epoch: string
@@ -16,7 +16,7 @@ export interface RecordCells {
   readonly key: string
   readonly value: string
   readonly headers: string
-  /** How its transaction ended, or what else it is; mostly empty. */
+  /** How the record's transaction ended, or a description of a marker or an unreadable batch. Usually empty. */
   readonly note: string
 }
 
@@ -63,7 +63,7 @@ const MARKER_NOTES = {
   other: 'control record',
 } as const
 
-/** With milliseconds: many records are of one second. */
+/** Formats a timestamp with milliseconds, because many records share a second. */
 function timeText(timestamp: number): string {
   return recordTimeText(timestamp).replace(' UTC', `.${String(timestamp % 1000).padStart(3, '0')}`)
 }
@@ -88,12 +88,12 @@ function safe(text: string): string {
   return contentText(Buffer.from(text), WIDTHS.key)
 }
 
-/** Bytes of a value that are looked at for one line: no character of UTF-8 takes more than four. */
+/** Limits how much of a value is decoded for one line. A UTF-8 character has at most four bytes. */
 const BYTES_PER_COLUMN = 4
 
 /**
- * A key or a value in one line of at most `columns` columns and, where it was cut, its size. What a terminal would act on is escaped; so is each byte
- * above 127 of what is not UTF-8, the rest of it reads as ASCII.
+ * Formats a key or a value as one line. Text beyond `columns` is replaced by the total size. Characters that a terminal
+ * would act on are escaped. Data that is not UTF-8 is shown as ASCII, with the bytes above 127 escaped.
  */
 export function contentText(bytes: Buffer | null, columns: number): string {
   if (bytes === null) return '(null)'
@@ -104,7 +104,7 @@ export function contentText(bytes: Buffer | null, columns: number): string {
   return `${headWithin(text, columns)}... (${counted(bytes.length, 'byte')})`
 }
 
-/** UTF-8 that was cut: its last character may be incomplete. */
+/** Decodes the start of UTF-8 text, without a last character that is incomplete. */
 function withoutCutCharacter(start: Buffer, whole: Buffer): string {
   const text = start.toString('utf8')
   return start.length === whole.length ? text : text.replace(/\ufffd$/, '')

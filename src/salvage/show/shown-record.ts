@@ -5,14 +5,14 @@ import { recordsOf } from '../../kafka/records/read-records.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { type ControlKind, controlKind, type TransactionOutcome } from '../reading/transactions.js'
 
-/** A record with what its batch says of it. */
+/** A record, with the facts from its batch's header. */
 export interface ShownRecord extends KafkaRecord {
   readonly kind: 'record'
   /** The leader epoch in which it was written. */
   readonly epoch: number
-  /** Null: it belongs to none. unknown: what follows it was not read. */
+  /** Null if the record is not transactional. `unknown` if the markers after it were not read. */
   readonly transaction: TransactionOutcome | 'unknown' | null
-  /** What of a topic that Kafka calls internal this program knows; null: show key and value. */
+  /** The decoded record of an internal topic. Null if it cannot be decoded, so that the raw key and value are shown. */
   readonly internal: InternalRecord | null
 }
 
@@ -25,7 +25,7 @@ interface ShownMarker {
   readonly marks: ControlKind
 }
 
-/** The rest of a batch, where its records do not decode although its checksum is right: its producer wrote it so. */
+/** The rest of a batch whose records cannot be decoded. Its checksum is right, so the producer wrote it that way. */
 interface ShownUnreadable {
   readonly kind: 'unreadable'
   readonly offset: number
@@ -33,7 +33,7 @@ interface ShownUnreadable {
   readonly lastOffset: number
   readonly epoch: number
   readonly timestamp: number | null
-  /** One line. */
+  /** Why the records cannot be decoded, in one line. */
   readonly reason: string
 }
 
@@ -42,7 +42,7 @@ export type ShownEntry = ShownRecord | ShownMarker | ShownUnreadable
 /** Offsets, both inclusive. */
 export type OffsetRange = Pick<LostRange, 'from' | 'to'>
 
-/** What a batch holds in these ranges, one by one. */
+/** Yields the entries of a batch that lie within these ranges. */
 export function* shownIn(
   topic: string,
   batch: RecordBatch,

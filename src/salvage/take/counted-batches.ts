@@ -3,26 +3,25 @@ import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.j
 import { recordsOf } from '../../kafka/records/read-records.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 
-/** Records that an election cuts: how many, and from when to when. */
+/** The number of records that an election truncates, and their time span. */
 export interface CountedRecords {
   readonly records: number
-  /** ms since 1970; null: none, or they have no time. */
+  /** In milliseconds since 1970. Null if no record has a timestamp. */
   readonly firstTimestamp: number | null
   readonly lastTimestamp: number | null
 }
 
 export const NO_RECORDS: CountedRecords = { records: 0, firstTimestamp: null, lastTimestamp: null }
 
-/** Both together. */
 export function sumOf(a: CountedRecords, b: CountedRecords): CountedRecords {
   return {
     records: a.records + b.records,
-    firstTimestamp: nearest(Math.min, a.firstTimestamp, b.firstTimestamp),
-    lastTimestamp: nearest(Math.max, a.lastTimestamp, b.lastTimestamp),
+    firstTimestamp: pickKnown(Math.min, a.firstTimestamp, b.firstTimestamp),
+    lastTimestamp: pickKnown(Math.max, a.lastTimestamp, b.lastTimestamp),
   }
 }
 
-/** The data records of a batch that lie in these ranges. It is decompressed only where its header is not enough. */
+/** Counts a batch's data records within these ranges. It decompresses the batch only if the header is not enough. */
 export function countedIn(batch: RecordBatch, ranges: readonly LostRange[]): CountedRecords {
   if (batch.isControl || batch.records === 0) return NO_RECORDS
   const whole = {
@@ -39,14 +38,14 @@ export function countedIn(batch: RecordBatch, ranges: readonly LostRange[]): Cou
       counted = sumOf(counted, { records: 1, firstTimestamp: timestamp, lastTimestamp: timestamp })
     }
   } catch (error) {
-    // Its checksum is right: a producer wrote it so. It is saved as it is.
+    // The checksum is right, so a producer wrote the batch this way. It is saved unchanged, and counted by its header.
     if (error instanceof MalformedBatchError) return whole
     throw error
   }
   return counted
 }
 
-function nearest(which: (a: number, b: number) => number, a: number | null, b: number | null): number | null {
+function pickKnown(which: (a: number, b: number) => number, a: number | null, b: number | null): number | null {
   if (a === null) return b
   return b === null ? a : which(a, b)
 }

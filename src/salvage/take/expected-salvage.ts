@@ -6,39 +6,39 @@ import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { PartitionSalvage } from './partition-salvage.js'
 import { wantedLogs } from './wanted-logs.js'
 
-/** What a salvage of these partitions will hold, as far as it is known before. */
+/** A forecast of what a salvage of some partitions will hold. */
 export interface ExpectedSalvage {
-  /** Offsets that running brokers lose; each counted once, however many replicas hold it. */
+  /** The number of offsets that running brokers lose. An offset counts once, however many replicas hold it. */
   readonly offsets: number
-  /** Replicas that are cut, ascending. */
+  /** The brokers whose replicas are truncated, in ascending order. */
   readonly brokers: readonly number[]
-  /** Estimated from the sizes of the logs that are read; null: some size is unknown. */
+  /** An estimate from the sizes of the logs to be read. Null if a size is unknown. */
   readonly bytes: number | null
-  /** What no broker holds that is read; null: nothing. */
+  /** The records that only unreadable brokers hold, or null if there are none. */
   readonly notSaved: NotSaved | null
 }
 
 interface NotSaved {
-  /** Of those that are cut. */
+  /** The number of truncated offsets that will not be saved. */
   readonly offsets: number
-  /** Brokers that are not read, and hold all of them together: as few as possible, ascending. */
+  /** As few unreadable brokers as together hold all those offsets, in ascending order. */
   readonly brokers: readonly number[]
-  /** One line for each of these brokers: why it is not read. */
+  /** For each of these brokers, one line that says why it is not read. */
   readonly reasons: readonly string[]
 }
 
-/** Brokers that a salvage does not read, each with the reason in one line (readingDanger). */
+/** The brokers that a salvage does not read, each with a one-line reason from readingDanger(). */
 export type ReadingDangers = ReadonlyMap<number, string>
 
 const NO_DANGERS: ReadingDangers = new Map()
-const READABLE: ReadonlySet<number> = new Set()
+const NONE_UNREADABLE: ReadonlySet<number> = new Set()
 
-/** Whether electing these cuts something that can be saved, or may. What only unavailable replicas hold cannot be. */
+/** Whether electing these partitions may truncate records that can be saved, which needs a running replica. */
 export function cutsRecords(partitions: readonly PlannedPartition[]): boolean {
   return partitions.some((planned) => servedLosses(planned).some(({ offsets }) => offsets !== 0))
 }
 
-/** Brokers that hold what electing these cuts, ascending: a salvage may read each of them. */
+/** The brokers whose records this election truncates, in ascending order. A salvage may read any of them. */
 export function cutBrokers(partitions: readonly PlannedPartition[]): number[] {
   const cut = partitions.flatMap((planned) => servedLosses(planned).filter(({ ranges }) => ranges.length > 0))
   return [...new Set(cut.map(({ broker }) => broker))].sort((a, b) => a - b)
@@ -64,12 +64,12 @@ export function expectedSalvage(
   }
 }
 
-/** What another replica holds, too, is read from that one. */
+/** Finds the records that cannot be saved. A record is saved if any readable replica holds it. */
 function notSavedOf(salvages: readonly PartitionSalvage[], dangers: ReadingDangers): NotSaved | null {
   let offsets = 0
   const holders = new Set<number>()
   for (const { planned, served, wanted } of salvages) {
-    const missing = wantedLogs(served, wanted, READABLE, planned.partition)
+    const missing = wantedLogs(served, wanted, NONE_UNREADABLE, planned.partition)
     offsets += distinctOffsets(missing.flatMap(({ ranges }) => ranges))
     for (const { broker } of missing) holders.add(broker)
   }
@@ -78,7 +78,7 @@ function notSavedOf(salvages: readonly PartitionSalvage[], dangers: ReadingDange
   return { offsets, brokers, reasons: brokers.flatMap((broker) => dangers.get(broker) ?? []) }
 }
 
-/** About how much is to be read, by each log's size and the share of its offsets that is wanted; null: some size is unknown. */
+/** Estimates the bytes to read from each log's size and the wanted share of its offsets. Null if a size is unknown. */
 export function estimatedBytes(partitions: readonly Pick<PartitionSalvage, 'planned' | 'wanted'>[]): number | null {
   let bytes = 0
   for (const { planned, wanted } of partitions) {

@@ -8,7 +8,7 @@ import { type LostRange, mergeRanges, within } from '../../kafka/replication/ran
 import type { Clock } from '../../lib/clock.js'
 import type { LogSource } from './log-source.js'
 
-/** The most that is kept in memory. Later records stay on the broker's disk alone. */
+/** Maximum size of the copy in memory. Later records exist only on the broker's disk. */
 const MAX_COPY_BYTES = 64 * 1024 * 1024
 const ANSWER_BYTES = 4 * 1024 * 1024
 /** How long the broker holds a fetch until a record arrives. */
@@ -19,7 +19,7 @@ const IDLE_MS = 20
 interface Tail {
   readonly start: WantedRecords
   readonly batches: RecordBatch[]
-  /** Null: the broker has refused this log, or has sent a damaged batch. */
+  /** The next offset to fetch. Null once the broker has refused this log, or has sent a damaged batch. */
   next: number | null
 }
 
@@ -40,7 +40,7 @@ export class GrowingLogs implements LogSource {
     this.#tails = new Map(starts.map((start) => [partitionName(start), { start, batches: [], next: start.offset }]))
   }
 
-  /** Fetches once. False: the broker no longer serves these logs, or the memory is used up. */
+  /** Fetches once. Returns false if the broker no longer serves these logs, or the copy has reached its size limit. */
   async catchUp(waitMs = 0): Promise<boolean> {
     const wanted = [...this.#tails.values()].flatMap(({ start, next }) =>
       next === null ? [] : { ...start, offset: next },

@@ -17,9 +17,9 @@ export interface Unread {
 
 export type LogAnswer = FetchedRecords | (TopicPartition & (Gap | Unread))
 
-/** What a take reads from: brokers, or their mounted disks. */
+/** The source of a save: brokers, or their mounted disks. */
 export interface LogSource {
-  /** Absent: as many as suit a broker. */
+  /** Maximum logs per request. The default suits a broker. */
   readonly logsPerRequest?: number
   fetch(broker: number, wanted: readonly LogRequest[], limits: FetchLimits): Promise<readonly LogAnswer[]>
 }

@@ -15,20 +15,20 @@ import { type WantedLog, wantedLogs } from './wanted-logs.js'
 
 const NONE: ReadonlySet<number> = new Set()
 
-/** What of a planned partition a salvage depends on. */
+/** The part of a planned partition that a salvage needs. */
 export interface PartitionLoss extends Pick<PlannedPartition, 'topic' | 'topicId' | 'partition' | 'loss' | 'evidence'> {
   /** Mounted logs whose end is damaged: they may have held more than `loss` names. */
   readonly unknownEnds?: readonly Pick<MissingRecords, 'broker' | 'reason'>[]
 }
 
-/** How far a planned partition is saved: by an earlier take, and by the logs that this one reads. */
+/** Tracks which lost records of a partition are saved, by an earlier take or by the logs that this take reads. */
 export class PartitionSalvage {
-  /** Logs of this take: their files, and what they could not give. */
+  /** The logs that this take reads. Each knows its files, and the offsets that it could not supply. */
   private readonly logs: ReadingLog[] = []
   /** Replicas that are not read, each with the reason. */
   private readonly leftOut = new Map<number, string>()
   private stopped: string | null = null
-  /** What a take can read. The rest of the loss lies on the disks of stopped brokers. */
+  /** The losses of the replicas that a take can read. The rest of the loss is on the disks of stopped brokers. */
   readonly served: readonly ReplicaLoss[]
 
   constructor(
@@ -38,7 +38,7 @@ export class PartitionSalvage {
     this.served = servedLosses(planned)
   }
 
-  /** What is to be read now: a replica that has failed in this take is not asked again, but another that holds the same. */
+  /** The logs to read next. A replica that has failed in this take is replaced by another with the same records. */
   get wanted(): readonly WantedLog[] {
     if (this.contradiction !== null) return []
     const failed = this.logs.filter(({ hasFailed }) => hasFailed).map(({ wanted }) => wanted.broker)
@@ -47,7 +47,7 @@ export class PartitionSalvage {
       return { ...replica, ranges: withoutRanges(replica.ranges, tried) }
     })
     const logs = this.notSaved(new Set([...this.leftOut.keys(), ...failed]), untried)
-    // Diverged copies on one broker's disks overlap. The next round reads what is left out here.
+    // Diverged copies on one broker's disks can overlap. The next round reads the ranges that are dropped here.
     return logs.map((log) => ({ ...log, ranges: ascendingPart(log.ranges) }))
   }
 
@@ -59,7 +59,7 @@ export class PartitionSalvage {
     this.logs.push(log)
   }
 
-  /** Nothing of it is read: the plan is about something else than what is there now. */
+  /** Stops reading the partition, because it is no longer the one that the plan describes. */
   stop(reason: string): void {
     this.stopped = reason
   }
@@ -137,7 +137,10 @@ export class PartitionSalvage {
     return [...this.kept, ...this.logs.flatMap(({ files }) => files)]
   }
 
-  /** One replica that holds other records than planned: then no one knows which of the others does not. */
+  /**
+   * Why the plan no longer fits the partition, or null. If one replica holds other records than planned, the plan may
+   * be wrong about the other replicas too, so none is read any further.
+   */
   private get contradiction(): string | null {
     return this.stopped ?? this.logs.find(({ contradicts }) => contradicts)?.fault ?? null
   }

@@ -8,42 +8,41 @@ import { errorText } from '../../lib/text/error-text.js'
 import type { LogAnswer, LogRequest, LogSource } from './log-source.js'
 import type { LogBounds, ReadingLog } from './reading-log.js'
 
-/** Logs in one request: many small ones need few requests, and an answer still has room for something of most. */
+/** Maximum logs per fetch. Many small logs need few requests, and a response still has room for most of them. */
 const LOGS_PER_REQUEST = 64
-/** Asked for at least, bytes. After a failure it is less: a slow broker may need longer than the deadline for more. */
-const LEAST_BYTES = 64 * 1024
+/** The lower limit of a fetch's size. The size shrinks after a failure, since a slow broker may time out on more. */
+const MIN_FETCH_BYTES = 64 * 1024
 
 export interface BrokerReadOptions {
   readonly clock: Clock
   readonly retry: RetryPolicy
-  /** Of one answer, bytes. Two are in memory: one comes while the other is written. */
+  /** Maximum size of a response. Two responses are in memory: one arrives while the other is written. */
   readonly maxBytes: number
-  /** ms */
   readonly timeoutMs: number
-  /** Null: no limit. */
+  /** Null means no limit. */
   readonly maxBytesPerSecond: number | null
-  /** One line: why nothing more is read; null: go on. */
+  /** Returns why reading must stop, in one line, or null to continue. */
   readonly stopReason: () => string | null
-  /** The answer, or null as soon as the take is stopped. */
+  /** Resolves to the answer, or to null as soon as the take is stopped. */
   readonly unlessStopped: <T>(answer: Promise<T>) => Promise<T | null>
-  /** Where a log begins and ends now; null: not reported. Never rejects. */
+  /** Asks for a log's current start and end offsets. Resolves to null if they are unknown, and never rejects. */
   readonly boundsOf: (log: ReadingLog) => Promise<LogBounds | null>
-  /** So many bytes more are in files. Rejects where no more may be written. */
+  /** Called with the number of bytes just written. Rejects if no more may be written. */
   readonly onSaved: (bytes: number) => Promise<void>
-  /** Read to its end or given up, and all of it in files. */
+  /** Called when a log has been read to its end or given up, and all that was read is written. */
   readonly onFinished: (log: ReadingLog) => void
 }
 
 /** Reads logs of one broker, several in each request, and saves them. */
 export class BrokerReader {
   private active: ReadingLog[] = []
-  /** The next one is last. */
+  /** The logs that are not active yet, with the next one at the end. */
   private readonly waiting: ReadingLog[]
-  /** Logs of a request that failed. Each is asked for alone, so that one whose read hangs does not hold up the others. */
+  /** The logs of failed requests. Each is fetched alone, so that one whose read hangs does not hold up the others. */
   private readonly suspects = new Set<ReadingLog>()
-  private readonly mostBytes: number
+  private readonly maxBytesCeiling: number
   private maxBytes: number
-  /** Answers in a row that brought nothing. */
+  /** The number of consecutive requests that made no progress. */
   private failures = 0
   private readonly pace: Pace
   private readonly unfinished: Set<ReadingLog>
@@ -54,29 +53,32 @@ export class BrokerReader {
     private readonly logs: readonly ReadingLog[],
     private readonly options: BrokerReadOptions,
   ) {
-    // Below a low rate smaller answers, so that the load stays even.
+    // Under a low rate limit, smaller responses keep the load even.
     const quarterSecond = (options.maxBytesPerSecond ?? Number.POSITIVE_INFINITY) / 4
-    this.mostBytes = Math.max(LEAST_BYTES, Math.min(options.maxBytes, quarterSecond))
-    this.maxBytes = this.mostBytes
+    this.maxBytesCeiling = Math.max(MIN_FETCH_BYTES, Math.min(options.maxBytes, quarterSecond))
+    this.maxBytes = this.maxBytesCeiling
     this.waiting = logs.toReversed()
     this.unfinished = new Set(logs)
     this.pace = new Pace(options.clock, options.maxBytesPerSecond, () => options.stopReason() !== null)
   }
 
-  /** Resolves when each log was read to its end or given up, and what came of it is in files. @throws the system's error about a file */
+  /**
+   * Resolves when every log has been read to its end or given up, and all that was read is written.
+   * @throws the system's error if a file cannot be written
+   */
   async run(): Promise<void> {
     let saving: Promise<void> = Promise.resolve()
     try {
       while (this.hasMore()) {
-        // The next answer comes while the last one is written.
+        // The next response is fetched while the previous one is written.
         const answer = await this.ask()
         await saving
         saving = this.save(await this.take(answer))
-        // Awaited in the next round.
+        // A failure surfaces when the next round awaits this promise.
         saving.catch(() => {})
       }
       await saving
-      // Those that a failed request or a stop has ended.
+      // Finish the logs that were given up after a failed request or a stop.
       for (const log of this.unfinished) await this.finish(log)
     } catch (error) {
       await saving.catch(() => {})
@@ -100,7 +102,7 @@ export class BrokerReader {
     return this.active.length > 0
   }
 
-  /** One request for all active logs; null: it failed, or the take was stopped. */
+  /** Fetches all active logs in one request. Returns null if it failed, or the take was stopped. */
   private async ask(): Promise<readonly LogAnswer[] | null> {
     await this.pace.ready()
     const { timeoutMs, retry, unlessStopped } = this.options
@@ -112,10 +114,10 @@ export class BrokerReader {
       this.askForLess()
       for (const log of this.active) this.suspects.add(log)
       this.waiting.unshift(...this.active.splice(0).reverse())
-      // A disk has made its own attempts to reach its host.
+      // A HostError is not retried here, because the disk's reader has already tried to reconnect.
       if (this.failures <= retry.retries && !(error instanceof HostError))
         await this.pace.pause(delayBeforeRetry(retry, this.failures))
-      // Those behind the active ones would wait as long, each for nothing.
+      // Give up the waiting logs too, since each would fail only after the same delays.
       else
         for (const log of this.logs) if (log.request !== null) log.giveUp(`broker ${this.broker}: ${errorText(error)}`)
       return null
@@ -128,7 +130,7 @@ export class BrokerReader {
     const byName = new Map(answers.map((answer) => [partitionName(answer), answer]))
     const served: ReadingLog[] = []
     const unserved: ReadingLog[] = []
-    let moved = false
+    let hasProgressed = false
     for (const [index, log] of this.active.entries()) {
       const before = log.request?.offset
       const answer = byName.get(partitionName(log.partition))
@@ -136,23 +138,24 @@ export class BrokerReader {
       if (search) log.found(await this.options.boundsOf(log))
       if (batches.length > 0 || log.request === null) taken.set(log, batches)
       const isServed = log.request?.offset !== before
-      moved ||= isServed
+      hasProgressed ||= isServed
       ;(isServed ? served : unserved).push(log)
       if (answer?.kind === 'records') this.pace.received(answer.bytes.length)
     }
-    // Where there was no room for a log it comes first in the next request.
+    // Logs that found no room in this response come first in the next request.
     this.active = [...unserved, ...served]
-    await this.pauseAfter(answers, moved)
+    await this.pauseAfter(answers, hasProgressed)
     return taken
   }
 
-  private async pauseAfter(answers: readonly LogAnswer[], moved: boolean): Promise<void> {
+  private async pauseAfter(answers: readonly LogAnswer[], hasProgressed: boolean): Promise<void> {
     const throttled = Math.max(0, ...answers.map((answer) => (answer.kind === 'throttled' ? answer.pauseMs : 0)))
-    if (moved) {
+    if (hasProgressed) {
       this.failures = 0
-      this.maxBytes = Math.min(this.mostBytes, this.maxBytes * 2)
+      this.maxBytes = Math.min(this.maxBytesCeiling, this.maxBytes * 2)
     } else if (throttled > 0) {
-      // A quota may count what the answer would have held: then no pause is ever long enough for a large one.
+      // A quota may count the bytes that a throttled response would have held. No pause is then long enough for a large
+      // fetch, so the fetch must shrink.
       this.askForLess()
       await this.pace.pause(throttled)
     } else {
@@ -162,11 +165,11 @@ export class BrokerReader {
   }
 
   private askForLess(): void {
-    this.maxBytes = Math.max(LEAST_BYTES, Math.floor(this.maxBytes / 4))
+    this.maxBytes = Math.max(MIN_FETCH_BYTES, Math.floor(this.maxBytes / 4))
   }
 
   private async save(taken: ReadonlyMap<ReadingLog, readonly RecordBatch[]>): Promise<void> {
-    // After a failure no write may still be under way, or the manifest would not match the files.
+    // Wait for all writes even if one fails, or the manifest would not match the files.
     const results = await Promise.allSettled(
       [...taken].map(async ([log, batches]) => {
         await log.save(batches)

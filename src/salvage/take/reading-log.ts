@@ -9,18 +9,21 @@ import type { LogSaver, PartitionToSave, SavedRecords } from './log-saver.js'
 import type { LogAnswer, LogRequest, Unread } from './log-source.js'
 import type { WantedLog } from './wanted-logs.js'
 
-/** Answers in a row that bring a log no further, before it is given up. */
-const TRIES = 4
-/** Damaged places of one log that are described. The manifest lists the offsets of all of them. */
+/** A log is given up after this many consecutive responses without progress. */
+const MAX_TRIES = 4
+/** Maximum damaged places of one log that are described. The manifest lists the offsets of all of them. */
 const NAMED_DAMAGE = 10
 
-/** Where a log begins and ends now. Offsets; end is exclusive. */
+/** A log's current start offset, and its end offset, which is exclusive. */
 export interface LogBounds {
   readonly logStartOffset: number
   readonly logEndOffset: number
 }
 
-/** What an answer brought for one log. `search`: it has nothing at this offset, ask where it begins and ends. */
+/**
+ * The batches that a response held for one log. If `search` is set, the log has nothing at the requested offset, and
+ * the caller must pass the log's current bounds to `found`.
+ */
 export interface Taken {
   readonly batches: readonly RecordBatch[]
   readonly search: boolean
@@ -30,7 +33,7 @@ const UNEXPLAINED_GAP = 'the log skips offsets, and no broker answered whether t
 
 const NOTHING: Taken = { batches: [], search: false }
 
-/** One replica's log while it is read: what an answer about it means. Sends and writes nothing. */
+/** The state of one replica's log during a save. It interprets responses, and leaves the fetching to its caller. */
 export class ReadingLog {
   /**
    * Wanted offsets that the replica holds in a form that cannot be saved. Whatever else is missing was merely not read,
@@ -52,20 +55,23 @@ export class ReadingLog {
     readonly partition: PartitionToSave,
     readonly wanted: WantedLog,
     private readonly saver: LogSaver,
-    /** Its topic is known not to be compacted: each offset belongs to a batch. Null: the request for that failed. */
+    /**
+     * True if the topic is known not to be compacted, so that every offset belongs to a batch. Null if the request for
+     * the topic's configuration failed.
+     */
     private readonly isGapless: boolean | null = false,
   ) {
     this.cursor = new LogCursor(wanted.ranges)
   }
 
-  /** What to ask for; null: it has ended. */
+  /** The next fetch, or null once the log has been read to its end or given up. */
   get request(): LogRequest | null {
     const { topic, partition } = this.partition
     const { next: offset, range } = this.cursor
     return offset === null || range === null || this.isGivenUp ? null : { topic, partition, offset, range }
   }
 
-  /** What of the wanted ranges needs no further reading: until all of it is in files, what these hold. */
+  /** The wanted ranges that need no further reading. Until the log is finished, only those in its files count. */
   get saved(): readonly LostRange[] {
     return this.finished ? this.cursor.read : this.saver.files.flatMap(({ ranges }) => ranges)
   }
@@ -74,32 +80,31 @@ export class ReadingLog {
     return this.saver.files
   }
 
-  /** Why something is missing, one line; null: nothing is, up to now. */
+  /** Why some records are missing, in one line. Null if none are so far. */
   get fault(): string | null {
     const more = this.unnamedDamage === 0 ? [] : [`and ${count(this.unnamedDamage)} more, listed in manifest.json`]
     const faults = [...this.damage, ...more, ...(this.failure === null ? [] : [this.failure])]
     return faults.length === 0 ? null : faults.join('; ')
   }
 
-  /** The replica itself has failed. One that is only damaged in places can still supply other offsets. */
+  /** Whether the replica was given up. One that is only damaged in places can still supply other offsets. */
   get hasFailed(): boolean {
     return this.isGivenUp
   }
 
-  /** The replica holds other records than the plan says: then no replica of this partition can be relied on. */
+  /** Whether the replica holds other records than planned. If so, no replica of the partition can be relied on. */
   get contradicts(): boolean {
     return this.contradiction
   }
 
-  /** Reads no further. */
   giveUp(reason: string): void {
     this.failure ??= reason
     this.isGivenUp = true
   }
 
   /**
-   * Takes what a broker answered; undefined: nothing about this one.
-   * @param wasFirst it stood first in the request, so that there was room for at least one batch
+   * Processes the broker's answer for this log, which is undefined if the response omitted the log.
+   * @param wasFirst whether the log was first in the request, which guarantees room for at least one batch
    */
   take(answer: LogAnswer | undefined, wasFirst: boolean): Taken {
     switch (answer?.kind) {
@@ -124,7 +129,13 @@ export class ReadingLog {
     }
   }
 
-  /** Where the log is now, after it had nothing at the offset that was asked for; null: not reported. */
+  /**
+   * Explains an empty fetch by the log's current bounds (null if unknown), and decides how to continue.
+   *
+   * Say that offsets 100 to 199 are wanted, and the fetch of 100 was empty. If the log now ends at 150, it was
+   * truncated, and is given up. If it starts at 120, retention has deleted 100 to 119, and reading continues at 120.
+   * Otherwise the rest of the range is a gap: normal after compaction, but damage in a topic that is not compacted.
+   */
   found(bounds: LogBounds | null): void {
     const { next, rangeEnd } = this.cursor
     if (next === null || rangeEnd === null) return
@@ -144,18 +155,20 @@ export class ReadingLog {
     else this.cursor.passRange()
   }
 
-  /** Saves what `take` returned. One at a time, in that order. @throws the system's error */
+  /**
+   * Saves the batches that `take` returned. Calls must keep their order, and not overlap. @throws the system's error
+   */
   save(batches: readonly RecordBatch[]): Promise<void> {
     return this.saver.write(batches, this.cursor.read)
   }
 
-  /** It was read to its end or given up: resolves when all that came of it is in files. */
+  /** Completes the log's files, after it was read to its end or given up. */
   async finish(): Promise<void> {
     await this.saver.finish(this.cursor.read)
     this.finished = true
   }
 
-  /** Lets go of its file after a failure. */
+  /** Closes the open file after a failure. */
   abandon(): Promise<void> {
     return this.saver.abandon()
   }
@@ -195,8 +208,8 @@ export class ReadingLog {
         const lacking = this.lackingBefore(batch, next)
         if (lacking !== null) {
           fault = lacking.text
-          // It was asked for several times: what lies behind it can still be saved.
-          if (next === before && this.tries === TRIES - 1) this.skipDamaged(lacking.end, `${this.broker} ${fault}`)
+          // On the last attempt, skip the damage, so that the records after it can still be saved.
+          if (next === before && this.tries === MAX_TRIES - 1) this.skipDamaged(lacking.end, `${this.broker} ${fault}`)
           break
         }
         if (this.cursor.accept(batch)) batches.push(batch)
@@ -218,7 +231,7 @@ export class ReadingLog {
     return { batches, search: false }
   }
 
-  /** What this replica cannot give from `next` on, up to `end`; null: the batch continues the log. */
+  /** Describes a gap or a damaged batch at `next`, with its exclusive `end`. Null if the batch continues the log. */
   private lackingBefore(batch: RecordBatch, next: number): { readonly text: string; readonly end: number } | null {
     const { baseOffset, lastOffset } = batch
     if (this.isGapless && baseOffset > next) return { text: gapText(next, baseOffset), end: baseOffset }
@@ -240,7 +253,7 @@ export class ReadingLog {
   /** Tiered storage is tried several times. After that, the local records can still be saved. */
   private skipRemote(localStartOffset: number): Taken {
     this.tries += 1
-    if (this.tries < TRIES) return NOTHING
+    if (this.tries < MAX_TRIES) return NOTHING
     this.tries = 0
     this.skipTo(
       localStartOffset,
@@ -251,7 +264,7 @@ export class ReadingLog {
 
   private retry(what: string): Taken {
     this.tries += 1
-    if (this.tries >= TRIES) this.giveUp(`${this.broker} ${what}`)
+    if (this.tries >= MAX_TRIES) this.giveUp(`${this.broker} ${what}`)
     return NOTHING
   }
 }
@@ -260,12 +273,12 @@ function gapText(from: number, end: number): string {
   return `has no records at offsets ${count(from)} to ${count(end - 1)}, although the topic is not compacted`
 }
 
-/** A replica holds other records than the plan's evidence says: whatever was concluded from that is wrong. */
+/** A replica holds other records than the plan's evidence shows, so the plan's conclusions are wrong. */
 class ContradictionError extends Error {
   override readonly name = 'ContradictionError'
 }
 
-/** How far the wanted ranges of one replica were read. */
+/** The reading position in the wanted ranges of one replica. Its getters return null once all ranges are passed. */
 class LogCursor {
   private index = 0
   private position: number
@@ -276,30 +289,30 @@ class LogCursor {
     this.position = ranges[0]?.from ?? 0
   }
 
-  /** The offset to read next; null: all was read or skipped. */
+  /** The offset to read next. */
   get next(): number | null {
     return this.index < this.ranges.length ? this.position : null
   }
 
-  /** The range that is being read; null: all was read or skipped. */
+  /** The range that is being read. */
   get range(): LostRange | null {
     return this.ranges[this.index] ?? null
   }
 
-  /** The last offset of the range that is being read; null: all was read or skipped. */
+  /** The last offset of the range that is being read. */
   get rangeEnd(): number | null {
     return this.range?.to ?? null
   }
 
-  /** What was read of the ranges, offsets that no batch has any more included. */
+  /** The ranges that were read, including offsets that compaction has removed. */
   get read(): readonly LostRange[] {
     return this.covered
   }
 
   /**
-   * Moves behind a batch that the replica holds. Offsets before it that no batch has count as read: compaction took their records.
-   * @returns whether it holds wanted offsets
-   * @throws ContradictionError where these are of another epoch than planned; the cursor stays where it was
+   * Advances past a batch. A gap before the batch counts as read, because compaction removed those records.
+   * @returns whether the batch holds wanted offsets
+   * @throws ContradictionError if they have another leader epoch than planned; the cursor does not move
    */
   accept({ baseOffset, lastOffset, leaderEpoch }: RecordBatch): boolean {
     if (this.next === null || lastOffset < this.position) return false
@@ -314,12 +327,12 @@ class LogCursor {
     return wanted.length > 0
   }
 
-  /** The log holds nothing more in this range. */
+  /** Counts the rest of the current range as read, because the log holds nothing more in it. */
   passRange(): void {
     this.readTo((this.rangeEnd ?? this.position) + 1)
   }
 
-  /** Leaves out what lies before `offset`: this replica cannot give it. */
+  /** Advances to `offset` without counting the offsets before it as read. */
   skipTo(offset: number): void {
     while ((this.rangeEnd ?? offset) < offset) this.index += 1
     this.position = Math.max(offset, this.ranges[this.index]?.from ?? offset)
@@ -329,7 +342,7 @@ class LogCursor {
   readTo(offset: number): void {
     for (const range of within(this.ranges.slice(this.index), this.position, offset)) {
       const last = this.covered.at(-1)
-      // One entry for each range, however many batches it has.
+      // Merge adjacent pieces, so that a range has one entry however many batches it has.
       if (last !== undefined && last.epoch === range.epoch && last.to + 1 === range.from) {
         this.covered[this.covered.length - 1] = { ...last, to: range.to }
       } else this.covered.push(range)

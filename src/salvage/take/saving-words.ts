@@ -3,17 +3,17 @@ import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import { brokerList, capitalized, offsetsText } from '../../lib/text/wording.js'
 import type { ExpectedSalvage } from './expected-salvage.js'
 
-/** What an operator reads before an election about the records that it cuts: the same in the console and on the command line. */
+/** The sentences about truncated records that the console and the command line both show before an election. */
 
 /** "4,461 offsets on broker 3". */
 export function cutText({ offsets, brokers }: Pick<ExpectedSalvage, 'offsets' | 'brokers'>): string {
-  // Records without epochs: what Kafka cuts of them cannot be worked out.
+  // For records without leader epochs, the truncation point cannot be computed.
   return brokers.length === 0 ? 'an unknown number of offsets' : `${offsetsText(offsets)} on ${brokerList(brokers)}`
 }
 
 /**
- * Why some of what is cut is not saved, and what would save it, one sentence or two each; none where all of it is.
- * @param howToRead what makes the salvage read these brokers
+ * Explains why some truncated records will not be saved, and what would save them. Empty if all will be saved.
+ * @param howToRead says how the operator can make the salvage read these brokers
  */
 export function notReadTexts(
   { notSaved }: ExpectedSalvage,
@@ -27,7 +27,7 @@ export function notReadTexts(
   ]
 }
 
-/** Says what electing these cuts and no salvage from brokers can hold, in one line. Empty: there is no such record. */
+/** Returns a line about the truncated records that are only on stopped brokers' disks, or no line if there are none. */
 export function onlyOnDisksLines(partitions: readonly PlannedPartition[]): string[] {
   const brokers = partitions.flatMap((planned) => onlyOnDisks(planned).map(({ broker }) => broker))
   if (brokers.length === 0) return []

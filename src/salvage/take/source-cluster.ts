@@ -3,8 +3,8 @@ import type { LogSource } from './log-source.js'
 import type { ClusterToSave } from './take.js'
 
 /**
- * Gives records that no broker serves the interface through which a salvage reads brokers. A salvage needs topic
- * configs and log bounds only to explain gaps, so `records` has to explain each gap itself.
+ * Wraps a source that is not a broker in the interface through which a salvage reads brokers. A salvage needs topic
+ * configs and log bounds only to explain gaps. They are empty here, so `records` must explain each gap itself.
  */
 export function sourceAsCluster(
   clusterId: string,

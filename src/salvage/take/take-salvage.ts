@@ -10,10 +10,11 @@ export interface SalvagePorts {
 }
 
 /**
- * Saves what the election of a plan cuts, and reports each partition: an incomplete one says why. Writes nothing to the cluster. The folder is new, or
- * that of an interrupted take of the same plan, which it goes on with.
+ * Saves the records that a plan's election would truncate, and reports for each partition what is missing and why. It
+ * writes nothing to the cluster. The folder must be new, or hold an interrupted take of the same plan, which is
+ * resumed. Errors thrown by `emit` are ignored. After a failure, the records saved so far stay in the folder.
  *
- * It does not depend on anyone listening: what `emit` throws is ignored. Rejects where the folder cannot be used (InputFileError, RefusedError) or has no room (SalvageFolderError); what was saved stays there.
+ * @throws InputFileError or RefusedError if the folder cannot be used, SalvageFolderError if it has no room
  */
 export async function takeSalvage(
   cluster: ClusterToSave,
@@ -23,16 +24,16 @@ export async function takeSalvage(
   options: TakeOptions,
   emit: (event: SalvageEvent) => void,
 ): Promise<TakeReport> {
-  const tell = (event: SalvageEvent) => {
+  const emitSafely = (event: SalvageEvent) => {
     try {
       emit(event)
     } catch {
-      // Anyone who renders must not be able to leave a salvage half taken.
+      // A failure to display progress must not abort the save.
     }
   }
   const folder = await SalvageFolder.open(path, plan, { processes, now: () => clock.now() })
   try {
-    return await new Take(cluster, plan, folder, clock, options, tell).run()
+    return await new Take(cluster, plan, folder, clock, options, emitSafely).run()
   } finally {
     await folder.close()
   }

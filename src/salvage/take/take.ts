@@ -19,52 +19,51 @@ import { type PartitionLoss, PartitionSalvage } from './partition-salvage.js'
 import { BrokerReader } from './read-broker.js'
 import { type LogBounds, ReadingLog } from './reading-log.js'
 
-/** What saving asks of a cluster. Nothing of it writes. */
+/** The cluster operations that a save needs. None of them writes. */
 export type ClusterToSave = Pick<Cluster, 'directories' | 'readPartitions' | 'readReplicaLogs' | 'topicConfigs'> & {
   readonly records: LogSource
 }
 
-/** What is read of a plan. */
+/** The part of a plan that a save needs. */
 export interface PlanToSave {
   readonly clusterId: string
-  /** Null: it was made from the report of an election. */
+  /** Null if the partitions come from an election's report instead of a plan. */
   readonly planId: string | null
   readonly partitions: readonly PartitionLoss[]
 }
 
 export interface TakeOptions {
-  /** For each broker; null: no limit. */
+  /** The rate limit for each broker, or null for none. */
   readonly maxBytesPerSecond: number | null
-  /** Of each request, ms. */
   readonly requestTimeoutMs: number
-  /** Nothing more is read after it, ms from the start; null: no limit. */
+  /** Reading stops this long after the start. Null means no limit. */
   readonly timeLimitMs: number | null
   readonly stop: AbortSignal | null
-  /** Brokers that are read although a log directory of theirs has failed: it was accepted. */
+  /** Brokers with a failed log directory that the operator has agreed to read anyway. */
   readonly acceptedBrokers: ReadonlySet<number>
 }
 
-/** Of all answers that are in memory at once. Bytes. */
-const ANSWERS_BYTES = 64 * 1024 * 1024
-/** Of one answer, at most. */
-const ANSWER_BYTES = 8 * 1024 * 1024
-/** What a killed take reads again, about. ms */
+/** Maximum total size of the responses in memory. */
+const MAX_BUFFERED_BYTES = 64 * 1024 * 1024
+/** Maximum size of one response. */
+const MAX_RESPONSE_BYTES = 8 * 1024 * 1024
+/** The interval between writes of the manifest. A killed take has to repeat about this much work. */
 const MANIFEST_EVERY_MS = 5000
 const PROGRESS_EVERY_MS = 200
 
-/** One run that saves what a plan loses. */
+/** A take is one run that saves the records which a plan would truncate. */
 export class Take {
   private readonly partitions: readonly PartitionSalvage[]
-  /** What the folder holds of an earlier take, and this one is not about. */
+  /** What earlier takes have saved or missed in this folder, outside the scope of this take. */
   private readonly others: SalvageFolder['earlier']
   private readonly clusterId: string
   private readonly startedMs: number
   private readonly progress = { partitions: 0, bytes: 0 }
   private failure: SalvageFolderError | null = null
-  /** When the next one is due, ms of the clock. */
+  /** When the next write of the manifest is due, on the monotonic clock. */
   private nextManifest: number
   private nextProgress = 0
-  /** Brokers that are not read, each with the reason; null: this one is. */
+  /** For each broker that was checked, why reading it is dangerous, or null if it is safe. */
   private readonly dangers = new Map<number, string | null>()
 
   constructor(
@@ -99,9 +98,9 @@ export class Take {
     this.emit({ type: 'started', partitions: toSave.length, bytes })
     await this.folder.checkRoom(bytes ?? 0, 0)
     await this.writeManifest()
-    await this.stopOtherTopics(toSave)
+    await this.stopChangedTopics(toSave)
     const topics = [...new Set(toSave.map(({ planned }) => planned.topic))]
-    // Without permission to read it a gap is taken for what compaction leaves.
+    // If the user may not read a topic's configuration, gaps in its log are attributed to compaction.
     const configs = await this.retrying(() => this.cluster.topicConfigs(topics)).catch(() => null)
     const isGapless = (topic: string) => configs && configs.get(topic)?.cleanupPolicy === 'delete'
     while (this.stopReason() === null) {
@@ -110,7 +109,7 @@ export class Take {
       await Promise.all([...logs].map(([broker, some]) => this.readFrom(broker, some, logs.size)))
     }
     if (this.failure !== null) {
-      // What was saved is kept, if there is room left to say so.
+      // Keep what was saved, if there is still room to write the manifest.
       this.failure.isSavedPartKept = await this.folder.finish(...this.manifest).then(
         () => true,
         () => false,
@@ -132,8 +131,12 @@ export class Take {
     }
   }
 
-  /** Another topic of that name may hold the same offsets and epochs. @throws ClusterLostError */
-  private async stopOtherTopics(partitions: readonly PartitionSalvage[]): Promise<void> {
+  /**
+   * Stops the partitions whose topic was deleted or recreated since the plan. A new topic of the same name may have the
+   * same offsets and epochs, so reading alone would not notice.
+   * @throws ClusterLostError
+   */
+  private async stopChangedTopics(partitions: readonly PartitionSalvage[]): Promise<void> {
     if (partitions.length === 0) return
     const named = partitions.map(({ planned: { topic, partition } }) => ({ topic, partition }))
     const states = await this.unlessStopped(
@@ -149,7 +152,7 @@ export class Take {
     }
   }
 
-  /** What no replica has given yet, by the broker that is to give it. */
+  /** The logs that still have to be read, grouped by broker. */
   private logsToRead(
     isGapless: (topic: string) => boolean | null,
   ): ReadonlyMap<number, ReadonlyMap<ReadingLog, PartitionSalvage>> {
@@ -167,13 +170,13 @@ export class Take {
     return logs
   }
 
-  /** Reads these logs of a broker, or leaves them out with the reason. Never rejects: what ends the take is in `failure`. */
+  /** Reads these logs of a broker, or notes why it cannot. It never rejects: a fatal error is stored in `failure`. */
   private async readFrom(
     broker: number,
     logs: ReadonlyMap<ReadingLog, PartitionSalvage>,
     brokers: number,
   ): Promise<void> {
-    // After a stop the reader asks for nothing, and gives that as the reason of each log.
+    // After a stop `danger` is null. The reader then fetches nothing, and gives the stop as each log's reason.
     const danger = await this.retrying(() => this.dangerOf(broker)).catch(
       (error: unknown) => `broker ${broker}: ${errorText(error)}`,
     )
@@ -185,7 +188,7 @@ export class Take {
     const reader = new BrokerReader(this.cluster.records, broker, [...logs.keys()], {
       clock: this.clock,
       retry: SAVE_RETRIES,
-      maxBytes: Math.min(ANSWER_BYTES, Math.floor(ANSWERS_BYTES / 2 / brokers)),
+      maxBytes: Math.min(MAX_RESPONSE_BYTES, Math.floor(MAX_BUFFERED_BYTES / 2 / brokers)),
       timeoutMs: this.options.requestTimeoutMs,
       maxBytesPerSecond: this.options.maxBytesPerSecond,
       stopReason: () => this.stopReason(),
@@ -199,7 +202,10 @@ export class Take {
     })
   }
 
-  /** Why a broker is not read, one line; null: it is. Rejects if it does not answer, which is no sign of a failed disk. */
+  /**
+   * Returns why a broker must not be read, in one line, or null if it is safe. Rejects if the broker does not answer,
+   * which is no sign of a failed disk.
+   */
   private async dangerOf(broker: number): Promise<string | null> {
     if (this.options.acceptedBrokers.has(broker)) return null
     const known = this.dangers.get(broker)
@@ -211,7 +217,7 @@ export class Take {
     return danger
   }
 
-  /** Null: the take was stopped. Rejects with the last error. */
+  /** Retries `ask`, and finally rejects with its last error. Returns null if the take was stopped. */
   private async retrying<T>(ask: () => Promise<T>): Promise<T | null> {
     for (let failures = 1; this.stopReason() === null; failures += 1) {
       try {
@@ -224,7 +230,7 @@ export class Take {
     return null
   }
 
-  /** A broker or a host that hangs must not hold up a stop. Null: the take was stopped, and now ends in order. */
+  /** Resolves to null as soon as the take is stopped, so that a hanging broker or host cannot delay a stop. */
   private unlessStopped<T>(answer: Promise<T>): Promise<T | null> {
     return this.options.stop === null ? answer : unlessStopped(answer, this.options.stop)
   }
@@ -256,7 +262,7 @@ export class Take {
     if (now >= this.nextManifest) {
       this.nextManifest = Number.POSITIVE_INFINITY
       await this.writeManifest()
-      // However many partitions there are, most of the time goes into reading.
+      // A large manifest is slow to write, so it is written less often and most of the time goes into reading.
       const took = this.clock.monotonicMs() - now
       this.nextManifest = now + Math.max(MANIFEST_EVERY_MS, 20 * took)
     }
@@ -283,8 +289,8 @@ export class Take {
 }
 
 /**
- * What earlier takes into a folder were missing, without what this take accounts for.
- * @param replacesLogs this take covers all that its replicas lose. A disk may hold only a shorter copy of a log.
+ * Returns the records that earlier takes were missing, except those that this take accounts for.
+ * @param replacesLogs whether this take covers all that its replicas lose. A disk may hold only a shorter copy.
  */
 function notRetaken(
   earlier: readonly MissingRecords[],

@@ -15,12 +15,13 @@ export interface WantedLog {
 type HeldRanges = Pick<ReplicaLoss, 'broker' | 'ranges'>
 
 /**
- * What to read from which replica, so that all that is lost is saved, and each record once. The replica that loses most comes first; equal ones take
- * turns. Compaction may have gone further on one replica than on another: the newest value of each key is on both.
+ * Chooses which ranges to read from which replica, so that each lost record is saved exactly once. The replica that
+ * loses the most comes first, and equal replicas take turns. Compaction may have gone further on one replica than on
+ * another, but both hold the newest value of each key.
  *
- * @param saved what is saved already, of which replica
- * @param unreadable replicas that cannot be read
- * @param turn spreads the reading over equal replicas: the partition's number
+ * @param saved the ranges that are already saved, by replica
+ * @param unreadable the replicas that cannot be read
+ * @param turn the partition's number, which spreads the reads over equal replicas
  */
 export function wantedLogs(
   perReplica: readonly ReplicaLoss[],
@@ -46,7 +47,10 @@ export function wantedLogs(
     })
 }
 
-/** Records are the same where epoch and offset are. Where the epoch is unknown, only a replica's own are known to be. */
+/**
+ * Returns the `held` ranges that also stand for `broker`'s records. Equal epochs and offsets mean equal records, so a
+ * range without an epoch counts only for its own replica.
+ */
 function sameRecords(broker: number, held: readonly HeldRanges[]): LostRange[] {
   return held.flatMap((one) => (one.broker === broker ? one.ranges : one.ranges.filter(({ epoch }) => epoch !== null)))
 }

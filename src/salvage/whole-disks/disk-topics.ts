@@ -9,22 +9,22 @@ export interface DiskLog extends InspectedLog {
   readonly dir: MountedLogDir
 }
 
-/** A topic as far as disks show it, without any metadata. */
+/** What the disks alone show of a topic, without the cluster's metadata. */
 export interface DiskTopic {
   readonly topic: string
   readonly topicId: string | null
   /** The highest partition number, plus one. Disks that were not named may hold higher ones. */
   readonly partitions: number
-  /** False: it is not, or no log cleaner has come to it. */
+  /** False also for a compacted topic that the log cleaner has not reached yet. */
   readonly isCompacted: boolean
   readonly logs: readonly DiskLog[]
-  /** Logs with records of the same name and another topic id. A salvage holds one topic of each name. */
+  /** Non-empty logs with the same topic name but another topic id. A salvage holds only one topic of each name. */
   readonly namesakes: readonly DiskLog[]
 }
 
 /**
- * The topics on these disks, by name. Of several with one name, the one with the most offsets is chosen.
- * @param wanted names or topic ids; absent: all
+ * Lists the topics on these disks, sorted by name. If several share a name, the one with the most offsets is chosen.
+ * @param wanted topic names or ids, or undefined for all topics
  * @throws InputFileError in one line
  */
 export async function topicsOn(
@@ -33,11 +33,11 @@ export async function topicsOn(
   options: InspectOptions,
 ): Promise<{ readonly clusterId: string; readonly topics: readonly DiskTopic[] }> {
   const all: DiskLog[] = []
-  // No broker starts on these logs, and the save reads each of them whole.
+  // The ends of the logs are enough here: no broker starts on them, and the save reads each of them whole.
   const endsOnly = { ...options, mayLead: () => false }
   for (const dir of dirs)
     for (const log of inspectedLogsOf(await inspectDirs([dir], endsOnly))) all.push({ ...log, dir })
-  // A topic that has only -delete folders was deleted on purpose, unless it is asked for.
+  // A topic that has only -delete folders was deleted on purpose, so it is saved only if the operator names it.
   const live = new Set(all.filter(({ role }) => role !== 'delete').map(({ topicId }) => topicId))
   const isNamed = (log: DiskLog, word: string) => log.topic === word || log.topicId === word
   const unknown = wanted?.find((word) => !all.some((log) => isNamed(log, word)))
@@ -68,7 +68,10 @@ function topicOf(topic: string, named: readonly DiskLog[]): DiskTopic {
   }
 }
 
-/** A disk that was started against new controllers has their cluster id. Its topic ids still show where it belongs. */
+/**
+ * Returns the cluster id of these disks, and refuses disks of different clusters. A disk that was started against new
+ * controllers has their cluster id, but is accepted if it shares topic ids with the others.
+ */
 function clusterOf(dirs: readonly MountedLogDir[], logs: readonly DiskLog[]): string {
   const current = logs.filter((log) => log.role === 'current' && mayHoldRecords(log)).map(({ dir }) => dir)
   const first = [...current, ...dirs].find(({ clusterId }) => clusterId !== null)

@@ -11,7 +11,7 @@ import type { SalvagedFile } from '../manifest.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
 import { type DiskTopic, mayHoldRecords } from './disk-topics.js'
 
-/** Offsets of a log that the best log of its partition has replaced with others. */
+/** The number of offsets at which a broker's log has diverged from the best log of its partition. */
 interface DivergedTail extends TopicPartition {
   readonly broker: number
   readonly offsets: number
@@ -21,7 +21,7 @@ export interface WholeLogs extends RecordsOnlyOnDisk {
   readonly diverged: readonly DivergedTail[]
 }
 
-/** A partition whose leader has an empty log. Compared with it, nothing of a disk is left out. */
+/** Describes a partition as if its leader had an empty log, so that every record on a disk counts as lost. */
 export function withEmptyLeader(
   { topic, topicId, partition }: TopicPartition & { readonly topicId: string | null },
   { isCompacted, isTiered }: { readonly isCompacted: boolean; readonly isTiered: boolean },
@@ -36,7 +36,7 @@ export function withEmptyLeader(
   }
 }
 
-/** Plans to save the best log of each partition of these topics. The other logs supply what it cannot. */
+/** Plans to save the best log of each partition of these topics. Other replicas fill in what that log cannot supply. */
 export async function wholeLogs(
   dirs: readonly MountedLogDir[],
   clusterId: string,
@@ -86,16 +86,16 @@ function bestHistory(all: PartitionLoss): { readonly planned: PartitionLoss; rea
   }
 }
 
-/** A folder that someone named `backup-20260101` must not stand for millions of partitions. */
-const MOST_PARTITIONS = 100_000
+/** Missing partitions are not listed above this count. A folder named `backup-20260101` would imply millions. */
+const MAX_PARTITIONS = 100_000
 
 function partitionsWithoutLog({ topic, partitions, logs }: DiskTopic): TopicPartition[] {
   const found = new Set(logs.map(({ partition }) => partition))
-  const all = Array.from({ length: partitions > MOST_PARTITIONS ? 0 : partitions }, (_, partition) => partition)
+  const all = Array.from({ length: partitions > MAX_PARTITIONS ? 0 : partitions }, (_, partition) => partition)
   return all.filter((partition) => !found.has(partition)).map((partition) => ({ topic, partition }))
 }
 
-/** A file of an earlier take that is no part of the planned history: one folder would mix the two. */
+/** Finds a file of an earlier take that is not part of the planned history. One folder must not mix two histories. */
 export function fileOfOtherHistory({ plan }: WholeLogs, files: readonly SalvagedFile[]): SalvagedFile | undefined {
   const planned = new Map(plan.partitions.map((one) => [partitionName(one), one]))
   return files.find((file) => {
