@@ -4,21 +4,21 @@ import { LIMITS, tooManyPartitionsText } from '../../lib/limits.js'
 import { decodeText } from '../../lib/text/decode.js'
 import { isPartition, type PartitionName, parseNames, partitionOf } from './partition-names.js'
 
-/** Partitions that were saved as text. */
+/** The partitions that a text file lists. */
 export interface PartitionList {
-  /** In the order of the text; at least one. Pasted text may repeat itself. */
+  /** At least one name, in the order of the text. Pasted text may contain duplicates. */
   readonly names: readonly PartitionName[]
-  /** Numbers of the lines around describe output that are no part of it: prompts, log lines. */
+  /** The numbers of the lines around describe output that were ignored, such as prompts and log lines. */
   readonly ignoredLines: readonly number[]
 }
 
-/** Reads one line of a form. Null: the line is no part of the list. A string: its fault. */
+/** Parses one line of a format. Returns null if the line is not part of the list, and a message if it is malformed. */
 type LineReader = (line: string) => PartitionName[] | string | null
 
-/** The start of a file shows its form. Bytes. */
+/** The format of a file is detected from this many bytes at its start. */
 const HEAD_BYTES = 64 * 1024
 
-/** `Leader:` shows that the number is whole: a terminal may have broken the line inside it. */
+/** `Leader:` proves that the partition number is complete. A terminal may have wrapped the line inside the number. */
 const DESCRIBED_PARTITION = /\bTopic:\s*(\S+)\s+Partition:\s*(\S+)\s+Leader:/g
 const DESCRIBED_TOPIC = /\bTopic:\s*\S+\s+(?:TopicId|PartitionCount):/
 const DESCRIBED_FIELD = /\b(?:Topic|Partition):/g
@@ -34,8 +34,9 @@ const TWO_COLUMNS = /^([\w.-]+)[\s,;]+(\d+)[\s,;]*$/
 const EMPTY_LINE = /^\s*(?:#|```|$)|^(?:sep=)?[\s,;]*$/
 
 /**
- * Reads the output of `kafka-topics --describe` or `kcat -L`, a table, or names as on the command line. Null: the file is meant as JSON.
- * @throws InputFileError with the line; it never quotes the file, which may be the wrong one and hold a secret
+ * Parses the output of `kafka-topics --describe` or `kcat -L`, a table, or names as on the command line. Returns null
+ * if the file is meant to be JSON.
+ * @throws InputFileError with the line number. It never quotes the file, which may be the wrong one and hold a secret.
  */
 export function parsePartitionList(bytes: Uint8Array, file: string): PartitionList | null {
   const read = readerFor(withoutColours(decodeText(bytes.subarray(0, HEAD_BYTES))), file)
@@ -51,7 +52,7 @@ export function parsePartitionList(bytes: Uint8Array, file: string): PartitionLi
     if (typeof found === 'string') throw refusal(found)
     if (found === null) ignoredLines.push(number)
     for (const name of found ?? []) {
-      // A title, or a row that lacks its number, must not choose a whole topic.
+      // A title, or a row that lacks its partition number, must not select a whole topic.
       if (isPartition(name) !== isPartition(names[0] ?? name)) {
         throw refusal('whole topics and single partitions are mixed: list only one kind, and put # before a title')
       }
@@ -62,12 +63,12 @@ export function parsePartitionList(bytes: Uint8Array, file: string): PartitionLi
   return { names, ignoredLines }
 }
 
-/** `grep --color=always` leaves them. */
+/** Removes the escape sequences that `grep --color=always` leaves in a file. */
 function withoutColours(text: string): string {
   return text.includes('\x1b') ? stripVTControlCharacters(text) : text
 }
 
-/** Null: JSON. */
+/** Chooses the reader for a file's format. Returns null for JSON. */
 function readerFor(head: string, file: string): LineReader | null {
   const lines = head.split(/[\r\n]/).filter((line) => !EMPTY_LINE.test(line))
   const [first = ''] = lines
@@ -89,7 +90,10 @@ function describedIn(line: string): ReturnType<LineReader> {
   return 'expected "Topic: NAME Partition: NUMBER Leader: ...", as kafka-topics --describe prints it: copy the whole line'
 }
 
-/** kcat names a topic only in the heading above its partitions, so a lost heading must not give them to the one before. */
+/**
+ * Reads `kcat -L`, which names a topic only in the heading above its partitions. If a heading was lost, its partitions
+ * must not be attributed to the previous topic, so a repeated or too high partition number is refused.
+ */
 function kcatReader(): LineReader {
   let heading: { readonly topic: string; readonly count: number; readonly seen: Set<number> } | null = null
   return (line) => {
@@ -115,11 +119,11 @@ function kcatReader(): LineReader {
   }
 }
 
-/** For a table whose first line has the titles `topic` and `partition`, among any others. Null: it is no such line. */
+/** Reads a table whose heading has the titles `topic` and `partition`, among any others. Null for any other heading. */
 function tableReader(heading: string): LineReader | null {
   const delimiter = /[,;\t]/.exec(heading)?.[0]
   const cellsOf = (line: string): string[] => {
-    // No topic or number has a delimiter or blank inside, so such a quoted cell only has to stay one cell.
+    // A quoted cell with a delimiter or a blank cannot be a topic or a number, so it only has to remain one cell.
     const plain = line.replace(/"([^"]*)"/g, (_all, cell: string) => cell.trim().replace(/[\s,;]/g, '?'))
     return delimiter === undefined ? plain.trim().split(/\s+/) : plain.split(delimiter).map((cell) => cell.trim())
   }

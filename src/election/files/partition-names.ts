@@ -7,15 +7,15 @@ export const MAX_ID = 2_147_483_647
 /** A partition or a whole topic, as an operator named it. */
 export interface PartitionName {
   readonly topic: string
-  /** Null: every partition of the topic. */
+  /** Null means every partition of the topic. */
   readonly partition: number | null
   /** The name as written, where that is also a valid topic name: `events-2024`. */
   readonly asTopic?: string
 }
 
-/** Why an item of a list names nothing. */
+/** Why an item of a list is not a valid name. */
 export interface NameFault {
-  /** For the command line alone: a file that is no list may hold a secret. */
+  /** Show this only for the command line. A file that is not really a list may hold a secret. */
   readonly item: string
   /** Completes a sentence that begins with the item. */
   readonly problem: string
@@ -27,10 +27,10 @@ const LONE_NUMBER =
 const NO_RANGE = "is a range, and Kafka's tools disagree on where one ends: list the partitions, as in orders:0,1,2"
 
 /**
- * Parses `orders-0`, `orders:0`, `orders:0,1,2`, `orders`, and lists of them with commas or blanks between.
- * A name is split at its last hyphen if digits follow it, whichever topics exist: its meaning never depends on the cluster.
+ * Parses `orders-0`, `orders:0`, `orders:0,1,2`, `orders`, and lists of these separated by commas or blanks. A name is
+ * always split at its last hyphen if digits follow, so that its meaning never depends on which topics exist.
  *
- * @param of `topics`: the value of --topic, where neither `events-2024` nor `2024` is a partition
+ * @param of `topics` for the value of --topic, where neither `events-2024` nor `2024` is a partition
  */
 export function parseNames(text: string, of: 'partitions' | 'topics' = 'partitions'): PartitionName[] | NameFault {
   const names: PartitionName[] = []
@@ -58,13 +58,13 @@ function parseName(item: string, of: 'partitions' | 'topics'): PartitionName | n
   return isTopicName(item) ? { topic: item, partition: null } : null
 }
 
-/** Null: no topic name, or no partition number. */
+/** Returns null unless `topic` is a valid topic name and `digits` a partition number. */
 export function partitionOf(topic: string, digits: string): TopicPartition | null {
   const partition = idOf(digits)
   return partition !== null && isTopicName(topic) ? { topic, partition } : null
 }
 
-/** A partition number or broker id; null: the text is none. */
+/** Parses a partition number or a broker id. Returns null for any other text. */
 export function idOf(digits: string): number | null {
   return /^\d{1,10}$/.test(digits) && Number(digits) <= MAX_ID ? Number(digits) : null
 }

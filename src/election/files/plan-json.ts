@@ -9,8 +9,8 @@ import { chunks } from '../../lib/groups.js'
 import { evidenceToJson } from './evidence-json.js'
 
 /**
- * A plan as JSON: KIP-1275's form (each entry of `partitions` names topic, partition and designatedLeader) with everything
- * else under further keys. The same document is what `plan --json` prints and what a plan file holds.
+ * Converts a plan to the JSON that `plan --json` prints and a plan file holds. It extends the format of KIP-1275, in
+ * which each entry of `partitions` has a topic, a partition and a designatedLeader.
  */
 export function planToJson(plan: Plan) {
   return {
@@ -65,8 +65,8 @@ function skippedToJson(partition: SkippedPartition) {
 }
 
 /**
- * The text of a plan file: one line for each partition, so that it can be read, compared and edited. In pieces that can be gone through again: the text of
- * a large plan takes as much memory as the plan.
+ * Returns the text of a plan file, with one line for each partition so that it is easy to read, compare and edit. It
+ * comes in pieces, because the whole text would take as much memory as the plan. It can be iterated more than once.
  */
 export function planFilePieces(plan: Plan): Iterable<string> {
   return { [Symbol.iterator]: () => pieces(plan) }
@@ -87,7 +87,7 @@ function* pieces(plan: Plan): Generator<string> {
   yield '\n}\n'
 }
 
-/** The output file of a manual recovery: what KIP-1275 names, and nothing beside it. */
+/** The output file of a manual recovery, with only the fields that KIP-1275 defines. */
 export function designatedLeadersText(plan: Plan): string {
   const partitions = [...plan.partitions].sort(byTopicPartition)
   const entry = ({ topic, partition, designatedLeader }: PlannedPartition) => ({ topic, partition, designatedLeader })

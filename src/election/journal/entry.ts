@@ -2,7 +2,7 @@ import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { processIdentity } from '../../lib/files/process-table.js'
 
-/** The format of the files that this program writes. A reader refuses what is newer. */
+/** The format version of the journals that this program writes. A reader refuses a newer one. */
 export const JOURNAL_FORMAT = 1
 
 const partition = { topic: z.string(), partition: z.int().nonnegative() }
@@ -10,12 +10,12 @@ const partitions = z.array(z.object(partition))
 const brokers = z.array(z.int().nonnegative())
 
 /**
- * An assignment that is about to be re-ordered: all that restoring it needs. `election` has every replica. During a
- * reassignment `original` is its target, and lacks the replicas that are being removed.
+ * An assignment that is about to be reordered, with all that is needed to restore it. `election` lists every replica.
+ * During a reassignment, `original` is its target, and so lacks the replicas that are being removed.
  */
 const order = z.object({ ...partition, topicId: z.string().nullable(), original: brokers, election: brokers })
 
-/** One line of a journal. Each is on the disk before the request that it announces is sent. */
+/** One line of a journal. An entry is synced to disk before the request that it announces is sent. */
 export const entrySchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('opened'),
@@ -25,12 +25,12 @@ export const entrySchema = z.discriminatedUnion('type', [
     clusterId: z.string(),
     startedAt: z.string(),
     owner: processIdentity,
-    /** The folder in which the records that it truncates were saved before. Absent: none. */
+    /** The folder in which the truncated records were saved before the election, if they were. */
     salvage: z.string().exactOptional(),
   }),
   z.object({
     type: z.literal('about-to-reorder'),
-    /** Here again: this line alone suffices for restoring, should the first one be damaged. */
+    /** Repeated here, so that this line is enough to restore the orders if the first line is damaged. */
     clusterId: z.string(),
     batch: z.int(),
     orders: z.array(order),
@@ -49,18 +49,18 @@ export const entrySchema = z.discriminatedUnion('type', [
     partitions: z.array(z.object({ ...partition, leader: z.int().nonnegative() })),
   }),
   z.object({ type: z.literal('about-to-put-back'), partitions }),
-  // The original order was seen in place (also where the re-ordering was never applied).
+  // The original order was seen in place, either because it was restored or because the reordering never applied.
   z.object({ type: z.literal('put-back'), partitions }),
-  // Not restored, and reported to the operator. `stands`: our order is still in place, or may be again: `restore` finds it. No
-  // election waits for it.
+  // These orders were not restored, and the operator was notified. They block no election. `stands` means that the
+  // election order is still in place, or may return, so `restore` must look at it.
   z.object({
     type: z.literal('left'),
-    // Journals of the first versions do not say whether it stands: there it was reported, and nothing more.
+    // The first versions did not write `stands`. They only reported such an order.
     partitions: z.array(z.object({ ...partition, reason: z.string(), stands: z.boolean().default(false) })),
   }),
-  // The process that wrote it gave up on it, alive: `restore` may take over.
+  // The writer has given up on the journal, so `restore` may continue it even while that process still runs.
   z.object({ type: z.literal('suspended'), reason: z.string() }),
-  // `restore` takes over. What stands on a damaged line just before it was a write that a crash cut off.
+  // `restore` continues the journal from here. A damaged line just before this one is a write that a crash cut off.
   z.object({ type: z.literal('taken-over') }),
   z.object({ type: z.literal('closed') }),
 ])

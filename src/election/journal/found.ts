@@ -4,20 +4,26 @@ import { errorText } from '../../lib/text/error-text.js'
 import { type JournalContents, readContents } from './contents.js'
 import type { JournalStorage } from './storage.js'
 
-/** Open journals end so; a closed one is renamed, so that a start need not read what is over. */
+/** The suffix of an open journal. A closed one is renamed, so that the program need not read it at every start. */
 export const OPEN_SUFFIX = '.journal.jsonl'
 export const CLOSED_SUFFIX = '.closed.jsonl'
-/** All in it is settled but orders that were reported as not restored: `restore` reads these, and no election waits for them. */
+/**
+ * The suffix of a finished journal in which some orders were reported as not restored. `restore` still reads it, but it
+ * blocks no election.
+ */
 export const LEFT_SUFFIX = '.left.jsonl'
 
 /** A journal that no one has closed. */
 export interface FoundJournal {
   readonly name: string
   readonly path: string
-  /** Null: the file could not be read at all; `problem` says why. */
+  /** Null if the file could not be read at all. `problem` then says why. */
   readonly contents: JournalContents | null
   readonly problem: string | null
-  /** Who wrote it. `gone` also where a living process has given up on it. Unknown: no readable line names its writer. */
+  /**
+   * The state of the process that wrote the journal. It is also `gone` if that process has suspended the journal, and
+   * `unknown` if no readable line names the process.
+   */
   readonly holder: HolderState | 'unknown'
 }
 
@@ -45,7 +51,7 @@ async function readJournal(
       contents.state === 'suspended' ? 'gone' : contents.owner === null ? 'unknown' : processes.stateOf(contents.owner)
     return { name, path, contents, problem: null, holder }
   } catch (error) {
-    // Closed (renamed) by its owner since the folder was listed.
+    // Its owner has closed, and so renamed, the journal since the folder was listed.
     if (!(await storage.list()).includes(name)) return null
     const problem = errorText(error)
     return { name, path, contents: null, problem, holder: 'unknown' }
@@ -53,8 +59,9 @@ async function readJournal(
 }
 
 /**
- * Whether an interrupted run may have left something behind that `restore` has to look at. A journal of a process that lives
- * is not unfinished; neither is one in which no re-ordering was announced, unless its writer may still be at work on another host.
+ * Whether an interrupted run may have left assignments for `restore` to check. That is not so while the journal's
+ * process is running, or if it has no unsettled reordering. A journal from another host always counts as unfinished,
+ * because its writer may still be running.
  */
 export function isUnfinished({ contents, holder }: FoundJournal): boolean {
   if (holder === 'running') return false
@@ -63,26 +70,28 @@ export function isUnfinished({ contents, holder }: FoundJournal): boolean {
   return contents.left.some(({ reported }) => reported === null)
 }
 
-/** The journals that interrupted runs have left, of all clusters: `contents.clusterId` and `contents.left` tell what of. */
+/** Finds the journals of interrupted runs, for all clusters. */
 export async function findUnfinished(storage: JournalStorage, processes: ProcessTable): Promise<FoundJournal[]> {
   return (await openJournals(storage, processes)).filter(isUnfinished)
 }
 
 /**
- * What `restore` has to look at: unfinished journals, and those with orders that were reported as not restored and may stand. Rejects only if the
- * folder cannot be listed.
+ * Finds the journals that `restore` must check: unfinished ones, and those whose orders were reported as not restored
+ * and may still be in place. Rejects only if the folder cannot be listed.
  */
 export async function findRestorable(storage: JournalStorage, processes: ProcessTable): Promise<FoundJournal[]> {
   const found = await openJournals(storage, processes, [OPEN_SUFFIX, LEFT_SUFFIX])
   return found.filter((one) => isUnfinished(one) || (one.holder !== 'running' && (one.contents?.left.length ?? 0) > 0))
 }
 
-/** Those that concern this cluster: they name it, or no one can read which one they name. */
+/** Keeps the journals of this cluster, and those whose cluster id cannot be read. */
 export function unfinishedOn(found: readonly FoundJournal[], clusterId: string): readonly FoundJournal[] {
   return found.filter(({ contents }) => (contents?.clusterId ?? clusterId) === clusterId)
 }
 
-/** One line for stderr at every start: what was left, where, what to do. Paths and ids unescaped. */
+/**
+ * Describes a journal and what to do about it, in one line for stderr at every start. Paths and ids are not escaped.
+ */
 export function describeUnfinished(journal: FoundJournal): string {
   const { path, contents, problem, holder } = journal
   if (contents !== null && !isUnfinished(journal)) return describeReported(path, contents)
@@ -98,13 +107,13 @@ export function describeUnfinished(journal: FoundJournal): string {
       ? `, written on host ${contents.owner?.host ?? 'unknown'}: make sure that run has stopped`
       : ''
   const notes = contents.notes.length > 0 ? ` (${contents.notes.join('; ')})` : ''
-  const way = contents.newer
+  const advice = contents.newer
     ? 'restore it with the newer version of this program that wrote it'
     : 'restore them with: kafka-recovery restore'
-  return `${where}: of ${of}, ${what}${host}${notes}; ${way}${savedText(contents)}`
+  return `${where}: of ${of}, ${what}${host}${notes}; ${advice}${savedText(contents)}`
 }
 
-/** An interrupted run has kept no report that would name it. */
+/** Names the salvage folder, because an interrupted run has written no report that does. */
 function savedText({ salvage }: Pick<JournalContents, 'salvage'>): string {
   return salvage === null ? '' : `; the records that it truncated were saved in ${salvage}`
 }

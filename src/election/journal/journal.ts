@@ -18,7 +18,7 @@ import type { JournalFile, JournalStorage } from './storage.js'
 export interface JournalPlace {
   readonly storage: JournalStorage
   readonly processes: ProcessTable
-  /** Wall clock; for people who read the file, nothing follows from it. */
+  /** The wall clock. Its times are for people who read the file. */
   readonly now: () => Date
 }
 
@@ -26,13 +26,13 @@ export interface JournalHeader {
   readonly purpose: 'apply' | 'restore'
   readonly planId: string | null
   readonly clusterId: string
-  /** The folder of the salvage that was taken before; null, or absent: none was. */
+  /** The folder of the salvage that was taken before the election, if any. */
   readonly salvage?: string | null
-  /** What it may grow to, about; so much room is asked for before the first write. */
+  /** The journal's estimated final size. This much free space is required before the first write. */
   readonly bytes: number
 }
 
-/** A journal being written. One writer, one entry at a time. */
+/** An open journal. It has one writer, which appends one entry at a time. */
 export class Journal {
   private failed: string | null = null
 
@@ -48,7 +48,7 @@ export class Journal {
     return this.storage.pathOf(this.name)
   }
 
-  /** Why an entry could not be written; null: each could. After a failure nothing new is to be begun on the strength of this journal. */
+  /** Why an entry could not be written, or null. After a failure, no new change may start under this journal. */
   get failure(): string | null {
     return this.failed
   }
@@ -64,12 +64,14 @@ export class Journal {
     this.seq += 1
   }
 
-  /** All is settled: nothing is left for `restore`. */
+  /** Closes a journal that leaves nothing for `restore`. */
   close(): Promise<void> {
     return this.end({ type: 'closed' }, CLOSED_SUFFIX)
   }
 
-  /** All is settled or reported, and some orders were reported as not restored: `restore` finds them, and no election waits for them. */
+  /**
+   * Closes a journal in which some orders were reported as not restored. `restore` finds it, but it blocks no election.
+   */
   closeWithOrdersLeft(): Promise<void> {
     return this.end({ type: 'suspended', reason: 'some orders were reported as not restored' }, LEFT_SUFFIX)
   }
@@ -83,7 +85,7 @@ export class Journal {
     await this.storage.rename(this.name, this.name.slice(0, -OPEN_SUFFIX.length) + suffix)
   }
 
-  /** Leaves it for `restore`, which need not wait until this process has ended. */
+  /** Hands the journal to `restore`, which then need not wait for this process to exit. */
   async suspend(reason: string): Promise<void> {
     try {
       await this.append({ type: 'suspended', reason })
@@ -94,11 +96,12 @@ export class Journal {
 }
 
 /**
- * Starts a journal, or throws RefusedError: where an interrupted run has left one of this cluster (unless the purpose is to
- * restore it), where another process is at work on this cluster, or where there is no room or no permission.
+ * Starts a journal. Throws RefusedError if an interrupted run has left a journal for this cluster (unless the purpose
+ * is to restore it), if another process is changing the cluster, or if the journal cannot be written.
  *
- * Two processes on one machine: each first writes its own file and then looks for others. So if both start at once, at least
- * one sees the other and gives way, perhaps both; no lock file can be left behind, and none needs to be taken over.
+ * The journal doubles as a lock between processes on one machine. Each process first writes its own file, and then
+ * looks for others. If two start at once, at least one sees the other and refuses, and perhaps both do. So there is no
+ * lock file that could go stale.
  */
 export async function startJournal(place: JournalPlace, header: JournalHeader): Promise<Journal> {
   const { storage, processes, now } = place
@@ -161,21 +164,22 @@ async function attempt<T>(
   } catch (error) {
     if (error instanceof RefusedError) throw error
     const why = errorText(error)
-    // What is to be restored lies in this folder, and in no other.
-    const way = purpose === 'restore' ? 'free space in it' : 'free space or name another folder in KAFKA_RECOVERY_HOME'
+    // Another folder would not help `restore`, because the journals to restore are in this one.
+    const advice =
+      purpose === 'restore' ? 'free space in it' : 'free space or name another folder in KAFKA_RECOVERY_HOME'
     throw new RefusedError(
       'journalUnavailable',
-      `cannot write the journal in ${storage.pathOf('')}: ${why}; nothing was sent; ${way}`,
+      `cannot write the journal in ${storage.pathOf('')}: ${why}; nothing was sent; ${advice}`,
       { cause: error },
     )
   }
 }
 
-/** Takes over a journal that an interrupted run has left, to write down what becomes of it. */
+/** Reopens the journal of an interrupted run, to record how its orders are restored. */
 export async function takeOverJournal(place: JournalPlace, found: FoundJournal): Promise<Journal> {
   let { name } = found
   if (name.endsWith(LEFT_SUFFIX)) {
-    // While it is worked on an election has to wait for it again.
+    // While it is being restored, the journal must block elections again.
     name = name.slice(0, -LEFT_SUFFIX.length) + OPEN_SUFFIX
     await place.storage.rename(found.name, name)
   }
