@@ -33,8 +33,8 @@ function mayHoldMore(broker: number, evidence: PartitionEvidence, leader: number
 }
 
 /**
- * Whether the broker has records that `leader` lacks, by its disk or by what it has reported while fenced. Null if its log
- * was not read, or the logs cannot be compared.
+ * Whether the broker has records that `leader` lacks, according to its disk or to what it reported while fenced.
+ * Returns null if its log was not read, or the logs cannot be compared.
  */
 function isReadWithMore(broker: number, { state, replicas }: PartitionEvidence, leader: number | null): boolean | null {
   const reported = reportedLog(replicas.find((replica) => replica.broker === broker))
@@ -52,7 +52,7 @@ function lastEpoch({ epochs }: ReplicaLog): number {
   return epochs.at(-1)?.epoch ?? -1
 }
 
-/** The warning about brokers that `missingWithMore` found. `gone` lists those that are declared not to bring their log back. */
+/** The warning about the brokers that `missingWithMore` found. `gone` lists those whose log is declared lost. */
 export function betterMissingWarning(
   missing: readonly number[],
   evidence: PartitionEvidence,
@@ -90,7 +90,7 @@ const OBSTACLES: Partial<Record<NotReadCause, string>> = {
   offlineLogDir: 'failed log directory',
 }
 
-/** The replicas that cannot be elected and may hold more. A planned partition with any of them gets the code betterMissing. */
+/** The replicas that cannot be elected and may hold more. They give a planned partition the code betterMissing. */
 export function betterMissingBrokers(decided: DecidedPartition): number[] {
   const { evidence, ranking } = decided
   return evidence === null

@@ -2,15 +2,15 @@ import type { Capabilities } from '../../kafka/cluster/cluster.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { brokerList } from '../../lib/text/wording.js'
 
-/** The election method as it was asked for; `auto`: the best that the cluster offers. */
+/** The election method that the operator asked for. `auto` is the best one that the cluster offers. */
 export type MethodChoice = 'auto' | 'designated' | 'reorder' | 'unclean'
 
-/** The election method that was asked for by name is none that this cluster offers. */
+/** The cluster does not offer the election method that the operator named. */
 class MethodNotOfferedError extends Error {
   override readonly name = 'MethodNotOfferedError'
 }
 
-/** Why designated leaders are not used, by the first reason that holds; one line. */
+/** Returns the first reason why designated leaders cannot be used, in one line. */
 export function whyNotDesignated({ brokers }: Capabilities): string {
   if (brokers.length === 0) return 'no broker was reached'
   const lacking = brokers.filter(({ designatedElection }) => !designatedElection)
@@ -23,7 +23,10 @@ export function whyNotDesignated({ brokers }: Capabilities): string {
   return `${brokerList(unproven)} did not prove GetReplicaLogInfo by an answer`
 }
 
-/** How elections will be made. Where it is unknown what the brokers are, `auto` plans as on a stock cluster, but writing needs the method by name. */
+/**
+ * Decides how elections will be made. For unrecognized brokers, `auto` plans as for stock Kafka, but the election
+ * itself is refused until the operator names a method.
+ */
 export function electionsBy(method: MethodChoice, capabilities: Capabilities): PlanningContext['elections'] {
   switch (method) {
     case 'auto':

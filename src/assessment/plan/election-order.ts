@@ -6,16 +6,19 @@ import { isEmptyLog, type Ranking, rankOrder } from '../../kafka/replication/ran
 import { brokerList, count } from '../../lib/text/wording.js'
 import type { ElectionMethod } from './plan.js'
 
-/** How the chosen leader is to be brought about, and which broker the controller would make leader that way. */
+/** How the chosen replica is to become leader, and which broker the controller would then really elect. */
 export interface ElectionRoute {
   readonly method: ElectionMethod
-  /** Same members as the assignment; its present order where nothing is re-ordered. */
+  /** The replica order for the election. It is the present assignment unless the method is `reorder`. */
   readonly order: readonly number[]
-  /** With the election that is sent: must be the chosen one, else it is blocked. Null: the election names its leader. */
+  /**
+   * The broker that the controller would elect. The partition is blocked unless that is the chosen one. Null for a
+   * designated election, which names its leader.
+   */
   readonly winner: PredictedWinner | null
 }
 
-/** The way to make `chosen`, an eligible replica, the leader. */
+/** Decides how to make `chosen`, an eligible replica, the leader. */
 export function electionRoute(
   state: PartitionState,
   ranking: Ranking,
@@ -25,21 +28,24 @@ export function electionRoute(
   const present = state.replicas
   if (context.elections === 'designated') return { method: 'designated', order: present, winner: null }
   const acceptable = acceptableAsLeader(state, context.brokers)
-  const asItStands = predictedWinner(state, present, acceptable)
-  if (context.elections === 'unclean') return { method: 'unclean', order: present, winner: asItStands }
-  if (electsAsItStands(asItStands, ranking, chosen, present)) {
-    return { method: 'unclean', order: present, winner: asItStands }
+  const presentWinner = predictedWinner(state, present, acceptable)
+  if (context.elections === 'unclean') return { method: 'unclean', order: present, winner: presentWinner }
+  if (electsWithoutReordering(presentWinner, ranking, chosen, present)) {
+    return { method: 'unclean', order: present, winner: presentWinner }
   }
   const order = electionOrder(present, ranking, chosen)
   return { method: 'reorder', order, winner: predictedWinner(state, order, acceptable) }
 }
 
 /**
- * No re-ordering is needed: the chosen one wins by its role, or it stands first, and the other eligible ones as they should, so that
- * the next best follows should it fail in between. Before it no replica may stand, not even one that is down: returned by the time
- * of the election, that one would lead, whatever its log holds.
+ * Whether an unclean election elects the chosen replica safely without a reordering. It does if the replica wins by its
+ * role (ISR, ELR or last known leader). Otherwise the replica must be first in the assignment, and the other eligible
+ * ones must follow by rank, so that the next best leads if it fails in the meantime.
+ *
+ * Not even a replica that is down may come before it. With the assignment [1, 2] and broker 1 down, Kafka would elect
+ * broker 2. But if broker 1 returns just before the election, it leads, whatever its log holds.
  */
-function electsAsItStands(
+function electsWithoutReordering(
   winner: PredictedWinner,
   ranking: Ranking,
   chosen: number,
@@ -49,15 +55,15 @@ function electsAsItStands(
   if (winner.by !== 'order') return true
   if (present[0] !== chosen) return false
   const wanted = chosenFirst(ranking, chosen)
-  const standing = present.filter((broker) => wanted.includes(broker))
-  return standing.every((broker, index) => broker === wanted[index])
+  const presentEligible = present.filter((broker) => wanted.includes(broker))
+  return presentEligible.every((broker, index) => broker === wanted[index])
 }
 
 function chosenFirst(ranking: Ranking, chosen: number): number[] {
   return [chosen, ...ranking.eligible.map(({ broker }) => broker).filter((broker) => broker !== chosen)]
 }
 
-/** The chosen one, other eligible ones by rank, those that were not read, and the empty ones last. Same members. */
+/** Orders the replicas: the chosen one, other eligible ones by rank, those that were not read, then the empty ones. */
 function electionOrder(present: readonly number[], ranking: Ranking, chosen: number): number[] {
   const empty = new Set(ranking.eligible.filter(isEmptyLog).map(({ broker }) => broker))
   empty.delete(chosen)
@@ -71,13 +77,13 @@ function electionOrder(present: readonly number[], ranking: Ranking, chosen: num
 
 /** Why a stock controller would not make the chosen replica the leader. */
 export interface Obstacle {
-  /** Which broker it would take; null: no one, or not known. */
+  /** The broker that Kafka would elect instead. Null if it would elect none, or that is unknown. */
   readonly by: number | null
-  /** One line: which broker, why, and the next step. */
+  /** One line that names the broker, the cause and the next step. */
   readonly reason: string
 }
 
-/** What stands in the way of `chosen`, given which broker the controller would make leader; null: nothing, it is the chosen one. */
+/** Explains why the controller's `winner` is not `chosen`. Returns null if it is. */
 export function obstacleTo(
   chosen: ReplicaLog,
   winner: PredictedWinner,
@@ -101,8 +107,8 @@ export function obstacleTo(
 }
 
 function firstInOrder(broker: number, chosen: number, { elections }: Pick<PlanningContext, 'elections'>): string {
-  const way = elections === 'unclean' ? 'use --election-method reorder' : 'read again'
-  return `an unclean election would elect broker ${broker}, not ${chosen}: ${way}`
+  const advice = elections === 'unclean' ? 'use --election-method reorder' : 'read again'
+  return `an unclean election would elect broker ${broker}, not ${chosen}: ${advice}`
 }
 
 function winsByRole(
@@ -115,7 +121,7 @@ function winsByRole(
   const why = `Kafka would make broker ${broker} leader, not ${chosen.broker}: it is alive and ${role}`
   const stop = `Stop broker ${broker} now, before any other broker is started (use SIGTERM, because a killed broker can be elected until it is fenced); wait until it is fenced; elect; start it again: it comes back as a follower`
   const log = evidence.replicas.find((replica) => replica.broker === broker)
-  // It may be slow rather than behind: then stopping it would be the harm.
+  // That broker may be slow to answer rather than behind, and stopping it would then do harm.
   if (log?.kind !== 'read')
     return `${why}, but its log was not read. Read again; only if it holds fewer records: ${lowered(stop)}`
   const [better] = [log, chosen].sort(rankOrder(evidence, 'rank'))

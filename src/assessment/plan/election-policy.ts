@@ -12,46 +12,47 @@ import {
 } from './plan.js'
 
 /**
- * What electing a plan wants before anything is sent. One policy for the console and the command line: each shows it in its own way, and neither adds to
- * it. `noCandidate`, `blocked` and `reassigning` are decided where a partition is planned; what forbids every election is in election-refusal.ts.
+ * The refusals and acknowledgements that apply to a plan before anything is sent. The console and the command line
+ * share this policy: each displays it in its own way, and neither adds to it. The codes `noCandidate` and `blocked` are
+ * decided in plan-partition.ts, and the reasons to refuse every election in election-refusal.ts.
  */
 
-/** Whether the incident shows that a broker, which cannot be elected, holds nothing to wait for. See missing-replicas.ts. */
+/** Whether the incident shows that an unavailable broker holds nothing worth waiting for. See missing-replicas.ts. */
 export type IsRuledOut = (planned: PlannedPartition, broker: number) => boolean
 
-/** What the policy depends on, beside the plan. */
+/** What the policy depends on besides the plan. */
 export interface PolicyGround {
   readonly alarms: readonly Alarm[]
   readonly isRuledOut: IsRuledOut
-  /** KIP-1275's tool is made for scripts: it wants no acknowledgement that the KIP does not know. */
+  /** KIP-1275's tool is made for scripts, so it requires no acknowledgement that the KIP does not define. */
   readonly tool: 'kafka-recovery' | 'kafka-unclean-recovery'
 }
 
-/** A partition that no acknowledgement admits. */
+/** A partition whose election an alarm forbids. No acknowledgement overrides that. */
 export interface RefusedPartition {
   readonly planned: PlannedPartition
   readonly alarm: Alarm
-  /** One line: why, and what to do first. */
+  /** One line that says why, and what to do first. */
   readonly reason: string
 }
 
-/** Partitions that want the same acknowledgement, by topic, then partition. */
+/** The partitions that require the same acknowledgement, sorted by topic and partition. */
 export interface WantedAcknowledgement {
   readonly code: AcknowledgedCode
   readonly partitions: readonly PlannedPartition[]
 }
 
-/** What electing these wants. A partition that is refused stands in no acknowledgement. */
+/** The conditions for electing a plan. A refused partition appears in no acknowledgement. */
 export interface ElectionTerms {
   readonly refused: readonly RefusedPartition[]
-  /** In the order of ACKNOWLEDGED_CODES; a partition may stand in several. */
+  /** The required acknowledgements, in the order of ACKNOWLEDGED_CODES. A partition may appear in several. */
   readonly wanted: readonly WantedAcknowledgement[]
 }
 
-/** Whether this code was acknowledged for this partition: typed, given with --accept, or accepted when it was planned. */
+/** Whether this code was acknowledged for this partition: at a prompt, with --accept, or when it was planned. */
 export type IsAccepted = (code: AcknowledgedCode, planned: PlannedPartition) => boolean
 
-/** What electing this plan wants. Pure. */
+/** Determines which partitions of a plan are refused, and which acknowledgements the others require. */
 export function electionTerms({ partitions }: Pick<Plan, 'partitions'>, ground: PolicyGround): ElectionTerms {
   const refused: RefusedPartition[] = []
   const wanted = new Map<AcknowledgedCode, PlannedPartition[]>()
@@ -73,19 +74,19 @@ export function electionTerms({ partitions }: Pick<Plan, 'partitions'>, ground: 
   }
 }
 
-/** What is still wanted once the salvage of a plan was taken, after everything else was acknowledged. It is wanted in scripts, too. */
+/** The acknowledgement that an incomplete salvage requires, after all the others. It is required in scripts too. */
 export function salvageTerms({ partitions }: Pick<Plan, 'partitions'>): ElectionTerms {
   const code = 'salvageIncomplete'
   const incomplete = partitions.filter(({ warnings }) => warnings.some((warning) => warning.code === code))
   return { refused: [], wanted: incomplete.length === 0 ? [] : [{ code, partitions: incomplete }] }
 }
 
-/** The acknowledgements that electing this one wants, in their order. */
+/** The acknowledgements that this partition's election requires, in the order of ACKNOWLEDGED_CODES. */
 export function acknowledgementsOf(
   planned: PlannedPartition,
   { isRuledOut, tool }: Pick<PolicyGround, 'isRuledOut' | 'tool'>,
 ): readonly AcknowledgedCode[] {
-  const wants = (code: AcknowledgedCode): boolean => {
+  const requires = (code: AcknowledgedCode): boolean => {
     switch (code) {
       case 'empty':
       case 'unread':
@@ -98,30 +99,31 @@ export function acknowledgementsOf(
       case 'committedLoss':
         return tool === 'kafka-recovery' && planned.warnings.some((warning) => warning.code === code)
       case 'salvageIncomplete':
-        // Known only once the salvage was taken: salvageTerms.
+        // This is known only after the salvage was taken, so salvageTerms handles it.
         return false
     }
   }
-  return ACKNOWLEDGED_CODES.filter(wants)
+  return ACKNOWLEDGED_CODES.filter(requires)
 }
 
-/** Why the operator has to acknowledge this code of this partition, one line. */
+/** Says in one line why the operator has to acknowledge this code for this partition. */
 export function acknowledgementReason(code: AcknowledgedCode, planned: PlannedPartition): string {
   const warning = planned.warnings.find((one) => one.overruled === code || one.code === code)
   return warning?.text ?? code
 }
 
-/** The brokers whose absence `betterMissing` is about. */
+/** The unavailable brokers that may hold more records, and that the incident has not ruled out. */
 export function holdersOfMore(planned: PlannedPartition, isRuledOut: IsRuledOut): number[] {
   return betterMissingBrokers(planned).filter((broker) => !isRuledOut(planned, broker))
 }
 
-/** Looks up why an alarm forbids electing a partition; null: none does. */
+/** Returns a function that says why an alarm forbids a partition's election, or null if none does. */
 export function alarmRefusals(
   alarms: readonly Alarm[],
 ): (planned: PlannedPartition) => Pick<RefusedPartition, 'alarm' | 'reason'> | null {
-  // What is empty everywhere wants `empty` accepted: where nothing was ever written that has to be possible.
-  const about = alarms
+  // allLogsEmpty refuses nothing, because a partition that was never written must remain electable. The operator has to
+  // accept `empty` instead.
+  const stopping = alarms
     .filter(({ code }) => code !== 'allLogsEmpty')
     .map((alarm) => ({
       alarm,
@@ -129,9 +131,9 @@ export function alarmRefusals(
       names: new Set(alarm.partitions.map(partitionName)),
     }))
     .filter(({ brokers }) => brokers.size > 0)
-  if (about.length === 0) return () => null
+  if (stopping.length === 0) return () => null
   return (planned) => {
-    const leads = about.find(({ brokers }) => brokers.has(planned.designatedLeader))
+    const leads = stopping.find(({ brokers }) => brokers.has(planned.designatedLeader))
     if (leads !== undefined) {
       return {
         alarm: leads.alarm,
@@ -139,7 +141,7 @@ export function alarmRefusals(
       }
     }
     const name = partitionName(planned)
-    const named = about.find(({ names }) => names.has(name))
+    const named = stopping.find(({ names }) => names.has(name))
     if (named === undefined) return null
     return {
       alarm: named.alarm,
@@ -148,7 +150,7 @@ export function alarmRefusals(
   }
 }
 
-/** Which of these codes is not accepted yet, and of which partitions. The first is asked for first. */
+/** Returns the acknowledgements that are still missing, with their partitions, in the order in which to ask. */
 export function missingAcknowledgements(terms: ElectionTerms, isAccepted: IsAccepted): WantedAcknowledgement[] {
   return terms.wanted.flatMap(({ code, partitions }) => {
     const missing = partitions.filter((planned) => !isAccepted(code, planned))
@@ -157,8 +159,8 @@ export function missingAcknowledgements(terms: ElectionTerms, isAccepted: IsAcce
 }
 
 /**
- * The plan without what is refused, and without what wants an acknowledgement that is missing: these are skipped with the first code that
- * they lack. The rest is as it was; the same object where nothing is withheld.
+ * Moves the refused and the unacknowledged partitions of a plan to its `skipped` list. An unacknowledged one gets the
+ * first code that it lacks. Returns the same object if no partition is withheld.
  */
 export function admittedPlan(plan: Plan, { refused, wanted }: ElectionTerms, isAccepted: IsAccepted): Plan {
   const withheld = new Map<string, SkippedPartition>()
@@ -181,7 +183,7 @@ export function admittedPlan(plan: Plan, { refused, wanted }: ElectionTerms, isA
   }
 }
 
-/** Leaves out partitions whose save has met a failure that may pass. No acknowledgement gives up their records. */
+/** Skips the partitions whose save failed for a cause that may pass. No acknowledgement gives up their records. */
 export function withoutUnfinishedSaves(plan: Plan, unfinished: ReadonlySet<string>, next: string): Plan {
   const code = 'salvageIncomplete'
   const withheld = plan.partitions.filter((planned) => unfinished.has(partitionName(planned)))
@@ -216,12 +218,12 @@ function withhold(
   }
 }
 
-/** What has to be typed to acknowledge one code: "accept contested 17". */
+/** The phrase that the operator types to acknowledge a code, such as "accept contested 17". */
 export function acceptText(code: AcknowledgedCode, partitions: number): string {
   return `accept ${code} ${partitions}`
 }
 
-/** A longer name of a cluster is shown above the question, and not typed. */
+/** Maximum length of a cluster name that must be typed. A longer one is only shown above the question. */
 const SHORT_NAME = 16
 
 /** The name of a saved cluster, if it is short enough to be typed. */
@@ -229,27 +231,27 @@ export function typedName(savedAs: string | null): string | null {
   return savedAs === null || savedAs.length > SHORT_NAME ? null : savedAs
 }
 
-/** What has to be typed: "elect 178 partitions", and "on prod" for a cluster that is saved under a short name. */
+/** The phrase that confirms an election: "elect 178 partitions", plus "on prod" if the cluster has a short name. */
 export function electText(partitions: number, savedAs: string | null, verb = 'elect'): string {
   const name = typedName(savedAs)
   return `${verb} ${partitions} ${partitions === 1 ? 'partition' : 'partitions'}${name === null ? '' : ` on ${name}`}`
 }
 
-/** What a confirmation calls the cluster: the name that it is saved under, else its id. `check` prints both. */
+/** The cluster's name in a confirmation: its saved name, or else its id. `check` prints both. */
 export function confirmedName(saved: string | null, clusterId: string): string {
   return saved ?? clusterId
 }
 
-/** One line for a text that was not the one asked for. */
+/** The message for a confirmation that was typed wrong. */
 export function mismatchText(typed: string, wanted: string): string {
   return `not confirmed: the text was "${typed}", and had to be "${wanted}"; nothing was sent`
 }
 
-/** "an ALARM is active for broker 6, and 2 partitions (a-0, ...) would depend on it": for a plan that is refused whole. */
+/** Why a whole plan is refused: "an ALARM is active for broker 6, and 2 partitions (a-0, ...) would depend on it". */
 export function refusedText(refused: readonly RefusedPartition[]): string | null {
   const [first] = refused
   if (first === undefined) return null
   const brokers = [...new Set(refused.flatMap(({ alarm }) => alarm.broker ?? []))].sort((a, b) => a - b)
-  const many = refused.length === 1
-  return `an ALARM is active for ${brokerList(brokers)}, and ${many ? '1 partition' : `${refused.length} partitions`} (${partitionName(first.planned)}${many ? '' : ', ...'}) would depend on it: follow the recovery steps first`
+  const isSingle = refused.length === 1
+  return `an ALARM is active for ${brokerList(brokers)}, and ${isSingle ? '1 partition' : `${refused.length} partitions`} (${partitionName(first.planned)}${isSingle ? '' : ', ...'}) would depend on it: follow the recovery steps first`
 }

@@ -4,7 +4,10 @@ import type { RefusalReason } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import type { MethodChoice } from './election-method.js'
 
-/** Why nothing may be elected, found before anyone is asked to confirm. Without a quorum it is no refusal, but a state of the cluster. */
+/**
+ * Why nothing may be elected. It is checked before the operator is asked to confirm. `noQuorum` is listed here too,
+ * although it is a state of the cluster rather than a refusal.
+ */
 export interface ElectionRefusal {
   readonly reason:
     | Extract<RefusalReason, 'readOnly' | 'unfinishedJournal'>
@@ -12,18 +15,18 @@ export interface ElectionRefusal {
     | 'methodNotNamed'
     | 'mixedClusters'
     | 'noQuorum'
-  /** One line: what, and what to do. */
+  /** One line that says what is wrong, and what to do. */
   readonly text: string
 }
 
-/** What of a cluster, of earlier runs, and of how this program was started, forbids every election; null: nothing does. */
+/** Returns the first fact about the options, the cluster or earlier runs that forbids every election, or null. */
 export function electionRefusal(
   { problems }: Pick<ClusterSnapshot, 'problems'>,
   { method, mayElect }: Pick<Capabilities, 'method' | 'mayElect'>,
   asked: {
     readonly readOnly: boolean
     readonly method: MethodChoice
-    /** The description of an unfinished journal of this cluster; null: there is none. */
+    /** The description of an unfinished journal of this cluster, or null if there is none. */
     readonly unfinished: string | null
   },
 ): ElectionRefusal | null {

@@ -6,19 +6,19 @@ import type { EqualLogs, Placement, PlannedPartition } from './plan.js'
 import { isPlanned, rankedLogs } from './plan.js'
 import { planPartition } from './plan-partition.js'
 
-/** What decides among equal logs, beside the plan itself. */
+/** The inputs for choosing a leader among equally good logs. */
 export interface Spread {
   readonly placement: Placement
-  /** Partitions that each broker leads now. */
+  /** The number of partitions that each broker leads now. */
   readonly leaders: ReadonlyMap<number, number>
   readonly racks: ReadonlyMap<number, string | null>
-  /** As it was planned before: a choice that is still one of the equal logs stays, so that a plan does not change while it is looked at. */
+  /** The previous plan. Its choices are kept while still valid, so that the plan does not change on the screen. */
   readonly before?: readonly PlannedPartition[]
 }
 
 export const NO_PLACEMENT: Placement = { preferBrokers: [], avoidBrokers: [], preferRacks: [] }
 
-/** Who leads how much now, and where the brokers are. */
+/** Counts the partitions that each broker leads now, and lists the brokers' racks. */
 export function leadershipOf({
   partitions,
   brokers,
@@ -29,26 +29,27 @@ export function leadershipOf({
 }
 
 /**
- * Brokers whose logs are as good as the first by rank and lose nothing under it, in the order of the assignment; none where the first is alone. Only
- * their order in the assignment ranks them.
+ * Returns the brokers whose logs are as good as the best one, and lose nothing if it leads. They include the best one,
+ * and are in the order of the assignment. The list is empty if the best log has no equal.
  */
 export function equalLogs(planned: PlannedPartition, strategy: PlanningContext['strategy']): readonly number[] {
-  const known = found.get(planned)
+  const known = equalLogsCache.get(planned)
   if (known !== undefined) return known
   const [first, ...others] = rankedLogs(planned)
   const equal = first === undefined ? [] : others.filter((log) => isAsGood(first, log, planned.evidence, strategy))
   const brokers = first === undefined || equal.length === 0 ? [] : [first, ...equal].map(({ broker }) => broker)
-  found.set(planned, brokers)
+  equalLogsCache.set(planned, brokers)
   return brokers
 }
 
-const found = new WeakMap<PlannedPartition, readonly number[]>()
-/** By what they were planned as before: the same choice gives the same object. */
-const placed = new WeakMap<PlannedPartition, PlannedPartition>()
+const equalLogsCache = new WeakMap<PlannedPartition, readonly number[]>()
+/** Caches the results of withLeader, so that the same choice yields the same object. */
+const withLeaderCache = new WeakMap<PlannedPartition, PlannedPartition>()
 
 /**
- * The same partitions, where several logs are equally good with the leader that suits best: as preferred, else the preferred replica, to which Kafka moves
- * leadership anyway, else the broker that leads fewest. Never at the cost of a better log. Deterministic; an unchanged partition is the same object.
+ * Chooses the leader of each partition that has several equally good logs. The operator's preferences come first. Next
+ * is the preferred replica, to which Kafka would move the leadership anyway, and then the broker that leads the fewest
+ * partitions. A better log always wins. The result is deterministic, and an unchanged partition is the same object.
  */
 export function spreadLeaders(
   partitions: readonly PlannedPartition[],
@@ -79,7 +80,7 @@ export function spreadLeaders(
   })
 }
 
-/** What is left of the equal ones by preference; several: the number of leaders decides. */
+/** Narrows the equal brokers down by preference. If several remain, the caller picks the one that leads the fewest. */
 function preferred(
   brokers: readonly number[],
   preferredReplica: number | undefined,
@@ -94,9 +95,9 @@ function preferred(
   ]
   let among = brokers
   for (const [reason, suits] of rules) {
-    const some = among.filter(suits)
-    if (some.length === 0 || some.length === among.length) continue
-    among = some
+    const suitable = among.filter(suits)
+    if (suitable.length === 0 || suitable.length === among.length) continue
+    among = suitable
     if (among.length === 1) return { brokers, reason, among }
   }
   return { brokers, reason: 'fewestLeaders', among }
@@ -108,14 +109,14 @@ function withLeader(
   equal: EqualLogs,
   context: PlanningContext,
 ): PlannedPartition {
-  const known = placed.get(planned)
+  const known = withLeaderCache.get(planned)
   if (known?.designatedLeader === leader && known.equalLogs?.reason === equal.reason) return known
   const again =
     leader === planned.designatedLeader
       ? planned
       : planPartition(planned.evidence, context, { designatedLeader: leader, by: 'equalLogs' })
-  // What cannot be planned so stays as it was.
+  // If the partition cannot be planned with this leader, it keeps its original plan.
   const made = isPlanned(again) ? { ...again, equalLogs: equal } : planned
-  placed.set(planned, made)
+  withLeaderCache.set(planned, made)
   return made
 }

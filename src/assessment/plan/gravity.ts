@@ -2,9 +2,9 @@ import { byTopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { PlannedPartition, WarningCode } from './plan.js'
 
-/** What an operator has to see first of a plan, one rule for both front ends. */
+/** Ranks the partitions and warnings of a plan by severity, for both the console and the command line. */
 
-/** The designated leader's log has no record: whatever the others hold is lost, also where no number says so. */
+/** Whether the designated leader's log is empty. All records of the other replicas are then lost, counted or not. */
 export function leadsEmpty({ designatedLeader, evidence }: PlannedPartition): boolean {
   const log = evidence.replicas.find(({ broker }) => broker === designatedLeader)
   return log?.kind === 'read' && isEmptyLog(log)
@@ -19,7 +19,7 @@ export const GRAVEST_WARNINGS: readonly WarningCode[] = [
   'betterMissing',
 ]
 
-/** How grave electing it is: lower is worse. Committed loss, an empty leader, a missing replica that may hold more, any other loss. */
+/** The severity of a partition's election. Lower is worse. */
 function gravityOf(planned: PlannedPartition): number {
   if (planned.committedAtLeast > 0) return 0
   if (leadsEmpty(planned)) return 1
@@ -27,7 +27,7 @@ function gravityOf(planned: PlannedPartition): number {
   return planned.loss.atLeast > 0 ? 3 : 4
 }
 
-/** The worst first: by gravity, then by what is lost, then by topic and partition. A new list. */
+/** Returns a copy sorted worst first: by severity, then by the size of the loss, then by topic and partition. */
 export function worstFirst(partitions: readonly PlannedPartition[]): PlannedPartition[] {
   return partitions
     .map((planned) => ({ planned, gravity: gravityOf(planned) }))

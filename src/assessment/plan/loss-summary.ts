@@ -8,24 +8,24 @@ import type { PlannedPartition } from './plan.js'
 
 const NAMED_PARTITIONS = 5
 
-/** Carries the mark of a total loss over to another record of the same loss. */
+/** Copies the flag `all` (all records are lost), for spreading into another description of the same loss. */
 export function allMark({ all }: Pick<Loss, 'all'>): Pick<Loss, 'all'> {
   return all === true ? { all } : {}
 }
 
-/** For a sum: how many of its partitions lose all their records. */
+/** The field `allIn` of a summed loss, which counts the partitions that lose all their records. It is omitted if 0. */
 export function allInMark(partitions: number): Pick<ShownLoss, 'allIn'> {
   return partitions === 0 ? {} : { allIn: partitions }
 }
 
-/** What the elections of several partitions lose together. Those without a loss have no replica to elect, and are left out. */
+/** Sums the losses of several elections. A partition with a null loss has no replica to elect, and is ignored. */
 export function summedLoss(partitions: readonly { readonly loss: ShownLoss | null }[]): ShownLoss {
   const atLeast = partitions.reduce((sum, { loss }) => sum + (loss?.atLeast ?? 0), 0)
   const known = partitions.some(({ loss }) => loss?.known === null) ? null : atLeast
   return { known, atLeast, ...allInMark(partitions.filter(({ loss }) => loss?.all).length) }
 }
 
-/** Names the partitions that lose all their records, and the disks that may still hold them. Empty: none does. */
+/** Returns a line that names the partitions which lose all their records, if any, and the disks that may hold them. */
 export function totalLossLines(partitions: readonly PlannedPartition[]): string[] {
   const lost = partitions.filter(({ loss }) => loss.all)
   if (lost.length === 0) return []
@@ -45,7 +45,7 @@ function namesOf(partitions: readonly PlannedPartition[]): string {
   return more > 0 ? `${names} and ${count(more)} more` : names
 }
 
-/** Brokers whose original logs were not read, ascending. */
+/** The brokers whose original logs were not read, in ascending order. */
 function unseenHolders(partitions: readonly PlannedPartition[]): number[] {
   return brokersOf(partitions.flatMap(unknownLossesOf))
 }
@@ -58,7 +58,7 @@ export function servedLosses({ loss, evidence }: Lost): readonly ReplicaLoss[] {
   return loss.perReplica.filter(({ broker }) => diskLogOn(broker, evidence) === undefined)
 }
 
-/** What is lost and lies on no running broker, for each stopped broker's disk that holds some of it. */
+/** For each stopped broker, the lost offsets that its disk holds and no running broker does. */
 export function onlyOnDisks(lost: Lost): Pick<ReplicaLoss, 'broker' | 'ranges'>[] {
   const served = servedLosses(lost)
   const elsewhere = served.flatMap(({ ranges }) => ranges)

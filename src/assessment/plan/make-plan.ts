@@ -9,11 +9,11 @@ export interface PlanInput {
   readonly context: PlanningContext
   readonly now: Date
   readonly planId: string
-  /** Left out: among equal logs the first in the assignment leads. */
+  /** Without this, the first replica in the assignment leads among equal logs. */
   readonly spread?: Spread
 }
 
-/** The plan for these partitions; planned and skipped ones ordered by topic, then partition. Pure. */
+/** Builds the plan. Its planned and skipped partitions are sorted by topic and partition. */
 export function makePlan(input: PlanInput): Plan {
   const partitions = input.decided.filter(isPlanned).sort(byTopicPartition)
   const { spread, context } = input

@@ -10,7 +10,7 @@ import { brokerList, count } from '../../lib/text/wording.js'
 /** A reason not to choose automatically, which the operator can overrule. */
 export interface Doubt {
   readonly code: AcceptableCode
-  /** One line. */
+  /** The doubt in one line. */
   readonly reason: string
 }
 
@@ -67,7 +67,9 @@ function emptyDoubt(
   return [{ code: 'empty', reason: `the log of broker ${chosen.broker} is empty; ${danger}` }]
 }
 
-/** Not read for another reason than lateness, although the cluster calls it alive and online. */
+/**
+ * The replicas that the cluster reports as alive and online, but whose logs could not be read. Timeouts do not count.
+ */
 export function unreadReplicas(
   { state, replicas }: PartitionEvidence,
   { brokers }: Pick<PlanningContext, 'brokers'>,
@@ -77,7 +79,7 @@ export function unreadReplicas(
     (replica): replica is ReplicaNotRead =>
       replica.kind === 'notRead' &&
       replica.cause !== 'late' &&
-      // Its broker says so before the metadata does.
+      // A broker reports its failed log directory before the metadata shows the replica as offline.
       replica.cause !== 'offlineLogDir' &&
       acceptable(replica.broker),
   )

@@ -6,30 +6,33 @@ import { sharedText } from '../../kafka/replication/shared-parts.js'
 import { brokerList } from '../../lib/text/wording.js'
 import type { SkippedPartition } from './plan.js'
 
-/** Why no replica can be elected: who is down or fenced in one clause, whatever else by its own reason. */
+/** Says why no replica can be elected: one clause for down brokers, one for fenced ones, then any other reasons. */
 export function whyNoCandidate(
   ranking: readonly RankedReplica[],
   { brokers }: Pick<PlanningContext, 'brokers'>,
 ): string {
   const stateOf = (broker: number) => brokers.get(broker) ?? 'down'
-  const away = (['down', 'fenced'] as const).flatMap((state) => {
-    // By id: one reason for all partitions that wait for the same brokers.
+  const unavailable = (['down', 'fenced'] as const).flatMap((state) => {
+    // Sorting gives the same text to all partitions that wait for the same brokers.
     const of = ranking.flatMap(({ broker }) => (stateOf(broker) === state ? [broker] : [])).sort((a, b) => a - b)
     return of.length === 0 ? [] : `${brokerList(of)} ${of.length === 1 ? 'is' : 'are'} ${state}`
   })
   const others = ranking.flatMap(({ broker, reason }) =>
     isCountedOn(stateOf(broker)) && reason !== null ? [reason] : [],
   )
-  return [...away, ...others].join('; ')
+  return [...unavailable, ...others].join('; ')
 }
 
-/** Where to go on from a partition without a candidate. Which broker may start is for the steps alone to say. */
+/** The advice for a partition without a candidate. It names no broker to start: only the recovery steps decide that. */
 export function nextWithoutCandidate({ replicas }: PartitionEvidence): string {
   const isLate = replicas.some((replica) => replica.kind === 'notRead' && replica.cause === 'late')
   return isLate ? 'read again with a longer --recovery-duration-ms' : 'follow the steps of kafka-recovery status'
 }
 
-/** A saved partition without a candidate, with the reason that holds now; any other as it is. Older files advise starts. */
+/**
+ * Rewrites the reason of a `noCandidate` partition from a plan file to match the brokers' present states. Older files
+ * also advised starting brokers, which is dropped. Any other partition is returned unchanged.
+ */
 export function withPresentCause(
   skipped: SkippedPartition,
   context: Pick<PlanningContext, 'brokers'>,

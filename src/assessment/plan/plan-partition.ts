@@ -22,20 +22,20 @@ import type { PlannedPartition, SkipCode, SkippedPartition } from './plan.js'
 import { warningsOf } from './warnings.js'
 
 /**
- * A leader named by a person or a plan file, which overrules each AcceptableCode for its partition; or one of several
- * equal logs, which overrules none, and counts only while no log is better.
+ * A requested leader. With `hand`, a person or a plan file has named it, which overrules every AcceptableCode for the
+ * partition. With `equalLogs`, it is one of several equal logs: that overrules nothing, and yields to a better log.
  */
 export interface LeaderChoice {
   readonly designatedLeader: number
   readonly by: 'hand' | 'equalLogs'
-  /** What was accepted by its code before, beside what the choice overrules. */
+  /** The codes that the operator had already accepted explicitly. */
   readonly accepted?: ReadonlySet<AcceptableCode>
 }
 
 /**
- * Decides one partition: planned, or needing a decision with the reason. Pure; nothing is sent.
- * The codes' precedence: hasLeader, noCandidate, blocked, which no one can overrule; then empty, unread,
- * unknownEpoch, contested.
+ * Plans the election of one partition, or skips the partition with a code and a reason. The first code that applies is
+ * used. hasLeader, noCandidate and blocked come first, and cannot be overruled. Then follow empty, unread, unknownEpoch
+ * and contested, which the operator can accept.
  */
 export function planPartition(
   evidence: PartitionEvidence,
@@ -44,7 +44,7 @@ export function planPartition(
 ): PlannedPartition | SkippedPartition {
   const { state } = evidence
   const ranking = rankReplicas(evidence, context)
-  const asItStands =
+  const presentWinner =
     state.leader === null
       ? winnerOrNull(predictedWinner(state, state.replicas, acceptableAsLeader(state, context.brokers)))
       : null
@@ -59,7 +59,7 @@ export function planPartition(
     reason: sharedText(reason),
     ...(next === undefined ? {} : { next }),
     blockedBy,
-    kafkaWouldElect: asItStands,
+    kafkaWouldElect: presentWinner,
     leader: knownLeader(state.leader),
     evidence,
     ranking: ranking.replicas,
@@ -81,10 +81,10 @@ export function planPartition(
   const loss = lossIfElected(candidate, ranking.eligible, evidence)
   const doubts = doubtsAbout(candidate, evidence, ranking, loss, context)
   const byHand = choice?.by === 'hand'
-  const standing = !byHand ? doubts.find(({ code }) => !context.accepted.has(code)) : undefined
-  if (standing) {
-    const next = `choose by hand (elect --leader ${partitionName(state)}=BROKER), or --accept ${standing.code}`
-    return skip(standing.code, standing.reason, { next })
+  const unaccepted = !byHand ? doubts.find(({ code }) => !context.accepted.has(code)) : undefined
+  if (unaccepted) {
+    const next = `choose by hand (elect --leader ${partitionName(state)}=BROKER), or --accept ${unaccepted.code}`
+    return skip(unaccepted.code, unaccepted.reason, { next })
   }
 
   const onDisks = diskLogsOf(evidence).map(({ log }) => log)
@@ -96,7 +96,7 @@ export function planPartition(
     designatedLeader: candidate.broker,
     method: route.method,
     electionOrder: brokerLists.of(route.order),
-    kafkaWouldElect: asItStands,
+    kafkaWouldElect: presentWinner,
     loss,
     committedAtLeast,
     warnings: warningsOf(
@@ -107,7 +107,7 @@ export function planPartition(
         route,
         loss,
         committedAtLeast,
-        kafkaWouldElect: asItStands,
+        kafkaWouldElect: presentWinner,
         overruled: doubts,
         acceptedByCode: (code) => context.accepted.has(code) || choice?.accepted?.has(code) === true,
       },
@@ -119,7 +119,7 @@ export function planPartition(
   }
 }
 
-/** What is known without its logs of a partition that has a leader already. */
+/** Skips a partition that already has a leader. This needs no logs. */
 export function skippedAsLed(
   { topic, partition }: TopicPartition,
   leader: Exclude<PartitionLeader, null>,
@@ -145,7 +145,7 @@ export function skippedAsLed(
   }
 }
 
-/** Why it is skipped now that its state was read again: it may have got a leader since it was planned. */
+/** Updates a skipped partition from a newer state, since it may have got a leader after it was planned. */
 export function skippedNow(planned: SkippedPartition, now: PartitionState | undefined): SkippedPartition {
   const { chosenByHand, evidence } = planned
   if (now === undefined || now.leader === null) return planned

@@ -3,11 +3,13 @@ import type { Loss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES, type AcceptableCode, type Strategy } from '../../kafka/replication/planning-context.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
 
-/** What of a partition's state and evidence a plan depends on, and what the plan says of it. Pure data: it goes into a file. */
+/**
+ * The types of an election plan, with the evidence that it rests on. A plan is plain data, and can be saved to a file.
+ */
 
 export type ElectionMethod = 'designated' | 'reorder' | 'unclean'
 
-/** Planned, and withheld from an election: refused, or not acknowledged (election-policy.ts). */
+/** The codes of partitions that were planned, but then refused or not acknowledged (election-policy.ts). */
 const WITHHELD_CODES = [
   'alarmedLeader',
   'betterMissing',
@@ -17,7 +19,7 @@ const WITHHELD_CODES = [
 ] as const
 type WithheldCode = (typeof WITHHELD_CODES)[number]
 
-/** `reassigning` is that of runbooks, and of plan files of releases that did not elect during a reassignment. */
+/** `reassigning` occurs only in runbooks, and in plan files of releases that did not elect during a reassignment. */
 export const SKIP_CODES = [
   'hasLeader',
   'noCandidate',
@@ -30,7 +32,7 @@ export const SKIP_CODES = [
 ] as const
 export type SkipCode = (typeof SKIP_CODES)[number]
 
-/** What wants its own acknowledgement before it is elected, the worst first: in this order it is named and asked (election-policy.ts). */
+/** The codes that the operator must acknowledge (election-policy.ts). They are listed, and asked for, worst first. */
 export type AcknowledgedCode = AcceptableCode | Exclude<WithheldCode, 'alarmedLeader'>
 export const ACKNOWLEDGED_CODES: readonly AcknowledgedCode[] = [
   'committedLoss',
@@ -64,11 +66,11 @@ export type WarningCode = (typeof WARNING_CODES)[number]
 
 export interface Warning {
   readonly code: WarningCode
-  /** One line. */
+  /** The warning in one line. */
   readonly text: string
-  /** For `accepted`: which code was overruled. */
+  /** For `accepted`, the code that was overruled. */
   readonly overruled?: AcceptableCode
-  /** For `accepted`: overruled by a choice by hand, and not accepted by its code. */
+  /** For `accepted`, set if choosing the leader by hand overruled the code, which was not accepted explicitly. */
   readonly byHand?: true
 }
 
@@ -78,32 +80,32 @@ export interface PlannedPartition {
   readonly partition: number
   readonly designatedLeader: number
   readonly method: ElectionMethod
-  /** The order to put the assignment into before the election; same members. Equal to the present one for `unclean`. */
+  /** The replica order to set before the election. With the method `unclean`, it is the present assignment. */
   readonly electionOrder: readonly number[]
-  /** Which broker an ordinary unclean election would take in the present order; null: no one. */
+  /** The broker that an unclean election would elect in the present order, or null. */
   readonly kafkaWouldElect: number | null
   readonly loss: Loss
-  /** Committed records lost, always a lower bound (offsets). */
+  /** A lower bound on the committed offsets that are lost. */
   readonly committedAtLeast: number
   readonly warnings: readonly Warning[]
   readonly ranking: readonly RankedReplica[]
   readonly evidence: PartitionEvidence
   /** Chosen by a person or a plan file rather than by rank. */
   readonly byHand: boolean
-  /** Several logs are equally good; absent: the chosen one is better, or was chosen by hand. */
+  /** Set if the leader was picked among equally good logs. Absent if its log is the best, or it was chosen by hand. */
   readonly equalLogs?: EqualLogs
-  /** What the recovery steps do with it. Absent: it was not assessed. */
+  /** How the recovery steps treat the partition. Absent if it was not assessed. */
   readonly verdict?: VerdictKind
 }
 
 export interface EqualLogs {
-  /** The designated leader among them, by rank. */
+  /** The brokers with equal logs, including the designated leader, by rank. */
   readonly brokers: readonly number[]
-  /** What decided: an option, the first place in the assignment, or the number of partitions that each leads. */
+  /** What decided: an option, the first place in the assignment, or the number of partitions that each broker leads. */
   readonly reason: 'preferBroker' | 'avoidBroker' | 'preferRack' | 'preferredReplica' | 'fewestLeaders'
 }
 
-/** Which leaders suit best among equal logs. */
+/** The operator's preferences for choosing among equal logs. */
 export interface Placement {
   readonly preferBrokers: readonly number[]
   readonly avoidBrokers: readonly number[]
@@ -114,26 +116,26 @@ export interface SkippedPartition {
   readonly topic: string
   readonly partition: number
   readonly code: SkipCode
-  /** One line: why. */
+  /** Why the partition is skipped, in one line. */
   readonly reason: string
-  /** What to do about it with the command line, one clause; absent: the reason says it. */
+  /** A clause that says what to do on the command line. Absent if the reason already says it. */
   readonly next?: string
   readonly blockedBy: number | null
   readonly kafkaWouldElect: number | null
-  /** Its leader, for hasLeader. */
+  /** For hasLeader, the present leader. */
   readonly leader: number | null
-  /** The leader that a person or a plan file named; absent: none. */
+  /** The leader that a person or a plan file named, if any. */
   readonly chosenByHand?: number
-  /** For hasLeader: the planned leader, if the present one is not known to hold its records. */
+  /** For hasLeader, the planned leader, if the present one is not known to hold its records. */
   readonly insteadOf?: number
-  /** Null where nothing was read (unknownTopic, ...). */
+  /** Null if nothing was read, as for unknownTopic. */
   readonly evidence: PartitionEvidence | null
   readonly ranking: readonly RankedReplica[]
-  /** What the recovery steps do with it. Absent: it is not offline, or was not assessed. */
+  /** How the recovery steps treat the partition. Absent if it is not offline, or was not assessed. */
   readonly verdict?: VerdictKind
 }
 
-/** Why it is skipped, with what to do about it on the command line. */
+/** Says why a partition is skipped, and what to do about it on the command line. */
 export function reasonWithNextStep({ reason, next }: Pick<SkippedPartition, 'reason' | 'next'>): string {
   return next === undefined ? reason : `${reason}: ${next}`
 }
@@ -142,28 +144,29 @@ export interface Plan {
   readonly planId: string
   readonly clusterId: string
   readonly createdAt: Date
-  /** How the cluster's elections are made: designated (KIP-1275), or on stock brokers reorder (with unclean where it does). */
+  /**
+   * `designated` on a cluster with KIP-1275. `reorder` on stock brokers, even if some partitions need no reordering.
+   */
   readonly method: 'designated' | 'reorder'
   readonly strategy: Strategy
-  /** Absent: nothing was preferred. */
+  /** Absent if the operator gave no preferences. */
   readonly placement?: Placement
   readonly partitions: readonly PlannedPartition[]
   readonly skipped: readonly SkippedPartition[]
 }
 
-/** It has a leader, and that one is wanted: nothing is left to do. A leader chosen by hand is wanted for itself. */
+/** Whether a skipped partition has an acceptable leader already. If one was chosen by hand, only that one counts. */
 export function isLedAsWanted({ code, leader, chosenByHand, insteadOf }: SkippedPartition): boolean {
   return code === 'hasLeader' && (chosenByHand ?? insteadOf ?? leader) === leader
 }
 
 export type DecidedPartition = PlannedPartition | SkippedPartition
 
-/** A skipped partition has a code, a planned one a leader. */
 export function isPlanned(partition: PlannedPartition | SkippedPartition): partition is PlannedPartition {
   return 'designatedLeader' in partition
 }
 
-/** The logs that could be chosen, best first, as a plan has them. */
+/** The logs that could be elected, best first. */
 export function rankedLogs({ ranking, evidence }: Pick<PlannedPartition, 'ranking' | 'evidence'>): ReplicaLog[] {
   const ranks = new Map(ranking.map(({ broker, rank }) => [broker, rank]))
   return evidence.replicas

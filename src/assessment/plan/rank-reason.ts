@@ -6,15 +6,17 @@ import type { EqualLogs, PlannedPartition } from './plan.js'
 import { rankedLogs } from './plan.js'
 
 /**
- * Why the first by rank comes before the second, one sentence from the criterion that decided. Null: there is no second. The epoch goes
- * before the end, and before the number of offsets that are lost, because records of an older epoch past the point where two logs
- * part were not in the log of the newer epoch's leader (KIP-101: followers cut their logs there).
+ * Explains why the best log ranks above the second, by the criterion that decided. Returns null if there is no second.
+ *
+ * The leader epoch counts before the log end offset, and before the number of lost offsets. Say that broker 1 ends at
+ * offset 100 in epoch 5, and broker 2 at offset 120 in epoch 4. Broker 1 ranks first: the leader of epoch 5 never had
+ * broker 2's records after the point of divergence, and a follower truncates its log there (KIP-101).
  */
 export function rankReason(
   logs: readonly ReplicaLog[],
   evidence: PartitionEvidence,
   strategy: Strategy,
-  /** Offsets that the second would lose if the first led; null: unknown. */
+  /** The number of offsets that the second would lose if the first led, or null if it is unknown. */
   lost: number | null,
 ): string | null {
   const [first, second] = logs
@@ -49,14 +51,14 @@ export function rankReason(
   }
 }
 
-/** Why a broker ranks lower than the rule of KIP-1275 would have it, as a clause. */
+/** A clause that says why a broker ranks lower than under the rule of KIP-1275. */
 export function standingReason(criterion: 'harm' | 'origin', broker: number): string {
   return criterion === 'origin'
     ? `the log of broker ${broker} began again at offset 0, and lacks the older records`
     : `broker ${broker} would endanger more records of the other replicas`
 }
 
-/** Why this replica was chosen, one sentence. */
+/** Says in one sentence why the designated leader was chosen. */
 export function choiceReason(planned: PlannedPartition, strategy: Strategy): string {
   if (planned.byHand) return 'Chosen by hand.'
   if (planned.equalLogs !== undefined) return equalLogsText(planned.equalLogs)

@@ -7,18 +7,18 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import type { SkippedPartition } from './plan.js'
 
-/** What a job is asked to work on; keyed by topic and partition, never by a place in a list that may change. */
+/** The partitions that a job works on. They are identified by name, never by position in a list that may change. */
 export type Selection =
   { readonly kind: 'allOffline' } | { readonly kind: 'named'; readonly partitions: readonly TopicPartition[] }
 
 export interface SelectedPartitions {
-  /** By topic, then partition; with and without a leader. */
+  /** The partitions that exist, with or without a leader, sorted by topic and partition. */
   readonly found: readonly PartitionState[]
-  /** Named, but not in the cluster, as a plan says it. */
+  /** The named partitions that the cluster does not have, as skipped entries of a plan. */
   readonly missing: readonly SkippedPartition[]
 }
 
-/** Finds the selected partitions in a snapshot. Pure: asking for a topic that does not exist sends nothing that could create it. */
+/** Finds the selected partitions in a snapshot. It sends no request, so it cannot auto-create a missing topic. */
 export function selectPartitions(selection: Selection, snapshot: ClusterSnapshot): SelectedPartitions {
   if (selection.kind === 'allOffline') {
     return { found: snapshot.partitions.filter(({ leader }) => leader === null), missing: [] }

@@ -4,7 +4,7 @@ import { UNKNOWN_LOSS_CAUSES, type UnknownLossCause } from '../../kafka/cluster/
 import { brokersOf } from '../../kafka/replication/unknown-losses.js'
 import { brokerList, unreadText, utcText } from '../../lib/text/wording.js'
 
-/** Why a log on a disk gives only a lower bound, one clause. */
+/** A clause that says why a log on a disk gives only a lower bound. */
 export const NOT_WHOLE = 'the log on disk is damaged or was emptied'
 
 interface CauseWords {

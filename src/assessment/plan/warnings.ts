@@ -29,11 +29,11 @@ interface Chosen {
   readonly committedAtLeast: number
   readonly kafkaWouldElect: number | null
   readonly overruled: readonly Doubt[]
-  /** Accepted by its code; else it was overruled by a choice by hand. */
+  /** Whether the operator accepted this code explicitly, rather than overruling it by choosing the leader by hand. */
   readonly acceptedByCode: (code: AcceptableCode) => boolean
 }
 
-/** What is planned anyway, but must be said. The gravest first. */
+/** The warnings for a planned election, the most severe first. */
 export function warningsOf(planned: Chosen, context: PlanningContext): readonly Warning[] {
   const warnings = [
     ...planned.overruled.map(
@@ -71,7 +71,7 @@ function betterMissing({ chosen, evidence, ranking }: Chosen): Warning[] {
   return missing.length === 0 ? [] : [betterMissingWarning(missing, evidence, chosen.broker)]
 }
 
-/** Only where re-ordering is ruled out: else the chosen one stands first. */
+/** Warns of replicas before the chosen one in the assignment. That happens only if reordering is ruled out. */
 function notFirst({ chosen, route: { order, winner } }: Chosen): Warning[] {
   const before = order.slice(0, order.indexOf(chosen.broker))
   if (winner?.kind !== 'broker' || winner.by !== 'order' || before.length === 0) return []
@@ -109,7 +109,7 @@ function lossWarning({ chosen, loss, evidence }: Chosen): Warning[] {
   return parts.length === 0 ? [] : [{ code: 'loss', text: parts.join('; ') }]
 }
 
-/** Only where it leaves a loss unknown: a log that loses everything, or nothing of unknown epoch, is compared. */
+/** Warns of incomplete epoch histories, but only if they leave a loss unknown. */
 function divergence({ chosen, loss, ranking }: Chosen): Warning[] {
   const unknown = loss.perReplica.filter(({ offsets }) => offsets === null).map(({ broker }) => broker)
   if (unknown.length === 0) return []
@@ -171,7 +171,8 @@ function aboutTheTopic({ evidence, kafkaWouldElect }: Chosen, context: PlanningC
   if (isInternal(topic, context.internalTopics)) {
     warnings.push({ code: 'internalTopic', text: internalLossWarning(topic) })
   } else if (system !== null) {
-    // A guess from the name needs no acknowledgement: it must not make a script skip an ordinary topic.
+    // This is only a guess from the name, so it requires no acknowledgement. A script must not skip an ordinary topic
+    // because of it.
     warnings.push({ code: 'applicationState', text: system.lossWarning })
   }
   const config = context.topicConfigs.get(topic)
