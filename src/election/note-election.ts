@@ -7,15 +7,16 @@ import { isAway } from '../kafka/cluster/replica-log.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import type { RecoveryReport } from './apply/outcome.js'
 
-/** What an election leaves unread, and one line where that cannot be kept. */
+/** The disks that an election left unread. `problem` says why they could not be recorded, or is null. */
 export interface KeptDisks {
   readonly disks: readonly UnreadDisk[]
   readonly problem: string | null
 }
 
 /**
- * Notes the disks that a plan leaves unread before it is applied: a killed run has perhaps elected, and leaves no report.
- * `apply` rejects only where nothing was sent. If the disks cannot be noted, `keepUnreadDisks` says so.
+ * Records the disks that a plan leaves unread, and then applies the plan. They are recorded first, because a killed run
+ * may have elected without leaving a report. `apply` rejects only if nothing was sent, so the record is then withdrawn.
+ * A failure to record them is reported later, by `keepUnreadDisks`.
  */
 export async function applyNotingDisks(
   memory: RememberedFactsStore,
@@ -32,7 +33,8 @@ export async function applyNotingDisks(
 }
 
 /**
- * Notes an election's result. `path`: of its report; null: that could not be written. Never rejects.
+ * Records an election's result in the incident state. It never rejects.
+ * @param path the election's report, or null if that could not be written
  * @returns the disks that have to be saved before their broker starts
  */
 export async function keepUnreadDisks(
@@ -51,10 +53,13 @@ export async function keepUnreadDisks(
   const event = { type: 'electionEnded', planned, elected, emptied, report: path } as const
   const { seenEmpty, trouble = null } = await keepFacts(memory, clusterId, event)
   const disks = disksLeftUnread(elected, path, rememberedEmptyReplicaLookup(seenEmpty))
-  return { disks: awayAmong(disks, planned), problem: trouble }
+  return { disks: unavailableAmong(disks, planned), problem: trouble }
 }
 
-/** Of a plan, what got its leader by this run, or may have. Where Kafka elected another replica, that one is the `designatedLeader`. */
+/**
+ * Returns the partitions that this run has elected, or may have. If Kafka elected another replica than planned, that
+ * replica becomes the `designatedLeader`.
+ */
 export function electedOf(
   partitions: readonly PlannedPartition[],
   { outcome }: Pick<RecoveryReport, 'outcome'>,
@@ -72,10 +77,10 @@ export function electedOf(
 }
 
 /**
- * Those that only a start of their broker can cut. One that is up and did not answer in time follows the new leader at once; should it go down before, the
- * others that are remembered say so.
+ * Keeps only the logs of unavailable replicas, which are not truncated until their broker starts. A replica that is up
+ * but answered too late follows the new leader at once. The incident state still has it, in case it goes down first.
  */
-function awayAmong(disks: readonly UnreadDisk[], partitions: readonly PlannedPartition[]): UnreadDisk[] {
+function unavailableAmong(disks: readonly UnreadDisk[], partitions: readonly PlannedPartition[]): UnreadDisk[] {
   const evidences = new Map(partitions.map(({ evidence }) => [partitionName(evidence.state), evidence]))
   return withoutUnreadLogsWhere(disks, (broker, one) => {
     const evidence = evidences.get(partitionName(one))

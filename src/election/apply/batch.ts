@@ -14,17 +14,17 @@ import { restoreStep } from './restore-step.js'
 import { lookNow, type Run } from './run.js'
 
 export interface BatchResult {
-  /** One for each partition of the batch. */
+  /** One outcome for each partition of the batch. */
   readonly outcomes: readonly PartitionOutcome[]
-  /** The cluster was lost, or something unforeseen happened: no further batch may begin. Null: go on. */
+  /** Why no further batch may begin: the cluster was lost, or an unexpected error occurred. Null to continue. */
   readonly lost: string | null
-  /** Of some order it is not known where it stands: the journal has to stay open. */
+  /** Whether some replica order is in an unknown state, so that the journal must stay open. */
   readonly ordersOpen: boolean
 }
 
 /**
- * One batch: read again, drop what changed, re-order, elect, restore. Never rejects; whatever happens in between,
- * what was re-ordered is restored as far as that is possible and safe.
+ * Runs one batch: reads it again, drops the partitions that have changed, reorders, elects, and restores the orders. It
+ * never rejects. Whatever fails in between, the orders are restored as far as that is possible and safe.
  */
 export async function runBatch(run: Run, planned: readonly PlannedPartition[], batch: number): Promise<BatchResult> {
   const candidates = planned.map((partition) => new Candidate(partition))
@@ -43,7 +43,7 @@ export async function runBatch(run: Run, planned: readonly PlannedPartition[], b
   const orders = await restoreStep(run, candidates, batch)
   for (const one of candidates) correctByLaterState(one, orders.states.get(one.name))
   if (lost === null) {
-    await lookOnceMore(
+    await readFinalStates(
       run,
       candidates.filter((one) => one.touched && !orders.states.has(one.name)),
     )
@@ -57,8 +57,8 @@ export async function runBatch(run: Run, planned: readonly PlannedPartition[], b
   }
 }
 
-/** For those whose order needed no restoring, so that all have been looked at after the last request was sent. */
-async function lookOnceMore(run: Run, candidates: readonly Candidate[]): Promise<void> {
+/** Reads the partitions that restoring did not read, so that every result rests on a state after the last request. */
+async function readFinalStates(run: Run, candidates: readonly Candidate[]): Promise<void> {
   if (candidates.length === 0) return
   try {
     const states = await lookNow(run, candidates)

@@ -4,39 +4,39 @@ import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot
 import type { JournalledOrder } from '../journal/entry.js'
 import type { Reordering } from './order-to-restore.js'
 
-/** How it stands with one partition; decided once, and made into its outcome when its batch has been tidied up. */
+/** The result for one partition. It becomes the partition's outcome after the batch's orders are restored. */
 export type Verdict =
   | { readonly kind: 'elected'; readonly leader: number }
-  /** Null: a broker that has no address on this listener. */
+  /** `leader` is null for a broker that has no address on this listener. */
   | { readonly kind: 'alreadyHasLeader'; readonly leader: number | null }
   | { readonly kind: 'failed'; readonly code: string; readonly text: string; readonly leader: number | null }
   | { readonly kind: 'stale' | 'notAttempted' | 'unknown'; readonly code: string; readonly text: string }
 
-/** A planned partition on its way through its batch. */
+/** The state of a planned partition while its batch runs. */
 export class Candidate {
   readonly name: string
   verdict: Verdict | null = null
-  /** Its logs, read in this batch. */
+  /** The partition's logs, as read again in this batch. */
   evidence: PartitionEvidence | null = null
-  /** Null: its assignment is not to be changed, or not yet known. */
+  /** Null if the assignment needs no reordering, or that is not known yet. */
   reordering: Reordering | null = null
   /** The assignment as it was before anything was sent. */
   original: readonly number[] = []
-  /** The target of the reassignment that was pending before anything was sent; null: none was. */
+  /** The target of the reassignment that was pending before anything was sent, or null if none was. */
   target: readonly number[] | null = null
-  /** An order that is neither the original nor ours, seen after ours was sent: someone else changed it at the same time. */
+  /** An order that was seen after ours was sent, and is neither ours nor the original. Another client has set it. */
   othersOrder: readonly number[] | null = null
-  /** Election requests that named it and may have left. */
+  /** The number of election requests for this partition that may have been sent. */
   attempts = 0
-  /** Something that writes was sent, or may have been. */
+  /** Whether any write request for this partition may have been sent. */
   touched = false
   lastState: PartitionState | null = null
-  /** Until then (ms, monotonic) an election, or re-ordering, without an answer may still be applied. */
+  /** Until these times on the monotonic clock, an unanswered election or reordering may still take effect. */
   lateElectionUntil = 0
   lateReorderingUntil = 0
-  /** The controller answered an election with ELECTION_NOT_NEEDED: it has a leader, also where no broker's view shows one. */
+  /** Whether the controller answered ELECTION_NOT_NEEDED, which proves a leader even if no broker shows one yet. */
   hasLeader = false
-  /** Re-ordering requests that named it and may have left. */
+  /** The number of reordering requests for this partition that may have been sent. */
   reorderings = 0
 
   constructor(readonly planned: PlannedPartition) {
@@ -50,18 +50,18 @@ export class Candidate {
     return this.planned.partition
   }
 
-  /** The order that must stand when the election is sent. */
+  /** The replica order that must be in place when the election is sent. */
   get orderForElection(): readonly number[] {
     return this.planned.method === 'reorder' ? this.planned.electionOrder : this.original
   }
 
-  /** What the journal records of its re-ordering. */
+  /** The journal's record of this partition's reordering. */
   get journalled(): JournalledOrder {
     const { topic, topicId, partition, electionOrder } = this.planned
     return { topic, topicId, partition, original: this.target ?? this.original, election: electionOrder }
   }
 
-  /** The first verdict stands. */
+  /** Sets the verdict, unless there already is one. */
   decide(verdict: Verdict): void {
     this.verdict ??= verdict
   }

@@ -7,8 +7,9 @@ import { verdictOnState } from './recheck.js'
 import { lookNow, type Run } from './run.js'
 
 /**
- * Makes the verdict true of what was seen last, after the orders were restored: a leader may have shown late, another broker may
- * have returned meanwhile, the elected one may have died again. A view older than the one that we decided by says nothing.
+ * Corrects a verdict from a state that was read after the orders were restored. By then the leader may have appeared
+ * late, another broker may have returned, or the elected one may have died. A state that is older than the one behind
+ * the verdict is ignored.
  */
 export function correctByLaterState(candidate: Candidate, state: PartitionState | undefined): void {
   const { verdict, planned, lastState } = candidate
@@ -20,7 +21,7 @@ export function correctByLaterState(candidate: Candidate, state: PartitionState 
     candidate.verdict = verdictOnState(candidate, state)
   } else if (verdict.kind === 'elected') {
     if (state.leader === designatedLeader) return
-    // Kafka moves the leadership to the first replica of the restored order once that is in sync: nothing is lost by it.
+    // Kafka moves the leadership to the first replica of the restored order once that is in sync, which loses nothing.
     if (state.leader !== null && state.isr.includes(designatedLeader)) return
     const now = state.leader === null ? 'it has no leader again' : `${leaderText(state.leader)} leads now`
     const text = `broker ${designatedLeader} was elected, but ${now}`
@@ -33,7 +34,7 @@ export function correctByLaterState(candidate: Candidate, state: PartitionState 
   } else if (verdict.kind !== 'alreadyHasLeader' && state.leader === designatedLeader) {
     candidate.verdict = { kind: 'elected', leader: designatedLeader }
   } else if (verdict.kind === 'failed' && verdict.code === 'otherLeader') {
-    // What it says is of that leader, which may be another one by now.
+    // The verdict names a leader, which may have changed again.
     candidate.verdict = verdictOnState(candidate, state) ?? verdict
   } else if (verdict.kind !== 'alreadyHasLeader' && state.leader !== null) {
     const text = `${leaderText(state.leader)} became leader instead of broker ${designatedLeader} (${verdict.text})`
@@ -41,12 +42,14 @@ export function correctByLaterState(candidate: Candidate, state: PartitionState 
   }
 }
 
-/** So long a leader may take to show whose doings have shown already: some 100 ms (measured on 4.4.0), with room. ms */
+/** How long to wait for a new leader to appear in the metadata. It takes about 100 ms (measured on 4.4.0). */
 const LEADER_SHOWS_WITHIN_MS = 500
 
 /**
- * States and logs are read one after the other: a leader that comes in between shows first in what it did to them, and would be
- * called a change that it is not. So of all that was dropped as stale, with nothing sent, it is looked who leads by now. Never rejects.
+ * Checks whether the partitions that were dropped as stale, before any write, have a leader by now. It never rejects.
+ *
+ * States and logs are read one after the other. A leader that is elected in between first shows only as a change of the
+ * logs, so the partition would be reported as stale although it simply has a leader.
  */
 export async function findLeadersOfStale(run: Run, candidates: readonly Candidate[]): Promise<void> {
   const { clock } = run.ports

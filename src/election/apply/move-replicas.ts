@@ -13,8 +13,9 @@ import {
 export type { ReplicaMove } from './move-loop.js'
 
 /**
- * Reassigns partitions that have a leader, and verifies that the controller took each target. It does not wait for the
- * copy. A pending reassignment is replaced. Never rejects; the caller journals it first, and may run it again.
+ * Reassigns partitions that have a leader, and verifies that the controller accepted each target. It does not wait for
+ * the replicas to catch up. A pending reassignment is replaced. It never rejects. The caller journals it first, and may
+ * run it again.
  */
 export function moveReplicas(
   cluster: ClusterToMove,
@@ -24,7 +25,7 @@ export function moveReplicas(
   return runMoves(cluster, moves, options, async () => nextForLed)
 }
 
-/** Makes the first replica of each new order the leader. Kafka's preferred election takes only a replica that is in sync. */
+/** Makes the first replica of each new order the leader. Kafka's preferred election requires it to be in sync. */
 export function moveLeaders(
   cluster: ClusterToMove,
   moves: readonly ReplicaMove[],
@@ -68,7 +69,7 @@ export function cancelPendingMoves(
   })
 }
 
-/** The next write for a partition that has a leader. docs/contributing/kafka.md has the measurements behind each line. */
+/** The next write for a partition that has a leader. docs/contributing/kafka.md has the measurements behind it. */
 export function nextForLed(view: MoveView): NextWrite {
   const { move, state, pending, taken, accepted } = view
   if (taken && pending === undefined) return { problem: null }
@@ -84,11 +85,11 @@ export function nextForLed(view: MoveView): NextWrite {
       problem: `an earlier reassignment still waits for ${brokerList(awaited)}, and cancelling it would drop every in-sync replica: add a live broker that is not a replica yet to the target`,
     }
   }
-  // Kafka does not complete a reassignment in the election that makes it complete. The same request again does.
+  // Kafka does not complete a reassignment in the election that satisfies it. Repeating the request completes it.
   return accepted === 'reassignment' ? { problem: null } : 'reassignment'
 }
 
-/** Kafka accepts a target with a broker that is down, and then never completes it. Null: all can take a replica. */
+/** Kafka accepts a target with a broker that is down, and then never completes it. Null if all brokers are usable. */
 export function unusableTarget({ move, state, brokers }: MoveView): string | null {
   const usable = acceptableAsLeader(state, brokers)
   const unusable = move.to.filter((id) => !usable(id))

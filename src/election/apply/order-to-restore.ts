@@ -7,54 +7,60 @@ import type { OrdersOfCluster } from './ports.js'
 import { type FreshStates, isOlder } from './reading.js'
 import { judgeRestore, type RestoreVerdict, reassignmentJson, showsElectionOrder } from './restore-guard.js'
 
-/** What is known of the re-ordering that is to be undone. */
+/** What is known about the reordering that is to be undone. */
 export type Reordering =
-  /** Answered without error: the order for the election must show, if it does not yet. */
+  /** The request succeeded, so the election order is visible or will be soon. */
   | 'done'
-  /** No answer, or another process's: it may have been carried out, or still be. */
+  /** The request got no answer, or another process sent it. It may have been applied, or may still be. */
   | 'unsure'
-  /** Never sent, or refused. */
+  /** The request was never sent, or was refused. */
   | 'never'
 
 export interface OrderToRestore {
   readonly order: JournalledOrder
   readonly reordering: Reordering
-  /** At most one request re-ordered it: once its order has been seen, no other can come. */
+  /** Whether at most one reordering request was sent. Once its order has been seen, no other can arrive late. */
   readonly reorderedOnce: boolean
-  /** Until then (ms, monotonic) a lost re-ordering may still come: the original order in place is no end before. */
+  /**
+   * Until this time on the monotonic clock, an unanswered reordering may still take effect. Before then, seeing the
+   * original order does not prove that it will stay.
+   */
   readonly lateReorderingUntil: number
   /**
-   * Until then (ms, monotonic) a lost election may still come: restore before, it would take the first of the original order,
-   * whatever its log holds.
+   * Until this time on the monotonic clock, an unanswered election may still take effect. If the order were restored
+   * before then, that election would pick the first replica of the original order, whatever its log holds.
    */
   readonly lateElectionUntil: number
   /**
-   * Until then (ms, monotonic) another process's restoring may still come: a run that re-orders it again before that would find the
-   * original order under its election.
+   * Until this time on the monotonic clock, another process's restore may still take effect. A run that reordered the
+   * partition before then could have its order undone just before its election.
    */
   readonly lateRestoreUntil: number
-  /** The controller says that it has a leader, whatever the view of a broker shows. */
+  /** Whether the controller has reported a leader, whatever a broker's metadata shows. */
   readonly hasLeader: boolean
-  /** Someone else's order that was seen after ours was sent; where ours stands all along, ours has replaced it. */
+  /** Another client's order that was seen after ours was sent. If ours is in place afterwards, it has replaced that. */
   readonly othersOrder: readonly number[] | null
 }
 
 export type OrderResult =
   /**
-   * The original order was seen in place; `restored`: because we restored it. `replaced`: someone else's order that was seen in between, and that one
-   * of ours has replaced.
+   * The original order was seen in place. `restored` is true if this run restored it. `replaced` is another client's
+   * order that was seen in between, and that one of our requests has overwritten.
    */
   | { readonly kind: 'original'; readonly restored: boolean; readonly replaced?: readonly number[] }
-  /** No order of ours can stand: the topic is gone, or another one. */
+  /** The topic was deleted or recreated, so our order no longer exists. */
   | { readonly kind: 'gone'; readonly reason: string }
-  /** Not restored now. `stands`: `restore` has to find it later. `reassignmentJson` null: no file would do it. */
+  /**
+   * The order was not restored. If `stands`, `restore` must find it later. `reassignmentJson` is a file for restoring
+   * it by hand, or null if that would not be safe.
+   */
   | {
       readonly kind: 'left'
       readonly reason: string
       readonly stands: boolean
       readonly reassignmentJson: string | null
     }
-  /** Not known, or not allowed: the journal stays open for `restore`. */
+  /** The order's state is unknown, or restoring it is not allowed. The journal stays open for `restore`. */
   | { readonly kind: 'open'; readonly reason: string }
 
 export interface RestoreDeps {
@@ -64,60 +70,66 @@ export interface RestoreDeps {
   readonly policy: RetryPolicy
   readonly visibleWithinMs: number
   readonly requestTimeoutMs: number
-  /** How long a restoring without an answer may still be applied, from when it was given up. ms */
+  /** How long an unanswered restore request may still take effect after it was given up. */
   readonly lateWriteMs: number
   readonly topicConfigs: PlanningContext['topicConfigs']
   /**
-   * What a re-ordering means that has not shown when its time is over: `open` where it is our own and may still be on its way,
-   * `original` where its sender is gone.
+   * The result if a reordering never becomes visible in time. Use `open` if this run sent it, since it may still
+   * arrive, and `original` if its sender is gone.
    */
   readonly ifNeverSeen: 'open' | 'original'
-  /** A writing request for so many is sent now. */
+  /** Called when a write request for this many partitions is sent. */
   readonly onRequest: (partitions: number) => void
-  /** Notes in the journal, synced, that these are about to be sent again. The first time is the caller's. */
+  /** Journals, and syncs, that these orders are about to be sent again. The caller journals the first attempt. */
   readonly announceAgain: (orders: readonly JournalledOrder[]) => Promise<void>
-  /** What to do about an election that may still come: leave the order open at once, or wait until its time is over. */
+  /** What to do while an unanswered election may still take effect: leave the order open, or wait that time out. */
   readonly ifElectionMayCome: 'open' | 'wait'
   /**
-   * Someone else's order of the same members: `keep` it for `restore`, since an election of another machine restores ours after it; `settle` where the operator asked for it and sees the result.
+   * What to do if another client has reordered the same replicas. `keep` keeps the order for `restore`, because an
+   * election on another machine may later restore our order as its original. `settle` drops it, and is for an operator
+   * who has asked for the restore and sees its result.
    */
   readonly ifOthersReordered: 'keep' | 'settle'
 }
 
-/** One order on its way back. */
+/** The state of one order while it is being restored. */
 export interface Pending {
   readonly name: string
   readonly item: OrderToRestore
-  /** Our order was seen in place, in this run. */
+  /** Whether this run has seen the election order in place. */
   seen: boolean
   sends: number
-  /** The next request is in the journal. */
+  /** Whether the next request is already in the journal. */
   announced: boolean
-  /** A request had no answer. */
+  /** Whether a request got no answer, and so may still take effect. */
   mayComeLate: boolean
-  /** The last request was answered without error: wait until it shows before sending another. */
+  /** Whether the last request succeeded. If so, wait for it to become visible before sending another. */
   answered: boolean
-  /** Until when to wait for what should show; ms of the monotonic clock. */
+  /** The deadline, on the monotonic clock, for the expected order to become visible. */
   waitUntil: number
-  /** Until when a restoring that had no answer may still come; ms of the monotonic clock. */
+  /** Until this time on the monotonic clock, an unanswered restore request may still take effect. */
   lateRestoreUntil: number
-  /** The state of the highest leader epoch that was seen; null: none yet. */
+  /** The state with the highest leader epoch so far, or null before the first. */
   newest: PartitionState | null
-  /** When its state was last reported, or the beginning; ms of the monotonic clock. */
+  /** When the partition's state was last reported, or else when restoring began, on the monotonic clock. */
   lastShown: number
   lastProblem: string | null
   othersOrder: readonly number[] | null
 }
 
-/** What comes next for it, by a state read just now: settled, to be sent, or to be looked at again. */
+/**
+ * Decides the next step for an order from a fresh reading: a final result, `send` to restore it, or `look` to read it
+ * again. A broker's metadata can lag, and an unanswered request can still take effect, so one reading is often not
+ * proof.
+ */
 export function nextStep(one: Pending, reading: FreshStates, deps: RestoreDeps): OrderResult | 'send' | 'look' {
   const { order, reordering } = one.item
-  const late = deps.clock.monotonicMs() >= one.waitUntil
+  const isPastDeadline = deps.clock.monotonicMs() >= one.waitUntil
   const shown = reading.states.get(one.name)
-  // Another broker may answer now, whose view is behind: the original order that it shows is that from before our re-ordering.
+  // Ignore a state from a broker that lags. It would show the original order from before our reordering.
   const state = shown !== undefined && isOlder(shown, one.newest) ? undefined : shown
   if (reordering === 'never' && (state === undefined || !showsElectionOrder(order, state.replicas))) {
-    // Nothing of ours is in place; what else became of it is not for us to report here.
+    // Our order was never in place, so any other change is not ours to report.
     return { kind: 'original', restored: false }
   }
   if (state === undefined) {
@@ -137,8 +149,8 @@ export function nextStep(one: Pending, reading: FreshStates, deps: RestoreDeps):
     case 'gone':
       return verdict
     case 'left':
-      if (verdict.standing !== 'ours' && mayBeOlder(one, deps) && !late) {
-        // The view may only now show what came before the last order of ours: which one stays is not known yet.
+      if (verdict.standing !== 'ours' && mayBeOlder(one, deps) && !isPastDeadline) {
+        // The other client's order may predate our last request, so it is not known yet which of them stays.
         one.othersOrder = state.replicas
         return 'look'
       }
@@ -146,17 +158,17 @@ export function nextStep(one: Pending, reading: FreshStates, deps: RestoreDeps):
     case 'original':
       // During a reassignment, our order and the original target can both show at once.
       one.seen ||= showsElectionOrder(order, state.replicas)
-      // One that is not seen yet may still show: do not take the view before it for the end.
+      // Our reordering may not be visible yet, so the original order does not prove that nothing is left to do.
       if (one.sends === 0 && !one.seen && deps.ifNeverSeen === 'open') {
-        return late
+        return isPastDeadline
           ? { kind: 'open', reason: 'the answer to its re-ordering was lost, or it has not shown yet' }
           : 'look'
       }
       if (!(one.seen && one.item.reorderedOnce) && deps.clock.monotonicMs() < one.item.lateReorderingUntil)
         return 'look'
-      // Without a leader the epoch does not show how old a view is: it has to last.
-      if (state.leader === null && one.sends > 0 && !one.answered && !late) return 'look'
-      // With a leader no one is going to re-order it again.
+      // Without a leader, the epoch does not show whether a view is stale, so the order must last until the deadline.
+      if (state.leader === null && one.sends > 0 && !one.answered && !isPastDeadline) return 'look'
+      // A late restore matters only without a leader, since no run reorders a partition that has one.
       if (state.leader === null && deps.clock.monotonicMs() < one.lateRestoreUntil) return 'look'
       if (one.sends > 0) {
         return { kind: 'original', restored: true, ...(one.othersOrder === null ? {} : { replaced: one.othersOrder }) }
@@ -168,9 +180,9 @@ export function nextStep(one: Pending, reading: FreshStates, deps: RestoreDeps):
         if (deps.ifElectionMayCome === 'wait') return 'look'
         return { kind: 'open', reason: 'an election of it may still take effect, and needs this order' }
       }
-      if (one.answered && !late) return 'look'
+      if (one.answered && !isPastDeadline) return 'look'
       if (one.sends > deps.policy.retries) {
-        if (!late) return 'look'
+        if (!isPastDeadline) return 'look'
         return {
           kind: 'open',
           reason:
@@ -182,7 +194,7 @@ export function nextStep(one: Pending, reading: FreshStates, deps: RestoreDeps):
   }
 }
 
-/** Whether someone else's order that shows may have come before one of ours that has not shown yet. */
+/** Whether another client's visible order may predate one of our requests that is not visible yet. */
 function mayBeOlder({ sends, seen, item }: Pending, { ifOthersReordered }: RestoreDeps): boolean {
   return sends > 0 || (ifOthersReordered === 'keep' && item.reordering !== 'never' && !seen)
 }

@@ -12,7 +12,7 @@ import { lossOf } from '../../kafka/replication/loss.js'
 import type { Candidate } from './candidate.js'
 import type { Run } from './run.js'
 
-/** A planned partition, and a state of it in which another broker than the designated one leads. */
+/** A planned partition, and a state in which a broker other than the designated one leads it. */
 export interface OtherwiseLed {
   readonly planned: PlannedPartition
   readonly state: PartitionState
@@ -28,8 +28,8 @@ export function otherLeaderText(
 }
 
 /**
- * The names of the partitions whose leader holds all records of the designated one. The metadata is the same after the
- * return of the best replica and of an emptied one, so only the log can tell. One that cannot be read proves nothing.
+ * Returns the names of the partitions whose leader holds all records of the designated one. The metadata looks the same
+ * whether the best replica or an emptied one has returned, so only the log can tell. An unreadable log proves nothing.
  */
 export async function ledWithoutLoss(
   cluster: Pick<Cluster, 'readReplicaLogs'>,
@@ -52,8 +52,8 @@ export async function ledWithoutLoss(
 }
 
 /**
- * Another leader is a failure, unless it costs no record and came in one of two ways: by itself before anything was
- * sent, or from a reassignment that removed the elected replica before the first look. Never rejects.
+ * Clears the failure `otherLeader` if that leader lost no record, and either appeared before anything was sent, or took
+ * over when a reassignment removed the elected replica before it was seen leading. It never rejects.
  */
 export async function judgeOtherLeaders(run: Run, candidates: readonly Candidate[]): Promise<void> {
   const doubts = candidates.flatMap((candidate) => {

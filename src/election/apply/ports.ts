@@ -3,9 +3,9 @@ import type { PlanningContext } from '../../kafka/replication/planning-context.j
 import type { Clock } from '../../lib/clock.js'
 import type { JournalPlace } from '../journal/journal.js'
 
-/** What putting orders back asks of a cluster. */
+/** The cluster operations that restoring replica orders needs. */
 export type OrdersOfCluster = Pick<Cluster, 'readPartitions' | 'pendingMoves' | 'reorder'>
-/** What carrying a plan out asks of a cluster. */
+/** The cluster operations that applying a plan needs. */
 export type ClusterToRecover = OrdersOfCluster & Pick<Cluster, 'readReplicaLogs' | 'elect'>
 
 export interface ApplyPorts {
@@ -14,31 +14,31 @@ export interface ApplyPorts {
 }
 
 export interface ApplyOptions {
-  /** As the plan was made with; brokers and reassignments are read again. */
+  /** The context in which the plan was made. Brokers and reassignments are read again. */
   readonly context: Pick<PlanningContext, 'strategy' | 'topicConfigs'>
   /** In ZooKeeper mode a mere re-ordering may raise the leader epoch. */
   readonly mode: Capabilities['mode']
   readonly readOnly: boolean
-  /** --recovery-election-attempts: retries of transient failures, so at most one request more. */
+  /** --recovery-election-attempts: the number of retries after transient failures, besides the first request. */
   readonly electionAttempts: number
-  /** --recovery-duration-ms: a replica's log has to be read within it. */
+  /** --recovery-duration-ms: the time limit for reading a replica's log. */
   readonly recoveryDurationMs: number
-  /** Given to the cluster with each writing request. */
+  /** The timeout that each write request passes to the cluster. */
   readonly requestTimeoutMs: number
-  /** No batch is begun after it, counted from the start; null: no limit. */
+  /** No batch begins later than this after the start. Null means no limit. */
   readonly timeLimitMs: number | null
-  /** No batch is begun after it; the one in progress is finished and restored. */
+  /** Once this is aborted, no batch begins. The running batch is finished, and its orders are restored. */
   readonly stop: AbortSignal | null
-  /** Where the records that it cuts were saved before; null, or absent: nowhere. The journal names it, for an interrupted run. */
+  /** The folder with the saved records, if any. The journal names it in case the run is interrupted. */
   readonly salvageFolder?: string | null
-  /** Partitions a batch; at most, and by default, 1,000. */
+  /** Partitions per batch. The default and the maximum is 1,000. */
   readonly batchSize?: number
-  /** How long a change that was answered may take to show. ms, default 10,000. */
+  /** How long an acknowledged change may take to become visible. The default is DEFAULT_VISIBLE_WITHIN_MS. */
   readonly visibleWithinMs?: number
-  /** How long a writing request without an answer may still be applied, from when it was given up. ms, default LATE_WRITE_MS */
+  /** How long an unanswered write may still take effect after it was given up. The default is LATE_WRITE_MS. */
   readonly lateWriteMs?: number
 }
 
-/** A batch is what one writing request carries. */
+/** A batch must fit into one write request. */
 export { PARTITIONS_PER_WRITE as MAX_BATCH } from '../../kafka/cluster/cluster.js'
 export const DEFAULT_VISIBLE_WITHIN_MS = 10_000

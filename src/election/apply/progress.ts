@@ -1,15 +1,15 @@
 import type { RecoveryEvent, RecoveryPhase } from './outcome.js'
 
-/** How far a run has come, worked out from its events. Immutable. */
+/** The progress of an election run, derived from its events. */
 export interface RunProgress {
-  /** From 1; 0: nothing has begun. */
+  /** The running batch, counted from 1. It is 0 before the first. */
   readonly batch: number
   readonly batches: number
   /** Partitions in each batch but the last. */
   readonly batchSize: number
-  /** Null: nothing has begun yet. */
+  /** Null before the first phase. */
   readonly phase: RecoveryPhase | null
-  /** Share of the phase that is done, 0 to 1. */
+  /** The fraction of the phase that is done, from 0 to 1. */
   readonly part: number
   readonly finished: boolean
 }
@@ -23,7 +23,7 @@ export const NOT_STARTED: RunProgress = {
   finished: false,
 }
 
-/** In the order in which a batch goes through them; it may leave some out. */
+/** The phases of a batch in order. A batch may skip some. */
 export const PHASES: readonly RecoveryPhase[] = ['read logs', 'journal', 're-order', 'elect', 'restore']
 
 export function progressAfter(progress: RunProgress, event: RecoveryEvent): RunProgress {
@@ -34,7 +34,7 @@ export function progressAfter(progress: RunProgress, event: RecoveryEvent): RunP
       return { ...progress, phase: event.phase, batch: event.batch, batches: event.batches, part: 0 }
     case 'progress': {
       const part = event.total === 0 ? 0 : Math.min(1, event.done / event.total)
-      // A retry begins to count again; what is shown never goes back.
+      // A retry counts from zero again, but the displayed progress must not go back.
       return { ...progress, part: Math.max(progress.part, part) }
     }
     case 'finished':
@@ -49,8 +49,8 @@ export function progressAfter(progress: RunProgress, event: RecoveryEvent): RunP
 }
 
 /**
- * Share of the whole that is done, 0 to 1: batches, the phases of the one in progress (each as long as another: nothing better is known), and
- * the part of that phase. `lastBatch`: the run stops after the batch in progress, which then is the end of the whole.
+ * The fraction of the run that is done, from 0 to 1. For lack of a better estimate, all phases count as equally long.
+ * @param lastBatch whether the run stops after the running batch, which then counts as the last one
  */
 export function shareDone({ phase, part, batch, batches, finished }: RunProgress, lastBatch = false): number {
   if (finished) return 1
@@ -59,7 +59,7 @@ export function shareDone({ phase, part, batch, batches, finished }: RunProgress
   return (batch - 1 + inBatch) / (lastBatch ? batch : batches)
 }
 
-/** Time that is left, if it goes on as it went; null: no batch has ended yet, and phases take as long as they like. ms */
+/** Estimates the remaining time from the pace so far. Null during the first batch, since phases vary too much. */
 export function remainingMs(progress: RunProgress, elapsedMs: number, lastBatch = false): number | null {
   const share = shareDone(progress, lastBatch)
   if (share < 0.1 || (progress.batch < 2 && !progress.finished)) return null

@@ -7,9 +7,9 @@ import { sameMembers, sameOrder } from './restore-guard.js'
 import { enterPhase, type Run, readNow } from './run.js'
 
 /**
- * Reads states and logs of a batch again and decides against whatever is not as it was planned. Sends nothing that writes.
- * The states are read again right before each write: reading logs may take as long as the recovery duration.
- * Throws ClusterLostError.
+ * Reads a batch's states and logs again, and drops each partition that no longer matches the plan. It writes nothing.
+ * Reading logs can take the whole recovery duration, so later steps read the states again right before each write.
+ * @throws ClusterLostError
  */
 export async function readAgain(run: Run, candidates: readonly Candidate[], batch: number): Promise<void> {
   enterPhase(run, 'read logs', batch)
@@ -48,8 +48,9 @@ export async function readAgain(run: Run, candidates: readonly Candidate[], batc
 }
 
 /**
- * An order that is not the plan's is someone else's: of another machine that elects, perhaps, which will put its own original back.
- * There is no compare-and-set in Kafka (KIP-455), so nothing is built on such an order.
+ * Drops a partition that another client has reordered since it was planned. That may be an election on another machine,
+ * which will restore its own original order. Kafka has no compare-and-set for assignments (KIP-455), so it is not safe
+ * to build on such an order.
  */
 function decideIfReordered(candidate: Candidate): void {
   const { planned, original } = candidate
@@ -59,7 +60,7 @@ function decideIfReordered(candidate: Candidate): void {
   candidate.decide({ kind: 'stale', code: 'replicas', text })
 }
 
-/** Asks again for what was not reported, as often as for anything transient. */
+/** Reads the states, and retries while some partition is neither reported nor known to be gone. */
 async function readReported(run: Run, candidates: readonly Candidate[]) {
   for (let tries = 1; ; tries += 1) {
     const reading = await readNow(run, candidates)
@@ -73,7 +74,7 @@ function isGone(code: string | undefined): boolean {
   return code === 'unknownTopic' || code === 'unknownPartition' || code === 'permission'
 }
 
-/** A plan may come from a file: what it orders is checked, no matter who made it. */
+/** Checks that the planned leader and order fit the assignment, because a plan may come from an edited file. */
 function fitsTogether({ planned, original, verdict }: Candidate): boolean {
   if (verdict !== null) return true
   const { designatedLeader, method, electionOrder } = planned

@@ -14,21 +14,23 @@ import type { OrdersOfCluster } from './ports.js'
 /** The state of some partitions, read just now. */
 export interface FreshStates {
   readonly states: ReadonlyMap<string, PartitionState>
-  /** Named and not found, by partitionName. One that is in neither map was simply not reported: ask again. */
+  /** The partitions that were not found, by partitionName. One in neither map was not reported, and needs a retry. */
   readonly missing: ReadonlyMap<string, PartitionsRead['missing'][number]>
   /** Reassignments in progress, by partitionName. */
   readonly reassigning: ReadonlyMap<string, PendingMove>
   readonly brokers: ReadonlyMap<number, BrokerState>
 }
 
-/** The cluster did not answer, tries and all; or it is another one now. Nothing more is to be written to it. */
+/** The cluster did not answer despite retries, or its cluster id has changed. Nothing more may be written to it. */
 export class ClusterLostError extends Error {
   override readonly name = 'ClusterLostError'
 }
 
 /**
- * Reads states, then reassignments, again, with retries. The reassignments come last, right before what the caller writes: the controller itself
- * answers for them, and nothing else can tell that someone is moving these replicas (KIP-455 has no compare-and-set). Throws ClusterLostError.
+ * Reads the partitions' states and then their reassignments, with retries. The reassignments come last, right before
+ * the caller's write. The controller itself reports them, and they are the only sign that another client is moving
+ * these replicas (KIP-455 has no compare-and-set).
+ * @throws ClusterLostError
  */
 export async function readStates(
   cluster: Pick<OrdersOfCluster, 'readPartitions' | 'pendingMoves'>,
@@ -51,7 +53,9 @@ export async function readStates(
 }
 
 /**
- * Reads just the states, to see who leads: any broker knows that, also when the controller is down right after an election. Reassignments are not read. Nothing may be written by it. Throws ClusterLostError.
+ * Reads only the states, to learn the leaders. Any broker can answer that, even if the controller is down right after
+ * an election. No write may be based on the result, because reassignments are not read.
+ * @throws ClusterLostError
  */
 export async function readStatesAlone(
   cluster: Pick<OrdersOfCluster, 'readPartitions'>,
@@ -65,7 +69,10 @@ export async function readStatesAlone(
   return new Map(read.found.map((state) => [partitionName(state), state]))
 }
 
-/** Whether a view shows a partition as it was before `seen`. Epochs of two topics do not compare; -1: not reported (2.4 without a leader). */
+/**
+ * Whether `view` shows an earlier state of the partition than `seen`. Epochs of different topics cannot be compared,
+ * nor can the epoch -1, which Kafka 2.4 reports for a partition without a leader.
+ */
 export function isOlder(view: PartitionState, seen: PartitionState | null): boolean {
   if (seen === null || view.leaderEpoch < 0 || !sameTopic(view, seen.topicId)) return false
   return view.leaderEpoch < seen.leaderEpoch
@@ -76,7 +83,7 @@ function refuseOtherCluster(read: PartitionsRead, clusterId: string): void {
   throw new ClusterLostError(`connected to cluster ${read.clusterId} now, instead of ${clusterId}`)
 }
 
-/** For reads: a failure of any kind but a plainly final one is tried again; then ClusterLostError. */
+/** Retries a read after any failure that is not clearly permanent, and finally throws ClusterLostError. */
 export async function persistently<T>(clock: Clock, policy: RetryPolicy, read: () => Promise<T>): Promise<T> {
   for (let tries = 0; ; ) {
     try {

@@ -35,8 +35,8 @@ export function recreateEmpty(
 }
 
 /**
- * The replicas that an interrupted run may have added, by partitionName. Their logs decide: a replica that another
- * reassignment was adding looks the same in the metadata, and may hold the only records that are left.
+ * Finds the empty replicas that an interrupted run may have added, by partitionName. Their logs must be read, because a
+ * replica that another reassignment was adding looks the same in the metadata, and may hold the only records left.
  */
 async function emptyNewReplicas(
   cluster: ClusterToRecreate,

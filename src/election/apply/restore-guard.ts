@@ -12,15 +12,17 @@ import { brokerList } from '../../lib/text/wording.js'
 import type { JournalledOrder } from '../journal/entry.js'
 
 export type RestoreVerdict =
-  /** The original order stands. */
+  /** The original order is in place. */
   | { readonly kind: 'original' }
-  /** Ours stands, and nothing speaks against putting the original one back. */
+  /** Our election order is in place, and it is safe to restore the original one. */
   | { readonly kind: 'ours' }
-  /** No order of ours can stand any more: its topic is another one by now. */
+  /** The topic was recreated, so our order no longer exists. */
   | { readonly kind: 'gone'; readonly reason: string }
   /**
-   * Not ours to change now, or too dangerous. `standing`: ours, or an order of the same members that someone else made, who may restore ours after it.
-   * `byHand`: the reassignment file may be used later without undoing what someone else is changing.
+   * The order must not be restored now, because another client is changing it, or a change could trigger an election.
+   * `standing` says whose assignment is in place. A client that has only reordered the replicas (`othersOrder`) may
+   * later restore our order. `byHand` says whether the reassignment file can be used later without undoing that
+   * client's change.
    */
   | {
       readonly kind: 'left'
@@ -30,10 +32,14 @@ export type RestoreVerdict =
     }
 
 /**
- * Whether an order may be restored, by the state read just now (docs/safety.md): same topic, exactly our order, no
- * reassignment to other members than the journalled ones, and a leader, or no replica that would become leader by role at the mere touch (docs/contributing/kafka.md, an emptied leader).
+ * Decides from a fresh state whether an original order may be restored (docs/safety.md). The topic must be the same,
+ * exactly our order must be in place, and any pending reassignment must be the journalled one.
  *
- * @param hasLeader the controller says that it has one, whatever `state` shows: then no touch elects
+ * A partition without a leader needs one more check, because any change of its assignment makes the controller attempt
+ * an election. If its last known leader has returned with an empty log, restoring the order would elect that broker
+ * (docs/contributing/kafka.md, an emptied leader). So the order stays if any replica could be elected.
+ *
+ * @param hasLeader whether the controller has reported a leader, whatever `state` shows. No change then elects one.
  */
 export function judgeRestore(
   order: JournalledOrder,
@@ -47,7 +53,7 @@ export function judgeRestore(
   const ours = showsElectionOrder(order, state.replicas)
   const members = sameMembers(state.replicas, order.original)
   const standing = ours ? 'ours' : members ? 'othersOrder' : 'othersMembers'
-  // The same members may be in progress to others, or to fewer: nothing may cancel that.
+  // Even with the same members, a reassignment to other or fewer replicas may be pending, and must not be cancelled.
   if (pending !== undefined && !keepsTarget(order, pending)) {
     const reason = `a reassignment by another client is in progress (now [${state.replicas.join(', ')}]); wait until it is done`
     return { kind: 'left', reason, standing, byHand: false }
@@ -55,7 +61,7 @@ export function judgeRestore(
   if (showsOriginal(order, state.replicas, pending)) return { kind: 'original' }
   if (!ours) {
     const reason = `someone else has changed its assignment to [${state.replicas.join(', ')}]`
-    // Without a leader it may be the order of someone's election: nothing may come between the two.
+    // Without a leader, the other order may be for that client's election, and must not be changed before it.
     return { kind: 'left', reason, standing, byHand: members && leads }
   }
   if (leads) return { kind: 'ours' }
@@ -78,20 +84,20 @@ export function judgeRestore(
 }
 
 /**
- * Whether a pending reassignment is the one that was journalled. A list of all replicas only re-orders it in KRaft mode,
- * and becomes its target in ZooKeeper mode (docs/contributing/kafka.md).
+ * Whether a pending reassignment is the one that was journalled. Sending the list of all replicas only reorders a
+ * reassignment in KRaft mode, but replaces its target in ZooKeeper mode (docs/contributing/kafka.md).
  */
 export function keepsTarget({ original, election }: JournalledOrder, { target }: PendingMove): boolean {
   return sameMembers(target, original) || sameOrder(target, election)
 }
 
-/** Our order stands: whole, or without the replicas that a reassignment has removed since. */
+/** Whether our election order is in place, possibly without the replicas that a reassignment has removed since. */
 export function showsElectionOrder({ original, election }: JournalledOrder, replicas: readonly number[]): boolean {
   const remaining = election.filter((id) => original.includes(id))
   return sameOrder(replicas, election) || sameOrder(replicas, remaining)
 }
 
-/** The original order stands. Replicas that are being removed may follow it, in the order that Kafka gives them. */
+/** Whether the original order is in place. Replicas that are being removed may follow it, in Kafka's order. */
 function showsOriginal(order: JournalledOrder, replicas: readonly number[], pending: PendingMove | undefined): boolean {
   const { original, election } = order
   if (!sameOrder(replicas.slice(0, original.length), original)) return false
@@ -110,7 +116,7 @@ export function sameOrder(a: readonly number[], b: readonly number[]): boolean {
   return a.length === b.length && a.every((broker, index) => broker === b[index])
 }
 
-/** As sets; a list that names a broker twice is the same as none. */
+/** Compares two lists as sets. A list that names a broker twice equals no other. */
 export function sameMembers(a: readonly number[], b: readonly number[]): boolean {
   const members = new Set(a)
   return (
@@ -121,7 +127,7 @@ export function sameMembers(a: readonly number[], b: readonly number[]): boolean
   )
 }
 
-/** The file for `kafka-reassign-partitions --execute --reassignment-json-file` that puts this order back. */
+/** The file for `kafka-reassign-partitions --execute --reassignment-json-file` that restores these orders. */
 export function reassignmentJson(
   orders: readonly (TopicPartition & { readonly original: readonly number[] })[],
 ): string {
@@ -131,14 +137,17 @@ export function reassignmentJson(
   })
 }
 
-/** Kafka's tool refuses an assignment with a broker that is down: "Unknown broker id" (measured on 4.4.0; the request itself is accepted). */
+/**
+ * Says how to restore an order by hand. While one of its brokers is down, Kafka's tool refuses it with "Unknown broker
+ * id", although the controller would accept the request (measured on 4.4.0).
+ */
 export function restoredByToolText(json: string): string {
   return `once all its brokers are up, kafka-reassign-partitions --execute restores it with ${json}`
 }
 
 /**
- * Someone else's change that came between our last look and our write, and that is lost by it: Kafka cannot refuse such a write
- * (KIP-455), so it is named together with what sets it again.
+ * Reports that our write has overwritten a change that another client made after our last read. Kafka cannot refuse
+ * such a write (KIP-455), so the text includes the command that sets the lost assignment again.
  */
 export function replacedText(partition: TopicPartition, replicas: readonly number[]): string {
   const { topic, partition: number } = partition

@@ -6,7 +6,10 @@ export interface Usable {
   readonly orders: readonly LeftOrder[]
 }
 
-/** Which journals are this cluster's. Newest first: a later run's original order is what an earlier one has left. */
+/**
+ * Selects this cluster's journals that can be restored, and explains the others in `notes`. They are sorted newest
+ * first, because a later run's original order is the one that an earlier run left behind.
+ */
 export function sortOut(
   journals: readonly FoundJournal[],
   clusterId: string,

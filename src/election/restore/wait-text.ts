@@ -1,6 +1,6 @@
-/** Something that an interrupted run sent and that may still take effect: restoring waits for it. */
+/** A request of an interrupted run that may still take effect, so that restoring must wait for it. */
 export interface RestoreWait {
-  /** When it is over at the latest. */
+  /** The latest time at which the wait ends. */
   readonly until: Date
   readonly what: 'election' | 'reordering' | 'restoring'
 }
@@ -11,7 +11,7 @@ const REQUESTS: Readonly<Record<RestoreWait['what'], string>> = {
   restoring: 'a restored replica order',
 }
 
-/** How long it still waits at most, and why. Null: the wait is over. */
+/** Says how much longer restoring waits at most, and why. Returns null once the wait has ended. */
 export function restoreWaitText({ until, what }: RestoreWait, now: Date): string | null {
   const seconds = Math.ceil((until.getTime() - now.getTime()) / 1000)
   if (seconds <= 0) return null
