@@ -6,20 +6,20 @@ import { isReplayed } from '../../incident/ledger/ledger.js'
 import { NO_PROGRESS } from '../../incident/state/record.js'
 import { foldersOf, type KeptRun } from './kept-run.js'
 
-/** What an election has left to do, as the incident state shows it now. */
+/** The work that remains after an election, according to the present incident state. */
 export interface LeftToDo {
-  /** The disks that it left unread, and that are neither saved nor declared lost. */
+  /** The disks that the election left unread, and that are neither saved nor declared lost. */
   readonly unreadDisks: readonly UnreadDisk[]
   /** Whether its saved records are known to need no further replay. */
   readonly isReplayed: boolean
-  /** Why the disks are not known, one line. */
+  /** Why the disks are unknown, in one line. Null if they are known. */
   readonly trouble: string | null
 }
 
-/** Never rejects. `path` is that of the election's report. */
+/** Looks up what remains to do after the election whose report is at `path`. It never rejects. */
 export async function leftToDo(stores: IncidentStores, { plan, salvage }: KeptRun, path: string): Promise<LeftToDo> {
   const remembered = await loadFacts(stores.memory, plan.clusterId)
-  // Without the record the replay is advised, and the replay itself detects what is left.
+  // If the state cannot be loaded, a replay is advised. The replay itself detects what is left.
   const progress = await stores.progress.load(plan.clusterId).catch(() => NO_PROGRESS)
   const disks = brokerDisksLookup({ remembered, progress })
   return {

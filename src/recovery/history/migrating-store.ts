@@ -7,7 +7,10 @@ import { stateFolders } from '../../kafka/config/state-folder.js'
 import { reportsOf } from './list-runs.js'
 import { reportedElectionsOf } from './reported-elections.js'
 
-/** The incident states in a folder. One that release 0.6 or earlier has begun takes in its reports when it is first loaded. */
+/**
+ * The store of the incident states in a folder. A state from release 0.6 or earlier does not record its elections, so
+ * they are imported from the reports when it is first loaded.
+ */
 export function migratingProgressStore(folder: string): IncidentStores['progress'] {
   const store = nodeProgressStore(folder)
   return {

@@ -8,14 +8,14 @@ type Journals = Pick<JournalPlace, 'storage' | 'processes'>
 interface Interruptions {
   /** Newest first. */
   readonly interrupted: readonly InterruptedRun[]
-  /** Why they are unknown; null: they are known. */
+  /** Why the interrupted runs could not be listed, or null. */
   readonly problem: string | null
 }
 
 export type History = EarlierRuns & Interruptions
 
 /**
- * All elections of this machine, for both front ends: those with a report, and those that were killed before they kept one.
+ * Lists all elections of this machine: those with a report, and those that were killed before they wrote one.
  * @throws InputFileError if the folder of the reports cannot be read
  */
 export async function readHistory(reportsFolder: string, journals: Journals): Promise<History> {
@@ -23,7 +23,7 @@ export async function readHistory(reportsFolder: string, journals: Journals): Pr
   return { ...reported, ...(await readInterruptions(journals, reported.runs)) }
 }
 
-/** The elections that began after the newest report, which was kept at this time. Reads no report, and never rejects. */
+/** Lists the interrupted elections that began after the newest report. It reads no report, and never rejects. */
 export async function interruptedSince(journals: Journals, newestReport: Date): Promise<Interruptions> {
   const { interrupted, problem } = await readInterruptions(journals, [])
   return { interrupted: interrupted.filter(({ startedAt }) => startedAt > newestReport), problem }

@@ -49,7 +49,7 @@ function mayDiffer({ warnings }: Pick<PlannedPartition, 'warnings'>): boolean {
   return warnings.some(({ code }) => code === 'divergence')
 }
 
-/** Adds the cost of an election to the incident state. It never rejects, and returns one line if that has failed. */
+/** Adds the cost of an election to the incident state. It never rejects, but returns one line if that has failed. */
 export async function recordElectionFacts(stores: IncidentStores, run: Run): Promise<string[]> {
   const costly = run.plan.partitions.filter((planned) => planned.loss.atLeast > 0 || mayDiffer(planned))
   const partitions = reportedElectionsOf({ ...run, plan: { ...run.plan, partitions: costly } })
