@@ -5,21 +5,21 @@ import type { Place, Span } from '../reading/places.js'
 import { COPY_EPOCH, type ProducerId } from './sent-batch.js'
 
 /**
- * Each batch of copies has a producer id of its own, which says from which offsets its records were saved. The records
- * stay unchanged, and neither replication nor compaction touches that id. It does two jobs.
+ * A label is the producer id of a replayed batch. Each batch gets its own, which encodes the offsets from which its
+ * records were saved (their origins). The records stay unchanged, and neither replication nor compaction changes the
+ * id. It has two purposes:
  *
- * Any machine can see what was replayed. Contents alone prove nothing, since offsets 0-9 and 10-19 of a topic of
- * heartbeats can be equal byte for byte.
+ * - Any machine can see what was replayed. Contents alone prove nothing, since offsets 0-9 and 10-19 of a topic of
+ *   heartbeats can be equal byte for byte.
+ * - Two replays that send the same batch at once look like one producer, so the leader stores it once (KIP-98).
  *
- * Two replays that send the same batch at the same moment are one producer to the leader, which stores it once (KIP-98).
- *
- * Brokers accept any id from a producer without transactions. They count their own up from 0, and never reach these.
- * The 63 bits are a 1, the position of the first origin, the distance to the last one, and a hash.
+ * Brokers accept any id from a non-transactional producer. The ids that they assign count up from 0, and never reach
+ * these. The 63 bits are a 1, the position of the first origin, the distance to the last one, and a hash.
  */
 export interface Label {
   /** The position of the first origin. */
   readonly start: number
-  /** The number of offsets from the first origin to the last, with both. */
+  /** The number of offsets from the first origin to the last, inclusive. */
   readonly length: number
 }
 
@@ -27,27 +27,31 @@ const [POSITION_BITS, LENGTH_BITS, HASH_BITS] = [28, 18, 16]
 const POSITIONS = 2 ** POSITION_BITS
 const FIRST_ID = 1n << 62n
 
-/** The origins of one batch lie within so many offsets of one leader epoch. */
+/** The origins of one batch must lie within this many offsets of one leader epoch. */
 export const MAX_LABEL_LENGTH = 2 ** LENGTH_BITS
 
-/** Places are too wide for a label, so each leader epoch of a saved partition begins somewhere on a ring of positions. */
+/**
+ * Maps a place to a position of 28 bits, since an epoch and an offset do not fit into a label. Positions form a ring,
+ * on which each leader epoch of a saved partition starts at a point given by a hash.
+ */
 export function positionOf(savedPartition: string, { epoch, offset }: Place): number {
   return (crc32(`${savedPartition}/${epoch}`) + offset) % POSITIONS
 }
 
-/** How far a position lies behind the start of a label. The label covers it if that is below its length. */
+/** How far a position lies after the start of a label. The label covers it if that is less than its length. */
 export function distanceFrom({ start }: Label, position: number): number {
   return (position - start + POSITIONS) % POSITIONS
 }
 
-/** The position so many offsets further. */
+/** The position this many offsets further along the ring. */
 export function advance(position: number, offsets: number): number {
   return (position + offsets) % POSITIONS
 }
 
 /**
+ * Returns the producer id that labels a batch with these origins.
  * @param origins ascending, and within MAX_LABEL_LENGTH
- * @param occasion tells the batch from an earlier one with the same records, for which the leader would take it
+ * @param occasion distinguishes the batch from an earlier one with the same records, so that it is not deduplicated
  */
 export function labelledProducer(savedPartition: string, origins: readonly Span[], occasion: string): ProducerId {
   const [first, last] = [origins[0], origins.at(-1)]
@@ -61,7 +65,7 @@ export function labelledProducer(savedPartition: string, origins: readonly Span[
   return { id: FIRST_ID + (label << BigInt(HASH_BITS)) + BigInt(hash), epoch: COPY_EPOCH }
 }
 
-/** Null: the batch is no copy, or a release without labels has sent it. */
+/** Decodes a batch's label. Returns null if the batch was not replayed, or a release without labels sent it. */
 export function labelOf({ producer }: { readonly producer: ProducerId | null }): Label | null {
   if (producer?.epoch !== COPY_EPOCH || producer.id < FIRST_ID) return null
   const label = Number((producer.id - FIRST_ID) >> BigInt(HASH_BITS))
@@ -69,9 +73,9 @@ export function labelOf({ producer }: { readonly producer: ProducerId | null }):
 }
 
 /**
- * The parts of `ranges` that the labels of these producers cover. No record is compared, so the label of another leader
- * epoch can match by chance, for one in 268 pairs of ranges with a million offsets together. That is good enough for a
- * summary, and never a reason to leave a record unsaved or unsent.
+ * Returns the parts of `ranges` that the labels of these producers cover. No records are compared, so the label of
+ * another leader epoch can match by chance: once in 268 pairs of ranges that total a million offsets. That is good
+ * enough for a summary, but never a reason to leave a record unsaved or unsent.
  */
 export function rangesLabelledBy(
   producers: readonly ProducerId[],
@@ -83,7 +87,7 @@ export function rangesLabelledBy(
     if (range.epoch === null) return []
     const position = positionOf(savedPartition, { epoch: range.epoch, offset: range.from })
     return labels.flatMap((label) => {
-      // On the ring, a label begins both before the range and behind its first offset.
+      // Positions wrap around, so try the label's start both before and after the range's first offset.
       const before = range.from - distanceFrom(label, position)
       return [before, before + POSITIONS].flatMap((from) => within([range], from, from + label.length))
     })

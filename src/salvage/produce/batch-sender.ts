@@ -31,29 +31,29 @@ import {
 
 export interface SenderOptions {
   readonly clock: Clock
-  /** Resolves when the entry is on the disk. */
+  /** Appends to the journal, and resolves when the entry is on the disk. */
   readonly journal: (entry: Entry) => Promise<void>
   readonly stop: AbortSignal
 }
 
-/** Some half a minute without a leader, or with too few replicas in sync. */
+/** The retries outlast about half a minute without a leader, or with too few in-sync replicas. */
 export const RETRY: RetryPolicy = { retries: 10, firstDelayMs: 250, maxDelayMs: 5000 }
 
 type Numbering = Pick<SentBatch, 'producer' | 'sequence'>
-/** Work for the time in which the broker stores a batch. It never rejects. */
+/** Work to do while the broker stores a batch. It never rejects. */
 type Meanwhile = () => Promise<void>
 
-/** Journals the batches of one partition, and stores each of them once. */
+/** Journals and produces the batches of one partition, so that each is stored exactly once. */
 export class BatchSender {
   /** The batches that this run has stored. */
   readonly sent: SentBatch[] = []
   /** Journalled batches that the topic does not hold, by sentKey. */
   readonly missing = new Set<string>()
-  /** The number of records that an election has cut during this run. */
+  /** The number of replayed records that an election has truncated during this run. */
   cutRecords = 0
-  /** The number of records in `sent` that the leader had from another run when this one first sent them. */
+  /** The number of records in `sent` that the leader already had from another run. */
   repeatedRecords = 0
-  /** The log before this end holds no batch of another replay. Null: nothing was read since the comparison. */
+  /** Up to `end`, the log is known to hold no batch of another replay. Null until the first such check. */
   private checked: { readonly leaderEpoch: number; readonly end: number } | null = null
   /** The offset after the batch that this run has stored last. */
   private storedEnd = 0
@@ -64,7 +64,10 @@ export class BatchSender {
     private readonly options: SenderOptions,
   ) {}
 
-  /** Reads what was written since the last look. Call it right before a batch is sent. @throws ConcurrentReplayError, TruncatedError */
+  /**
+   * Reads what was written to the log since the last read. Call it right before a batch is sent.
+   * @throws ConcurrentReplayError, TruncatedError
+   */
   async catchUp(history: RoutedHistory, state: TargetState): Promise<void> {
     const { follower } = state
     if (follower !== null) {
@@ -77,7 +80,7 @@ export class BatchSender {
   }
 
   async deliver(batch: ReadyBatch, history: RoutedHistory, state: TargetState, meanwhile?: Meanwhile): Promise<void> {
-    // A full disk is to stop the replay here, and not while this batch covers a newer value.
+    // A full scratch disk must stop the replay now, and not later while this batch covers a newer value.
     state.scratch.makeRoom()
     const compared = state.follower?.watch(batch.records)
     const send = (numbering: Numbering): Promise<boolean> =>
@@ -92,7 +95,7 @@ export class BatchSender {
     if (this.options.stop.aborted) throw new ProduceError('stopped')
   }
 
-  /** For work that sends nothing. The next run repeats it, as it would after a kill. */
+  /** Abandons work at a stop. Use it only for work that sends nothing, which the next run can repeat. */
   unlessStopped<T>(work: Promise<T>): Promise<T> {
     return untilStopped(work, this.options.stop).catch((error: unknown) => {
       this.refuseStopped()
@@ -105,7 +108,7 @@ export class BatchSender {
     return this.options.journal({ type, route: this.planned.route, missing: [...this.missing], last })
   }
 
-  /** Checks that no election has cut the copies, or the log on which the choice of records rests. */
+  /** Checks that no election has truncated this run's copies, or the log from which the records were chosen. */
   async verify(history: RoutedHistory, before: TargetState): Promise<LeaderLog> {
     const log = await this.target.refresh()
     const { follower, survey } = before
@@ -126,7 +129,7 @@ export class BatchSender {
       }
     }
     scan.finish()
-    // Within one leader epoch nothing is cut, so a gap is the cleaner's work.
+    // Nothing is truncated within one leader epoch, so a gap there is the log cleaner's work.
     const witness = log.state.leaderEpoch === before.log.state.leaderEpoch ? lastPlaceIn(log) : null
     const cut = this.sent.filter((batch) => !scan.isPresent({ ...batch, witness }))
     this.cutRecords = recordsIn(cut)
@@ -141,19 +144,22 @@ export class BatchSender {
     return log
   }
 
-  /** The size of an earlier run's batch that the topic lacks, if this run has yet to send its first one. */
+  /** Before this run's first batch, the number of records in an earlier run's unanswered batch that the topic lacks. */
   recordsToRepeat(history: RoutedHistory): number | undefined {
     const unanswered = lastBatches(history).find((batch) => !batch.isStored && this.missing.has(sentKey(batch)))
     return unanswered === undefined || this.sent.length > 0 ? undefined : sizeOf(unanswered.origins)
   }
 
-  /** The last batch of a killed run may still reach the broker. Sent under the same number, it is stored only once. */
+  /**
+   * Returns the producer and sequence of a killed run's last batch, if this batch has the same records. That batch may
+   * still reach the broker, which then deduplicates the two.
+   */
   private unansweredAs({ origins }: ReadyBatch, history: RoutedHistory): Numbering | undefined {
     if (this.sent.length > 0) return undefined
     return lastBatches(history).find((batch) => !batch.isStored && isDeepStrictEqual([...batch.origins], origins))
   }
 
-  /** Every machine arrives at the same producer for the same records, unless it knows that they were sent before. */
+  /** Every machine derives the same producer id from the same records, unless it knows that they were sent before. */
   private newNumbering({ origins }: ReadyBatch, { route, copies }: RoutedHistory, { log }: TargetState): Numbering {
     for (let sendings = 0; ; sendings += 1) {
       const producer = labelledProducer(route.from, origins, `${log.state.leaderEpoch}/${sendings}`)
@@ -161,7 +167,10 @@ export class BatchSender {
     }
   }
 
-  /** Kafka links no batch to the one before it, so this is also what keeps a replay from going on after a truncation. */
+  /**
+   * Reads the new part of the log to detect another replay. It also detects a truncation, after which the leader itself
+   * would accept further batches, since each has its own producer id.
+   */
   private async readOn(history: RoutedHistory, state: TargetState): Promise<void> {
     const { copies } = history
     const compared = { leaderEpoch: state.log.state.leaderEpoch, end: state.log.logEndOffset }
@@ -176,18 +185,18 @@ export class BatchSender {
     this.checked = { leaderEpoch: log.state.leaderEpoch, end: log.logEndOffset }
   }
 
-  /** @param offset where another replay has written during this one; null: none has */
+  /** @param offset where another replay has written during this one, or null if none has */
   private refuseConcurrent(offset: number | null): void {
     this.refuseOverlap(offset)
     if (offset !== null) throw new ConcurrentReplayError(false)
   }
 
-  /** A replay that has only written after this one's last batch has seen all of them. */
+  /** Another replay that wrote only after this run's last batch has seen all of them, so there is no overlap. */
   private refuseOverlap(offset: number | null): void {
     if (offset !== null && offset < this.storedEnd) throw new ConcurrentReplayError(true)
   }
 
-  /** Journals the batch, then stores it. @returns false if it needs another producer */
+  /** Journals the batch, then stores it. @returns false if it must be sent again with another producer id */
   private async send(
     batch: ReadyBatch,
     { producer, sequence }: Numbering,
@@ -224,7 +233,10 @@ export class BatchSender {
     return true
   }
 
-  /** Sends until the batch is stored. False: the broker refuses its producer, or takes it for a batch that is gone. */
+  /**
+   * Sends the batch until it is stored. Returns false if the broker refuses its producer id, or treats it as a
+   * duplicate of a batch that is gone.
+   */
   private async store(
     bytes: Buffer,
     { records }: ReadyBatch,
@@ -235,7 +247,7 @@ export class BatchSender {
   ): Promise<boolean> {
     const { target } = this
     const { limits } = this.planned
-    let hopeless = 0
+    let outOfReachRefusals = 0
     const send = async (isAgain: boolean): Promise<ProduceAnswer | { readonly kind: 'gone' }> => {
       if (isAgain && (await target.holds(producer, sequence))) return { kind: 'duplicate' }
       if (isAgain) await this.readOn(history, state)
@@ -245,7 +257,7 @@ export class BatchSender {
       return answer.kind === 'stored' && answer.baseOffset < end ? { kind: 'gone' } : answer
     }
     for (let attempt = 1; ; attempt += 1) {
-      // No leader at the moment, a lost connection, a deadline: it may be stored by now.
+      // After a missing leader, a lost connection or a timeout, the batch may or may not be stored.
       const answering = send(attempt > 1).catch(
         (error: unknown) => ({ kind: 'failed', error, text: errorText(error) }) as const,
       )
@@ -262,11 +274,13 @@ export class BatchSender {
       if (answer.kind === 'refused' && TOO_FEW_REPLICAS.has(answer.name)) {
         const partition = (await target.log().catch(() => null))?.state ?? null
         // A follower may have joined just after the refusal, so it takes a second one to be sure.
-        if (partition !== null && isMinIsrOutOfReach(limits, partition)) hopeless += 1
-        if (hopeless > 1 || attempt > RETRY.retries) throw new NeedsChangeError(tooFewReplicasText(limits, partition))
+        if (partition !== null && isMinIsrOutOfReach(limits, partition)) outOfReachRefusals += 1
+        if (outOfReachRefusals > 1 || attempt > RETRY.retries)
+          throw new NeedsChangeError(tooFewReplicasText(limits, partition))
       }
       if (attempt > RETRY.retries || this.options.stop.aborted) throw new ProduceError(answer.text)
-      // The batch may be stored, and the cleaner does not wait. A read that fails here is repeated after the next attempt.
+      // The batch may be stored, so read its race window before the log cleaner does. If this read fails, it is
+      // repeated after the next attempt.
       await state.follower?.follow().catch(() => null)
       await this.unlessStopped(this.options.clock.sleep(delayBeforeRetry(RETRY, attempt)))
     }
@@ -285,7 +299,7 @@ function recordsIn(batches: readonly SentBatch[]): number {
   return batches.reduce((sum, { origins }) => sum + sizeOf(origins), 0)
 }
 
-/** The broker expects another batch of this producer. */
+/** The errors with which a broker says that it expects another batch from this producer. */
 const LOST_PRODUCER: ReadonlySet<string> = new Set([
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
   'UNKNOWN_PRODUCER_ID',

@@ -5,16 +5,19 @@ import { type Place, sizeOf, toPlaces } from '../reading/places.js'
 import { holds, writtenSince } from './log-places.js'
 import { COPY_EPOCH, type SentBatch, sentKey, storedKey } from './sent-batch.js'
 
-/** The leader epoch in the origin of a copy whose original no folder at hand holds. It is later than any other. */
+/** The leader epoch given to the origin of a copy whose original is in no known folder. It sorts after all others. */
 export const UNKNOWN_EPOCH = 2 ** 31 - 1
 
-/** The batches that this program sent, from all journals and from their labels. A copy has the identity and the age of its original. */
+/**
+ * The batches that replays have sent, known from journals and labels. A replayed record is called a copy. Wherever
+ * records are compared, a copy has the identity and the age of its original.
+ */
 export class Copies {
   private readonly sent = new Map<string, SentBatch>()
 
   /**
-   * @param batches where several journals list a batch, the first one counts
-   * @param unmarked copies of journal format 1 by sentKey: they lack COPY_EPOCH
+   * @param batches if several journals list a batch, the first one counts
+   * @param unmarked the sentKeys of copies from journal format 1, which lack COPY_EPOCH
    */
   constructor(
     batches: readonly SentBatch[],
@@ -47,13 +50,13 @@ export class Copies {
     return this.sent.has(storedKey(batch))
   }
 
-  /** Whether this program sent the batch, and neither a journal nor a comparison has accounted for it. */
+  /** Whether a replay sent this batch, but its origins are not known from a journal or a comparison. */
   isUnexplained(batch: RecordBatch): boolean {
     const isMarked = batch.producer?.epoch === COPY_EPOCH && !batch.isTransactional
     return (isMarked || this.unmarked.has(storedKey(batch))) && !this.includes(batch)
   }
 
-  /** Maps an offset of the batch to the place where that record was first written. */
+  /** Returns a function that maps an offset of the batch to the place where that record was first written. */
   originsIn(batch: RecordBatch): (offset: number) => Place {
     const origins = toPlaces(this.find(batch)?.origins ?? [])
     return (offset) => origins[offset - batch.baseOffset] ?? { epoch: batch.leaderEpoch, offset }
@@ -74,9 +77,9 @@ export function firstOffsetOf(sent: readonly Pick<SentBatch, 'since'>[], log: Ep
 /** Detects, while the leader's log is read, which copies have survived. */
 export class CopyScan {
   private readonly found = new Set<string>()
-  /** The last offset that holds a copy; null: none does. */
+  /** The last offset that holds a copy, or null if none does. */
   lastCopy: number | null = null
-  /** The last offset whose record the log cleaner may have removed; null: the log has no gap. */
+  /** The last offset whose record the log cleaner may have removed, or null if the log has no gap. */
   lastGap: number | null = null
   /** The first and last offset of each run of offsets that has lost whole batches, ascending. */
   readonly emptied: number[] = []
@@ -102,7 +105,7 @@ export class CopyScan {
     this.lastCopy = lastOffset
   }
 
-  /** Called at the end of the log, whose last offsets may be cleaned, too. */
+  /** Call it at the end of the log, whose last offsets may have been cleaned too. */
   finish(): void {
     if (this.next < this.log.logEndOffset) this.lastGap = this.log.logEndOffset - 1
   }

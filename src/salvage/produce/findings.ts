@@ -4,11 +4,11 @@ import { count } from '../../lib/text/wording.js'
 import { type Span, sizeOf } from '../reading/places.js'
 import { OTHER_TOPIC_EPOCHS } from './target.js'
 
-/** Records that the operator has to know of by their offsets. */
+/** Records that the operator must know about, identified by their offsets. */
 export interface Finding {
   readonly code: FindingCode
   readonly ranges: readonly Span[]
-  /** One line: what happened to them, and what to do. */
+  /** One line that says what happened to the records, and what to do. */
   readonly text: string
 }
 
@@ -59,7 +59,7 @@ export function isUnresolved({ code }: Finding): boolean {
   return UNRESOLVED.has(code)
 }
 
-/** The offsets that a run has left out although the topic may need them, and those that it has or may have left overwritten. */
+/** Counts the offsets that a run withheld although the topic may need them, and those it may have left overwritten. */
 export function leftWrong(findings: readonly Finding[]): NonNullable<ReplayedPartition['leftWrong']> {
   const offsetsOf = (has: (code: FindingCode) => boolean): number =>
     sizeOf(findings.flatMap(({ code, ranges }) => (has(code) ? ranges : [])))
@@ -78,46 +78,49 @@ export function costsNewerValues(wrong: ReturnType<typeof leftWrong> | undefined
   return wrong !== undefined && wrong.overwritten + (wrong.maybeOverwritten ?? 0) > 0
 }
 
-/** No finding for empty ranges. */
+/** Returns a list with the finding, or an empty list if there are no spans. */
 export function finding(code: FindingCode, spans: readonly Span[]): Finding[] {
   const ranges = spans.map((span) => ({ ...span, epoch: span.epoch % OTHER_TOPIC_EPOCHS }))
   return ranges.length === 0 ? [] : [{ code, ranges, text: TEXTS[code](rangesText(ranges)) }]
 }
 
-/** Ranges that a line lists; JSON has all of them. */
-const LISTED = 4
+/** Maximum ranges in a line of text. The JSON output has all of them. */
+const MAX_LISTED_RANGES = 4
 
 /** "offsets 5 to 9, 12". */
 export function rangesText(ranges: readonly Span[]): string {
-  const listed = ranges.slice(0, LISTED).map(({ from, to }) => (from === to ? `${from}` : `${from} to ${to}`))
-  const more = ranges.length > LISTED ? ` and ${count(ranges.length - LISTED)} more (see --json)` : ''
+  const listed = ranges
+    .slice(0, MAX_LISTED_RANGES)
+    .map(({ from, to }) => (from === to ? `${from}` : `${from} to ${to}`))
+  const more =
+    ranges.length > MAX_LISTED_RANGES ? ` and ${count(ranges.length - MAX_LISTED_RANGES)} more (see --json)` : ''
   const isSingle = ranges.length === 1 && ranges[0]?.from === ranges[0]?.to
   return `${isSingle ? 'offset' : 'offsets'} ${listed.join(', ')}${more}`
 }
 
 /** Records of a salvage that are not produced, counted by the reason. */
 export interface LeftOut {
-  /** Control records: they end transactions, and hold no data. */
+  /** Control records, which end transactions and hold no data. */
   markers: number
-  /** Of transactions that were aborted, or whose end was not saved. */
+  /** Records of transactions that were aborted, or whose marker was not saved. */
   uncommitted: number
-  /** The leader has them at their old place: no election has cut them. */
+  /** Records that the leader still has at their original offsets, because no election truncated them. */
   notCut: number
-  /** Their producer sent them again, to another leader. */
+  /** Records that their producer retried to another leader. */
   sentAgain: number
-  /** Saved of several replicas: the same epoch and offset. */
+  /** Duplicates that were saved from several replicas, with the same epoch and offset. */
   savedTwice: number
-  /** Compacted topics: the topic has this key now, and its value is newer. */
+  /** In a compacted topic, records whose key already has a newer value. */
   keyPresent: number
-  /** Compacted topics: an open transaction has written the key since. */
+  /** In a compacted topic, records whose key an open transaction has written since. */
   keyInTransaction: number
-  /** Compacted topics: the key is absent, and the log cleaner may have removed its tombstone. */
+  /** In a compacted topic, records whose key is absent while the log cleaner may have removed its tombstone. */
   keyMaybeDeleted: number
-  /** Below the log start offset of the leader or of another replica: retention or DeleteRecords has removed these offsets. */
+  /** Records below the log start offset of any replica, which retention or DeleteRecords has removed. */
   belowLogStart: number
-  /** Compacted topics take no record without a key. */
+  /** Records without a key, which a compacted topic rejects. */
   withoutKey: number
-  /** Their producer wrote what does not decode. */
+  /** Records that cannot be decoded as their producer wrote them. */
   unreadable: number
 }
 

@@ -9,12 +9,12 @@ import { Copies, UNKNOWN_EPOCH } from './copies.js'
 import { decodable, type HistoryBatch, holdersOf, type SavedSource, savedHistory } from './saved-history.js'
 import type { ProducerId, SentBatch } from './sent-batch.js'
 
-/** Reads the batch at a place again. Undefined: it is gone. */
+/** Reads the batch at a place again. Returns undefined if it is gone. */
 type ReadBatch = (place: Place) => Promise<RecordBatch | undefined>
 
 /** The saved records to look for. */
 interface Saved {
-  /** By partitionName. */
+  /** The saved partition, as partitionName() names it. */
   readonly partition: string
   readonly batches: AsyncIterable<HistoryBatch>
   readonly savedCopies: Copies
@@ -23,14 +23,14 @@ interface Saved {
 }
 
 /**
- * Works out the origins of copies that no journal at hand explains, as after a replay from another machine.
+ * Works out the origins of copies that no available journal explains, as after a replay from another machine.
  *
- * A saved record counts as copied if a batch's label covers its place, and the batch holds an equal record that stands
- * for no other one. Example: a label covers offsets 10-14, and the batch has four records, because 12 was a marker.
- * Saved offset 13 is looked for among those four. Offset 15 is not, even if it is equal to all of them.
+ * A saved record counts as copied if a batch's label covers its place, and the batch holds an equal record that is not
+ * yet matched to another. Example: a label covers offsets 10-14, and the batch has four records, because 12 was a
+ * marker. Saved offset 13 is looked for among those four. Offset 15 is not, even if it is equal to all of them.
  */
 export class ForeignCopies {
-  /** By each stretch of MAX_LABEL_LENGTH positions that their labels touch. */
+  /** An index of the batches, by each stretch of MAX_LABEL_LENGTH positions that their labels overlap. */
   private readonly near = new Map<number, ForeignBatch[]>()
   private readonly batches: ForeignBatch[] = []
 
@@ -103,7 +103,7 @@ class ForeignBatch {
     private readonly producer: ProducerId,
     private readonly label: Label,
     readonly place: Place,
-    /** As it was sent; compaction may have removed some. */
+    /** The number of records that were sent. Compaction may have removed some since. */
     private readonly records: number,
   ) {
     this.origins = [{ epoch: UNKNOWN_EPOCH, from: 0, to: records - 1 }]
@@ -128,7 +128,10 @@ class ForeignBatch {
     this.opened = { origins, free, taken: new Set(origins.map(placeName)), hasTimestamps }
   }
 
-  /** @param isOfOrigin whether the position is that of `origin`, so that the label counts in the origin's offsets */
+  /**
+   * Matches a saved record to an equal record of this batch that has no origin yet.
+   * @param isOfOrigin whether `position` is that of `origin`, so that the label counts in the origin's offsets
+   */
   match(record: StoredRecord, origin: Place, position: number, isOfOrigin: boolean): void {
     if (this.opened === null || this.opened.free.size === 0 || this.opened.taken.has(placeName(origin))) return
     const { origins, free, taken, hasTimestamps } = this.opened
@@ -137,7 +140,7 @@ class ForeignBatch {
     origins[index] = origin
     taken.add(placeName(origin))
     if (!isOfOrigin || !this.isGapless) return
-    // One record dates all the others, also those that no folder at hand holds, or that compaction has removed.
+    // In a gapless batch, one match gives the origins of all records, even those not saved or since compacted.
     for (const other of origins.keys()) origins[other] = { epoch: origin.epoch, offset: origin.offset - index + other }
     free.clear()
   }
@@ -157,7 +160,7 @@ class ForeignBatch {
     return this.records === this.label.length
   }
 
-  /** What a record and its copy have in common. In a topic with LogAppendTime, that is not the timestamp. */
+  /** A key that is equal for a record and its copy. It omits the timestamp in a topic with LogAppendTime. */
   private nameOf({ bytes, start, end, timestamp }: StoredRecord, index: number, hasTimestamps: boolean): string {
     return `${this.isGapless ? index : ''}/${hasTimestamps ? timestamp : ''}/${bytes.toString('latin1', start, end)}`
   }

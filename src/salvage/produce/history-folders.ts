@@ -20,14 +20,14 @@ export interface HistoryFolder {
   readonly journal: ProducedBefore
 }
 
-/** What a machine remembers of a cluster's salvages. */
+/** The salvages of a cluster that this machine remembers. */
 export interface KnownSalvages {
   readonly folders: readonly string[]
   /** Paths of journal backups, which outlive their folders. */
   readonly journals: readonly string[]
 }
 
-/** The rest of the named folders' history. */
+/** The folders and journals that were not named, but concern the same partitions. */
 export interface RelatedSalvages {
   readonly folders: readonly HistoryFolder[]
   readonly backups: readonly ProducedBefore[]
@@ -79,7 +79,9 @@ export async function openRelated(named: readonly HistoryFolder[], known: KnownS
   return { folders, backups: backups.filter((journal) => journal !== null), problems }
 }
 
-/** Only folders of the same owner count: in a shared directory, anyone could plant records. */
+/**
+ * Finds the salvages next to a folder. They must have its owner, since anyone could plant one in a shared directory.
+ */
 async function salvagesBeside(folder: string): Promise<string[]> {
   const ownerOf = async (path: string): Promise<number | undefined> =>
     (await stat(join(path, MANIFEST_NAME)).catch(() => null))?.uid
@@ -105,12 +107,14 @@ export async function rememberSalvage(index: string, clusterId: string, folder: 
   await replaceFile(join(directory, `${digestOf(path)}.path`), path)
   const journal = join(path, JOURNAL_NAME)
   for await (const first of linesIfThere(journal)) {
-    // The first line tells this journal from that of an earlier folder at the same path.
+    // The first line distinguishes this journal from that of an earlier folder at the same path.
     return replaceFile(join(directory, `${digestOf(`${path}${first}`)}.jsonl`), withoutRecords(journal))
   }
 }
 
-/** Never rejects: copies from a folder that is missed here are still detected in the topic. */
+/**
+ * Reads the index. It never rejects, since copies from a folder that is missed here are still detected in the topic.
+ */
 export async function rememberedSalvages(index: string, clusterId: string): Promise<KnownSalvages> {
   const paths = await pathsIn(join(index, clusterFileName(clusterId)))
   const folders = paths.filter((path) => path.endsWith('.path')).map((path) => readFile(path, 'utf8').catch(() => []))

@@ -11,7 +11,7 @@ import {
   sentKey,
 } from './sent-batch.js'
 
-/** Format 1 of produced.jsonl is only read. It names the last record of each batch, not all of them. */
+/** Reads format 1 of produced.jsonl, which is no longer written. It names only the last record of each batch. */
 
 /** Which records a run sent: committed and non-transactional ones, the others, or all. */
 const choice = z.enum(['committed', 'uncommitted', 'all'])
@@ -45,7 +45,7 @@ export interface Format1Batch extends Omit<SentBatch, 'origins'> {
 interface Run {
   producer: ProducerId
   readonly since: Place
-  /** Every batch by sentKey, including those that an election has cut. */
+  /** Every batch by sentKey, including those that an election has truncated. */
   readonly sent: Map<string, Format1Batch>
   /** The batches that follow each other in the topic. */
   readonly chain: Format1Batch[]

@@ -4,11 +4,11 @@ import { controlKind } from '../reading/transactions.js'
 import type { Scratch } from '../scratch/scratch.js'
 import { type KeyWrite, KeyWrites } from './key-writes.js'
 
-/** The newest write of a key, with a copy of an older value after it in the log. Compaction would keep that copy. */
+/** The newest write of a key, followed in the log by a copy of an older value. Compaction would keep only that copy. */
 export interface CoveredWrite {
   readonly key: string
   readonly origin: Place
-  /** The producer whose open transaction holds the write; null: it is committed. */
+  /** The producer whose open transaction holds the write, or null if the write is committed. */
   readonly openBy: bigint | null
 }
 
@@ -48,7 +48,7 @@ export class KeyStates {
     return false
   }
 
-  /** Call it in the order of the log. */
+  /** Adds a batch and its writes. Call it in the order of the log. */
   add(batch: RecordBatch, writes: readonly KeyWrite[]): void {
     if (!batch.isTransactional || batch.producer === null) for (const write of writes) this.addPlain(write)
     else if (batch.isControl) this.end(batch.producer.id, controlKind(batch) === 'commit')

@@ -39,8 +39,8 @@ export class KeyWrites {
 }
 
 /**
- * The writes of a batch to the tracked keys. A key that the filter claims wrongly is tracked too, which only costs room.
- * @param mayBeProduced the batch itself may be produced again, so its keys are tracked from here on
+ * Returns a batch's writes to the tracked keys. A false positive of the filter is tracked too, which only costs space.
+ * @param mayBeProduced whether the batch itself may be replayed, so that its keys are tracked from here on
  */
 export function keyWrites(
   batch: RecordBatch,

@@ -7,12 +7,14 @@ import type { Attempts } from './retries.js'
 import type { Survey } from './survey.js'
 import type { LeaderLog, Target } from './target.js'
 
-/** The offsets before the cut in which the beginning of a transaction is searched first. The search doubles them. */
+/**
+ * How many offsets before the truncation point are searched first for a transaction's start. The window then doubles.
+ */
 const FIRST_WINDOW = 1000
 
 /**
- * The offset from which the leader's log holds the transactions that an election cut in two. Searches backwards from
- * the cut for each producer's previous marker or first sequence.
+ * Returns the offset from which the leader's log holds the first parts of the transactions that an election has split.
+ * It searches backwards from the truncation point for each producer's previous marker or first sequence.
  * @throws ReplicaReadError
  */
 export async function firstTransactionOffset(target: Target, log: LeaderLog, { producers }: Survey): Promise<number> {
@@ -43,8 +45,9 @@ interface OpenTransaction {
 }
 
 /**
- * Reads the leader's log as a read_committed consumer does, and compares each outcome with the saved markers.
- * Once an election has cut a marker, the producer's next marker decides on the leader, rightly or not.
+ * Reads the leader's log as a read_committed consumer does, and compares each outcome with the saved markers. If an
+ * election has truncated a marker, the leader ends that transaction with the producer's next marker, which may have the
+ * opposite outcome.
  */
 export class LeaderTransactions {
   /** Committed records that the leader has aborted. */
@@ -58,10 +61,13 @@ export class LeaderTransactions {
   private readonly open = new Map<bigint, OpenTransaction>()
   /** Producers with a marker after their last saved batch. Only the first such marker can end saved batches. */
   private readonly ended = new Set<bigint>()
-  /** Producers that have since committed a whole transaction, which shows how they number epochs. The rest adds nothing. */
+  /**
+   * Producers that have since committed a whole transaction, which shows how they number their epochs. Their later
+   * batches add nothing.
+   */
   private readonly explained = new Set<bigint>()
 
-  /** Batches that the leader has aborted, and whose true outcome a gap in the salvage hides; base offsets by producer. */
+  /** The base offsets, by producer, of batches that the leader has aborted and whose true outcome was not saved. */
   private readonly undecided = new Map<bigint, number[]>()
 
   constructor(private readonly survey: Survey) {}
@@ -72,7 +78,7 @@ export class LeaderTransactions {
     return saved !== undefined && byPlace(placeOf(batch), saved.last) < 0
   }
 
-  /** Call it in the order of the log. */
+  /** Adds a batch of the leader. Call it in the order of the log. */
   add(batch: RecordBatch): void {
     const { transactions, producers, retries } = this.survey
     const repeated = batch.isControl ? null : retries.repeatedBy(batch)
@@ -105,8 +111,8 @@ export class LeaderTransactions {
   }
 
   /**
-   * Saved COMMIT markers whose transaction the leader has aborted and may no longer hold whole: the cleaner removes
-   * aborted batches.
+   * Finds the saved COMMIT markers whose transaction the leader has aborted, and may no longer hold completely, because
+   * the log cleaner removes aborted batches.
    * @param unread ascending offsets at which the leader's log has no batch, or was not read
    */
   partialCommits(log: LeaderLog, unread: readonly number[]): PlaceSet {

@@ -16,22 +16,23 @@ import type { Survey } from './survey.js'
 import { type LeaderLog, ProduceError, type Target, TruncatedError } from './target.js'
 
 /**
- * Follows the leader's log of a compacted topic, so that a replay costs no newer value.
+ * Follows the leader's log of a compacted topic, so that a replay destroys no newer value.
  *
- * Kafka has no conditional write. Say that the log is read up to offset 99, key k is absent, and its saved value is sent.
- * The application writes k at 100, and the copy lands at 101. The cleaner may remove record 100 as soon as 101 has left
- * the active segment, which the replay's own next batch can bring about. So the race window, here offset 100, is read
- * as soon as the batch is stored, and the covered record is synced to the journal before anything else is sent. This
- * run or the next then writes it again, as a copy with the age of offset 100 and with a window of its own.
+ * Kafka has no conditional write. Say that the log is read up to offset 99, key k is absent, and its saved value is
+ * sent. The application writes k at 100, and the copy lands at 101. The copy now covers the newer value: the log
+ * cleaner may remove record 100 as soon as 101 has left the active segment, which the replay's own next batch can
+ * cause. So the race window, here offset 100, is read as soon as the batch is stored, and the covered record is synced
+ * to the journal before anything else is sent. This run or the next then writes it again, as a copy with the age of
+ * offset 100 and with a window of its own.
  *
- * If an offset of a window is gone before any run has read it, its key is unknown, and it is reported as unverified.
- * A gap anywhere else is ordinary compaction.
+ * If an offset of a window is gone before any run has read it, its key is unknown, and it is reported as unverified. A
+ * gap anywhere else is ordinary compaction.
  */
 export class LogFollower {
   readonly newer: NewerValues
   /** Whether the keys can no longer be trusted, so that the log has to be compared from the beginning. */
   isStale = false
-  /** The first offset at which another replay has written since the comparison; null: none has. */
+  /** The first offset at which another replay has written since the comparison, or null if none has. */
   concurrentFrom: number | null = null
   private readonly windows = new WindowScan()
   /** The batches of copies that were read, by sentKey. */
@@ -64,7 +65,7 @@ export class LogFollower {
     this.next = Math.min(from, this.windows.from)
   }
 
-  /** Whether a copy covers a newer value, or may. A stop then waits for the reading, as it does for a write. */
+  /** Whether a copy covers a newer value, or may. A stop then waits for the read, as it does for a write. */
   get isExposed(): boolean {
     return this.history.races.windows.size > 0 || this.newer.covered.length > 0
   }
@@ -73,7 +74,7 @@ export class LogFollower {
     return this.seen.has(sentKey(batch))
   }
 
-  /** Call it in the order of the log. */
+  /** Adds a batch of the leader. Call it in the order of the log. */
   add(batch: RecordBatch, writes: readonly KeyWrite[]): void {
     const { leaderEpoch: epoch, baseOffset, lastOffset } = batch
     this.skipTo({ epoch, offset: baseOffset })
@@ -92,19 +93,19 @@ export class LogFollower {
     this.last = { epoch, offset: lastOffset }
   }
 
-  /** Called once the caller has added the batches up to the end of this log. */
+  /** Starts following. Call it once all batches up to the end of this log have been added. */
   async takeOver(log: LeaderLog): Promise<void> {
     this.reachEnd(log)
-    await this.secure()
+    await this.journalCovered()
   }
 
   /** Reads to the end of the log, and journals what copies have covered. @throws ProduceError, ReplicaReadError */
   async follow(): Promise<void> {
     await this.readToEnd()
-    await this.secure()
+    await this.journalCovered()
   }
 
-  /** Call it right after `follow`, with the records that will be sent. @throws ProduceError */
+  /** Watches the keys of the records that will be sent. Call it right after `follow`. @throws ProduceError */
   watch(records: readonly StoredRecord[]): Comparison {
     if (this.isStale) {
       throw new ProduceError(
@@ -121,13 +122,13 @@ export class LogFollower {
     }
   }
 
-  /** Call it before a journalled batch is sent. */
+  /** Opens the race window of a journalled batch. Call it before the batch is sent. */
   expect(entry: LoadedSending, batch: SentBatch): void {
     this.expected = sentKey(batch)
     this.windows.expect(this.history.races.open(entry), this.log)
   }
 
-  /** Reads the window of the batch that was just stored. The cleaner may be near, so the first request is the fetch. */
+  /** Reads the race window of the batch that was just stored. It fetches at once, to get ahead of the log cleaner. */
   async closeWindow(): Promise<void> {
     const { log, target } = this
     // Batches of the same epoch continue the same log. After anything else, the leader is looked up and read again.
@@ -135,7 +136,7 @@ export class LogFollower {
       () => null,
     )
     if (!this.seen.has(this.expected)) await this.readToEnd()
-    await this.secure()
+    await this.journalCovered()
   }
 
   private readonly mayHaveExpired: MayHaveExpired = (sinceMs) =>
@@ -189,7 +190,10 @@ export class LogFollower {
     this.next = offset
   }
 
-  /** A cleaned record has a successor that shows its key, unless it was a tombstone. RecordChoice judges the older gaps. */
+  /**
+   * Notes a gap. A compacted record has a later one with its key, but an expired tombstone leaves no trace, so a new
+   * gap can make the keys stale. RecordChoice judges the gaps that existed before.
+   */
   private addGap(gap: Span): void {
     this.windows.addGap(gap)
     const { logEndOffset, askedAtMs } = this.log
@@ -197,7 +201,7 @@ export class LogFollower {
   }
 
   /** Journals the covered records, and closes the windows that were read. */
-  private async secure(): Promise<void> {
+  private async journalCovered(): Promise<void> {
     const { races } = this.history
     const { landings } = this.windows
     for (;;) {
@@ -210,7 +214,7 @@ export class LogFollower {
         return races.record({ ...news, closed })
       }
       await races.record(news)
-      // A record may have given way to a write of the application that has not been read yet.
+      // A missing record may have been superseded by a write of the application that has not been read yet.
       await this.readToEnd()
       const harmful = doubtful.filter((one) => !isHarmless(one, this.log, this.keys.committed, this.mayHaveExpired))
       const lost = this.newer.unkept.filter(({ origin }) => gone.has(placeName(origin)))
@@ -219,7 +223,11 @@ export class LogFollower {
     }
   }
 
-  /** The keys of an earlier run's batch are known only once it is read. @returns what the log no longer has, by placeName */
+  /**
+   * Fetches the covered records that are not held yet. That is needed for an earlier run's batch, whose keys are known
+   * only after it has been read.
+   * @returns the placeNames of the records that the log no longer has
+   */
   private async fetchUnkept(): Promise<ReadonlySet<string>> {
     const wanted = this.newer.unkept.filter(({ origin }) => !this.held.has(placeName(origin)))
     const names = new Set(wanted.map(({ origin }) => placeName(origin)))

@@ -2,8 +2,8 @@ import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import type { Place, Span } from '../reading/places.js'
 
 /**
- * Whether the log has the very record that was written at this place, which no election has cut then. In an epoch one leader writes (KIP-101), so epoch and
- * offset name a record.
+ * Whether the log still has the record that was written at this place. Only one leader writes in an epoch (KIP-101), so
+ * the epoch and the offset identify a record.
  */
 export function holds({ epochs, logEndOffset }: EpochHistory, { epoch, offset }: Place): boolean {
   const index = epochs.findIndex((one) => one.epoch === epoch)
@@ -13,7 +13,7 @@ export function holds({ epochs, logEndOffset }: EpochHistory, { epoch, offset }:
   return start !== undefined && offset >= start && offset < (epochs[index + 1]?.startOffset ?? logEndOffset)
 }
 
-/** Where the last record of a log stands; null: it has none, or that one has no epoch. */
+/** The place of a log's last record. Null if the log is empty, or that record has no epoch. */
 export function lastPlaceIn({ epochs, logEndOffset }: EpochHistory): Place | null {
   const last = epochs.findLast(({ startOffset }) => startOffset < logEndOffset)
   return last === undefined ? null : { epoch: last.epoch, offset: logEndOffset - 1 }
@@ -31,12 +31,13 @@ export function spansFrom({ epochs, logEndOffset }: EpochHistory, start: number)
 }
 
 /**
- * From which offset on a log may hold records that were written at this place or later, whichever log the place is of. An epoch has one leader, which
- * only appends, so later records have a higher epoch, or the same and a higher offset.
+ * The first offset at which a log may hold records that were written at this place or later. The place may be from
+ * another replica's log. An epoch has one leader, which only appends, so a later record has a higher epoch, or the same
+ * epoch and a higher offset.
  */
 export function writtenSince({ epochs, logStartOffset, logEndOffset }: EpochHistory, { epoch, offset }: Place): number {
   const next = epochs.findIndex((one) => one.epoch > epoch)
-  // Below the first known epoch there may be any.
+  // The records below the first known epoch may be of any epoch.
   if (next === 0 || epochs.length === 0) return logStartOffset
   const end = epochs[next]?.startOffset ?? logEndOffset
   const last = epochs.at(next === -1 ? -1 : next - 1)

@@ -16,12 +16,12 @@ interface Candidate extends Place {
   readonly content: number
 }
 
-/** The content digests of a batch's records by index. 0: compaction has removed the record. */
+/** The content digests of a batch's records by index. 0 means that compaction has removed the record. */
 type Contents = Uint32Array
 
 /**
  * Works out the origins that format 1 of the journal lacks, from the saved files and the copies in the topic.
- * @param target null: the batches went to another topic than the one that is read
+ * @param target null if the batches went to another topic than the one that is read
  */
 export async function migrateBatches(
   source: SavedSource,
@@ -52,7 +52,7 @@ export async function migrateBatches(
       if (holdersOf(saved, record.offset).length === 0) continue
       const candidate = { epoch: batch.leaderEpoch, offset: record.offset, content: digestOf(record.decoded()) }
       for (const copy of overlapping) {
-        // The writer of format 1 trusted a marker behind a gap. The copy's contents show what it sent.
+        // The release that wrote format 1 trusted a marker after a gap. The copy's contents show what it sent.
         const fits = copy.choice === 'all' || copy.choice === kind || (outcome === 'open' && stored.has(sentKey(copy)))
         if (fits && overlaps(copy, candidate, candidate)) addTo(candidates, copy, candidate)
       }
@@ -105,15 +105,15 @@ function digestOf({ key, value, headers }: KafkaRecord): number {
   return parts.reduce((sum: number, part) => crc32(part?.length ? part : '-', crc32(`${part?.length}:`, sum)), 0) || 1
 }
 
-/** A batch of copies that a later election cut and saved. */
+/** A batch of copies that a later election truncated, and that was saved again. */
 interface SavedCopy {
   readonly place: Place
   readonly sent: SentBatch
 }
 
 /**
- * A run that did not know the first folder has journalled saved copies as originals.
- * @returns a function that traces the origins of a batch back to the real originals
+ * Returns a function that traces a batch's origins back to the real originals. That is needed because a run that did
+ * not know the first folder has journalled saved copies as originals.
  */
 export async function originResolver(
   sources: readonly SavedSource[],

@@ -10,13 +10,13 @@ import { savedHistory } from './saved-history.js'
 import { NeedsChangeError, type Target } from './target.js'
 import { OR_OTHER_TOPIC } from './topic-checks.js'
 
-/** A history on its way to one partition. */
+/** A partition's history, with the journals of its earlier replays. */
 export interface RoutedHistory extends PartitionHistory {
   /** The journals of the named folders that hold the partition. */
   readonly journals: readonly ProducedBefore[]
 }
 
-/** An election has cut some copies and kept later ones: the missing records can no longer follow in their order. */
+/** An election has truncated some copies and kept later ones, so the missing records cannot be replayed in order. */
 export class PartlyCutError extends NeedsChangeError {
   constructor() {
     super(
@@ -26,8 +26,8 @@ export class PartlyCutError extends NeedsChangeError {
 }
 
 /**
- * The records that the target lacks, in their order.
- * @throws NeedsChangeError where producing would leave a wrong state; `choice` has counted the whole history by then
+ * Yields the saved records that the target lacks, in their original order.
+ * @throws NeedsChangeError if a replay would leave a wrong state. `choice` has counted the whole history by then.
  */
 export async function* missingRecords(
   target: Target,

@@ -9,9 +9,12 @@ import type { MayHaveExpired } from './race-windows.js'
 import type { Survey } from './survey.js'
 import type { LeaderLog } from './target.js'
 
-/** The application's records that copies have covered. A kept record counts as part of the log, also once it is cleaned. */
+/**
+ * Tracks the application's records that copies have covered (see LogFollower). Such a record is kept in the journal,
+ * and then counts as part of the log even after the log cleaner has removed it.
+ */
 export class NewerValues {
-  /** Kept records of open transactions whose offsets the reading has not reached, descending. */
+  /** The kept records at offsets that have not been read yet, in descending order. */
   private readonly ahead: KeptValue[]
   /** Kept records whose transaction marker may have been cleaned. */
   private readonly undecided = new Set<KeptValue>()
@@ -28,17 +31,17 @@ export class NewerValues {
     this.ahead = [...ledger.unsettled.values()].filter(survives).sort((a, b) => byPlace(b.origin, a.origin))
   }
 
-  /** The covered writes, without those that are known to be beyond restoring. */
+  /** The covered writes, except those that are known to be unrecoverable. */
   get covered(): CoveredWrite[] {
     return this.keys.covered.filter(({ origin }) => !this.ledger.unverified.has(origin))
   }
 
-  /** The committed ones among them. */
+  /** The places of the covered writes that are committed. */
   get overwritten(): Span[] {
     return spansOf(this.covered.filter(({ openBy }) => openBy === null))
   }
 
-  /** The covered writes that only the leader has. */
+  /** The covered writes that are not in the journal yet. */
   get unkept(): CoveredWrite[] {
     return this.covered.filter(({ origin }) => !this.ledger.kept.has(placeName(origin)))
   }
@@ -52,7 +55,7 @@ export class NewerValues {
       .map(keptRecord)
   }
 
-  /** Called before the log's record at this offset is added, so that the right marker ends each kept record. */
+  /** Call it before the log's record at this offset is added, so that the right marker ends each kept record. */
   reach(offset: number): void {
     for (let next = this.ahead.at(-1); next !== undefined && next.origin.offset <= offset; next = this.ahead.at(-1)) {
       this.ahead.pop()
@@ -60,7 +63,9 @@ export class NewerValues {
     }
   }
 
-  /** Called for a cleaned offset that may have held a marker. The producer's next marker may end another transaction. */
+  /**
+   * Call it for a cleaned offset that may have held a marker. The producer's next marker may end another transaction.
+   */
   missMarker(offset: number, mayHaveExpired: MayHaveExpired): void {
     this.reach(offset)
     for (const value of this.ledger.unsettled.values()) {
@@ -71,7 +76,7 @@ export class NewerValues {
   }
 
   /**
-   * What the ledger does not know yet.
+   * Returns the facts that the ledger does not have yet.
    * @param read records of the log by placeName
    * @param atMs a time before the end of the log was read
    */
@@ -86,7 +91,10 @@ export class NewerValues {
     return { kept, settled: spansOf(ended), unverified: spansOf(ended.filter((value) => this.isInDoubt(value))) }
   }
 
-  /** A key that has left the log was deleted: rightly by the application, or by a replayed tombstone, if there is one. */
+  /**
+   * Whether a kept value may have been lost. A key that has left the log was deleted, either by the application, which
+   * is fine, or by a replayed tombstone, if there is one.
+   */
   private isInDoubt(value: KeptValue): boolean {
     const [key, origin] = writeOf(value)
     if (this.keys.committed.hasNewer(key, origin)) return false

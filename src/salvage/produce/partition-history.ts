@@ -9,18 +9,18 @@ import type { Route } from './sent-batch.js'
 export interface PartitionHistory {
   readonly route: Route
   readonly sources: readonly SavedSource[]
-  /** Copies that were sent to the target. */
+  /** The copies that were sent to the target. */
   readonly copies: Copies
-  /** Copies that were sent to the saved partition itself: a later election may have cut and saved them. */
+  /** The copies that were sent to the saved partition itself. A later salvage may hold them if they were truncated. */
   readonly savedCopies: Copies
-  /** The preview and the run both add to it. */
+  /** The known races with the application's writes. The preview and the run both add to them. */
   readonly races: RaceLedger
-  /** Whether the target is the saved partition. Another topic holds nothing of it but copies. */
+  /** Whether the target is the saved partition itself. Another topic can hold only copies of its records. */
   readonly isOwnTopic: boolean
-  /** Null: the topic's configuration may not be read. */
+  /** Null if this user may not read the topic's configuration. */
   readonly limits: TopicLimits | null
   readonly includeUncommitted: boolean
   readonly includeDeleted: boolean
-  /** The offsets that another replica than the leader had deleted. */
+  /** The offsets that a replica other than the leader had deleted. */
   readonly deleted: readonly LostRange[]
 }

@@ -24,7 +24,7 @@ import { type Route, type SentBatch, sentKey } from './sent-batch.js'
 import { NeedsChangeError, type Target } from './target.js'
 import { minIsrObstacle, OR_OTHER_TOPIC, retentionObstacle, timestampObstacle } from './topic-checks.js'
 
-/** One saved partition, and where it goes. */
+/** A route is one saved partition together with the partition that receives its records. */
 export interface WantedRoute extends Omit<PartitionHistory, 'sources' | 'copies' | 'savedCopies' | 'races'> {
   readonly saved: SavedPartition
   readonly to: TopicPartition
@@ -44,26 +44,26 @@ interface Preview {
   readonly findings: readonly Finding[]
   /** Folders that were not named and hold records that the topic lacks. */
   readonly pendingFolders: readonly string[]
-  /** Whether an election has cut records that were produced. */
+  /** Whether an election has truncated records that an earlier run replayed. */
   readonly isCut: boolean
   /** Whether the original producers may still send some of the records again. */
   readonly mayBeRetried: boolean
-  /** When the last of them was sent, by its timestamp. ms since 1970 */
+  /** The newest timestamp of those records, in milliseconds since 1970. */
   readonly lastSentMs: number
   /** Whether a record to produce was written in a transaction. */
   readonly isTransactional: boolean
-  /** Why the run cannot reach the end, one line; null: it can. */
+  /** Why the run cannot reach the end, in one line. Null if it can. */
   readonly obstacle: string | null
   /** The number of records that are not sent because all of them are older than retention.ms. */
   readonly expired: number
-  /** Whether the same command may pass the obstacle later, with nothing changed. */
+  /** Whether repeating the same command may get past the obstacle. */
   readonly canGoOn: boolean
-  /** What the run produces from; null: the obstacle allows nothing to be sent. */
+  /** The history that the run replays. Null if the obstacle allows nothing to be sent. */
   readonly history: RoutedHistory | null
 }
 
 export interface PlannedRoute extends WantedRoute, Preview {
-  /** When the preview saw this leader take writes, on the monotonic clock. Producers have been able to retry since. */
+  /** When the preview saw this leader accept writes, on the monotonic clock. Producers could retry from then on. */
   readonly writable?: { readonly sinceMs: number; readonly leaderEpoch: number }
 }
 
@@ -105,7 +105,7 @@ export async function planRoute(
   }
 }
 
-/** An error as one line, and whether another run may get further. */
+/** Describes an error in one line, and says whether another run may get further. */
 export function failureOf(error: unknown): { readonly failure: string; readonly canGoOn: boolean } {
   if (error instanceof RequestFailedError && !error.retriable) {
     return { failure: `${errorText(error)}; fix that and ${OR_OTHER_TOPIC}`, canGoOn: false }
@@ -155,7 +155,7 @@ async function preview(target: Target, history: RoutedHistory, scratch: Scratch,
   const state = await readTarget(target, history, scratch)
   const choice = new RecordChoice(history, state, nowMs)
   const times = { oldest: Number.POSITIVE_INFINITY, newest: Number.NEGATIVE_INFINITY }
-  // The run also writes again what an earlier one has overwritten.
+  // The run also rewrites the values that an earlier run has overwritten.
   let records = limits === null ? 0 : sizeOf(state.follower?.newer.overwritten ?? [])
   let stop: NeedsChangeError | null = null
   try {

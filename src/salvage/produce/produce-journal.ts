@@ -34,14 +34,14 @@ const entry = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('sending'),
     route: routeSchema,
-    /** Id of the saved topic. */
+    /** The id of the saved topic. */
     topicId: z.string().nullable(),
     producerId: producerIdSchema,
     sequence: z.int(),
     /** Leader epoch, first offset and last offset of each run of records. */
     origins: z.array(z.tuple([z.int(), z.int(), z.int()])),
     since: placeSchema,
-    /** Absent: the log was not followed. */
+    /** Absent if the log was not followed. */
     compared: comparisonSchema.exactOptional(),
   }),
   raceFactsSchema.extend({ type: z.literal('followed'), route: routeSchema }),
@@ -59,7 +59,7 @@ export type SendingEntry = Extract<Entry, { type: 'sending' }>
 export type LoadedSending = Omit<SendingEntry, 'origins'> & Pick<SentBatch, 'origins'>
 export type LoadedEntry = Exclude<Entry, SendingEntry> | LoadedSending
 
-/** Lines are numbered from 0 without gaps: a write that was cut off uses up no number, and a lost line shows. */
+/** Lines are numbered from 0 without gaps, so a lost line is detected. A write that was cut off uses no number. */
 const seq = z.int().min(0)
 const line = z.union([
   z.object({ seq, format: z.literal(2), entry }),
@@ -70,7 +70,7 @@ interface JournalledBatch extends SentBatch {
   readonly topicId: string | null
   isStored: boolean
   witness: Place | null
-  /** Once the batch is missing: the index of the first batch that was sent in that knowledge. */
+  /** For a missing batch, the index of the first batch that was sent after it was known to be missing. */
   missingSince: number
 }
 
@@ -93,13 +93,13 @@ export class ProducedBefore {
     return this.entries
   }
 
-  /** @throws InputFileError where a line is lost: what was sent is not known then */
+  /** @throws InputFileError if a line is lost, because what was sent is then unknown */
   static async read(folder: string, name: string = JOURNAL_NAME): Promise<ProducedBefore> {
     const path = join(folder, name)
     const before = new ProducedBefore()
     for await (const bytes of linesIfThere(path)) {
       const text = intactText(bytes)
-      // Cut off by a kill: what it announces was never sent.
+      // A kill cut this line off, so the batch that it announces was never sent.
       if (text === null) continue
       const { data } = line.safeParse(JSON.parse(text))
       if (data?.seq !== before.entries || (data.format === 1 && !before.format1.add(data.entry))) {
@@ -128,7 +128,7 @@ export class ProducedBefore {
     return this.routes.get(routeKey(route))?.isDone ?? this.format1.isDone(route)
   }
 
-  /** Records that are missing although a batch that was sent to follow them is present. */
+  /** The records that are missing from the topic although a batch that was meant to follow them is present. */
   overtaken(route: Route, isPresent: (batch: SentBatch) => boolean): Span[] {
     const batches = this.routes.get(routeKey(route))?.batches ?? []
     let nextPresent = batches.length
@@ -174,7 +174,7 @@ function loaded(stored: Entry): LoadedEntry {
   return { ...stored, origins: packSpans(stored.origins.map(([epoch, from, to]) => ({ epoch, from, to }))) }
 }
 
-/** A backup is written in pieces of at least so many characters, since each write has its cost. */
+/** A backup is written in pieces of at least this many characters, to save write calls. */
 const PIECE_LENGTH = 65_536
 
 /** The bytes of a journal for a backup outside its folder, where no key or value may go. Torn lines are left out. */
@@ -193,7 +193,7 @@ export async function* withoutRecords(path: string): AsyncGenerator<Uint8Array, 
   yield Buffer.from(piece)
 }
 
-/** Writes what is about to be sent. Partitions that announce a batch at the same time share a sync of the disk. */
+/** Journals what is about to be sent. Partitions that append at the same time share one fsync. */
 export class JournalWriter {
   private waiting: { readonly entry: Entry; readonly done: (error: Error | null) => void }[] = []
   private writing: Promise<void> | null = null
@@ -213,7 +213,7 @@ export class JournalWriter {
     return new JournalWriter(folder, file, nextSeq)
   }
 
-  /** Resolves when the entry is on the disk. @throws the system's error; nothing may be sent on the strength of it, then or later */
+  /** Resolves when the entry is on the disk. After one failure all later appends fail too, and nothing may be sent. */
   append(written: Entry): Promise<void> {
     return new Promise((resolve, reject) => {
       this.waiting.push({ entry: written, done: (error) => (error === null ? resolve() : reject(error)) })
@@ -227,12 +227,12 @@ export class JournalWriter {
   }
 
   private async write(): Promise<void> {
-    // Those that are announced in the same turn go together.
+    // Let the entries of the same turn gather, so that they are written together.
     await Promise.resolve()
     while (this.waiting.length > 0) {
-      const some = this.waiting
+      const pending = this.waiting
       this.waiting = []
-      const lines = some.map(({ entry }, index) => checkedLine({ seq: this.nextSeq + index, format: 2, entry }))
+      const lines = pending.map(({ entry }, index) => checkedLine({ seq: this.nextSeq + index, format: 2, entry }))
       this.failure ??= await this.file.append(Buffer.concat(lines)).then(
         () => null,
         (error: unknown) => {
@@ -244,8 +244,8 @@ export class JournalWriter {
           )
         },
       )
-      this.nextSeq += some.length
-      for (const { done } of some) done(this.failure)
+      this.nextSeq += pending.length
+      for (const { done } of pending) done(this.failure)
     }
     this.writing = null
   }

@@ -22,43 +22,46 @@ import { minIsrObstacle } from './topic-checks.js'
 export interface PartitionOptions extends SenderOptions {
   /** When the run began, on the monotonic clock. */
   readonly startedMs: number
-  /** Of each request, ms. */
+  /** The timeout of each request. */
   readonly timeoutMs: number
-  /** Shared by all partitions. */
+  /** The rate limit, which all partitions share. */
   readonly pace: Pace
-  /** So many records more are stored. */
+  /** Called with the number of records that were just stored. */
   readonly onStored: (records: number) => void
 }
 
-/** What came of one partition. */
+/** The result of replaying one partition. */
 export interface ProducedPartition {
   readonly from: TopicPartition
   readonly to: TopicPartition
-  /** Stored, by this run and earlier ones. */
+  /** The number of records that this run and earlier ones have stored. */
   readonly records: number
-  /** Of `records`, also those that a simultaneous run has stored first. */
+  /** How many of `records` earlier runs have stored, or a simultaneous run has stored first. */
   readonly byEarlierRuns: number
-  /** Which records those are. After a failure, an election may have truncated some of them. */
+  /** The places of the stored records. After a failure, an election may have truncated some of them. */
   readonly replayed: ReplayedRecords
   readonly leftOut: LeftOut
   readonly findings: readonly Finding[]
-  /** One line; null: all was produced. */
+  /** Why the replay failed, in one line. Null if all records were produced. */
   readonly failure: string | null
-  /** Another run would go on with it. */
+  /** Whether repeating the same command would continue the replay. */
   readonly canGoOn: boolean
 }
 
 /**
- * How often in a row overwritten values are written again. A round can fail only for a key that the application writes
- * within that very round, so each leaves a fraction of the one before.
+ * Maximum consecutive rounds of rewriting overwritten values. A round can fail only for a key that the application
+ * writes during that round, so each round leaves a fraction of the one before.
  */
 const REWRITE_ROUNDS = 20
 
-/** How long a run waits at its end for open transactions that have written saved keys, and how often it looks. */
+/** How long a run waits at its end for open transactions that have written saved keys, and how often it checks. */
 const TRANSACTION_WAIT_MS = 20_000
 const TRANSACTION_POLL_MS = 250
 
-/** Produces what one partition lacks. It compares again, since the topic may have changed, but never sends more than the preview counted. */
+/**
+ * Produces the records that one partition lacks. It compares the topic again, since that may have changed, but never
+ * sends more records than the preview counted.
+ */
 export class PartitionProducer {
   private readonly target: Target
   private choice: RecordChoice | null = null
@@ -78,7 +81,7 @@ export class PartitionProducer {
     this.scratch = new Scratch(planned.scratchBounds)
   }
 
-  /** Never rejects: what went wrong is in the answer. */
+  /** Never rejects. A failure is reported in the result. */
   async run(): Promise<ProducedPartition> {
     const { saved, to, history, obstacle, canGoOn, stored } = this.planned
     const result =
@@ -137,7 +140,7 @@ export class PartitionProducer {
     if (unfinished !== null) throw new ProduceError(unfinished)
   }
 
-  /** Sends saved records, without those whose keys are written before their batch goes out. */
+  /** Sends saved records, except those whose keys the application writes before their batch goes out. */
   private async sendSaved(
     chosen: ChosenRecords,
     history: RoutedHistory,
@@ -176,7 +179,7 @@ export class PartitionProducer {
   /** Writes the covered values again, whatever the rate limit. A stop waits for that, as it does for a write. */
   private async restoreNewer(history: RoutedHistory, state: TargetState): Promise<void> {
     const { follower, keys } = state
-    // If the topic is not compacted after all, a record that is written again is a duplicate.
+    // With an unknown configuration the topic may not be compacted, and a rewritten record would be a duplicate.
     if (follower === null || history.limits === null) return
     for (let round = 1; round <= REWRITE_ROUNDS && follower.newer.restorable.length > 0; round += 1) {
       for await (const ready of readyBatches([follower.newer.restorable], history.limits.maxMessageBytes)) {
@@ -189,7 +192,10 @@ export class PartitionProducer {
     }
   }
 
-  /** A commit makes a covered write the newest value, and an abort releases the saved records of its keys. */
+  /**
+   * Waits for the open transactions that have written saved keys. A commit makes a covered write the newest value, and
+   * an abort releases the saved records of its keys.
+   */
   private async awaitTransactions(history: RoutedHistory, state: TargetState, choice: RecordChoice): Promise<void> {
     const { follower } = state
     if (follower === null) return
@@ -215,7 +221,10 @@ export class PartitionProducer {
     await this.restoreNewer(history, this.state)
   }
 
-  /** A retry of an unacknowledged batch can be left out only if it reaches the leader before the replay does. */
+  /**
+   * Waits for the original producers to retry their unacknowledged batches. The replay can skip such a batch only if
+   * the retry reaches the leader first.
+   */
   private async awaitRetries(writableMs: number): Promise<void> {
     const { clock } = this.options
     const { writable, obstacle, lastSentMs } = this.planned
@@ -228,7 +237,7 @@ export class PartitionProducer {
     await clock.sleep(Math.max(0, retriedMs - clock.monotonicMs()))
   }
 
-  /** Right after an election, followers need a moment to join the ISR. @returns since when the partition takes writes */
+  /** Waits for followers to join the ISR after an election. @returns since when the partition accepts writes */
   private async awaitMinIsr(): Promise<number> {
     const { clock, startedMs } = this.options
     for (let attempt = 1; ; attempt += 1) {
@@ -241,7 +250,7 @@ export class PartitionProducer {
   }
 }
 
-/** The saved and the covered records whose keys are part of an open transaction. */
+/** The number of saved and covered records whose keys are part of an open transaction. */
 function waitingRecords({ follower }: TargetState, { leftOut }: RecordChoice): number {
   return (
     leftOut.keyInTransaction +
@@ -249,7 +258,7 @@ function waitingRecords({ follower }: TargetState, { leftOut }: RecordChoice): n
   )
 }
 
-/** The limit that a run has reached, in one line; null: nothing is left to do. */
+/** Says in one line which limit left work undone. Null if nothing is left to do. */
 function unfinishedText(state: TargetState, choice: RecordChoice): string | null {
   const waiting = waitingRecords(state, choice)
   if (waiting > 0) {

@@ -25,28 +25,28 @@ import { lanes, savedAmount, sharedReads } from './side-by-side.js'
 import { type ClusterToProduce, ProduceError, Target } from './target.js'
 
 export interface ProduceChoice extends SavedSelection {
-  /** Another topic, to the partitions of the same numbers; null: each back to its own. */
+  /** Another topic to produce to, keeping the partition numbers. Null replays each record to its own topic. */
   readonly to: string | null
-  /** The topics of the same names are meant, whichever ids they and their cluster have. */
+  /** Whether to match topics by name alone, ignoring the topic ids and the cluster id. */
   readonly newCluster?: boolean
   readonly includeUncommitted: boolean
-  /** Also records that Kafka or an application has deleted, or may have. */
+  /** Whether to include records that Kafka or an application has deleted, or may have. */
   readonly includeDeleted: boolean
-  /** The most bytes per second that are sent, compressed and of all partitions together. Absent or 0: no limit. */
+  /** Maximum compressed bytes per second for all partitions together. Absent or 0 means no limit. */
   readonly replayRate?: number | undefined
 }
 
 export interface PlanPorts {
   readonly clock?: Clock
-  /** No further partition is compared after it, and the plan is rejected. */
+  /** Once this is aborted, no further partition is compared, and planning rejects. */
   readonly stop?: AbortSignal
   /** Counts the partitions that are compared. */
   readonly onCount?: OnCount
-  /** The memory for the tables of each partition. Default: by the number of its saved records. */
+  /** The memory for each partition's tables. By default it depends on the number of saved records. */
   readonly scratchBounds?: ScratchBounds | undefined
-  /** What this machine remembers of a cluster's salvages. Default: nothing. */
+  /** Looks up the cluster's salvages that this machine remembers. By default there are none. */
   readonly knownSalvages?: (clusterId: string) => Promise<KnownSalvages>
-  /** The offsets that the incident state knows to be deleted. Default: none. */
+  /** Looks up the offsets that the incident state knows to be deleted. By default there are none. */
   readonly deletedIn?: (partition: SavedPartition) => readonly LostRange[]
 }
 
@@ -57,34 +57,36 @@ export interface ProducePlan {
   readonly problems: readonly string[]
   /** Folders that were not named and hold records that the topics lack. */
   readonly pendingFolders: readonly string[]
-  /** What producing does to the applications that own the topics; one line each. */
+  /** One line for each effect of the replay on the applications that own the topics. */
   readonly warnings: readonly string[]
-  /** The saved topics of which records of transactions are sent. */
+  /** The saved topics from which transactional records will be replayed. */
   readonly transactionalTopics: readonly string[]
   readonly clusterId: string
   readonly choice: ProduceChoice
-  /** Without the `finished` ones. */
+  /** The routes to run, which excludes the `finished` ones. */
   readonly routes: readonly PlannedRoute[]
-  /** An earlier run has finished them, and the topic still lacks nothing. */
+  /** The routes that an earlier run has finished, and whose topic still lacks nothing. */
   readonly finished: readonly PlannedRoute[]
-  /** An election has cut what an earlier run produced of them: they are among `routes`. */
+  /** The partitions whose earlier replay an election has truncated. They are also among `routes`. */
   readonly cut: readonly SavedPartition[]
-  /** Of internal topics: never produced. */
+  /** The partitions of internal topics, which are never replayed. */
   readonly internal: readonly SavedPartition[]
-  /** Of topics that hold an application's state, and that the command does not name: not produced. */
+  /**
+   * The partitions of topics that hold an application's state. They are skipped, since the command did not name them.
+   */
   readonly onRequest: readonly SavedPartition[]
   readonly records: number
   readonly leftOut: Readonly<LeftOut>
 }
 
-/** Timeout of each request, ms. */
+/** The timeout of each request. */
 const TIMEOUT_MS = 30_000
-/** Missing topics that a refusal names. */
+/** Maximum missing topics that a refusal names. */
 const NAMED_TOPICS = 5
 
 /**
- * Reads what is saved, and where it would go. Sends nothing that writes.
- * @throws InputFileError, RefusedError, ProduceError in one line: then nothing of it may be produced so
+ * Plans a replay by comparing the saved records with their target partitions. It writes nothing.
+ * @throws InputFileError, RefusedError or ProduceError in one line, if nothing may be replayed with these options
  */
 export async function planProduce(
   cluster: ClusterToProduce,
@@ -236,7 +238,7 @@ function refused(message: string): RefusedError {
   return new RefusedError('notProducible', message)
 }
 
-/** Each partition has to be there, led, and that of the same topic: else nothing is produced. */
+/** Refuses the whole replay unless every target partition exists, has a leader, and belongs to the expected topic. */
 async function refuseTargets(
   cluster: ClusterToProduce,
   routes: readonly { readonly saved: SavedPartition; readonly to: TopicPartition }[],
@@ -265,7 +267,9 @@ async function refuseTargets(
   throw refused(`${first}${more}: choose others with --topic and --partition${other}`)
 }
 
-/** A salvage holds no empty partition, so it shows only the least number of partitions. */
+/**
+ * Refuses if a new cluster lacks topics or partitions. A salvage omits empty partitions, so it gives only a minimum.
+ */
 function refuseUncreated(missing: PartitionsRead['missing']): void {
   const absent = missing.filter(({ code }) => code === 'unknownTopic' || code === 'unknownPartition')
   const needs = [...groupBy(absent, ({ topic }) => topic)].map(
@@ -279,7 +283,7 @@ function refuseUncreated(missing: PartitionsRead['missing']): void {
   )
 }
 
-/** The topic that --to names has to have a partition for each that was saved. Returns where that is not what is wrong. */
+/** Refuses if the --to topic does not exist or has too few partitions. Returns if the problem is something else. */
 async function refuseOtherTopic(
   cluster: ClusterToProduce,
   topic: string,
@@ -291,7 +295,7 @@ async function refuseOtherTopic(
     throw refused(`topic ${topic} does not exist: create it with ${needed}, or name another`)
   }
   if (missing.some(({ code }) => code !== 'unknownPartition')) return
-  // Partitions are numbered from 0 without gaps: those below the first that is missing are all.
+  // Partitions are numbered from 0 without gaps, so the topic has none above the first missing one.
   const first = Math.min(...numbers)
   const below = Array.from({ length: first }, (_, partition) => ({ topic, partition }))
   const { found } = await cluster.readPartitions(below)

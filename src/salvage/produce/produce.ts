@@ -16,7 +16,7 @@ import { lanes, savedAmount, sharedReads } from './side-by-side.js'
 import { type ClusterToProduce, ProduceError } from './target.js'
 
 export interface ProduceOptions {
-  /** Of each request, ms. */
+  /** The timeout of each request. */
   readonly requestTimeoutMs: number
   readonly stop: AbortSignal
   /** Gets the number of records of each stored batch, and 0 when a partition begins to send. */
@@ -24,19 +24,20 @@ export interface ProduceOptions {
 }
 
 export interface ProduceReport {
-  /** By topic, then partition. */
+  /** The results, sorted by topic and partition. */
   readonly partitions: readonly ProducedPartition[]
-  /** Stored, by this run and earlier ones. */
+  /** The number of records that this run and earlier ones have stored. */
   readonly records: number
-  /** Of `records`. */
+  /** How many of `records` other runs have stored. */
   readonly byEarlierRuns: number
   readonly leftOut: Readonly<LeftOut>
   readonly durationMs: number
 }
 
 /**
- * Produces what was planned. Interrupted at any point, the next run with the same plan goes on behind what was stored.
- * @throws RefusedError where another process uses the folder; SalvageFolderError or InputFileError where it cannot be written to: then nothing was sent
+ * Runs a planned replay. If it is interrupted at any point, the next run continues after the records that were stored.
+ * @throws RefusedError if another process uses the folder, and SalvageFolderError or InputFileError if the folder
+ * cannot be written. Nothing has been sent in these cases.
  */
 export async function produceSaved(
   cluster: ClusterToProduce,
@@ -66,7 +67,8 @@ export async function produceSaved(
     const journal = async (entry: Entry): Promise<void> => {
       for (const [folder, writer] of writers) if (folder.partitions.has(entry.route.from)) await writer.append(entry)
     }
-    // The preview may hold the only copy of a value that a killed run has covered, so that does not wait for a lane.
+    // The preview may hold the only copy of a value that a killed run has covered. Journal it now, before the partition
+    // has to wait for its turn.
     await Promise.all(
       routes.map(({ route, history }) =>
         history?.races.journalTo((facts) => journal({ type: 'followed', route, ...facts })),
@@ -78,7 +80,8 @@ export async function produceSaved(
     const options = { clock, pace, startedMs, timeoutMs, journal, stop, onStored }
     const [reads, inLane] = [sharedReads(cluster, timeoutMs), lanes()]
     const producing = routes.map((route) => {
-      // The fewer partitions a key's check waits with, the less time an application has to write it before its old value is sent.
+      // A compacted partition runs in the lane for large ones, which shares its reads with few others. That shortens
+      // the time between checking a key and sending its old value, in which the application could write the key.
       const hasKeys = route.isOwnTopic && route.limits?.isCompacted === true
       const bytes = hasKeys ? Number.POSITIVE_INFINITY : savedAmount('bytes', route.saved, folders)
       return inLane(bytes, () => new PartitionProducer(reads, route, options).run())

@@ -7,7 +7,7 @@ import { placeSchema, producerIdSchema } from './sent-batch.js'
 /** How far the leader's log had been read when the records of a batch were last compared with it. */
 export const comparisonSchema = z.object({
   end: placeSchema,
-  /** Every record from `end` on was written after this time, ms since 1970. */
+  /** Every record from `end` on was written after this time, in milliseconds since 1970. */
   atMs: z.number(),
   /** Whether the batch deletes a key. */
   hasTombstones: z.boolean(),
@@ -19,7 +19,7 @@ const base64 = z.string()
 /** An application's record that a copy has covered. */
 const keptSchema = z.object({
   origin: placeSchema,
-  /** The transaction that held the record, and a time at which it was still open; null: the record is committed. */
+  /** The transaction that held the record, and a time at which it was still open. Null if the record is committed. */
   open: z.object({ producerId: producerIdSchema, atMs: z.number() }).nullable(),
   compression: z.enum(COMPRESSIONS),
   timestamp: z.number().nullable(),
@@ -31,7 +31,7 @@ export type KeptValue = z.output<typeof keptSchema>
 
 const spans = z.array(z.object({ epoch: z.int(), from: z.int(), to: z.int() }))
 
-/** What following the leader's log has shown. Facts only add up, so journals can be merged in any order. */
+/** What following the leader's log has shown. Facts only accumulate, so journals can be merged in any order. */
 export const raceFactsSchema = z.object({
   kept: z.array(keptSchema),
   /** Kept records that were written again, superseded or aborted. */

@@ -3,20 +3,23 @@ import type { LoadedEntry, LoadedSending } from './produce-journal.js'
 import type { Comparison, KeptValue, RaceFacts } from './race-facts.js'
 import { COPY_EPOCH, sentKey } from './sent-batch.js'
 
-/** The offsets between the last read of the leader's log and a batch of copies. Only there can the batch cover a write. */
+/**
+ * The offsets between the last read of the leader's log and a batch of copies. The batch can cover only the writes that
+ * the application made there (see LogFollower).
+ */
 export interface RaceWindow {
   readonly id: string
   /** The batch, by sentKey. */
   readonly batch: string
   readonly records: number
   readonly start: Place
-  /** Null: a release that did not follow the log has sent the batch. */
+  /** Null if the batch was sent by a release that did not follow the log. */
   readonly compared: Comparison | null
 }
 
-/** What is known of the races on one partition, from the journals of its folders and from this run. */
+/** What is known about races between replays and the application on one partition, from the journals and this run. */
 export class RaceLedger {
-  /** By placeName. */
+  /** The covered records that were journalled, by placeName. */
   readonly kept = new Map<string, KeptValue>()
   /** The kept records that may still have to be written again, by placeName. */
   readonly unsettled = new Map<string, KeptValue>()
@@ -33,7 +36,7 @@ export class RaceLedger {
       for (const entry of unfinished) if (entry.type === 'sending') this.open(entry)
     }
     for (const { entries, isNamed } of journals) {
-      // What the replay of another folder could not verify is the result of that replay.
+      // The unverified offsets of a folder that was not named belong to that folder's replay, not to this one.
       for (const entry of entries)
         if (entry.type === 'followed') this.apply(isNamed ? entry : { ...entry, unverified: [] })
     }
@@ -54,9 +57,9 @@ export class RaceLedger {
     for (const facts of this.unwritten.splice(0)) await write(facts)
   }
 
-  /** In a run, it resolves when the facts are on the disk. */
-  async record(some: Partial<RaceFacts>): Promise<void> {
-    const facts = { kept: [], settled: [], unverified: [], closed: [], ...some }
+  /** Adds facts. In a run, it resolves when they are on the disk. */
+  async record(given: Partial<RaceFacts>): Promise<void> {
+    const facts = { kept: [], settled: [], unverified: [], closed: [], ...given }
     if (Object.values(facts).every(({ length }) => length === 0)) return
     this.apply(facts)
     if (this.write === null) this.unwritten.push(facts)

@@ -9,13 +9,13 @@ import type { LeaderLog } from './target.js'
 /** Whether the cleaner can have removed a tombstone or a transaction marker that was written after this time. */
 export type MayHaveExpired = (sinceMs: number) => boolean
 
-/** A window whose batch the log has shown. */
+/** A race window whose batch has been found in the log. */
 export interface Landing {
   readonly window: RaceWindow
   readonly batch: Span
-  /** The offsets of the window that were gone when they were first read, until they are judged. */
+  /** The window's offsets that were already gone when they were first read. They are cleared once they are judged. */
   gaps: readonly Span[]
-  /** The keys of the records that are left of the batch. Empty without gaps. */
+  /** The keys of the batch's remaining records. They are collected only if the window has gaps. */
   readonly keys: readonly string[]
 }
 
@@ -34,7 +34,7 @@ export class WindowScan {
     this.from = Math.min(this.from, from)
   }
 
-  /** Call it and `add` in the order of the log. */
+  /** Notes a gap. Calls of `addGap` and `add` must follow the order of the log. */
   addGap(gap: Span): void {
     if (gap.to >= this.from) this.gaps.push(gap)
   }
@@ -52,8 +52,9 @@ export class WindowScan {
   }
 
   /**
-   * Called at the end of the log. A batch that is not there was never stored, or later writes have superseded all its
-   * records. Only a tombstone can cover a write and then vanish, so its batch is assumed in the last gap that fits it.
+   * Call it at the end of the log. A batch that was not found was either never stored, or later writes have superseded
+   * all its records. Only a tombstone can cover a write and then vanish, so a batch with tombstones is assumed to have
+   * been in the last gap that fits it.
    */
   assumeCleaned({ logStartOffset, logEndOffset }: LeaderLog, mayHaveExpired: MayHaveExpired): void {
     for (const { window, from } of this.awaited.values()) {
@@ -85,12 +86,14 @@ export class WindowScan {
 }
 
 /**
- * Whether the gaps of a window have provably cost no newer value. There are two proofs.
+ * Whether the gaps of a window provably lost no newer value. There are two proofs:
  *
- * The application has written every key of the batch again since, so whatever the batch covered is obsolete. Or the
- * batch is still the last of its leader's log: it is then in the active segment, which the cleaner does not look at, so
- * each removed record gave way to a later one of the window. Neither proof covers a tombstone that may have expired.
- * @param log read after the gaps were seen
+ * - The application has since written every key of the batch again, so whatever the batch covered is obsolete.
+ * - The batch is still the last one in its leader's log. It is then in the active segment, which the log cleaner
+ *   ignores, so each removed record was superseded by a later one in the window.
+ *
+ * Neither proof holds for a tombstone that may have expired.
+ * @param log the log as read after the gaps were seen
  */
 export function isHarmless(
   { window: { compared, records }, batch, gaps, keys }: Landing,

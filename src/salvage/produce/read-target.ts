@@ -16,7 +16,7 @@ import { savedHistory } from './saved-history.js'
 import { addTombstones, hasKeyOutside, type Survey, surveyHistory } from './survey.js'
 import { ConcurrentReplayError, type LeaderLog, type Target, TruncatedError } from './target.js'
 
-/** What the target holds of a history. */
+/** What the target partition already holds of the saved history. */
 export interface TargetState {
   readonly log: LeaderLog
   readonly survey: Survey
@@ -27,11 +27,11 @@ export interface TargetState {
   readonly restoredTombstones: KeyWrites
   readonly leader: LeaderTransactions
   readonly keys: KeyStates
-  /** Keeps `keys` current. Null: the topic is known not to be compacted. */
+  /** Keeps `keys` current. Null if the topic is known not to be compacted. */
   readonly follower: LogFollower | null
   /** Labelled copies that `history.copies` lacks. */
   readonly foreign: ForeignCopies
-  /** Copies without a label that no journal at hand explains. */
+  /** Copies without a label that no available journal explains. */
   readonly unexplained: PlaceSet
   /** The keys of all copies whose origins are unknown. */
   readonly unexplainedKeys: KeyWrites
@@ -58,7 +58,7 @@ export async function readTarget(target: Target, history: PartitionHistory, scra
   return state
 }
 
-/** Reads the saved files, then the leader's log from the oldest saved record on. Another topic is read whole. */
+/** Reads the saved files, then the leader's log from the oldest saved record on. A --to topic is read whole. */
 async function compare(target: Target, history: PartitionHistory, scratch: Scratch): Promise<TargetState> {
   const { sources, copies, savedCopies, isOwnTopic, limits } = history
   const log = await target.refresh()
@@ -151,8 +151,8 @@ export function raceFindings({ races }: PartitionHistory, { follower }: TargetSt
 }
 
 /**
- * A saved batch can itself be a retry. Its first attempt is then in the leader's own, older tail: the leader had written
- * it just before it stopped, and the producer sent it again to the replica that took over.
+ * A saved batch can itself be a retry. Its first attempt is then in the leader's own, older tail: the leader had
+ * written it just before it stopped, and the producer retried it to the replica that led next.
  */
 async function findFirstAttempts(
   target: Target,
@@ -168,7 +168,7 @@ async function findFirstAttempts(
   }
 }
 
-/** Another topic gets only the saved part of a transaction. */
+/** Finds the commits whose transaction's start was not saved. A --to topic gets only the saved part of those. */
 function commitsWithoutBegin({ producers, transactions }: Survey): PlaceSet {
   const commits = [...producers.keys()].flatMap((id) => transactions.commitsOf(id))
   return new PlaceSet(toSpans(commits.filter(({ begin }) => begin === null).map(({ marker }) => marker)))

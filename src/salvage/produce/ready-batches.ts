@@ -30,11 +30,11 @@ export class ReadyBatch {
     return left.length === this.chosen.length ? this : new ReadyBatch(left, this.compression, this.maxMessageBytes)
   }
 
-  /** The bytes to seal and send, encoded at the first call. Never larger than the topic takes. */
+  /** The bytes to seal and send, encoded at the first call. They never exceed the topic's max.message.bytes. */
   draft(): Buffer {
     if (this.encoded !== null) return this.encoded
     const bytes = draftBatch(this.records, this.compression)
-    // What does not compress gets larger by it.
+    // Compression makes incompressible data larger, which can exceed the limit.
     this.encoded =
       this.compression === 'none' || bytes.length <= this.maxMessageBytes ? bytes : draftBatch(this.records, 'none')
     return this.encoded
@@ -44,7 +44,7 @@ export class ReadyBatch {
 interface Packing {
   /** A batch holds no more than a second's worth of this rate, unless one record is larger. */
   readonly bytesPerSecond?: number | null
-  /** The size of the first batch, whatever the rate. It repeats one that an earlier run got no answer for. */
+  /** The number of records in the first batch, whatever the rate. It repeats an earlier run's unanswered batch. */
   readonly firstRecords?: number | undefined
 }
 
@@ -53,19 +53,19 @@ export type ChosenRecords = AsyncIterable<readonly ChosenRecord[]> | Iterable<re
 /** A record exceeds max.message.bytes. The records before it can be produced. */
 export class TooLargeError extends NeedsChangeError {}
 
-/** Kafka's default of max.message.bytes. */
+/** Kafka's default max.message.bytes. */
 const MAX_MESSAGE_BYTES = 1_048_588
-/** Uncompressed; each batch costs a synced line in the journal and a round trip. */
+/** Maximum uncompressed size of a batch. Batches are large, since each costs a journal sync and a round trip. */
 const BATCH_BYTES = 1024 * 1024
-/** A batch without its records, and at most what a record takes beside key, value and headers. */
+/** The size of a batch's header, and upper bounds for the framing of a record and of a record header. */
 const BATCH_OVERHEAD = 61
 const RECORD_OVERHEAD = 36
 const HEADER_OVERHEAD = 10
 
 /**
  * Packs records, in their order, into batches that the topic accepts.
- * @param limit the topic's max.message.bytes; null: unknown, so Kafka's default is assumed
- * @throws TooLargeError: no record is left out for its size, and none overtakes it
+ * @param limit the topic's max.message.bytes. If it is unknown (null), Kafka's default is assumed.
+ * @throws TooLargeError at a record that cannot fit, so that it is neither skipped nor overtaken
  */
 export async function* readyBatches(
   chosen: ChosenRecords,
@@ -87,7 +87,7 @@ export async function* readyBatches(
       const codec = compressionFor(next.compression)
       const bytes = recordBytes(record)
       const alone = BATCH_OVERHEAD + bytes
-      // Where the limit is not known the broker decides.
+      // If the limit is unknown, the broker decides.
       const needed = limit !== null && alone > maxMessageBytes ? bytesAlone(record, tightest(codec)) : 0
       if (needed > maxMessageBytes) {
         if (packed.length > 0) yield ready()
@@ -116,7 +116,7 @@ function sharesLabel(packed: readonly ChosenRecord[], { origin, followsHole }: C
   return isNear && origin.offset > last.offset && followsHole !== true
 }
 
-/** At most what the record takes in an uncompressed batch. */
+/** An upper bound for the record's size in an uncompressed batch. */
 function recordBytes({ payloadBytes, headerCount }: StoredRecord): number {
   return RECORD_OVERHEAD + payloadBytes + HEADER_OVERHEAD * headerCount
 }
@@ -126,7 +126,7 @@ function tightest(codec: Compression): Compression {
   return codec === 'none' || codec === 'lz4' ? 'gzip' : codec
 }
 
-/** At least: in a batch of its own, compressed where that helps. */
+/** The smallest size of a batch with only this record, compressed or not. */
 function bytesAlone(record: StoredRecord, codec: Compression): number {
   return Math.min(draftBatch([record], codec).length, draftBatch([record], 'none').length)
 }

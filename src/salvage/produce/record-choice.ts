@@ -21,14 +21,16 @@ import { decodable, type HistoryBatch, type Holder, holdersOf, isHeldWhole } fro
 import type { SentBatch } from './sent-batch.js'
 import { isExpired } from './topic-checks.js'
 
-/** What the verdicts on the records of a batch share. */
+/** The facts about a batch that apply to all its records. */
 interface BatchFacts {
   readonly batch: RecordBatch
   readonly outcome: TransactionOutcome | null
   readonly attempts: Attempts
 }
 
-/** restored: an earlier run has produced the record. keyAgeUnknown: an unexplained copy has the same key. */
+/**
+ * `restored` means that an earlier run has replayed the record, `keyAgeUnknown` that an unexplained copy has its key.
+ */
 type Verdict = 'produce' | 'restored' | 'keyAgeUnknown' | keyof LeftOut
 
 /** Decides for each record of a history whether the target lacks it. The preview and the run both use it. */
@@ -45,15 +47,15 @@ export class RecordChoice {
   bytes = 0
   /** Whether a chosen record was written in a transaction. */
   isTransactional = false
-  /** Records of this pass that are restored or chosen. */
+  /** The records that this pass has chosen, or found already replayed. */
   private readonly handled = new PlaceBits()
-  /** A saved copy comes late in the history, so its key may have a newer record among the chosen ones. */
+  /** The keys of the chosen records. A saved copy comes late in the history, so it may be older than one of these. */
   private readonly chosenKeys: KeyWrites
   private readonly noted = new Map<FindingCode, PlaceSet>()
   /** The records counted as keyInTransaction, whose verdict depends on how that transaction ends. */
   private readonly waiting: ChosenRecord[] = []
   private readonly firstTakenMs: number
-  /** The offset after the last one that was gone through, and whether a hole has come since the last chosen record. */
+  /** The next offset to examine, and whether there was a hole (see `pass`) since the last chosen record. */
   private nextOffset = 0
   private hasHole = false
 
@@ -79,7 +81,7 @@ export class RecordChoice {
     ]
   }
 
-  /** Call it in the order of the history. */
+  /** Returns the records of a saved batch that are to be replayed. Call it in the order of the history. */
   from(saved: HistoryBatch): ChosenRecord[] {
     const { batch } = saved
     if (batch.isControl) {
@@ -152,9 +154,12 @@ export class RecordChoice {
   }
 
   /**
-   * A label may cover the records of its batch, markers, aborted records and the work of compaction. Any other offset is
-   * a hole: another machine would look for its record in the batch, and could find an equal one. A compacted topic can
-   * leave out every other record, and those have newer values anyway.
+   * Advances past an offset, and notes whether there is a hole, which ends the current batch.
+   *
+   * A label may cover its batch's records, markers, aborted records and offsets removed by compaction. Any other offset
+   * is a hole: another machine would look for its record in the batch, and could match an equal one by mistake. Records
+   * that are skipped in a compacted topic are not holes. That can be every second record, and their keys have newer
+   * values anyway.
    */
   private pass({ holders }: HistoryBatch, offset: number, mayBeCovered: boolean): void {
     const { nextOffset } = this
@@ -198,7 +203,7 @@ export class RecordChoice {
     if (this.chosenKeys.hasNewer(key, origin)) return 'keyPresent'
     // A later tombstone would have removed the key's older records, aborted ones included.
     if (keys.aborted.has(key) && !keys.aborted.hasNewer(key, origin)) return 'produce'
-    // Tombstones wait, too: their copy would make a deleted key look present to the next run.
+    // A saved tombstone is withheld too, because its copy would make a deleted key look present to the next run.
     return !keys.committed.has(key) && this.mayHideTombstone(record, origin) ? 'keyMaybeDeleted' : 'produce'
   }
 
@@ -251,7 +256,7 @@ export class RecordChoice {
   }
 }
 
-/** The kind of write that a copy of the record would cover; null: there is none. */
+/** The kind of newer write that a copy of this record would cover, or null if there is none. */
 export function newerWrite(
   keys: KeyStates,
   { record, origin }: ChosenRecord,

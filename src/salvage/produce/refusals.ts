@@ -3,7 +3,7 @@ import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { counted } from '../../lib/text/wording.js'
 import { minIsrObstacle, OR_OTHER_TOPIC } from './topic-checks.js'
 
-/** What the operator has to change when a broker refuses a replay, in one line each. */
+/** The messages that say what the operator has to change when a broker refuses a replay. */
 
 export const TOO_FEW_REPLICAS: ReadonlySet<string> = new Set([
   'NOT_ENOUGH_REPLICAS',
@@ -30,7 +30,7 @@ export function isMinIsrOutOfReach(limits: TopicLimits | null, { isr, replicas }
   return isr.length === replicas.length && replicas.length < (limits?.minInsyncReplicas ?? 0)
 }
 
-/** @param state null: it could not be read */
+/** @param state null if it could not be read */
 export function tooFewReplicasText(limits: TopicLimits | null, state: PartitionState | null): string {
   if (state !== null && isMinIsrOutOfReach(limits, state)) {
     return `the partition has ${counted(state.replicas.length, 'replica')} and min.insync.replicas is ${limits?.minInsyncReplicas}, so the leader rejects the records. Lower that setting of topic ${state.topic}, or add a replica`

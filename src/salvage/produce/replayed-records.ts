@@ -3,13 +3,13 @@ import { PlaceBits } from '../reading/packed-places.js'
 import type { Place } from '../reading/places.js'
 
 /**
- * The saved records of one partition that are in the topic again, by the places from which they were saved. Offsets
- * cannot stand in for them, since a range also has markers, aborted records and the gaps of compaction.
+ * The saved records of one partition that are in the topic again, by the places from which they were saved. Offset
+ * ranges cannot count them, since a range also contains markers, aborted records and the gaps of compaction.
  */
 export class ReplayedRecords {
-  /** Those that this replay was asked for, whichever run has sent them. */
+  /** The records that this replay was asked for, whichever run has sent them. */
   readonly requested = new PlaceBits()
-  /** Those that earlier runs have sent from other folders. */
+  /** The records that earlier runs have sent from other folders. */
   readonly ofOtherFolders = new PlaceBits()
 
   within(ranges: readonly LostRange[]): number {

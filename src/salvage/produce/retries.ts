@@ -5,9 +5,9 @@ import { byPlace, type Place, PlaceSet, placeName, placeOf } from '../reading/pl
 import type { Scratch, ScratchTable } from '../scratch/scratch.js'
 import { COPY_EPOCH, storedKey } from './sent-batch.js'
 
-/** The time that producers get to retry once a partition takes writes. A Java client backs off for a second at most. */
+/** How long producers get to retry once a partition accepts writes. A Java client backs off for at most a second. */
 export const PRODUCER_RETRY_MS = 5000
-/** A producer whose broker froze or lost power gets no error, and retries only after this (request.timeout.ms, by default). */
+/** The default request.timeout.ms. A producer whose broker froze or lost power gets no error, and retries only then. */
 export const PRODUCER_TIMEOUT_MS = 30_000
 
 /** The places at which one batch of a producer was written. */
@@ -16,19 +16,19 @@ export interface Attempts {
   readonly onLeader: Place[]
 }
 
-/** A saved batch: its greatest CreateTime (NaN: the broker sets it), how many records it has lost, and its first attempt. */
+/** A saved batch: its highest CreateTime (NaN with LogAppendTime), its compacted records, and its first attempt. */
 type Sending = readonly [time: number, cleaned: number, epoch: number, offset: number]
 
 /**
  * Detects batches that an idempotent producer sent again after it lost its leader. The retry has the same sequence
- * (KIP-98), unless the next leader refuses that (RaisedEpochs).
+ * (KIP-98), unless the next leader refuses that sequence (see RaisedEpochs).
  */
 export class Retries {
   /** The saved records that their producer has sent again after the comparison. */
   readonly late = new PlaceSet()
   /** Whether a saved batch is from an idempotent producer, which may not have sent its retry yet. */
   mayFollow = false
-  /** The newest timestamp of those batches, ms since 1970. */
+  /** The newest timestamp of those batches, in milliseconds since 1970. */
   newestMs = 0
   private readonly sendings: ScratchTable<Sending>
   private readonly raised: RaisedEpochs
@@ -67,7 +67,7 @@ export class Retries {
     }
   }
 
-  /** Where else a saved batch was written. */
+  /** The other places at which a saved batch was written. */
   otherAttempts(batch: RecordBatch): Attempts {
     const first = this.repeated.size === 0 ? null : this.find(batch).first
     const { saved = [], onLeader = [] } = (first && this.repeated.get(placeName(first))) ?? {}
@@ -108,25 +108,27 @@ function cleanedOf({ baseOffset, lastOffset, records }: RecordBatch): number {
   return lastOffset - baseOffset + 1 - records
 }
 
-/** Stands for the producer epoch of a content that its producer sends repeatedly, so that it proves nothing. */
+/** Replaces the producer epoch of content that its producer sends repeatedly, so that a match proves nothing. */
 const AMBIGUOUS = Number.POSITIVE_INFINITY
 
 /**
- * Detects what idempotent producers sent again under a higher epoch. Where the next leader lacks earlier batches it refuses the sequence. The client then
- * raises its epoch and numbers what was not acknowledged from 0 (KIP-360; TransactionManager.bumpIdempotentProducerEpoch, 4.4.0): these batches come first
- * in the new epoch, with the very same records and times. A transaction is aborted instead.
+ * Detects batches that an idempotent producer sent again under a higher producer epoch.
+ *
+ * If the next leader lacks earlier batches, it refuses the sequence. The client then bumps its epoch and renumbers its
+ * unacknowledged batches from 0 (KIP-360; TransactionManager.bumpIdempotentProducerEpoch, 4.4.0). So those batches come
+ * first in the new epoch, with identical records and timestamps. A transactional producer aborts instead.
  */
 class RaisedEpochs {
   /** The first attempt, by content. */
   private readonly sent: ScratchTable<readonly [producerEpoch: number, epoch: number, offset: number]>
-  /** By producer and epoch: the sequence behind what it began with and had sent before. */
+  /** For each producer id and epoch, the sequence that follows the retried batches with which the epoch began. */
   private readonly next = new Map<string, number>()
 
   constructor(scratch: Scratch) {
     this.sent = scratch.table(3)
   }
 
-  /** Takes note of a batch, in the order in which they were written. @returns its first attempt under a lower epoch */
+  /** Notes a batch, in the order of writing. @returns its first attempt under a lower epoch, if any */
   add(batch: RecordBatch): Place | null {
     const { producer, isTransactional, leaderEpoch, baseOffset } = batch
     if (producer === null || isTransactional) return null
@@ -137,17 +139,17 @@ class RaisedEpochs {
     return first
   }
 
-  /** The batch's first attempt under a lower epoch; null: none is known. Call it in the order of a log. */
+  /** The batch's first attempt under a lower epoch, or null if none is known. Call it in the order of a log. */
   sentBefore(batch: RecordBatch): Place | null {
     const { producer, isTransactional, baseOffset, lastOffset } = batch
     if (producer === null || isTransactional || producer.baseSequence < 0) return null
     const { id, epoch, baseSequence } = producer
-    const begun = `${id}/${epoch}`
-    // Most batches of a log end here, and are not hashed.
-    if (baseSequence !== 0 && this.next.get(begun) !== baseSequence) return null
+    const epochKey = `${id}/${epoch}`
+    // This check spares most batches from being hashed.
+    if (baseSequence !== 0 && this.next.get(epochKey) !== baseSequence) return null
     const first = this.sent.get(contentOf(batch, id))
     if (first === undefined || first[0] >= epoch) return null
-    this.next.set(begun, baseSequence + lastOffset - baseOffset + 1)
+    this.next.set(epochKey, baseSequence + lastOffset - baseOffset + 1)
     return { epoch: first[1], offset: first[2] }
   }
 }
@@ -156,7 +158,7 @@ const DIGEST_KEY = createSecretKey(randomBytes(16))
 const DIGEST_NONCE = Buffer.alloc(12)
 
 /**
- * Leaders write offsets and times of their own into the header alone, and leave the records as they came.
+ * Hashes a batch's content as its producer sent it. Leaders write their own offsets and times only into the header.
  *
  * The digest is GMAC, which is several times faster than SHA-256. Its key is random and no digest is ever shown, so two
  * different batches of a megabyte collide with a probability of about 2^-112, whatever their contents.

@@ -21,14 +21,14 @@ export interface SavedSource {
 
 /** A log that holds a batch, and the offsets that count in that log. */
 export interface Holder {
-  /** Null: the leader. */
+  /** The folder, or null for the leader's log. */
   readonly source: SavedSource | null
   readonly ranges: readonly LostRange[]
 }
 
 /** One batch, however many logs hold it. */
 export interface HistoryBatch {
-  /** Compaction may have gone further on one replica than on another: this is the batch with the most records. */
+  /** The version with the most records, since compaction may have gone further on one replica than on another. */
   readonly batch: RecordBatch
   readonly holders: readonly Holder[]
 }
@@ -36,7 +36,8 @@ export interface HistoryBatch {
 type Batches = AsyncGenerator<HistoryBatch, void, undefined>
 
 /**
- * The batches of all folders and replicas in the order of writing: by leader epoch, then offset.
+ * Yields a partition's history: the batches of all folders and replicas in the order of writing, by leader epoch and
+ * then offset.
  * @param fromLeader batches of the leader to merge in, ascending
  * @throws InputFileError
  */
@@ -60,7 +61,7 @@ export async function* savedHistory(sources: readonly SavedSource[], fromLeader?
       for (const [log] of same) await advance(log)
     }
   } finally {
-    // Where the reader stops early, files are open.
+    // Close the files that are still open if the reader stops early.
     await Promise.all(logs.map((log) => log.return()))
   }
 }

@@ -22,9 +22,9 @@ export interface SentBatch {
   readonly origins: Iterable<Span>
   /** The log end before the batch was sent. */
   readonly since: Place
-  /** Whether the topic held the batch when that was last known. */
+  /** Whether the topic held the batch at the last check. */
   readonly isStored: boolean
-  /** A record at or after the batch in the same log: while the leader holds it, no election has cut the batch. */
+  /** A record at or after the batch in the same log. While the leader holds it, the batch has not been truncated. */
   readonly witness: Place | null
 }
 

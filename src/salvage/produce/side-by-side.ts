@@ -6,15 +6,15 @@ import { batched, batchedBy } from '../../lib/batched.js'
 import type { HistoryFolder } from './history-folders.js'
 import type { ClusterToProduce, TargetReads } from './target.js'
 
-/** Partitions that are worked on at once, by the most bytes that are saved of one. Each has one batch in memory. */
+/** How many partitions are processed at once, by the size of their saved data. Each holds one batch in memory. */
 const LANES = [
   { bytes: 32 * 1024, atOnce: 256 },
   { bytes: 256 * 1024, atOnce: 32 },
 ] as const
-/** The same for larger ones, and for logs that are fetched alone. */
+/** The concurrency for larger partitions, and for fetches of a single log. */
 const LARGE_AT_ONCE = 8
 
-/** Runs the work on one partition, once there is room for so many saved bytes. */
+/** Returns a function that runs the work on one partition as soon as the lane for its size has a free slot. */
 export function lanes(): <Result>(savedBytes: number, work: () => Promise<Result>) => Promise<Result> {
   const small = LANES.map(({ bytes, atOnce }) => ({ bytes, limit: pLimit(atOnce) }))
   const large = pLimit(LARGE_AT_ONCE)
@@ -31,8 +31,8 @@ export function savedAmount(
 }
 
 /**
- * Each partition is compared and checked by itself, with a dozen reads. Here the reads of all partitions that wait for
- * one become a single request. A partition has one read under way at a time.
+ * Merges the concurrent reads of many partitions into single requests. Each partition is compared and checked
+ * separately, with about a dozen reads, and has one read in progress at a time.
  */
 export function sharedReads(cluster: ClusterToProduce, durationMs: number): TargetReads {
   const stateOf = batched(
@@ -60,7 +60,7 @@ export function sharedReads(cluster: ClusterToProduce, durationMs: number): Targ
   const fetch: TargetReads['records']['fetch'] = async (broker, wanted, limits) => {
     const [only] = wanted
     const shared = only === undefined || wanted.length > 1 ? undefined : await together(broker, [only, limits])
-    // In a shared answer no records may mean that there was no room, so anything but a batch is asked for again alone.
+    // A shared response may have had no room for this log, so anything but a whole batch is fetched again alone.
     if (shared !== undefined && hasWholeBatch(shared)) return [shared]
     return alone(() => cluster.records.fetch(broker, wanted, limits))
   }

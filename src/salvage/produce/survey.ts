@@ -19,14 +19,14 @@ interface SavedProducer {
 
 /** What to look for in the leader's log, from one pass over all folders. */
 export interface Survey {
-  /** The oldest record that may be produced; null: there is none. */
+  /** The oldest record that may be produced, or null if there is none. */
   readonly oldest: Place | null
   readonly transactions: Transactions
   readonly producers: ReadonlyMap<bigint, SavedProducer>
   /** The transaction markers in the folders that the operator has asked to produce, now or earlier. */
   readonly requestedMarkers: PlaceSet
   readonly retries: Retries
-  /** The saved keys by keyName; null: the topic is not compacted. */
+  /** The saved keys by keyName. Null if the topic is not compacted. */
   readonly keys: KeyFilter | null
   /** The newest saved tombstone of each key. */
   readonly tombstones: KeyWrites

@@ -9,34 +9,34 @@ import { type ReplicaReadOptions, replicaBatches } from '../reading/replica-batc
 import { endOf, writtenSince } from './log-places.js'
 import type { ProducerId } from './sent-batch.js'
 
-/** What producing asks of a cluster. */
+/** The cluster operations that a replay needs. */
 export type ClusterToProduce = Pick<Cluster, 'readPartitions' | 'readReplicaLogs'> & {
   readonly records: ClusterRecords
 }
 
-/** What the replay of one partition asks of it. */
+/** The cluster operations that the replay of one partition needs. */
 export interface TargetReads extends Pick<ClusterToProduce, 'records'> {
-  /** Its state, or one line that says why it is missing. */
+  /** Returns the partition's state, or one line that says why it is missing. */
   stateOf(partition: TopicPartition): Promise<PartitionState | string | undefined>
   logOf(leader: number, state: PartitionState): Promise<ReplicaRead | undefined>
 }
 
-/** Why a partition was not produced, or not to its end; one line. */
+/** A partition was not replayed, or not completely. The message is one line. */
 export class ProduceError extends Error {
   override readonly name = 'ProduceError'
 }
 
-/** The same command would fail again until something else is changed: the message says what, and what to do next. */
+/** The same command would fail again until something is changed. The message says what to change. */
 export class NeedsChangeError extends ProduceError {}
 
-/** The log on which the choice of records rests is no longer the leader's. */
+/** The log from which the records were chosen is no longer the leader's log. */
 export class TruncatedError extends ProduceError {
   constructor(message = 'another election has truncated the log during this run') {
     super(message)
   }
 }
 
-/** Two replays would each send what the other has not sent yet. */
+/** Another replay is writing to the partition. Both would send the records that the topic still lacks. */
 export class ConcurrentReplayError extends ProduceError {
   /** @param hasOverlapped whether this run has stored a batch after the other one's, without having seen that */
   constructor(hasOverlapped: boolean) {
@@ -47,22 +47,22 @@ export class ConcurrentReplayError extends ProduceError {
 }
 
 /**
- * The places of another topic have nothing to do with the saved ones. So much is added to its leader epochs, which
- * makes whatever its applications write newer than every saved record.
+ * Added to the leader epochs of a --to topic, whose places are unrelated to the saved ones. This makes whatever its
+ * applications write newer than every saved record.
  */
 export const OTHER_TOPIC_EPOCHS = 2 ** 30
 
 /** The leader's log, and the partition's state when the log was read. */
 export interface LeaderLog extends ReplicaLog {
   readonly state: PartitionState
-  /** Every record beyond the log's end was written after this time, ms since 1970. */
+  /** Every record beyond the log's end was written after this time, in milliseconds since 1970. */
   readonly askedAtMs: number
 }
 
-/** The partition that records are produced to, as its leader has it. */
+/** The partition that a replay produces to, as its leader has it. */
 export class Target {
   private leader: number | null = null
-  /** What is sent next will stand behind it. */
+  /** The last known end of the log. The next batch is stored there or later. */
   private end: Place = { epoch: -1, offset: 0 }
 
   readonly partition: TopicPartition
@@ -77,7 +77,10 @@ export class Target {
     this.firstEpoch = isOwnTopic ? 0 : OTHER_TOPIC_EPOCHS
   }
 
-  /** Appends a batch. After anything but `stored` and `duplicate` its leader is looked for again. @throws ProduceError, RequestFailedError, TransportError */
+  /**
+   * Appends a batch. After any answer but `stored` or `duplicate`, the leader is looked up again.
+   * @throws ProduceError, RequestFailedError, TransportError
+   */
   async append(batch: Buffer, records: number): Promise<ProduceAnswer> {
     const leader = this.leader ?? (await this.log()).broker
     this.leader = null
@@ -124,8 +127,9 @@ export class Target {
   }
 
   /**
-   * Whether it holds the batch that was sent last, and all in sync have it: resolves only then, or where it is not there.
-   * Brokers forget producers, the earlier the older the records' times are, and would store the batch again.
+   * Whether the log holds the batch that was sent last. If it does, this waits until all in-sync replicas have it. A
+   * retry cannot rely on deduplication, because brokers forget a producer, and do so sooner if its records' timestamps
+   * are old.
    * @throws ProduceError, ReplicaReadError, TransportError
    */
   async holds(producer: ProducerId, sequence: number): Promise<boolean> {
@@ -143,7 +147,7 @@ export class Target {
     return false
   }
 
-  /** Resolves once all in sync have the record at this offset. @throws ProduceError, TransportError */
+  /** Resolves once all in-sync replicas have the record at this offset. @throws ProduceError, TransportError */
   async replicated(offset: number): Promise<void> {
     const { clock, timeoutMs } = this.options
     const deadline = clock.monotonicMs() + timeoutMs
@@ -157,7 +161,10 @@ export class Target {
     }
   }
 
-  /** The leader's batches from offset `from` until before `end`. A busy log has no end of its own. @throws ReplicaReadError */
+  /**
+   * Streams the leader's batches from offset `from` up to, but excluding, `end`. A busy log would never end by itself.
+   * @throws ReplicaReadError
+   */
   async *batches(
     { broker, logEndOffset }: ReplicaLog,
     from: number,
@@ -183,7 +190,7 @@ export class Target {
     return answer?.kind === 'records' && answer.bytes.length === 0
   }
 
-  /** Undefined: the log no longer has a batch at this place. @throws ReplicaReadError */
+  /** Reads the batch at this place. Returns undefined if the log no longer has it. @throws ReplicaReadError */
   async batchAt(log: ReplicaLog, place: Place): Promise<RecordBatch | undefined> {
     for await (const batches of this.batches(log, place.offset, place.offset + 1)) {
       return batches.find((batch) => byPlace(placeOf(batch), place) === 0)

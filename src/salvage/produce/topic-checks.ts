@@ -2,11 +2,11 @@ import type { TopicLimits } from '../../kafka/cluster/records.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { counted, recordTimeText } from '../../lib/text/wording.js'
 
-/** What a topic's configuration would do to the records, checked before the first one is sent. */
+/** Checks what a topic's configuration would do to the records, before the first one is sent. */
 
 export const OR_OTHER_TOPIC = 'run the same command again, or produce to another topic with --to'
 
-/** The oldest and newest timestamp of the records to produce, ms since 1970. */
+/** The oldest and newest timestamp of the records to produce, in milliseconds since 1970. */
 export interface TimeRange {
   readonly oldest: number
   readonly newest: number
@@ -18,7 +18,7 @@ export function isExpired(limits: TopicLimits | null, timestamp: number | null, 
   return timestamp !== null && limits.retentionMs !== null && nowMs - timestamp > limits.retentionMs
 }
 
-/** Why the leader would reject these timestamps, one line; null: it accepts them. */
+/** Says in one line why the leader would reject these timestamps. Null if it accepts them. */
 export function timestampObstacle(limits: TopicLimits | null, times: TimeRange, nowMs: number): string | null {
   if (limits === null || limits.setsAppendTime) return null
   for (const [limit, time, distance] of [
@@ -38,7 +38,7 @@ export function retentionObstacle(limits: TopicLimits | null, { newest }: TimeRa
   return `all records are older than the topic's retention.ms (${limits?.retentionMs}), so Kafka may delete them at once. They stay in the salvage. To send them, run salvage produce after raising that setting, with --to and another topic, or with --include-deleted`
 }
 
-/** Why the leader rejects acks=all; null: it does not, or min ISR is unknown. */
+/** Says why the leader would reject acks=all. Null if it would not, or min.insync.replicas is unknown. */
 export function minIsrObstacle(
   limits: TopicLimits | null,
   { isr, replicas, offlineReplicas }: PartitionState,
