@@ -5,7 +5,7 @@ import { readOnlyText } from '../lib/text/wording.js'
 import type { Disks, ShellLine } from './disks.js'
 import { type Files, NoShellError, unusable } from './files.js'
 import { findSettings } from './find-node.js'
-import { knownNodesFile } from './known-nodes.js'
+import { knownNodes, knownNodesFile } from './known-nodes.js'
 import { assumedText, layoutOf, logSourcesOf, type NodeSettings } from './layout.js'
 import { localFiles } from './local-files.js'
 import { processOf, runsAsController } from './node-process.js'
@@ -33,8 +33,8 @@ export class Hosts {
   /** The connections, keyed by broker and prefix, because a node may be looked for at several addresses. */
   readonly #connections = new Map<string, Connection>()
   readonly #noted = new Set<number>()
-  /** Gets one line for each node whose settings were found and not given. */
-  note: (line: string) => void = () => {}
+  /** Gets one line for each node whose settings were found and not given. `isNew`: no earlier run has remembered them. */
+  note: (line: string, isNew: boolean) => void = () => {}
 
   /** @param settings those that the operator has given, or null if there is no prefix */
   constructor(
@@ -76,10 +76,12 @@ export class Hosts {
       const [settings, shell, id] = [accessTo(broker), disks.shellOf(broker), broker === UNNAMED_NODE ? null : broker]
       const memory = this.known && knownNodesFile(this.known.folder, settings.hostPrefix)
       const servers = this.known?.servers ?? []
+      const remembered = memory === null ? [] : await knownNodes(memory)
       const node = await findSettings({ files: disks, shell, broker, id, settings, clusterId, servers, memory })
       if (node.found === undefined || this.#noted.has(node.found.id)) return node
       this.#noted.add(node.found.id)
-      this.note(`assumed for node ${node.found.id}: ${assumedText(node)}`)
+      const isNew = !remembered.some((old) => old.id === node.found?.id && hostPath(broker, old.file) === node.file)
+      this.note(`assumed for node ${node.found.id}: ${assumedText(node)}`, isNew)
       return node
     }
     let reading: Map<number, Files> | null = null

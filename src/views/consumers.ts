@@ -111,11 +111,13 @@ export function consumerFacts(report: ConsumerReport | undefined, isRewindPlanne
   ]
 }
 
-/** The same without labels. */
+/** The same for a dry run: without labels, and without the causes of what is unknown, which the outage explains. */
 export function consumerSentences(report: ConsumerReport | undefined, isRewindPlanned = false): Document {
-  return consumerFacts(report, isRewindPlanned).flatMap(([, text, token]) =>
-    sentences([`${capitalized(text)}.`], token),
-  )
+  const known = consumerFacts(report && { ...report, notRead: [] }, isRewindPlanned)
+  return [
+    ...known.flatMap(([, text, token]) => sentences([`${capitalized(text)}.`], token)),
+    ...sentences([report?.notRead.length ? 'The effect on some groups is unknown.' : null], 'unknown'),
+  ]
 }
 
 /** One clause for the state of the cluster. Empty if no group is known to be at risk. */

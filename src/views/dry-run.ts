@@ -2,11 +2,12 @@ import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, wors
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
 import { DISK_STATE_ANSWERS } from '../assessment/steps/declare-text.js'
 import { CUT_SHORT_UNTIL } from '../assessment/steps/forecast-end.js'
+import { startWarnings } from '../assessment/steps/start-text.js'
 import { inspectsHost, STEP_RISK_CODES, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
 import { mayLackRecords } from '../incident/ledger/ledger.js'
 import { isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
 import { mayYieldRecords } from '../kafka/replication/unknown-losses.js'
-import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
+import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
 import { consumersOf } from '../recovery/drive/approval/preflight.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/ports/operator.js'
 import { consumerSection, consumerSentences, hasSkippingGroup } from './consumers.js'
@@ -23,7 +24,7 @@ import {
   saveRoomText,
 } from './recovery-costs.js'
 import { remedyDetails, remedySummary } from './remedy-plan.js'
-import { namedRiskText, RISKS, riskSentences, stepRiskText } from './risks.js'
+import { riskSentences, stepRiskText } from './risks.js'
 import { doubtNotes, effectsTable, totalFacts, totalSentences, truncationNotes } from './step-effects.js'
 import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 import { votersTable } from './voters.js'
@@ -40,6 +41,8 @@ export interface Confirmable {
 /** The summary is the head, the table and the risks. `title`: "13 steps bring 25 partitions online". */
 export interface DryRunView extends Confirmable, ExplainedTable {
   readonly title: string
+  /** The end of the summary, after the losses and risks: commands and remarks, which a later dry run need not repeat. */
+  readonly notes: Document
 }
 
 /** One step, or saves that follow each other: they truncate nothing, and would crowd out the steps that do. */
@@ -57,21 +60,34 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const { steps, totals, assessment } = dryRun
   const numberOf = stepNumbers(assessment, kept)
   const rows = rowsOf(steps, numberOf, (step) => onHosts.get(step.id) === 'hand')
-  const risksOf = (some: readonly ForecastStep[]): Document =>
-    riskSentences(
-      STEP_RISK_CODES.flatMap((code) => {
+  const stepsText = (some: readonly ForecastStep[]): string => {
+    const numbers = some.map(({ step }) => numberOf(step))
+    return `${numbers.length === 1 ? 'step' : 'steps'} ${numbers.join(', ')}`
+  }
+  const risksOf = (some: readonly ForecastStep[], areNumbered = true): Document => {
+    const named = (at: readonly ForecastStep[], risk: string): string =>
+      areNumbered ? `${capitalized(stepsText(at))}: ${risk}` : risk
+    return riskSentences([
+      ...STEP_RISK_CODES.flatMap((code) => {
         const at = some.filter(({ risks }) => risks.includes(code))
-        return at.length === 0 ? [] : namedRiskText(code, stepRiskText(code, at, assessment))
+        return at.length === 0 ? [] : named(at, stepRiskText(code, at, assessment))
       }),
-    )
-  const commandsOf = ({ step }: ForecastStep): Document => {
-    const by = onHosts.get(step.id) ?? 'demo'
-    if (typeof by === 'string') return []
-    const notes = commandNotesOf(by)
+      // While no partition is known, no figure can show this loss.
+      ...some.flatMap((one) => {
+        const { action } = one.step
+        return action.kind === 'start' ? startWarnings(action).emptiedAlone.map((risk) => named([one], risk)) : []
+      }),
+    ])
+  }
+  const commandsOf = (some: readonly ForecastStep[]): Document => {
+    const run = some.flatMap(({ step }) => {
+      const by = onHosts.get(step.id) ?? 'demo'
+      return typeof by === 'string' ? [] : by
+    })
     return [
-      { sentence: `For step ${numberOf(step)}, this program runs:` },
-      ...commandLinesOf(by).map((command) => ({ command })),
-      ...sentences(notes),
+      ...sentences([run.length === 0 ? null : 'This program runs:']),
+      ...run.flatMap(commandLinesOf).map((command) => ({ command })),
+      ...sentences([...new Set(run.flatMap(commandNotesOf))]),
     ]
   }
   const reasonOf = ({ step }: ForecastStep): Document => {
@@ -93,29 +109,30 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const isCutShort = cutShort !== undefined
   const obstacles = path.preflight?.obstacles ?? []
   const undecided = totals.truncated > 0 ? null : isCutShort ? 'not known yet' : undecidedText(dryRun)
-  const arePartitionsUnknown = isCutShort || isZookeeperBlackout(assessment.reading.snapshot)
+  const cost = totalFacts(totals, {
+    isUndecided: undecided !== null,
+    ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix the obstacle below' }),
+  })
+  const isBack = totals.recovers === 0 && effects.some((effect) => effect.recovers)
   const figures = facts(
-    ['Comes online', comesOnlineText(totals, effects, arePartitionsUnknown)],
+    isBack ? ['Comes online', 'only those that a stop takes offline'] : null,
     outageFact(steps),
-    ...Object.values(
-      totalFacts(totals, {
-        ...(steps.some(({ step }) => step.kind === 'save') && { otherSaves: 'the records that the steps name' }),
-        isUndecided: undecided !== null,
-        ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix the obstacle below' }),
-      }),
-    ),
+    undecided === null ? cost.truncated : ['Truncated', undecided, 'unknown'],
+    totals.truncated === 0 ? null : cost.saved,
+    cost.lost,
+    totals.unreadOn.length + totals.unknownOn.length === 0 ? null : cost.unread,
   )
   const time = sentences([path.offline && offlineTimeText(path.offline)])
-  // The time of a short recovery matters less than a row of the table.
+  const room = sentences([saveRoomText(path)])
+  // The time and the size of a short recovery decide nothing.
   const isLong = (path.offline?.seconds ?? 0) >= LONG_SAVE_SECONDS
   const head = [
     ...figures,
     ...obstacles.flatMap(({ text, blocks }) => sentences([text], blocks ? 'danger' : 'warning')),
-    ...(isLong ? time : []),
+    ...(isLong ? [...time, ...room] : []),
   ]
-  const room = sentences([saveRoomText(path)])
   const consumers = consumersOf(path)
-  const afterKill = otherOutcome(path, risksOf)
+  const afterKill = otherOutcome(path, (some) => risksOf(some, false))
   const onGroups = consumerSentences(consumers, path.preflight?.isRewindPlanned)
   const groupsSkipRecords = hasSkippingGroup(consumers, path.preflight?.isRewindPlanned)
   const byHand = handChoices(dryRun)
@@ -129,26 +146,22 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
       ],
       'unknown',
     ),
-    ...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'),
     ...risksOf(steps),
     ...(groupsSkipRecords ? onGroups : []),
     ...replayChoiceSentences(path),
     ...steps.flatMap(remedyOf),
-    ...steps.flatMap(commandsOf),
     ...(afterKill.addsRisks ? afterKill.summary : []),
   ]
+  const writes = [...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'), ...commandsOf(steps)]
   const hasPastCosts = assessment.incident.progress.partitions.some(mayLackRecords)
-  const remarks = [
-    ...sentences([hasPastCosts ? 'The figures count only these steps. "incident show" has the whole incident.' : null]),
-    ...outageSentences(steps),
-    ...sentences([undecided === null || isCutShort ? null : `How much is truncated is ${undecided}.`], 'unknown'),
-    ...doubtNotes(totals),
+  const doubts = [...outageSentences(steps), ...doubtNotes(totals)]
+  const asides = [
+    ...sentences([hasPastCosts ? 'The figures count only these steps.' : null]),
     ...(groupsSkipRecords ? [] : onGroups),
     ...(afterKill.addsRisks ? [] : afterKill.summary),
-    ...(isLong ? [] : time),
-    ...room,
   ]
   const details = [
+    ...(isLong ? [] : [...time, ...room]),
     ...truncationNotes(totals),
     ...byHand.details,
     ...afterKill.details,
@@ -156,6 +169,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ...steps.flatMap(changesOf),
     ...outageSection(steps),
     ...replaySection(path),
+    ...sentences(consumers?.notRead.map((cause) => `${capitalized(cause)}.`) ?? []),
     ...consumerSection(consumers),
     ...section('Reasons', steps.flatMap(reasonOf)),
   ]
@@ -167,9 +181,9 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
       ...outageSentences(own),
       ...(step.kind === 'save' ? room : []),
       ...(step.kind === 'produce' ? replayChoiceSentences(path) : []),
-      ...risksOf(own),
+      ...risksOf(own, false),
       ...own.flatMap(remedyOf),
-      ...own.flatMap(commandsOf),
+      ...commandsOf(own),
     ]
     const title = `${own.length === 1 ? 'Step' : 'Steps'} ${number}`
     const tables = [
@@ -181,7 +195,11 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ]
     return { row, title, brief, whole: [...brief, ...tables] }
   })
-  const brief = risks.length > 0 ? risks : sentences(['No step has a risk that you must accept.'])
+  const [brief, remarks] = [
+    [...risks, ...writes],
+    [...doubts, ...asides],
+  ]
+  const notes = [...asides, ...writes]
   const [one, stepTable] = [steps.length === 1, tableOf(STEP_COLUMNS, rows)]
   const online = `${one ? 'brings' : 'bring'} ${counted(totals.recovers, 'partition')} online`
   return {
@@ -192,7 +210,8 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
       { row: null, title: 'All steps', brief, remarks, whole: [...head, ...brief, ...remarks, ...details] },
       ...explanations,
     ],
-    summary: [...head, { line: '' }, { table: stepTable }, { line: '' }, ...brief, ...remarks],
+    summary: [...head, { line: '' }, { table: stepTable }, { line: '' }, ...risks, ...doubts, ...notes],
+    notes,
     details,
   }
 }
@@ -271,10 +290,9 @@ function mayReplayMore({ steps, totals }: DryRun): boolean {
   return totals.unknownOn.some(mayYieldRecords) && steps.every(({ step }) => step.kind !== 'produce')
 }
 
-const UNSHOWN_REPLAY = 'If a later reading finds records that the leaders lack, the run also saves and replays them.'
-const UNDECLARED_DISKS =
-  'This forecast assumes that the undeclared disks are intact and not mounted. Your answers can change the later steps, their order and their numbers.'
-const UNREAD_DISKS = 'This forecast assumes that the disks have no fault. The look at them can add remedies and saves.'
+const UNSHOWN_REPLAY = 'Records that the leaders turn out to lack are also saved and replayed.'
+const UNDECLARED_DISKS = 'These steps assume intact disks, so your answers can change them.'
+const UNREAD_DISKS = 'A fault on the disks can add steps.'
 
 const STEP_COLUMNS: readonly Column<Row>[] = [
   { title: '', align: 'right', cell: ({ number }) => number },
@@ -282,21 +300,6 @@ const STEP_COLUMNS: readonly Column<Row>[] = [
   { title: 'ONLINE', align: 'right', drop: 1, cell: onlineCell },
   { title: 'TRUNCATED', align: 'right', cell: figure((totals) => amountCell(totals.truncated, totals, 'plain')) },
   { title: 'LOST', align: 'right', cell: figure((totals) => amountCell(totals.lost, totals, 'danger')) },
-  {
-    title: 'RISK',
-    cut: 'end',
-    cell({ steps, isByHand }) {
-      const words = new Set(steps.flatMap(({ risks }) => risks.map((code) => RISKS[code].word)))
-      // A small screen can cut off the sentence on this cost, and no other column has it.
-      const { action } = steps[0].step
-      if (action.kind === 'stop' && action.outage.unwritable.length > 0) words.add('min ISR')
-      return words.size > 0
-        ? span('warning', [...words].slice(0, 2).join() + (words.size > 2 ? '+' : ''))
-        : isByHand
-          ? 'by you'
-          : ''
-    },
-  },
 ]
 
 /** How many partitions a step brings online. The number of a stop is negative. */
@@ -319,7 +322,7 @@ function amountCell(offsets: number, { unknown, unread, lostEntirely }: Totals, 
 }
 
 /** Titles end with their broker or partitions, which a narrow column would cut off. It gets a shorter title instead. */
-function titleCell({ steps, partitions }: Row, room: CellRoom | null): Cell {
+function titleCell({ steps, partitions, isByHand }: Row, room: CellRoom | null): Cell {
   const [{ step, replays }] = steps
   const { kind, broker, action } = step
   const isReconnect = action.kind === 'start' && action.isFenced && action.changed.length === 0
@@ -339,18 +342,9 @@ function titleCell({ steps, partitions }: Row, room: CellRoom | null): Cell {
     disableUnclean: 'Switch unclean election off',
   }
   if (replayed > 0) return `Replay up to ${counted(replayed, 'record')}`
-  const isWhole = steps.length === 1 && title.length <= (room?.width ?? title.length)
-  return span(step.isUrgent ? 'danger' : 'plain', isWhole ? title : (short[kind] ?? title))
-}
-
-function comesOnlineText(
-  { recovers }: DryRun['totals'],
-  effects: readonly PartitionEffect[],
-  isUnknown: boolean,
-): string {
-  if (recovers > 0) return counted(recovers, 'partition')
-  if (isUnknown) return 'not known yet'
-  return effects.some((effect) => effect.recovers) ? 'only those that a stop takes offline' : 'no partition'
+  const who = isByHand ? ' (by you)' : ''
+  const isWhole = steps.length === 1 && title.length + who.length <= (room?.width ?? Infinity)
+  return span(step.isUrgent ? 'danger' : 'plain', (isWhole ? title : (short[kind] ?? title)) + who)
 }
 
 /** Why a path that truncates no known offset may still truncate many. Null: its leaders and their logs are known. */

@@ -67,13 +67,24 @@ export function lossSummary(summary: IncidentSummary): Document {
   )
 }
 
-/** The same with sentences behind the figures, without the total losses and with the place of the saved records. */
+/**
+ * The same for the end of a recovery, with the place of the saved records. The lines above it name the total losses and
+ * what is offline, and it leaves out what has not happened.
+ */
 export function closingSummary(summary: IncidentSummary): Document {
-  const { totals, folders } = summary
+  const { totals, folders, cameOnline, stillOffline } = summary
   const [folder] = folders
   const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
   const saved = folder === undefined ? [] : [`Saved in ${where}`, precautionText(summary)]
-  return [...facts(...figuresOf(summary)), ...sentences([...costFacts(totals).map(factSentence), ...saved])]
+  const hasNoNews: Readonly<Record<string, boolean>> = {
+    'Came online': cameOnline === 0,
+    'Still offline': stillOffline === 0,
+    Replayed: totals.saved + totals.produced === 0,
+    Checked: true,
+  }
+  const isNews = ([label]: Fact): boolean => hasNoNews[label] !== true
+  const costs = costFacts(totals).filter(isNews).map(factSentence)
+  return [...facts(...figuresOf(summary).filter(isNews)), ...sentences([...costs, ...saved])]
 }
 
 /** Null: nothing was saved, or some of it was truncated or still may be. */

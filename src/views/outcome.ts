@@ -10,8 +10,12 @@ import { consumedUnseenText } from './figures.js'
 
 /** The losses and doubts of this incident and of earlier ones. They stand above the state of the cluster. */
 export function shownOutcomeLines(assessment: Assessment): string[] {
-  const { current, earlier } = shownOutcomes(assessment)
-  return [...outcomeLines(current), ...comingLossLines(assessment), ...earlier.map(earlierIncidentLine)]
+  return [...currentOutcomeLines(assessment), ...shownOutcomes(assessment).earlier.map(earlierIncidentLine)]
+}
+
+/** Those of this incident alone. */
+export function currentOutcomeLines(assessment: Assessment): string[] {
+  return [...outcomeLines(shownOutcomes(assessment).current), ...comingLossLines(assessment)]
 }
 
 /** The console asks for each frame. */

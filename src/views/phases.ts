@@ -1,16 +1,10 @@
-import { type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
-import type { Step } from '../assessment/steps/step.js'
+import type { PhaseSteps } from '../assessment/steps/phases.js'
 import type { StepPhase } from '../assessment/steps/traits.js'
 import { groupBy } from '../lib/groups.js'
 import { capitalized, counted } from '../lib/text/wording.js'
 
 export function phaseName(phase: StepPhase): string {
   return capitalized(phase)
-}
-
-/** "[Restore] Step 14: Start broker 2." `number` null: the operator has seen none. */
-export function phasedTitle(step: Step, number: string | null): string {
-  return `[${phaseName(phaseOf(step))}] ${number === null ? '' : `Step ${number}: `}${step.title}`
 }
 
 /** What the steps of each kind are counted as. */

@@ -9,14 +9,14 @@ import { transactionalTopicsToReplay } from '../recovery/drive/approval/prefligh
 import type { DryRunPreview, Preflight } from '../recovery/drive/ports/operator.js'
 import { type Document, type Fact, section, sentences, table } from './document.js'
 
-/** What the stops among these steps take from the clients, for a time. `outageSentences` names the partitions. */
-export function outageFact(steps: readonly ForecastStep[]): Fact {
+/** What the stops among these steps take from the clients, for a time. `outageSentences` names the partitions. Null: nothing. */
+export function outageFact(steps: readonly ForecastStep[]): Fact | null {
   const outages = steps.flatMap(({ step: { action } }) => (action.kind === 'stop' ? action.outage : []))
   const distinct = (partitions: readonly TopicPartition[]): number => new Set(partitions.map(partitionName)).size
   const offline = distinct(outages.flatMap((outage) => outage.offline))
   const refusing = distinct(outages.flatMap(({ unwritable, minIsrUnknown }) => [...unwritable, ...minIsrUnknown]))
   const text = `${offline === 0 ? 'no partition' : counted(offline, 'partition')}${refusing === 0 ? '' : `; ${count(refusing)} may refuse writes`}`
-  return ['Goes offline', text, offline + refusing === 0 ? 'plain' : 'warning']
+  return offline + refusing === 0 ? null : ['Goes offline', text, 'warning']
 }
 
 /** What each stop among these steps costs the clients. */

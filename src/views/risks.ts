@@ -11,79 +11,48 @@ import type { Document } from './document.js'
 export const UNTESTED_STRIMZI_TEXT =
   'Changes were not run against this version or mode of Strimzi, only with KRaft and Kafka 3.9 to 4.3.'
 
-/** What the RISK column of a dry run calls each code, and what the operator accepts with it. */
-export const RISKS: Readonly<Record<StepRiskCode, { readonly word: string; readonly text: string }>> = {
-  committedLoss: { word: 'moved', text: 'This truncates committed records. Saved ones return at new offsets.' },
-  empty: { word: 'empty', text: 'An empty log becomes leader, and the partition starts without its records.' },
-  unread: { word: 'unread', text: 'A running replica could not be read, and what only it holds is lost.' },
-  unknownEpoch: { word: 'epochs', text: 'A longer log has no leader epochs, so its loss is unknown.' },
-  contested: { word: 'split', text: "Most of one replica's log is truncated." },
-  betterMissing: { word: 'better', text: 'A replica that cannot lead now has more records, or probably has.' },
-  internalTopic: { word: 'groups', text: 'Consumers may repeat or skip messages; transactions may reopen.' },
-  salvageIncomplete: { word: 'partial', text: 'The offsets that are named as damaged are given up.' },
-  readFailingBroker: { word: 'disk', text: 'Reading a failing broker can take its other directories offline.' },
-  unsavedDisk: {
-    word: 'unsaved',
-    text: 'Records that only an unread disk holds are lost, unless it is read before its broker starts.',
-  },
-  unreadLog: {
-    word: 'unseen',
-    text: "The broker's disk was not read, so its start can truncate records that are not saved.",
-  },
-  repairDisk: { word: 'repair', text: 'You repair the disk yourself, after the stop and before the start.' },
-  recreateEmpty: { word: 'reset', text: 'The partitions lose ALL records, and consumers must reset their offsets.' },
-  fewerReplicas: {
-    word: 'fewer',
-    text: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
-  },
-  stopForCopy: { word: 'stop', text: 'The broker serves nothing until the logs are copied and it has started again.' },
-  endQuorum: {
-    word: 'quorum',
-    text: 'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
-  },
-  supervised: {
-    word: 'restart',
-    text: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
-  },
-  untestedStrimzi: { word: 'strimzi', text: UNTESTED_STRIMZI_TEXT },
-  killHung: {
-    word: 'kill',
-    text: 'The hung process may have to be killed. Its next start then checks its logs, which can take long.',
-  },
-  wiped: { word: 'wiped', text: 'The program stops reporting the wiped records.' },
-  unprovenRemedy: { word: 'guess', text: 'The disks do not prove that this remedy is right.' },
-  destructiveStart: {
-    word: 'destroy',
-    text: 'Unless you have remedied its disks or saved their records, this start can destroy records.',
-  },
-  staleMetadata: {
-    word: 'stale',
-    text: 'Most voters have lost their metadata log, so the best one may lack the last changes. Brokers set aside or delete the logs of topics that it lacks.',
-  },
-  unprovenDeletion: {
-    word: 'delete',
-    text: 'Lost log files look the same as this deletion. Skip the step unless these records were meant to be deleted.',
-  },
-  mayHaveCommitted: {
-    word: 'abort',
-    text: 'A transaction may have been committed. The abort hides its records from read_committed consumers for good.',
-  },
-  deletedRecords: { word: 'deleted', text: 'Consumers may read records again that were deleted on purpose.' },
+/** What the operator accepts with each code. */
+export const RISKS: Readonly<Record<StepRiskCode, string>> = {
+  committedLoss: 'This truncates committed records. Saved ones return at new offsets.',
+  empty: 'An empty log becomes leader, and the partition starts without its records.',
+  unread: 'A running replica could not be read, and what only it holds is lost.',
+  unknownEpoch: 'A longer log has no leader epochs, so its loss is unknown.',
+  contested: "Most of one replica's log is truncated.",
+  betterMissing: 'A replica that cannot lead now has more records, or probably has.',
+  internalTopic: 'Consumers may repeat or skip messages; transactions may reopen.',
+  salvageIncomplete: 'The offsets that are named as damaged are given up.',
+  readFailingBroker: 'Reading a failing broker can take its other directories offline.',
+  unsavedDisk: 'Records that only an unread disk holds are lost, unless it is read before its broker starts.',
+  unreadLog: "The broker's disk was not read, so its start can truncate records that are not saved.",
+  repairDisk: 'You repair the disk yourself, after the stop and before the start.',
+  recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
+  fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
+  stopForCopy: 'The broker serves nothing until the logs are copied and it has started again.',
+  endQuorum:
+    'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
+  supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
+  untestedStrimzi: UNTESTED_STRIMZI_TEXT,
+  killHung: 'The hung process may have to be killed. Its next start then checks its logs, which can take long.',
+  wiped: 'The program stops reporting the wiped records.',
+  unprovenRemedy: 'The disks do not prove that this remedy is right.',
+  destructiveStart: 'Unless you have remedied its disks or saved their records, this start can destroy records.',
+  staleMetadata:
+    'Most voters have lost their metadata log, so the best one may lack the last changes. Brokers set aside or delete the logs of topics that it lacks.',
+  unprovenDeletion:
+    'Lost log files look the same as this deletion. Skip the step unless these records were meant to be deleted.',
+  mayHaveCommitted:
+    'A transaction may have been committed. The abort hides its records from read_committed consumers for good.',
+  deletedRecords: 'Consumers may read records again that were deleted on purpose.',
 }
 
 /** The risk is also raised for a log without a high watermark, of which no record is known to be committed. */
 const PRESUMED_COMMITTED_LOSS =
   'This may truncate committed records: a high watermark is unknown. Saved ones return at new offsets.'
 
-/** A risk behind the word that the RISK column has for it, as below that table and in the help. */
-export function namedRiskText(code: StepRiskCode, text = RISKS[code].text): string {
-  return `${RISKS[code].word}: ${text}`
-}
-
 /** `partitions`: those that it concerns. Null: they are not counted. */
 export function riskText(code: StepRiskCode, partitions: readonly TopicPartition[] | null = null): string {
   return partitions === null
-    ? RISKS[code].text
+    ? RISKS[code]
     : withDetail(riskOf(code, partitions), counted(partitions.length, 'partition'))
 }
 
@@ -103,7 +72,7 @@ export function stepRiskText(
     const sizes = steps.flatMap(({ action }) =>
       action.kind === 'start' && action.unsaved ? unsavedText(action.broker, action.unsaved) : [],
     )
-    return [RISKS.unreadLog.text, ...sizes].join(' ')
+    return [RISKS.unreadLog, ...sizes].join(' ')
   }
   const isMeant = ({ topic }: TopicPartition) =>
     code !== 'internalTopic' || isInternal(topic, reading.planning.internalTopics)
@@ -124,8 +93,8 @@ export function stepRiskText(
 
 function riskOf(code: StepRiskCode, partitions: readonly TopicPartition[]): string {
   return code === 'recreateEmpty' || code === 'internalTopic'
-    ? lossEffects(partitions, RISKS[code].text).join(' ')
-    : RISKS[code].text
+    ? lossEffects(partitions, RISKS[code]).join(' ')
+    : RISKS[code]
 }
 
 function withDetail(risk: string, detail: string): string {

@@ -93,7 +93,7 @@ export function headingOf(
 }
 
 /** The losses, which stand above everything else. */
-export function lossLines(assessment: Assessment, width: number): string[] {
+function lossLines(assessment: Assessment, width: number): string[] {
   return shownOutcomeLines(assessment).flatMap((line) => labelled('', line, 0, width))
 }
 

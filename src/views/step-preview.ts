@@ -24,18 +24,29 @@ import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 import { nodeAdvice } from './steps-text.js'
 import { votersTable } from './voters.js'
 
+export interface StepView extends Confirmable {
+  /** The part of the details that lists what is changed. The rest is evidence for a decision. */
+  readonly changes: Document
+  /** The part of the summary that no dry run can show, because it comes from the saved records or the disks. */
+  readonly news: Document
+}
+
 /** What a step changes, and each of its risks. `all`: lists of names are whole. */
-export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers | null): Confirmable {
+export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers | null): StepView {
   const { step, assessment, forecast, replay, remedy, copying, command } = preview
   const { totals, effects } = forecast
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
+  const replaying = replay === undefined ? [] : replayPreview(replay, all)
+  const changes = [...changeTable(step), ...(remedy === undefined ? [] : remedyDetails(remedy))]
   return {
+    changes,
+    news: [...replaying.filter((block) => 'sentence' in block && block.token === 'warning'), ...sentences(copying)],
     summary: [
       ...(hasTotals ? totalSentences(totals, { savedLater: savedLaterText(step, assessment, kept) }) : []),
       ...riskSentences(step.accept.map((code) => stepRiskText(code, [forecast], assessment))),
       ...(remedy === undefined ? [] : remedySummary(remedy)),
       ...sentences([duplicateOutputText(replay?.transactionalTopics ?? [])], 'warning'),
-      ...(replay === undefined ? [] : replayPreview(replay, all)),
+      ...replaying,
       ...sentences([
         ...changeTexts(step, assessment),
         ...(command === null ? [] : commandNotesOf(command)),
@@ -45,10 +56,10 @@ export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers |
       ]),
     ],
     details: [
-      ...changeTable(step),
+      ...changes,
       ...(step.kind === 'restoreQuorum' ? votersTable(assessment.reading.snapshot.nodes) : []),
-      ...(remedy === undefined ? [] : remedyDetails(remedy)),
       ...(hasTotals && step.kind !== 'recreate' ? effectsTable(effects) : []),
+      ...sentences([step.action.kind === 'elect' ? electionAlternativeText(step.action) : null]),
     ],
   }
 }
@@ -83,8 +94,6 @@ function keepingText(step: Step, { steps, incident }: Assessment): string | null
 function changeTexts({ action }: Step, assessment: Assessment): (string | null)[] {
   const { reading } = assessment
   switch (action.kind) {
-    case 'elect':
-      return [electionAlternativeText(action)]
     case 'recreate':
     case 'reassign':
       return action.moves.some((move) => reading.moveTargets.has(partitionName(move)))

@@ -190,7 +190,9 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
     if (one === undefined || others.length > 0) throw notUnderstood(facts)
     return one
   }
-  const [truncated, saved, lost, replayed] = [only('truncated'), only('saved'), only('lost'), only('replayed')]
+  // `recover` leaves out these figures if they are zero.
+  const orZero = (key: string): Groups => (start[1] === undefined && all(key).length === 0 ? {} : only(key))
+  const [truncated, saved, lost, replayed] = [only('truncated'), only('saved'), only('lost'), orZero('replayed')]
   if (saved.all !== undefined && saved.all !== truncated.offsets) throw notUnderstood(facts)
   const sum = (key: string, group: string): number => all(key).reduce((total, one) => total + numberOf(one[group]), 0)
   const named = (key: string): Named => {
@@ -204,8 +206,8 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
   const brokers = (key: string): number[] => idsIn(`${all(key).map((one) => one.brokers)}`)
   const table = sections.find((section) => section.startsWith('Partitions\n')) ?? ''
   return {
-    cameOnline: numberOf(only('cameOnline').partitions),
-    stillOffline: numberOf(only('stillOffline').partitions),
+    cameOnline: numberOf(orZero('cameOnline').partitions),
+    stillOffline: numberOf(orZero('stillOffline').partitions),
     lost: {
       offsets: numberOf(lost.offsets),
       entirely: named('lost').count,

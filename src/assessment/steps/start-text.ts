@@ -7,7 +7,7 @@ import { type LogDirChangedSinceLastRun, type Step, startsOnEmptiedDisk } from '
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
 export function startWords(action: ActionOf<'start'>, state: Step['state'], effects: Step['effects']): Words {
-  const { broker, changed, isFenced, recovers, electable, emptied, unread, givenUp, mayCutSaved, unsaved } = action
+  const { broker, changed, isFenced, recovers, electable, emptied, unread, givenUp } = action
   const truncates = effects.some((effect) => effect.recovers && effect.lacked.length > 0)
   const change = ({ path, disks }: LogDirChangedSinceLastRun): string => {
     if (path === null) return 'with its empty disks'
@@ -22,9 +22,8 @@ export function startWords(action: ActionOf<'start'>, state: Step['state'], effe
       : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
   const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
-  const returnsAlone = startsOnEmptiedDisk(action)
-    ? 'The partitions of an emptied disk return without ANY of their records.'
-    : 'Its partitions return with it.'
+  const warnings = startWarnings(action)
+  const returnsAlone = startsOnEmptiedDisk(action) ? warnings.emptiedAlone : ['Its partitions return with it.']
   const follows = action.isFirst
     ? 'Its logs lack the fewest records, among the brokers that were read and have not failed to start. This start truncates nothing, and shows the partitions. Start no other broker yet.'
     : `${unread.length + givenUp.length > 0 || action.restoreRoles ? 'The broker' : safe} returns as a follower and catches up.`
@@ -34,25 +33,44 @@ export function startWords(action: ActionOf<'start'>, state: Step['state'], effe
         ? `Reconnect broker ${broker} to the controller, or restart it.`
         : `Start broker ${broker}${how}.`,
     reason: [
-      ...(action.faults ?? []).map((fault) => `First remedy this: ${faultText(fault)}`),
-      ...(emptied.length === 0
-        ? []
-        : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),
+      ...warnings.faults,
+      ...warnings.emptied,
       ...gains,
       ...(action.recoversIfKilled === undefined ? [] : [ifKilledText(action)]),
       ...(truncates ? ['The leaders after this start lack records that other replicas have.'] : []),
-      ...(unsaved === undefined
-        ? []
-        : [`${unsavedText(broker, unsaved)} To check its disk first, use --host-prefix or declare --log-dir.`]),
-      ...(mayCutSaved && unsaved === undefined
-        ? ['Other replicas may be truncated. Only their saved records are then kept.']
-        : []),
-      ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? returnsAlone : follows]),
-      ...(givenUp.length === 0
-        ? []
-        : [`The start deletes the given-up records of ${partitionsText(givenUp)} for good.`]),
-      ...(unread.length === 0 ? [] : [notComparedText([broker], unread)]),
+      ...warnings.unsaved,
+      ...(gains.length + emptied.length > 0 ? [] : action.isAlone ? returnsAlone : [follows]),
+      ...warnings.givenUp,
+      ...warnings.unread,
     ].join(' '),
+  }
+}
+
+type StartWarning = 'faults' | 'emptied' | 'unsaved' | 'emptiedAlone' | 'givenUp' | 'unread'
+
+/** The sentences of a start's reason that name a loss or a risk. */
+export function startWarnings(action: ActionOf<'start'>): Record<StartWarning, string[]> {
+  const { broker, faults = [], emptied, unread, givenUp, mayCutSaved, unsaved } = action
+  const when = (isSaid: boolean | undefined, text: () => string): string[] => (isSaid ? [text()] : [])
+  return {
+    faults: faults.map((fault) => `First remedy this: ${faultText(fault)}`),
+    emptied: when(
+      emptied.length > 0,
+      () => `ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`,
+    ),
+    unsaved:
+      unsaved === undefined
+        ? when(mayCutSaved, () => 'Other replicas may be truncated. Only their saved records are then kept.')
+        : [`${unsavedText(broker, unsaved)} To check its disk first, use --host-prefix or declare --log-dir.`],
+    emptiedAlone: when(
+      action.isAlone && startsOnEmptiedDisk(action),
+      () => 'The partitions of an emptied disk return without ANY of their records.',
+    ),
+    givenUp: when(
+      givenUp.length > 0,
+      () => `The start deletes the given-up records of ${partitionsText(givenUp)} for good.`,
+    ),
+    unread: when(unread.length > 0, () => notComparedText([broker], unread)),
   }
 }
 

@@ -16,8 +16,9 @@ import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { demoOperator, type Stage } from '../tasks/demo-operator.js'
 import { driveSession } from '../tasks/driving.js'
-import { say, withOperator } from '../tasks/operator.js'
+import { withOperator } from '../tasks/operator.js'
 import { DEMO_PORTS, liveAssessmentOf, type Session, withSession } from '../tasks/session.js'
+import { say } from '../tasks/step-printer.js'
 
 /** `recover` on a simulated cluster, with an operator who plays the part. */
 export function playRecovery(context: CommandContext, connection: ConnectionOptions, stage: Stage): Promise<number> {

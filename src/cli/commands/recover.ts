@@ -15,8 +15,9 @@ import type { ConnectionOptions } from '../../views/command-line.js'
 import { dryRunView } from '../../views/dry-run.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
 import type { TextLine } from '../../views/lines.js'
+import { currentOutcomeLines } from '../../views/outcome.js'
 import { endLines, stoppedLines } from '../../views/recover-text.js'
-import { headingOf, lossLines } from '../../views/status-screen.js'
+import { headingOf } from '../../views/status-screen.js'
 import { labelled, nextStepLines, screenWidth } from '../../views/steps-text.js'
 import { voterLines } from '../../views/voters.js'
 import { pathToJson } from '../json/dry-run-json.js'
@@ -28,9 +29,10 @@ import { type BrokerAnswer, withDiskAnswers } from '../tasks/disk-answers.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
 import { makeEarlyHolds, withHeldNodes } from '../tasks/hold-unread-nodes.js'
 import { withIncidentFlags } from '../tasks/incident-options.js'
-import { dryRunLines, say, withOperator } from '../tasks/operator.js'
+import { dryRunLines, withOperator } from '../tasks/operator.js'
 import { failsForOutcome, recoverExit } from '../tasks/recover-exit.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
+import { say } from '../tasks/step-printer.js'
 import { noteHolds } from '../tasks/unreached-nodes.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -99,7 +101,8 @@ async function drive(
   const flagged = await withIncidentFlags(session, options.takeBack === true ? await session.read() : opening, options)
   const first = await withDiskAnswers(context, session, flagged, options)
   say(output, ...headingOf(first.assessment.reading.snapshot, session.target, width))
-  if (first.assessment.steps.length > 0) say(output, ...lossLines(first.assessment, width))
+  const losses = first.assessment.steps.length === 0 ? [] : currentOutcomeLines(first.assessment)
+  say(output, ...losses.flatMap((loss) => labelled('', loss, 0, width)))
   if (first.connected === null) say(output, 'No broker answers. These steps come from the incident state.')
   const source = fromControllersText(first.assessment.reading.snapshot)
   if (source !== null) say(output, ...labelled('', source, 0, width))
@@ -193,8 +196,13 @@ function dryRun({ output }: CommandContext, path: DryRunPreview, reading: Sessio
     [...steps, ...(path.ifKilled?.steps ?? [])].some(({ step }) => step.accept.includes(code)),
   )
   const unattended = codes.length === 0 ? '' : ` With --yes, these risks need --accept ${codes.join()}.`
-  const closing = labelled('', `Dry run: nothing was sent.${unattended}`, 0, screenWidth(output.columns))
-  if (steps.length > 0) say(output, '', ...dryRunLines(dryRunView(path), output, all, 'last'), '', ...closing)
+  const closing = labelled(
+    '',
+    `Dry run: nothing was sent.${unattended}${all ? '' : ' --all shows details.'}`,
+    0,
+    screenWidth(output.columns),
+  )
+  if (steps.length > 0) say(output, '', ...dryRunLines(dryRunView(path), output, all, 'last'), ...closing)
   return { lastAssessed: reading, turn: 'next' }
 }
 

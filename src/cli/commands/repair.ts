@@ -28,9 +28,10 @@ import { watch } from '../process/watch.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
 import { withIncidentFlags } from '../tasks/incident-options.js'
 import { partitionsNamed } from '../tasks/named-partitions.js'
-import { say, withOperator } from '../tasks/operator.js'
+import { withOperator } from '../tasks/operator.js'
 import { methodDeclarationOf, type RepairMethod } from '../tasks/repair-method.js'
 import { liveAssessmentOf, type Session, type SessionRead, withSession } from '../tasks/session.js'
+import { say } from '../tasks/step-printer.js'
 
 export interface RepairOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly broker: number

@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { Argument, type Command, Help, InvalidArgumentError, type Option } from 'commander'
 import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.js'
 import { DISK_ANSWERS } from '../../incident/detectors/declarations.js'
-import { namedRiskText } from '../../views/risks.js'
+import { RISKS } from '../../views/risks.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { maxBytesOption, replayRateOption } from '../options/salvage.js'
 import { codesAmong, integer, milliseconds, option, repeatable, topicName } from '../options/values.js'
@@ -21,10 +21,8 @@ journal. After Ctrl-C or a lost connection, run the same command again. To do a
 single step, give --step one of the ids that status --json prints.`
 
 function risksHelp(): string {
-  const risks = STEP_RISK_CODES.map((code): Item => [code, namedRiskText(code)])
-  return section('Codes for --accept, each with its word in the RISK column of a dry run:', risks, new Help()).join(
-    '\n',
-  )
+  const risks = STEP_RISK_CODES.map((code): Item => [code, RISKS[code]])
+  return section('Codes for --accept:', risks, new Help()).join('\n')
 }
 
 const DECLARE_HELP = `

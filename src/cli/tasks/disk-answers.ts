@@ -6,8 +6,8 @@ import { update } from '../../incident/update.js'
 import { declarationOf } from '../../recovery/drive/declarations/declare.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { say } from './operator.js'
 import { type Session, type SessionRead, withIncident } from './session.js'
+import { say } from './step-printer.js'
 
 /** One answer of `recover --disks`. */
 export interface BrokerAnswer {

@@ -1,4 +1,4 @@
-import { capitalized } from '../../lib/text/wording.js'
+import { brokerList, capitalized } from '../../lib/text/wording.js'
 import { parseTypedReply } from '../../recovery/drive/declarations/statement.js'
 import type { HostQuestion, QuestionReply, StepQuestion } from '../../recovery/drive/ports/operator.js'
 import { type Document, facts, sentences } from '../../views/document.js'
@@ -30,7 +30,11 @@ export async function askForm(
       if (reply !== null && hasStates && all !== undefined) forAll = state
       const states = `Answer ${Object.keys(question.choices).join(', ')} or ?.`
       if (reply === null)
-        show(sentences(line === '?' ? [...question.advice.state, ...question.advice.paths] : [states]))
+        show(
+          sentences(
+            line === '?' ? [question.step.reason, ...question.advice.state, ...question.advice.paths] : [states],
+          ),
+        )
     }
     replies.push(reply)
   }
@@ -45,6 +49,16 @@ export async function askHost(context: CommandContext, { broker, text, refused }
   return (await ask(context, `Host of broker ${broker}: `)).trim()
 }
 
+/** The reasons of the questions about brokers that are down differ only in their counts, which `?` shows. */
+function questionTexts(same: readonly StepQuestion[]): string[] {
+  if (same.some(({ action }) => action.question !== 'down'))
+    return same.map(({ step }) => `${step.title} ${step.reason}`)
+  const brokers = brokerList(same.map(({ action }) => action.broker))
+  const hasUnread = same.some(({ action }) => action.unread?.length)
+  const offer = hasUnread ? " Add a disk's path to save what a start would truncate." : ''
+  return [`Declare the state of the disks of ${brokers}.${offer}`]
+}
+
 /** Questions of one kind share their explanation. */
 function formView(questions: readonly StepQuestion[]): Document {
   const kinds = [...new Set(questions.map(({ action }) => action.question))]
@@ -53,7 +67,7 @@ function formView(questions: readonly StepQuestion[]): Document {
     const [first] = same
     if (first === undefined) return []
     const { choices, paths, advice } = first
-    const asked = same.flatMap(({ step, refused }) => [`${step.title} ${step.reason}`, refused?.problem ?? null])
+    const asked = [...questionTexts(same), ...same.map(({ refused }) => refused?.problem ?? null)]
     if (Object.keys(choices).length === 0)
       return sentences([...asked, ...advice.paths, `Give the paths, separated by commas: ${paths}.`])
     return [

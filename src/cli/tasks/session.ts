@@ -99,7 +99,9 @@ export async function withSession<T>(
   { hostPatienceMs, ...own }: OwnPorts = {},
 ): Promise<T> {
   const target = await resolveTarget(context, options, stateFolder)
-  target.hosts.note = context.output.note
+  target.hosts.note = (line, isNew) => {
+    if (isNew) context.output.note(line)
+  }
   const ports = {
     ...recordPortsOf(target),
     supervision: new SupervisionReader(target.hosts, hostPatienceMs),

@@ -62,9 +62,9 @@ export async function runCommand(terminal: Terminal, command: string): Promise<R
   }
 }
 
-/** The text from the title of the last step on. A dry run behind it is about other steps. */
+/** The text since the last step's title, one-line result or approval. A dry run behind it is about other steps. */
 function lastStep(text: string): string {
-  const step = text.split(/^\[[A-Z]\w+[^\]\n]*\] (?:Step \w+: )?/m).at(-1)!
+  const step = text.split(/^(?:Step: |Done: |Type "[^"]+" to run it.*\n)/m).at(-1)!
   return step.split(/^(?:DRY RUN|Reasons$)/m)[0]!
 }
 

@@ -98,7 +98,7 @@ function announces(shown: string, kind: string, partition: string, isUnknown: bo
 }
 
 /** A dry run has one such figure, and a second one if a kill would cost more. */
-const TRUNCATED_FIGURE = /\bTruncated:? (not known yet|unknown|nothing(?: in the logs)?|(?:at least )?[\d,]+ offsets?)/g
+const TRUNCATED_FIGURE = /\bTruncated:? (not known|unknown|nothing(?: in the logs)?|(?:at least )?[\d,]+ offsets?)/g
 
 /** A dry run is judged by what left the disks between its approval and the next one. */
 function dryRunFaults({ dryRuns, fates }: Case): Faults {

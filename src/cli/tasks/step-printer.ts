@@ -1,0 +1,342 @@
+import { startWarnings } from '../../assessment/steps/start-text.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { commandLines } from '../../lib/text/command-text.js'
+import { terminalText } from '../../lib/text/terminal-text.js'
+import { counted } from '../../lib/text/wording.js'
+import { isStepOnHost } from '../../recovery/drive/approval/ceremony.js'
+import {
+  commandLinesOf,
+  type DriveEvent,
+  type StepOutcome,
+  type StepPreview,
+} from '../../recovery/drive/ports/operator.js'
+import type { WaitProgress } from '../../recovery/wait/wait-meter.js'
+import { type Document, sentences } from '../../views/document.js'
+import { EXAMPLES, listsEach } from '../../views/grouping.js'
+import type { TextLine } from '../../views/lines.js'
+import { findingsText } from '../../views/produce-text.js'
+import { documentText } from '../../views/render.js'
+import { stepView } from '../../views/step-preview.js'
+import { hostAdvice, labelled, screenWidth } from '../../views/steps-text.js'
+import type { CommandContext } from '../process/context.js'
+import type { Output } from '../process/output.js'
+import { type Progress, startProgress } from './progress.js'
+
+/** Prints the lines of a recovery. With --json stdout is for the document alone. */
+export function say(output: Output, ...lines: readonly TextLine[]): void {
+  if (output.json) for (const line of lines) output.note(line)
+  else output.text(lines)
+}
+
+/** These events measure work or comment on it. Any other one means that the work is finished, and removes its bar. */
+const EVENTS_DURING_WORK: ReadonlySet<DriveEvent['type']> = new Set([
+  'count',
+  'salvage',
+  'election',
+  'waiting',
+  'reading',
+  'output',
+  'note',
+  'warning',
+])
+
+const LABEL_WIDTH = 'Step: '.length
+
+/** The present step, and how much of it is printed. */
+interface Shown {
+  readonly step: Step
+  /** Null: there is none, or it is printed or outdated. */
+  preview: StepPreview | null
+  hasTitle: boolean
+  hasReason: boolean
+  /** Whether it is being performed or awaited, so that nothing is left to decide. */
+  isUnderWay: boolean
+  /** Whether the next result is that of its command. */
+  runsCommand: boolean
+}
+
+/**
+ * Prints what the driver reports: steps and results as data, progress and output on stderr.
+ *
+ * A step gets as much text as the operator needs for it. One that only reads, or that an approved dry run has shown, is
+ * one line. One that --yes confirms has its changes, losses and risks. One that the operator has to decide or to do also
+ * has its reason and evidence, as every step has with --all. The title therefore waits until something stands below it.
+ */
+export class StepPrinter {
+  /** The sentences and commands of the approved dry runs. */
+  readonly approved = new Set<string>()
+  #shown: Shown | null = null
+  #lastResult = ''
+  /** Whether the last lines stand below a title. */
+  #isIndented = false
+  /** The step that is being performed. Null: none is, or the work belongs to no step. */
+  #performing: Step | null = null
+  #bar: Progress | null = null
+  #removeStatus = (): void => {}
+  /** The last measurement of each wait of the present step. */
+  readonly #waited = new Map<symbol | undefined, WaitProgress>()
+
+  constructor(
+    private readonly context: CommandContext,
+    private readonly options: { readonly all?: boolean; readonly isCompact?: boolean },
+    private readonly isAsked: boolean,
+  ) {}
+
+  print(event: DriveEvent): void {
+    const { output, interruption } = this.context
+    // Without a bar, a step's title and result already say what the first line and the phases of a small job would.
+    const isQuiet = this.#performing !== null && output.stderrColumns === null
+    if (!EVENTS_DURING_WORK.has(event.type)) this.stopBar()
+    if (event.type === 'performed' || event.type === 'result') {
+      this.#performing = null
+      interruption.deferTo(null)
+    }
+    switch (event.type) {
+      case 'waiting':
+        this.#wait(event)
+        return
+      case 'step':
+        this.#begin(event.step)
+        return
+      case 'note':
+        if (!this.approved.has(event.text)) this.#tell(event.text)
+        return
+      case 'alert':
+        say(output, ...this.#alarmed(event.text))
+        return
+      case 'warning':
+        output.note(`warning: ${event.text}`)
+        return
+      case 'ended':
+        // The run has stopped at this step, and the closing lines refer to it.
+        if (this.#shown?.isUnderWay === false) this.explain()
+        else if (this.#performing !== null) this.#title()
+        this.leaveStep()
+        return
+      case 'counted':
+      case 'reading':
+      case 'saving':
+        return
+      case 'preview':
+        this.#previewed(event)
+        return
+      case 'performing':
+        this.#performing = event.step
+        this.#underWay()
+        if (this.#shown?.hasTitle === false)
+          this.#removeStatus = output.showStatus(() => terminalText(event.step.title))
+        interruption.deferTo(() => output.note('Stopping cleanly, please wait.'))
+        return
+      case 'writing':
+        interruption.deferTo(() => output.note('Stopping cleanly, please wait.'))
+        return
+      case 'electing':
+        // The signal's own line speaks of batches and assignments, which only an election has.
+        interruption.deferTo(output.note)
+        return
+      case 'running':
+        this.#underWay()
+        interruption.deferTo(() => {
+          // The first signal is reported before it aborts the work.
+          if (interruption.signal.aborted) return
+          output.note(`ending ${event.command.name}: SIGTERM now, SIGKILL if that does not help`)
+        })
+        return
+      case 'output':
+        output.note(`  | ${event.line}`)
+        return
+      case 'performed':
+        this.#report(event.outcome)
+        return
+      case 'result':
+        this.#result(event.isDone, event.text)
+        return
+      case 'awaiting':
+        if (event.by === 'hand') {
+          this.explain()
+          this.#tell(`Do this yourself now. ${hostAdvice(event.step, event.assessment)}`.trim())
+          this.#tell('Waiting until the cluster shows it ...')
+        }
+        this.#title()
+        this.#underWay()
+        return
+      case 'saved':
+        if (!interruption.signal.aborted) return
+        output.note(`${event.report.folder}: what was saved stays. To go on, run the same command again.`)
+        return
+      case 'salvage':
+        this.#progress.salvage(
+          isQuiet && event.event.type === 'started' ? { ...event.event, partitions: 0 } : event.event,
+        )
+        return
+      case 'election': {
+        const { event: happened } = event
+        const isSmall = happened.type === 'started' || (happened.type === 'phase' && happened.batches === 1)
+        if (!isQuiet || !isSmall) this.#progress.event(happened)
+        return
+      }
+      case 'count': {
+        const name = this.#performing?.kind === 'produce' ? 'replay' : `${this.#performing?.kind}`
+        this.#progress.count(event.phase ?? name, event.done, event.total, event.unit)
+        return
+      }
+    }
+  }
+
+  stopBar(): void {
+    this.#removeStatus()
+    this.#bar?.stop()
+    this.#bar = null
+  }
+
+  /** Prints a text only when it is new, so that waits which run at the same time do not repeat theirs in turns. */
+  #wait(progress: WaitProgress & { readonly wait?: symbol }): void {
+    const { text, commands, stall, wait } = progress
+    this.#title()
+    this.#underWay()
+    const shown = [...this.#waited.values()]
+    if (text !== '' && shown.every((other) => other.text !== text)) {
+      this.#tell(text)
+      for (const argv of commands) say(this.context.output, ...commandLines(argv, this.#width))
+    }
+    if (stall !== null && this.#waited.get(wait)?.stall == null) this.#tell(stall)
+    this.#waited.set(wait, progress)
+    // A compact run has only short waits.
+    if (this.options.isCompact === true) return
+    this.#progress.wait(progress)
+  }
+
+  get #progress(): Progress {
+    this.#bar ??= startProgress(this.context.output)
+    return this.#bar
+  }
+
+  get #width(): number {
+    return screenWidth(this.context.output.columns)
+  }
+
+  #alarmed(sentence: string): TextLine[] {
+    return labelled('', sentence, 0, this.#width).map((text) => ({ text, look: 'alarm' }))
+  }
+
+  /** Prints a text below the title of the present step. */
+  #tell(text: string): void {
+    this.#title()
+    say(this.context.output, ...labelled('', text, 2, this.#width))
+  }
+
+  /** Prints a result that has no title above it. */
+  #line(wrapped: readonly string[]): void {
+    say(this.context.output, ...(this.#isIndented && this.options.isCompact !== true ? [''] : []), ...wrapped)
+    this.#isIndented = false
+  }
+
+  #document(document: Document): void {
+    const indent = '  '
+    const lines = documentText(document, { width: this.#width - indent.length, all: this.options.all === true })
+    if (lines.length > 0) this.#title()
+    for (const line of lines)
+      say(
+        this.context.output,
+        typeof line === 'string' ? `${indent}${line}`.trimEnd() : { ...line, text: indent + line.text },
+      )
+  }
+
+  #begin(step: Step): void {
+    this.#waited.clear()
+    this.#shown = { step, preview: null, hasTitle: false, hasReason: false, isUnderWay: false, runsCommand: false }
+    const needsWork = 'faults' in step.action && step.action.faults !== undefined && isStepOnHost(step)
+    if (this.options.all === true || step.isUrgent || step.kind === 'wait' || needsWork) this.#reason()
+    // No question offers to skip a step that is only waited for.
+    const isAwaited = step.kind === 'wait' || (step.args === null && step.kind !== 'stop' && isStepOnHost(step))
+    if (this.isAsked && step.isOptional && isAwaited) {
+      this.#tell(`To go on without it, press Ctrl-C and run recover --step ${step.id} --skip.`)
+    }
+  }
+
+  #title(): void {
+    if (this.#shown?.hasTitle !== false) return
+    this.#shown.hasTitle = true
+    this.#isIndented = true
+    const { title, isUrgent } = this.#shown.step
+    const lines = isUrgent ? this.#alarmed(`Step: ${title}`) : labelled('Step:', title, LABEL_WIDTH, this.#width)
+    say(this.context.output, ...(this.options.isCompact === true ? [] : ['']), ...lines)
+  }
+
+  #reason(): void {
+    if (this.#shown?.hasReason !== false) return
+    this.#shown.hasReason = true
+    const { kind, reason } = this.#shown.step
+    // The look before a remedy has just named the same faults.
+    if (kind === 'remedy' && this.#lastResult.includes(reason)) this.#title()
+    else this.#tell(reason)
+  }
+
+  /** Prints all that a decision on the present step needs. */
+  explain(): void {
+    this.#reason()
+    this.preview()
+  }
+
+  /** Prints what the present step changes and risks. The totals and the risks come last, next to the prompt. */
+  preview(): void {
+    const shown = this.#shown
+    if (shown?.preview == null) return
+    const { preview, step, hasReason } = shown
+    shown.preview = null
+    const { summary, details, changes } = stepView(preview, this.options.all === true, null)
+    const warnings = step.action.kind === 'start' ? Object.values(startWarnings(step.action)).flat() : []
+    this.#document([...(hasReason ? details : [...sentences(warnings), ...changes]), ...summary])
+    if (preview.command === null) return
+    this.#tell('This program runs:')
+    say(this.context.output, ...commandLinesOf(preview.command).flatMap((argv) => commandLines(argv, this.#width)))
+  }
+
+  /** Nothing that follows belongs to the present step. */
+  leaveStep(): void {
+    this.#shown = null
+  }
+
+  #previewed(preview: StepPreview): void {
+    if (this.#shown === null) return
+    Object.assign(this.#shown, { preview, runsCommand: preview.command !== null })
+    if (this.options.all === true) this.preview()
+    else if (preview.command !== null) this.#title()
+  }
+
+  /** The step is confirmed. If that took no preview, this prints what the approved dry run could not show. */
+  #underWay(): void {
+    if (this.#shown === null) return
+    const { preview } = this.#shown
+    Object.assign(this.#shown, { preview: null, isUnderWay: true })
+    if (preview !== null) this.#document(stepView(preview, false, null).news)
+  }
+
+  #report({ isDone, text, notes, undo, produced }: StepOutcome): void {
+    const { output } = this.context
+    const { all = false, isCompact = false } = this.options
+    const shown = listsEach(notes.length, all)
+      ? notes
+      : [...notes.slice(0, EXAMPLES), `--all shows ${counted(notes.length - EXAMPLES, 'more line')}`]
+    for (const line of [...shown, ...findingsText(produced?.findings ?? [], all)]) output.note(line)
+    if (isDone && this.#shown?.hasTitle === false) {
+      const { kind, title } = this.#shown.step
+      // The result of an election names no broker.
+      const isTitled = kind === 'elect' || (kind === 'save' && isCompact)
+      this.#line(labelled('Done:', isTitled ? title : text, LABEL_WIDTH, this.#width))
+    } else this.#tell(`${isDone ? 'Done' : 'Not done'}: ${text}`)
+    if (undo !== undefined && !isCompact) say(output, '  Only to undo it, run:', ...commandLines(undo, this.#width))
+    this.#lastResult = text
+    this.leaveStep()
+  }
+
+  #result(isDone: boolean, text: string): void {
+    const shown = this.#shown
+    if (!isDone) this.#tell(text)
+    // Only the cluster shows whether a start has worked. A stop may have needed a kill.
+    else if (shown?.runsCommand === true) {
+      if (this.options.all === true || shown.step.accept.includes('killHung')) this.#tell(text)
+    } else if (this.options.isCompact !== true) this.#line(labelled('', text, 0, this.#width))
+    if (shown !== null) Object.assign(shown, { runsCommand: false, isUnderWay: true })
+  }
+}
