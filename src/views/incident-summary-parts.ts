@@ -79,7 +79,7 @@ export function closingSummary(summary: IncidentSummary): Document {
   const hasNoNews: Readonly<Record<string, boolean>> = {
     'Came online': cameOnline === 0,
     'Still offline': stillOffline === 0,
-    Replayed: totals.saved + totals.produced === 0,
+    Replayed: folders.length + totals.cut + totals.produced === 0,
     Checked: true,
   }
   const isNews = ([label]: Fact): boolean => hasNoNews[label] !== true

@@ -8,9 +8,7 @@ test("after someone's unclean election, the start of an unread broker is a risk 
   const state = { leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] }
   const { run, text, json, auto } = await onePartition({ 1: newer, 2: newer, 3: logTo(200) }, { state })
   await run('declare', '--broker', '3', '--disks', 'intact')
-  expect(await text('recover', '--dry-run')).toMatch(
-    /Start broker 3 .* unseen .*! unseen: The broker's disk was not read/,
-  )
+  expect(await text('recover', '--dry-run')).toMatch(/ 2 Start broker 3 .*! Step 2: The broker's disk was not read/)
   expect((await json('status')).steps.at(-1)).toMatchObject({ kind: 'start', accept: ['unreadLog'] })
   const asked: object[] = []
   await auto({

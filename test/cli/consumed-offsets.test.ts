@@ -54,7 +54,7 @@ test('that loss is a risk to accept, and the summary gives the same figure', asy
 
 test('commits that the new leader reaches prove nothing', async () => {
   const { text } = await outage(180, 'gone')
-  expect(await text('recover', '--dry-run')).toContain('No step has a risk that you must accept')
+  expect(await text('recover', '--dry-run')).not.toMatch(/! |--accept/)
   expect(await text(...PLAN)).toContain('Truncates nothing in the logs that were read')
 })
 
@@ -66,6 +66,6 @@ test('consumed offsets count for an election by hand, and not for the start of a
 
 test('the first confirmation has the figure also if a save comes before the election', async () => {
   const said = await (await outage(241, 'gone', { 0: 0, 1: 100 })).text('recover')
-  expect(said).toMatch(/Save .*Elect /)
+  expect(said).toMatch(/Saved 40 .*Elect /)
   expect(said).toContain(MISSING)
 })

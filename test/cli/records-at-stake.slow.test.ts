@@ -100,8 +100,8 @@ describe('a follower that an earlier election has left with an old tail', () => 
         truncated: 200,
         committed: isKept ? 200 : 0,
       })
-      expect(await night.text('recover', '--dry-run')).toContain(
-        `! moved: This ${isKept ? 'truncates' : 'may truncate'} committed records`,
+      expect(await night.text('recover', '--dry-run')).toMatch(
+        new RegExp(`! Step \\d+: This ${isKept ? 'truncates' : 'may truncate'} committed records`),
       )
     },
   )

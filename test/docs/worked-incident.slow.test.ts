@@ -18,8 +18,6 @@ const PAGE = join(root, 'docs/emptied-leader.md')
 
 /** An `sh` block, and the region with its output if the page shows it. The marker may list `{"prompt": "answer"}`. */
 const BLOCK = /^(```sh\n([^`]+)```\n)(?:(\n<!-- printed(?: (\{.*\}))? -->\n)[\s\S]*?^<!-- end -->$)?/gm
-/** A page leaves out the output from the first text up to the second, where that repeats what it shows elsewhere. */
-const OMISSION = /^<!-- omit from "(.+)" to "(.+)" -->$/gm
 const SIMULATE = /^kafka-recovery simulate --scenario (\S+) --port (\d+) --control-port (\d+)$/m
 
 /** As long as the test's own folder, so that lines wrap at the same words. */
@@ -53,14 +51,6 @@ function steady(text: string): string {
     .replace(/Election \w{8} by\s+\S+\s+on\s+\S+:\s+(\d+)\s+/g, 'Election 86bc9ca9 by you on laptop: $1 ')
 }
 
-function shortened(output: string, page: string): string {
-  return [...page.matchAll(OMISSION)].reduce((text, [, from = '', to = '']) => {
-    const start = text.indexOf(from)
-    const end = text.indexOf(to, start)
-    return start < 0 || end < 0 ? text : `${text.slice(0, start)}[...]\n\n${text.slice(end)}`
-  }, output)
-}
-
 /** Runs a page's commands, which have to recover the cluster. Each pair of `standIns` is a text of the page and the test's own. */
 async function expectPrinted(
   path: string,
@@ -76,10 +66,7 @@ async function expectPrinted(
     const output = await typed(own.replace(/^export KAFKA_RECOVERY_HOME=.*$/m, ''), JSON.parse(answers), env)
     const shown = standIns.reduce((text, [shown, real]) => text.replaceAll(real, shown), steady(output))
     if (marker === undefined) continue
-    renewed = renewed.replace(
-      whole,
-      () => `${block}${marker}\n${fenced('text', shortened(shown, page))}\n\n<!-- end -->`,
-    )
+    renewed = renewed.replace(whole, () => `${block}${marker}\n${fenced('text', shown)}\n\n<!-- end -->`)
   }
 
   expect([...simulator.inspect().partitions()].filter(({ leader }) => leader === -1)).toEqual([])

@@ -43,11 +43,12 @@ test('a crash loop is shown, held before the remedy, and held again after the fa
     `rm -f ${enabled}`,
     ...hosts,
   )
-  const { exit, stdout, stderr } = await runInProcess(['kafka-recovery', 'recover', '--yes', '--profile', 'site'])
+  const recover = ['recover', '--yes', '--all', '--profile', 'site']
+  const { exit, stdout, stderr } = await runInProcess(['kafka-recovery', ...recover])
   const { steps } = await json('status')
   const done = steps.flatMap(({ id, state }: { id: string; state: string }) => (state === 'done' ? id : []))
   expect(done.join(' '), stdout).toMatch(/stopRestarts-1 inspect-1 .*remedy-1.* stopRestarts-1.2$/)
-  expect(unwrapped(stdout + stderr)).toMatch(/The last run of broker 1 failed[^[]*Address already in use/)
+  expect(unwrapped(stdout + stderr)).toMatch(/The last run of broker 1 failed((?!Step: ).)*Address already in use/)
   expect([exit, existsSync(enabled), stdout.match(/The start command: /g)?.length]).toEqual([1, false, 1])
 }, 90_000)
 

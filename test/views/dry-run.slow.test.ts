@@ -10,11 +10,9 @@ async function dryRunOf(night: Played): Promise<string> {
 test('the totals do not read as no loss while the leaders or their logs are unknown', async () => {
   const night = await played(loadNamedScenario('longest-is-not-best'))
   const difference = 'the logs that were read differ by 500 offsets'
-  expect(await dryRunOf(night)).toContain(
-    `How much is truncated is not known until the disks are declared; ${difference}`,
-  )
+  expect(await dryRunOf(night)).toContain(`Truncated not known until the disks are declared; ${difference}`)
   await night.run('declare', '--broker', '3', '--disks', 'intact')
-  expect(await dryRunOf(night)).toContain(`How much is truncated is not known until the brokers return; ${difference}`)
+  expect(await dryRunOf(night)).toContain(`Truncated not known until the brokers return; ${difference}`)
   await night.run('declare', '--broker', '3', '--disks', 'gone')
   expect(await dryRunOf(night)).toContain('Truncated at least 500 offsets')
 })
@@ -22,11 +20,10 @@ test('the totals do not read as no loss while the leaders or their logs are unkn
 test('a dry run begins with its figures, which keep a lost log apart from unread ones', async () => {
   const night = await played(loadNamedScenario('night-shift'))
   const { stdout } = await night.run('recover', '--dry-run')
-  expect(stdout.split(/^DRY RUN.*\n/m)[1]?.split('\n', 6)).toEqual([
-    'Comes online  16 partitions',
+  expect(stdout.split(/^DRY RUN: .* 16 partitions online.\n/m)[1]?.split('\n', 5)).toEqual([
     'Goes offline  9 partitions; 1 may refuse writes',
-    'Truncated     not known yet',
-    'Saved         not known yet',
+    expect.stringMatching(/^Truncated {5}not known until the disks are declared; /),
+    expect.stringMatching(/^ +differ by [\d,]+ offsets$/),
     'Lost          unknown in ledger-0 and unread logs',
     expect.stringMatching(/^Not read {6}\d+ partitions on brokers 1, 2 and 3; the lost logs of broker 6$/),
   ])

@@ -40,12 +40,10 @@ test('the summary gives the totals, what is unknown and where records are saved'
     watchedPartition('payments', { unknownLosses: [{ broker: 3, cause: 'unread' as const }] }),
   ]
   expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }, new Set()))).toEqual([
-    'Came online    no partition that was seen offline',
-    'Still offline  no partition',
-    'Truncated      at least 20 offsets in 2 partitions',
-    'Saved          12 of them',
-    'Lost           unknown in payments-0',
-    'Not read       logs on broker 3',
+    'Truncated  at least 20 offsets in 2 partitions',
+    'Saved      12 of them',
+    'Lost       unknown in payments-0',
+    'Not read   logs on broker 3',
     'Replayed: 8 records.',
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 (no replay has sent them; run "salvage produce FOLDER").',
@@ -53,12 +51,11 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
   ])
-  expect(summaryLines(incidentSummaryOf(OPEN, new Set())).slice(2)).toEqual([
-    'Truncated      nothing',
-    'Saved          nothing',
-    `Lost           nothing since ${utcText(BEGAN)}; unknown before that`,
-    'Not read       nothing',
-    'Replayed: 0 records.',
+  expect(summaryLines(incidentSummaryOf(OPEN, new Set()))).toEqual([
+    'Truncated  nothing',
+    'Saved      nothing',
+    `Lost       nothing since ${utcText(BEGAN)}; unknown before that`,
+    'Not read   nothing',
   ])
 })
 

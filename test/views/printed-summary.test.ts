@@ -115,7 +115,7 @@ test.each([
   NOTHING.replace('not needed', 'all 3'),
   NOTHING.replace('Lost  nothing', 'Lost  little'),
   NOTHING.replace('Lost  nothing\n', ''),
-  printedFigures(),
+  printedFigures('3 offsets in 1 partition', 'all 3'),
   `${NOTHING}\nGiven up: -1 offsets of t-0.`,
   `${NOTHING}\nUnknown: something else.`,
   `${NOTHING}\nExpired: 3 offsets of t-0.`,

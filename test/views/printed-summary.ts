@@ -192,7 +192,8 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
   }
   // `recover` leaves out these figures if they are zero.
   const orZero = (key: string): Groups => (start[1] === undefined && all(key).length === 0 ? {} : only(key))
-  const [truncated, saved, lost, replayed] = [only('truncated'), only('saved'), only('lost'), orZero('replayed')]
+  const [truncated, saved, lost] = [only('truncated'), only('saved'), only('lost')]
+  const replayed = truncated.offsets === undefined ? orZero('replayed') : only('replayed')
   if (saved.all !== undefined && saved.all !== truncated.offsets) throw notUnderstood(facts)
   const sum = (key: string, group: string): number => all(key).reduce((total, one) => total + numberOf(one[group]), 0)
   const named = (key: string): Named => {

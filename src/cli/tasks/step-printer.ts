@@ -40,6 +40,9 @@ const EVENTS_DURING_WORK: ReadonlySet<DriveEvent['type']> = new Set([
   'warning',
 ])
 
+/** The reasons of these steps are much the same in every recovery. That of any other names a fault which was found. */
+const ROUTINE_KINDS: ReadonlySet<Step['kind']> = new Set(['elect', 'start', 'restoreQuorum', 'produce', 'rewind'])
+
 const LABEL_WIDTH = 'Step: '.length
 
 /** The present step, and how much of it is printed. */
@@ -49,6 +52,7 @@ interface Shown {
   preview: StepPreview | null
   hasTitle: boolean
   hasReason: boolean
+  hasCommand: boolean
   /** Whether it is being performed or awaited, so that nothing is left to decide. */
   isUnderWay: boolean
   /** Whether the next result is that of its command. */
@@ -155,9 +159,10 @@ export class StepPrinter {
         if (event.by === 'hand') {
           this.explain()
           this.#tell(`Do this yourself now. ${hostAdvice(event.step, event.assessment)}`.trim())
-          this.#tell('Waiting until the cluster shows it ...')
         }
         this.#title()
+        if (event.by === 'hand' || this.#shown?.hasCommand === true)
+          this.#tell('Waiting until the cluster shows it ...')
         this.#underWay()
         return
       case 'saved':
@@ -244,7 +249,15 @@ export class StepPrinter {
 
   #begin(step: Step): void {
     this.#waited.clear()
-    this.#shown = { step, preview: null, hasTitle: false, hasReason: false, isUnderWay: false, runsCommand: false }
+    this.#shown = {
+      step,
+      preview: null,
+      hasTitle: false,
+      hasReason: false,
+      hasCommand: false,
+      isUnderWay: false,
+      runsCommand: false,
+    }
     const needsWork = 'faults' in step.action && step.action.faults !== undefined && isStepOnHost(step)
     if (this.options.all === true || step.isUrgent || step.kind === 'wait' || needsWork) this.#reason()
     // No question offers to skip a step that is only waited for.
@@ -284,11 +297,13 @@ export class StepPrinter {
     if (shown?.preview == null) return
     const { preview, step, hasReason } = shown
     shown.preview = null
+    if (!ROUTINE_KINDS.has(step.kind)) this.#reason()
     const { summary, details, changes } = stepView(preview, this.options.all === true, null)
     const warnings = step.action.kind === 'start' ? Object.values(startWarnings(step.action)).flat() : []
     this.#document([...(hasReason ? details : [...sentences(warnings), ...changes]), ...summary])
     if (preview.command === null) return
-    this.#tell('This program runs:')
+    shown.hasCommand = true
+    this.#tell('This program runs, on this machine:')
     say(this.context.output, ...commandLinesOf(preview.command).flatMap((argv) => commandLines(argv, this.#width)))
   }
 

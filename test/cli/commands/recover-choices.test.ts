@@ -71,7 +71,7 @@ test('status, plan and recover follow a leader that the console has saved in its
 
   const { exit, stdout } = await night.run('recover', '--yes', '--accept', 'committedLoss')
   expect(exit).toBe(0)
-  expect(unwrapped(stdout)).toMatch(/orders-0 1 200 .*Replayed 200 records/)
+  expect(unwrapped(stdout)).toMatch(/Elect broker 1 for orders-0\. Truncated: at least 200 .*Replayed 200 records/)
 })
 
 test.each([

@@ -66,7 +66,7 @@ test('on a terminal a mistake is asked again, Ctrl-C sends nothing, and the next
   const second = recoverOnTerminal(night)
   await second.shows('3  Elect')
   await second.answer(RECOVER, 'steps')
-  await second.shows('[Restore] Elect')
+  await second.shows('Step: Elect')
   await second.answer(`Type "${ELECT}"`, ELECT)
   await second.answer('or "skip"', 'skip')
   await second.shows('No step is left')

@@ -39,7 +39,9 @@ describe('without a terminal', () => {
     await night.run(...GONE)
     const { exit, stdout } = await night.run('recover', '--yes')
     expect(exit).toBe(0)
-    expect(unwrapped(stdout)).toMatch(/orders-0 2 500 .*500 records .* will be replayed .*Replayed 500 records/)
+    expect(unwrapped(stdout)).toMatch(
+      /Elect broker 2 for orders-0\. Truncated: at least 500 .*500 records .* will be replayed .*Replayed 500 records/,
+    )
     const { timeline } = JSON.parse((await night.run('incident', 'show', '--json')).stdout)
     expect(JSON.stringify(timeline)).toMatch(/Saved 500 .*broker 3 are gone.*has a leader.*Replayed 500/)
   })
@@ -102,7 +104,7 @@ describe('without a terminal', () => {
     }
     const { exit, stdout } = await night.run('recover', '--yes')
     expect(exit).toBe(3)
-    expect(stdout).toMatch(/^No broker answers[\s\S]*\] Start broker [23]\./m)
+    expect(stdout).toMatch(/^No broker answers[\s\S]*Step: Start broker [23]\./m)
   })
 })
 
@@ -190,6 +192,6 @@ test("the preview of an election counts what was read on a dead broker's disk", 
   const night = await played(loadNamedScenario('failing-directory'))
   await night.simulator.apply({ failLogDir: { broker: 1, path: '/data/b' } })
   const said = unwrapped(await night.walk(async ({ kind }) => kind !== 'start'))
-  expect(said).toMatch(/Read the logs on the disk of broker 1.* clicks-0 2 1,000 (?!\+)/)
+  expect(said).toMatch(/Read 3 logs on the disk of broker 1.* clicks-0 2 1,000 (?!\+)/)
   expect(said).not.toContain('may lose more')
 })

@@ -31,9 +31,9 @@ describe.each(commands.map((command) => [fullName(command), command] as const))(
   })
 })
 
-it('recover explains each risk code, with its word in the RISK column', async () => {
+it('recover explains each risk code', async () => {
   const help = (await runInProcess(['kafka-recovery', 'recover', '--help'])).stdout.replace(/\s+/g, ' ')
-  for (const code of STEP_RISK_CODES) expect(help).toContain(` ${code} ${RISKS[code].word}: ${RISKS[code].text}`)
+  for (const code of STEP_RISK_CODES) expect(help).toContain(` ${code} ${RISKS[code]}`)
 })
 
 it('the first help has only the usual connection options, and that of recover has the others', async () => {

@@ -130,7 +130,7 @@ test('a start waits until a mounted disk is read without its fault', async () =>
   expect(waiting).toMatch(/needs work by hand\. Fix by hand .*lost\+found/)
   expect(waiting).not.toContain('Start broker 1')
   rmSync(join(disk.b, 'lost+found'), { recursive: true })
-  expect(await recover()).toMatch(/Start broker 1\. This can/)
+  expect(await recover()).toMatch(/Step: Start broker 1\./)
 })
 
 test('status suggests inspecting the host only if no host prefix is given', async () => {

@@ -114,7 +114,7 @@ test('an empty stray log holds nothing up', async () => {
 test('after a skip, a partition is recreated only on brokers without a stray log of it', async () => {
   const night = await outage([[1], [1]], { 11: { 0: 9, 1: 9 }, 12: { 1: 9 } })
   expect(unwrapped((await night.run('recover', '--dry-run')).stdout)).toMatch(
-    /Comes online +not known yet.*unknown until any stray logs are returned/s,
+    /1 step is left.*Lost not known yet.*unknown until any stray logs are returned/s,
   )
   await night.skip('returnLogs-11')
   await night.declare('gone')

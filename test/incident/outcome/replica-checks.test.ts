@@ -25,7 +25,8 @@ test('the summary says that replicas agree which Kafka has truncated', async () 
   const newer = logTo(110, { 0: 0, 5: 100 })
   const { run, text } = await onePartition({ 1: logTo(120), 2: newer, 3: newer })
   await run('declare', '--broker', '3', '--disks', 'gone')
-  expect(await text(...RECOVER)).toContain('the in-sync replicas of 1 partition agree')
+  await run(...RECOVER)
+  expect(await text('incident', 'show')).toContain('the in-sync replicas of 1 partition agree')
 })
 
 test.each(['delete', 'compact,delete'])('a branch below an undone deletion is saved and named (%s)', async (policy) => {

@@ -41,7 +41,7 @@ test('a blackout takes two approvals, and reads each log once', async () => {
   const { asked, shown } = await (await blackout()).recover()
   expect(asked).toEqual([VOTERS, expect.stringMatching(/^remedy-2 remedy-3 .*elect/)])
   expect(shown[1]).toMatch(
-    /move out \S+2\/a\/recovery-point.*move out \S+3\/a\/recovery-point.*Truncated +nothing\s+Saved/,
+    /move out \S+2\/a\/recovery-point.*move out \S+3\/a\/recovery-point.*Truncated +nothing\s+Lost +nothing/,
   )
   expect(Object.values(logReads())).toEqual([1, 1, 1, 1, 1, 1])
 })

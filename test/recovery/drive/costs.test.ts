@@ -72,7 +72,9 @@ describe('the stop of a broker with a failed directory', () => {
       expect((await night.dryRun()).steps[0].outage).toEqual({ ...NO_OUTAGE, [cost]: named('served') })
       const shown = await night.text('recover', '--dry-run')
       expect(shown).toContain(`${words} (served-0)`)
-      expect(shown).toMatch(cost === 'offline' ? / -1 repair/ : / repair,min ISR/)
+      expect(shown).toMatch(
+        cost === 'offline' ? /Goes offline 1 partition .* -1 / : /Goes offline no partition; 1 may refuse writes/,
+      )
       expect(shown).toContain('bring 1 partition online')
     },
   )
