@@ -111,11 +111,14 @@ export function consumerFacts(report: ConsumerReport | undefined, isRewindPlanne
   ]
 }
 
-/** The same for a dry run: without labels, and without the causes of what is unknown, which the outage explains. */
+const LOST_COMMITS = 'Groups may lose their newest commits, and then repeat or skip records.'
+
+/** The same for a dry run: without labels, and with only the gist of lost commits and unread groups. */
 export function consumerSentences(report: ConsumerReport | undefined, isRewindPlanned = false): Document {
-  const known = consumerFacts(report && { ...report, notRead: [] }, isRewindPlanned)
+  const known = consumerFacts(report && { ...report, lostCommits: [], notRead: [] }, isRewindPlanned)
   return [
     ...known.flatMap(([, text, token]) => sentences([`${capitalized(text)}.`], token)),
+    ...sentences([report?.lostCommits.length ? LOST_COMMITS : null], 'warning'),
     ...sentences([report?.notRead.length ? 'The effect on some groups is unknown.' : null], 'unknown'),
   ]
 }
@@ -162,11 +165,10 @@ export function consumerSection(report: ConsumerReport | undefined): Document {
 /** What the operator must know before groups are moved back. */
 export function rewindTexts(moves: readonly GroupMove[]): string[] {
   const active = moves.flatMap(({ from }) => (from.isActive ? from.group : []))
-  const offsets = moves.reduce((sum, { from, to }) => sum + from.offset - to, 0)
   const stop = `Stop the consumers of ${groupNames(active)} first: a group with members is not moved. kafka-consumer-groups.sh --describe --members --group NAME lists their hosts.`
   return [
     ...(active.length === 0 ? [] : [stop]),
-    `This step goes back by ${counted(offsets, 'offset')} in total. Records that a group has already processed, there or before a replay, arrive twice. The incident state keeps the old offsets.`,
+    'Records that a group has already processed, there or before a replay, arrive twice.',
     'Kafka does not list consumers that assign their own partitions. Stop those too, or they overwrite the move.',
   ]
 }

@@ -60,13 +60,11 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const { steps, totals, assessment } = dryRun
   const numberOf = stepNumbers(assessment, kept)
   const rows = rowsOf(steps, numberOf, (step) => onHosts.get(step.id) === 'hand')
-  const stepsText = (some: readonly ForecastStep[]): string => {
-    const numbers = some.map(({ step }) => numberOf(step))
-    return `${numbers.length === 1 ? 'step' : 'steps'} ${numbers.join(', ')}`
-  }
   const risksOf = (some: readonly ForecastStep[], areNumbered = true): Document => {
     const named = (at: readonly ForecastStep[], risk: string): string =>
-      areNumbered ? `${capitalized(stepsText(at))}: ${risk}` : risk
+      areNumbered
+        ? `Step${at.length === 1 ? '' : 's'} ${at.map(({ step }) => numberOf(step)).join(', ')}: ${risk}`
+        : risk
     return riskSentences([
       ...STEP_RISK_CODES.flatMap((code) => {
         const at = some.filter(({ risks }) => risks.includes(code))
@@ -124,12 +122,12 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   )
   const time = sentences([path.offline && offlineTimeText(path.offline)])
   const room = sentences([saveRoomText(path)])
-  // The time and the size of a short recovery decide nothing.
+  // The time of a short recovery decides nothing.
   const isLong = (path.offline?.seconds ?? 0) >= LONG_SAVE_SECONDS
   const head = [
     ...figures,
     ...obstacles.flatMap(({ text, blocks }) => sentences([text], blocks ? 'danger' : 'warning')),
-    ...(isLong ? [...time, ...room] : []),
+    ...(isLong ? time : []),
   ]
   const consumers = consumersOf(path)
   const afterKill = otherOutcome(path, (some) => risksOf(some, false))
@@ -159,9 +157,10 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ...sentences([hasPastCosts ? 'The figures count only these steps.' : null]),
     ...(groupsSkipRecords ? [] : onGroups),
     ...(afterKill.addsRisks ? [] : afterKill.summary),
+    ...room,
   ]
   const details = [
-    ...(isLong ? [] : [...time, ...room]),
+    ...(isLong ? [] : time),
     ...truncationNotes(totals),
     ...byHand.details,
     ...afterKill.details,
@@ -195,10 +194,8 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ]
     return { row, title, brief, whole: [...brief, ...tables] }
   })
-  const [brief, remarks] = [
-    [...risks, ...writes],
-    [...doubts, ...asides],
-  ]
+  const brief = [...risks, ...writes]
+  const remarks = [...doubts, ...asides]
   const notes = [...asides, ...writes]
   const [one, stepTable] = [steps.length === 1, tableOf(STEP_COLUMNS, rows)]
   const online = `${one ? 'brings' : 'bring'} ${counted(totals.recovers, 'partition')} online`

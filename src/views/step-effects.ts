@@ -14,14 +14,10 @@ interface TotalWords {
   /** When the steps save what is not saved yet. Absent: the table shows it. */
   readonly savedLater?: string
   readonly isUndecided?: boolean
-  readonly otherSaves?: string
 }
 
 /** Truncated means removed from a log. Lost means truncated and not saved, or on no disk any more. */
-export function totalFacts(
-  totals: Totals,
-  { savedLater, isUndecided = false, ...words }: TotalWords = {},
-): RecordFacts {
+export function totalFacts(totals: Totals, { savedLater, isUndecided = false }: TotalWords = {}): RecordFacts {
   const { truncated, saved, savedBySteps, lost, lostEntirely, unknowable, unsettled, unknownOn, unread, unreadOn } =
     totals
   const later = savedLater === undefined ? 0 : savedBySteps
@@ -39,7 +35,6 @@ export function totalFacts(
       mayHoldMore: unsettled.length > 0,
     },
     lostOn: brokersOf(unknownOn.filter(isDiskLost)),
-    ...words,
     isUndecided,
   })
 }

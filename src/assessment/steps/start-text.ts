@@ -63,7 +63,7 @@ export function startWarnings(action: ActionOf<'start'>): Record<StartWarning, s
         ? when(mayCutSaved, () => 'Other replicas may be truncated. Only their saved records are then kept.')
         : [`${unsavedText(broker, unsaved)} To check its disk first, use --host-prefix or declare --log-dir.`],
     emptiedAlone: when(
-      action.isAlone && startsOnEmptiedDisk(action),
+      action.isAlone && startsOnEmptiedDisk(action) && action.recovers + action.electable + emptied.length === 0,
       () => 'The partitions of an emptied disk return without ANY of their records.',
     ),
     givenUp: when(

@@ -106,7 +106,7 @@ async function drive(
   if (first.connected === null) say(output, 'No broker answers. These steps come from the incident state.')
   const source = fromControllersText(first.assessment.reading.snapshot)
   if (source !== null) say(output, ...labelled('', source, 0, width))
-  say(output, ...voterLines(first.assessment.reading.snapshot, width))
+  if (options.all === true) say(output, ...voterLines(first.assessment.reading.snapshot, width))
   const path =
     options.dryRun === true ? await previewDryRun(first.assessment, driven, driven.portsAt(first), false) : null
   const driving = async (): Promise<Ended> => {

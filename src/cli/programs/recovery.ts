@@ -14,7 +14,7 @@ const RECOVER_HELP = `
 On a terminal, recover asks the open questions in one form, shows the dry run,
 takes one confirmation and runs the steps (Auto). An urgent stop comes before
 the form. It asks again if a step exceeds what you approved, or needs work by
-hand.
+hand. An approved step prints one line; --all adds its reason and preview.
 
 Before each write, recover reads the cluster again and notes the write in a
 journal. After Ctrl-C or a lost connection, run the same command again. To do a

@@ -111,7 +111,7 @@ async function decide(
   return answer
 }
 
-/** Leaves out the commands and remarks that the operator has approved already. Losses and risks are always repeated. */
+/** Leaves out the commands and remarks that the operator has approved already. The figures and the steps' risks stay. */
 function withoutNotes(view: DryRunView, approved: ReadonlySet<string>): DryRunView {
   const known = view.notes.filter((block) => approved.has(keyOf(block)))
   // A new command needs its heading, and is shown in its place among the others.

@@ -43,6 +43,9 @@ const EVENTS_DURING_WORK: ReadonlySet<DriveEvent['type']> = new Set([
 /** The reasons of these steps are much the same in every recovery. That of any other names a fault which was found. */
 const ROUTINE_KINDS: ReadonlySet<Step['kind']> = new Set(['elect', 'start', 'restoreQuorum', 'produce', 'rewind'])
 
+/** The states that a node passes while it starts are printed only once the start takes longer than this. */
+const USUAL_START_MS = 20_000
+
 const LABEL_WIDTH = 'Step: '.length
 
 /** The present step, and how much of it is printed. */
@@ -70,6 +73,7 @@ export class StepPrinter {
   /** The sentences and commands of the approved dry runs. */
   readonly approved = new Set<string>()
   #shown: Shown | null = null
+  #begunMs = 0
   #lastResult = ''
   /** Whether the last lines stand below a title. */
   #isIndented = false
@@ -196,7 +200,13 @@ export class StepPrinter {
 
   /** Prints a text only when it is new, so that waits which run at the same time do not repeat theirs in turns. */
   #wait(progress: WaitProgress & { readonly wait?: symbol }): void {
-    const { text, commands, stall, wait } = progress
+    const { commands, stall, wait } = progress
+    const isUsualStart =
+      (this.#shown?.step.kind === 'start' || this.#shown?.step.kind === 'restoreQuorum') &&
+      performance.now() - this.#begunMs < USUAL_START_MS &&
+      commands.length === 0 &&
+      stall === null
+    const text = isUsualStart && this.options.all !== true ? '' : progress.text
     this.#title()
     this.#underWay()
     const shown = [...this.#waited.values()]
@@ -205,7 +215,7 @@ export class StepPrinter {
       for (const argv of commands) say(this.context.output, ...commandLines(argv, this.#width))
     }
     if (stall !== null && this.#waited.get(wait)?.stall == null) this.#tell(stall)
-    this.#waited.set(wait, progress)
+    this.#waited.set(wait, { ...progress, text })
     // A compact run has only short waits.
     if (this.options.isCompact === true) return
     this.#progress.wait(progress)
@@ -249,6 +259,7 @@ export class StepPrinter {
 
   #begin(step: Step): void {
     this.#waited.clear()
+    this.#begunMs = performance.now()
     this.#shown = {
       step,
       preview: null,

@@ -434,8 +434,8 @@ describe('a start that fails', () => {
     const command = `cat ${night.folder}/host-{broker}/server.log`
     const byCommand = ['--server-log', '/missing.log', '--server-log-command', command]
     if (isByCommand) await runInProcess(['kafka-recovery', 'profiles', 'set', 'site', ...byCommand])
-    const recover = () =>
-      runInProcess(['kafka-recovery', 'recover', '--yes', '--profile', 'site', '--time-limit-ms', '1500'])
+    const recover = (...more: string[]) =>
+      runInProcess(['kafka-recovery', 'recover', '--yes', '--profile', 'site', '--time-limit-ms', '1500', ...more])
     return { ...staged, recover }
   }
 
@@ -463,7 +463,7 @@ describe('a start that fails', () => {
   })
 
   test('is not concluded from the end of an earlier run', async () => {
-    const { stdout } = await (await startedBy('[2026-01-01 04:00:00,000] INFO booting (x)\n')).recover()
+    const { stdout } = await (await startedBy('[2026-01-01 04:00:00,000] INFO booting (x)\n')).recover('--all')
     expect(unwrapped(stdout)).toMatch(/No process uses the log directories of broker 1 yet.*To wait again/)
   })
 })
@@ -508,6 +508,7 @@ test('with the only node down, the steps go on from its disks', async () => {
       'env',
       '--server-properties',
       properties,
+      '--all',
     ])
   await expect(recover()).rejects.toThrow(/no broker could be reached/i)
   writeMetadataLog(disk)

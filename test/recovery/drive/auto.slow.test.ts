@@ -81,7 +81,7 @@ describe('ceremony', () => {
   test('the disk of a last leader that is passed over is asked for before any start', async () => {
     const { night, forms, said, shown } = await withoutPaths(INTACT)
     expect(forms).toEqual([['Broker 1', 'Broker 2'], ['Disk of broker 2']])
-    expect(shown).toContain(RISKS.unsavedDisk.word)
+    expect(shown).toContain(RISKS.unsavedDisk)
     expect(said).toMatch(/Start broker 1.*Start broker 2/)
     expect(night.writes).toEqual([])
   })
