@@ -33,8 +33,8 @@ export class Hosts {
   /** The connections, keyed by broker and prefix, because a node may be looked for at several addresses. */
   readonly #connections = new Map<string, Connection>()
   readonly #noted = new Set<number>()
-  /** Gets one line for each node whose settings were found and not given. `isNew`: no earlier run has remembered them. */
-  note: (line: string, isNew: boolean) => void = () => {}
+  /** Gets one line for each node whose settings were found and not given. `isKnown`: an earlier run has found them. */
+  note: (line: string, isKnown?: boolean) => void = () => {}
 
   /** @param settings those that the operator has given, or null if there is no prefix */
   constructor(
@@ -80,8 +80,8 @@ export class Hosts {
       const node = await findSettings({ files: disks, shell, broker, id, settings, clusterId, servers, memory })
       if (node.found === undefined || this.#noted.has(node.found.id)) return node
       this.#noted.add(node.found.id)
-      const isNew = !remembered.some((old) => old.id === node.found?.id && hostPath(broker, old.file) === node.file)
-      this.note(`assumed for node ${node.found.id}: ${assumedText(node)}`, isNew)
+      const isKnown = remembered.some((old) => old.id === node.found?.id && hostPath(broker, old.file) === node.file)
+      this.note(`assumed for node ${node.found.id}: ${assumedText(node)}`, isKnown)
       return node
     }
     let reading: Map<number, Files> | null = null

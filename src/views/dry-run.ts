@@ -43,6 +43,8 @@ export interface DryRunView extends Confirmable, ExplainedTable {
   readonly title: string
   /** The end of the summary, after the losses and risks: commands and remarks, which a later dry run need not repeat. */
   readonly notes: Document
+  /** The figures and the risks, without the steps. */
+  readonly gist: Document
 }
 
 /** One step, or saves that follow each other: they truncate nothing, and would crowd out the steps that do. */
@@ -209,6 +211,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ],
     summary: [...head, { line: '' }, { table: stepTable }, { line: '' }, ...risks, ...doubts, ...notes],
     notes,
+    gist: [...head, ...risksOf(steps, false)],
     details,
   }
 }

@@ -60,7 +60,9 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
       sending.length === 0
         ? 'No records will be replayed.'
         : `${amount} will be replayed to ${choice.to ?? (isNew ? 'the new topics of the same names' : 'their own topics')}: ${namesText(sending.map(savedOf), all)}`,
-      named('Not counted, because nothing can be sent now', blocked.map(savedOf)),
+    ]),
+    ...sentences([named('Not counted, because nothing can be sent now', blocked.map(savedOf))], 'warning'),
+    ...sentences([
       records === 0 ? null : 'The records keep their keys, values, headers and order, and are appended at new offsets.',
       rateText(plan),
       routes.some(({ mayBeRetried }) => mayBeRetried) ? RETRY_WAIT : null,

@@ -89,13 +89,13 @@ export async function played(given: object, ...connection: readonly string[]): P
     const limits = { timeLimitMs: 60_000, pollMs: 200, maxBytesPerSecond: 0, folders }
     return withSession(context, profile === undefined ? options : { profile }, (session) =>
       withOperator(context, { yes: true }, (printing) => {
-        const demo = demoOperator({ simulator, scenario, folder }, printing)
-        // The demo's operator confirms a step unseen. This one has it printed first.
+        const given = { ...demoOperator({ simulator, scenario, folder }, printing), ...operator }
+        // These operators confirm a step unseen, so it is printed first.
         const confirm: Operator['confirm'] = async (request) => {
           if (request.kind === 'step') await printing.confirm(request)
-          return demo.confirm(request)
+          return given.confirm(request)
         }
-        const playing = { ...demo, confirm, ...operator }
+        const playing = { ...given, confirm }
         return work(new Driver(driveSession(session, limits), playing), session, said)
       }),
     )

@@ -55,6 +55,13 @@ it('check looks for the programs of a profile, and runs none', async () => {
   expect(existsSync(join(root, 'ran'))).toBe(false)
 })
 
+it('a command on a cluster names the settings that it assumes only the first time', async () => {
+  const { id, night } = await running()
+  const noted = async () =>
+    (await night.run('inspect', '--broker', String(id), ...ENV)).stderr.includes('assumed for node')
+  expect([await noted(), await noted()]).toEqual([true, false])
+})
+
 it('status remembers a broker for inspect, and does not need its host', async () => {
   const { id, dir, night, stop } = await running()
   expect(await night.run('status', '--host-prefix', 'false')).toMatchObject({ exit: 0, stderr: '' })

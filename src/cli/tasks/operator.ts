@@ -19,7 +19,7 @@ export interface OperatorOptions {
   readonly yes?: boolean
   readonly accept?: readonly string[]
   readonly all?: boolean
-  /** For the demo: the dry run has only its totals, and no step names a path, since all files are discarded. */
+  /** For the demo: the dry run has only its totals and risks, and no step names a path, since all files are discarded. */
   readonly isCompact?: boolean
   /** What a named step changes. It is shown before the confirmation, and so not if the step is refused. */
   readonly preview?: readonly TextLine[]
@@ -84,13 +84,13 @@ async function decide(
     const width = screenWidth(output.columns)
     const isFirst = printer.approved.size === 0
     const lines = isCompact
-      ? documentText([{ sentence: `DRY RUN: ${view.title}.` }, ...view.head], { width, all })
+      ? documentText([{ sentence: `DRY RUN: ${view.title}.` }, ...view.gist], { width, all })
       : dryRunLines(all ? view : withoutNotes(view, printer.approved), output, all, 'first')
     say(output, '', ...(request.beyond === null ? [] : labelled('', request.beyond, 0, width)), ...lines)
     await output.flushed()
     if (isAsked && isFirst) output.note('"steps" asks for each step, "options" changes saves and replays, Enter stops.')
     const answer = isAsked ? await typed(context, request.phrase, 'run it', 'steps') : yes ? 'yes' : 'no'
-    if (answer === 'yes') for (const block of isCompact ? view.head : view.summary) printer.approved.add(keyOf(block))
+    if (answer === 'yes') for (const block of isCompact ? view.gist : view.summary) printer.approved.add(keyOf(block))
     return answer
   }
   if (request.kind === 'release') {

@@ -99,8 +99,8 @@ export async function withSession<T>(
   { hostPatienceMs, ...own }: OwnPorts = {},
 ): Promise<T> {
   const target = await resolveTarget(context, options, stateFolder)
-  target.hosts.note = (line, isNew) => {
-    if (isNew) context.output.note(line)
+  target.hosts.note = (line, isKnown) => {
+    if (!isKnown) context.output.note(line)
   }
   const ports = {
     ...recordPortsOf(target),

@@ -107,6 +107,8 @@ export class StepPrinter {
         this.#begin(event.step)
         return
       case 'note':
+        // The notes of a start describe work on the host, which the demo does itself.
+        if (this.options.isCompact === true && this.#shown?.step.kind === 'start') return
         if (!this.approved.has(event.text)) this.#tell(event.text)
         return
       case 'alert':
@@ -257,7 +259,7 @@ export class StepPrinter {
       )
   }
 
-  #begin(step: Step): void {
+  #begin(step: Step): Shown {
     this.#waited.clear()
     this.#begunMs = performance.now()
     this.#shown = {
@@ -276,6 +278,7 @@ export class StepPrinter {
     if (this.isAsked && step.isOptional && isAwaited) {
       this.#tell(`To go on without it, press Ctrl-C and run recover --step ${step.id} --skip.`)
     }
+    return this.#shown
   }
 
   #title(): void {
@@ -324,8 +327,9 @@ export class StepPrinter {
   }
 
   #previewed(preview: StepPreview): void {
-    if (this.#shown === null) return
-    Object.assign(this.#shown, { preview, runsCommand: preview.command !== null })
+    // The driver does not announce a step again that it repeats.
+    const shown = this.#shown ?? this.#begin(preview.step)
+    Object.assign(shown, { preview, runsCommand: preview.command !== null })
     if (this.options.all === true) this.preview()
     else if (preview.command !== null) this.#title()
   }

@@ -195,3 +195,34 @@ test("the preview of an election counts what was read on a dead broker's disk", 
   expect(said).toMatch(/Read 3 logs on the disk of broker 1.* clicks-0 2 1,000 (?!\+)/)
   expect(said).not.toContain('may lose more')
 })
+
+describe('how much a step prints', () => {
+  const REASON = 'has the best remaining log'
+  const LOSS = 'Truncated: at least 500 offsets'
+
+  async function diverged(): Promise<Played> {
+    const night = await played(DIVERGED)
+    await night.run(...GONE)
+    return night
+  }
+
+  test('after an approved dry run, each step is one line', async () => {
+    const { said } = await (await diverged()).auto()
+    const [dryRun, ...done] = said.split(/^Done: /m).map((text) => unwrapped(text).trim())
+    expect(dryRun).toContain('Truncated at least 500 offsets')
+    expect(done).toEqual([
+      expect.stringMatching(/^Saved 500 records to \S+$/),
+      'Elect broker 2 for orders-0.',
+      'Replayed 500 records.',
+    ])
+  })
+
+  test.each([
+    [[], true],
+    [['--yes'], false],
+    [['--yes', '--all'], true],
+  ])('with %j an election names its loss, and its reason: %s', async (options, hasReason) => {
+    const said = unwrapped((await (await diverged()).run('recover', ...options)).stdout)
+    expect([said.includes(LOSS), said.includes(REASON)]).toEqual([true, hasReason])
+  })
+})

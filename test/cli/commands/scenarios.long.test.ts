@@ -10,21 +10,21 @@ ownFolder()
 const LESSONS: Readonly<Record<string, RegExp>> = {
   'night-shift':
     /Stop broker 6\..* Save .*Elect broker 4 for ledger-0.*Start broker 6.*Elect broker 2 for __consumer_offsets-3(?!.*Not replayed)/,
-  'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Replayed 500 records/,
+  'longest-is-not-best': /Done: Save up to 500 .*Elect broker 2 for orders-0.*Replayed 500 records/,
   'save-first': /Save .*Elect .*Replayed 601 records/,
   'keep-offsets':
     /Stop broker 1 for the copy.*Copied 2 logs.*Elect broker 1 .*Truncated 40 offsets in 1 partition Saved all 40/,
   'all-brokers-down':
     /comes from the controllers.*Start broker 2\..*Elect broker 2 .*Start broker 3 with its empty disks/,
-  'will-not-start': /^(?!.*(Declare|\] Elect)).*Look at the disks.*Remedy 2 faults.*Made 2 changes.*Start broker 1\./,
+  'will-not-start': /^(?!.*(Declare|: Elect)).*The disks of broker 1 .*have faults.*Made 2 changes.*Start broker 1\./,
   blackout: /Start node 1 as a controller only.*Start node 3 as a controller only.*Start broker 1, by restarting/,
-  'wait-for-the-return': /^(?!.*\] Elect).*Start broker 1\./,
+  'wait-for-the-return': /^(?!.*: Elect).*Start broker 1\./,
   'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1.*Broker 4 holds no replica/,
   'failing-directory': /fails now.*Elect broker 2 for clicks-0.*Start broker 1 with an empty disk at \/data\/b/,
-  'failed-directory': /^(?!.*\] Elect).*Start broker 1 with \/data\/b repaired/,
+  'failed-directory': /^(?!.*: Elect).*Start broker 1 with \/data\/b repaired/,
   'nobody-can-serve': /Elect .*Save from the disk of broker 2.*back EMPTY.*Replayed 1,610 records/,
-  'slow-and-silent': /Wait for broker 3 .*Elect broker 2 .*! A running replica could not be read/,
-  designated: /^(?!.*\] Stop).*Elect broker 2 .*ledger-0/,
+  'slow-and-silent': /^(?=.*! A running replica could not be read).*Wait for broker 3 .*Elect broker 2 /,
+  designated: /^(?!.*: Stop).*Elect broker 2 .*ledger-0/,
 }
 
 function expectNarrow(printed: string): void {
@@ -51,5 +51,6 @@ test('the default demo takes one command to a healthy cluster', async () => {
   expect(stdout).toContain('No step is left. All 74 partitions have a leader.')
   expect(stdout).toMatch(/Truncated +at least ([\d,]+) offsets in 6 partitions\s+Saved +all \1/)
   expect(stdout).not.toContain('never read')
+  expect(`${stdout}${stderr}`.trimEnd().split('\n').length).toBeLessThanOrEqual(60)
   expectNarrow(`${stdout}${stderr}`)
 })
