@@ -56,7 +56,7 @@ it('check looks for the programs of a profile, and runs none', async () => {
 })
 
 it('a command on a cluster names the settings that it assumes only the first time', async () => {
-  const { id, night } = await running()
+  const { id, night } = await running({ isLocked: false })
   const noted = async () =>
     (await night.run('inspect', '--broker', String(id), ...ENV)).stderr.includes('assumed for node')
   expect([await noted(), await noted()]).toEqual([true, false])

@@ -46,8 +46,6 @@ const ROUTINE_KINDS: ReadonlySet<Step['kind']> = new Set(['elect', 'start', 'res
 /** The states that a node passes while it starts are printed only once the start takes longer than this. */
 const USUAL_START_MS = 20_000
 
-const LABEL_WIDTH = 'Step: '.length
-
 /** The present step, and how much of it is printed. */
 interface Shown {
   readonly step: Step
@@ -232,6 +230,10 @@ export class StepPrinter {
     return screenWidth(this.context.output.columns)
   }
 
+  #hanging(text: string): string[] {
+    return labelled('', text, 2, this.#width).map((line, index) => (index === 0 ? line.trimStart() : line))
+  }
+
   #alarmed(sentence: string): TextLine[] {
     return labelled('', sentence, 0, this.#width).map((text) => ({ text, look: 'alarm' }))
   }
@@ -243,8 +245,12 @@ export class StepPrinter {
   }
 
   /** Prints a result that has no title above it. */
-  #line(wrapped: readonly string[]): void {
-    say(this.context.output, ...(this.#isIndented && this.options.isCompact !== true ? [''] : []), ...wrapped)
+  #line(text: string): void {
+    say(
+      this.context.output,
+      ...(this.#isIndented && this.options.isCompact !== true ? [''] : []),
+      ...this.#hanging(text),
+    )
     this.#isIndented = false
   }
 
@@ -286,7 +292,7 @@ export class StepPrinter {
     this.#shown.hasTitle = true
     this.#isIndented = true
     const { title, isUrgent } = this.#shown.step
-    const lines = isUrgent ? this.#alarmed(`Step: ${title}`) : labelled('Step:', title, LABEL_WIDTH, this.#width)
+    const lines = isUrgent ? this.#alarmed(`Step: ${title}`) : this.#hanging(`Step: ${title}`)
     say(this.context.output, ...(this.options.isCompact === true ? [] : ['']), ...lines)
   }
 
@@ -353,7 +359,7 @@ export class StepPrinter {
       const { kind, title } = this.#shown.step
       // The result of an election names no broker.
       const isTitled = kind === 'elect' || (kind === 'save' && isCompact)
-      this.#line(labelled('Done:', isTitled ? title : text, LABEL_WIDTH, this.#width))
+      this.#line(`Done: ${isTitled ? title : text}`)
     } else this.#tell(`${isDone ? 'Done' : 'Not done'}: ${text}`)
     if (undo !== undefined && !isCompact) say(output, '  Only to undo it, run:', ...commandLines(undo, this.#width))
     this.#lastResult = text
@@ -366,7 +372,7 @@ export class StepPrinter {
     // Only the cluster shows whether a start has worked. A stop may have needed a kill.
     else if (shown?.runsCommand === true) {
       if (this.options.all === true || shown.step.accept.includes('killHung')) this.#tell(text)
-    } else if (this.options.isCompact !== true) this.#line(labelled('', text, 0, this.#width))
+    } else if (this.options.isCompact !== true) this.#line(text)
     if (shown !== null) Object.assign(shown, { runsCommand: false, isUnderWay: true })
   }
 }

@@ -22,7 +22,7 @@ const LESSONS: Readonly<Record<string, RegExp>> = {
   'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1.*Broker 4 holds no replica/,
   'failing-directory': /fails now.*Elect broker 2 for clicks-0.*Start broker 1 with an empty disk at \/data\/b/,
   'failed-directory': /^(?!.*: Elect).*Start broker 1 with \/data\/b repaired/,
-  'nobody-can-serve': /Elect .*Save from the disk of broker 2.*back EMPTY.*Replayed 1,610 records/,
+  'nobody-can-serve': /Elect .*Save from the disk of broker 2.*back empty.*Replayed 1,610 records/,
   'slow-and-silent': /^(?=.*! A running replica could not be read).*Wait for broker 3 .*Elect broker 2 /,
   designated: /^(?!.*: Stop).*Elect broker 2 .*ledger-0/,
 }
