@@ -28,12 +28,12 @@ export async function main(
     process.stdout.write(`${packageVersion()}\n`)
     return
   }
-  const [{ listenForSignals }, { keepMemoryLow, limitInlining }] = await Promise.all([
+  const [{ listenForSignals }, { keepMemoryLow, optimiseLate }] = await Promise.all([
     import('./process/interruption.js'),
     import('./tasks/v8-settings.js'),
   ])
   keepMemoryLow(argv)
-  limitInlining(argv)
+  optimiseLate()
   // Not left to the event loop: a connection to a broker that never answers must not keep the command alive.
   leaveProcess(await runCommandLine(program, argv, process, listenForSignals(), firstUncaught()))
 }

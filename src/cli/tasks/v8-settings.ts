@@ -12,16 +12,12 @@ export function keepMemoryLow([command, subcommand]: readonly string[]): void {
   setFlagsFromString(`--heap-growing-percent=${command === 'salvage' && subcommand === 'produce' ? 150 : 50}`)
 }
 
-const COMMANDS_THAT_ASSESS: readonly (string | undefined)[] = ['status', 'plan', 'declare']
-
 /**
- * Makes V8 inline less in the commands that assess a cluster and then end. On a large cluster, hundreds of functions
- * become hot for one pass over the partitions. With V8's usual budget of 920, compiling them takes more processor time
- * than it saves: 40% of all that `plan` needs for 100,000 partitions (measured on Node.js 20).
- *
- * A command that saves records, such as `elect`, keeps the usual budget, because the loops over records are half as fast without it.
+ * Makes V8 wait 15 times as long before it optimises a function. On a large cluster, thousands of functions become hot
+ * for a few passes over the partitions, and compiling them takes 40% of a recovery's processor time. Loops over records
+ * still get there within milliseconds. V8 renamed this setting after Node.js 20, and prints an error for the other name.
  */
-export function limitInlining(argv: readonly string[]): void {
-  if (!COMMANDS_THAT_ASSESS.includes(argv[0])) return
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=100')
+export function optimiseLate(): void {
+  const isNode20 = process.versions.node.startsWith('20.')
+  setFlagsFromString(isNode20 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=45000')
 }
