@@ -47,7 +47,8 @@ export async function performOwnStep<R extends AssessedCluster>(
     ? undefined
     : prefetchHostInspections(run.prefetchedLooks, assessed.assessment, step, performer)
   const outcome = await performStep(assessed.assessment, step, { ...performer, looked })
-  run.performed.push({ step, outcome })
+  // The effects and events are recorded by now, and are too large to be kept for the whole run.
+  run.performed.push({ step: { ...step, effects: [] }, outcome: { ...outcome, events: [] } })
   operator.progress({ type: 'performed', outcome })
   operator.stop.throwIfAborted()
   // If a host's disks could not be read, the next step asks the operator about them instead.

@@ -44,3 +44,24 @@ test.each([
   expect(between.filter((type) => type === 'reading')).toHaveLength(readings)
   expect(night.writes).toContain('ElectLeaders')
 })
+
+test.each([
+  ['once if its reading is still fresh', 'yes', 1],
+  ['again after a person was asked', 'skip', 2],
+] as const)('a replay is planned %s', async (_, toDryRun, plans) => {
+  const night = await played(SCENARIO)
+  await night.run('declare', '--broker', '3', '--disks', 'gone')
+  const events: string[] = []
+  onTestFinished(() => void vi.restoreAllMocks())
+  await night.auto({
+    takesTimeToAnswer: true,
+    confirm: async ({ kind }) => (kind === 'dryRun' ? toDryRun : 'yes'),
+    progress(event) {
+      events.push('step' in event ? `${event.type} ${event.step.kind}` : event.type)
+      if (events.at(-1) === 'step produce') vi.spyOn(performance, 'now').mockReturnValue(0)
+      if (events.at(-1) === 'performing produce') vi.restoreAllMocks()
+    },
+  })
+  expect(events.slice(events.indexOf('step produce')).filter((type) => type === 'counted')).toHaveLength(plans)
+  expect(night.writes).toContain('Produce')
+})

@@ -73,7 +73,9 @@ function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
 export async function performReplay(job: StepJob<'produce'>, performer: ConfirmedStepPorts): Promise<StepOutcome> {
   const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
   const { reading } = job.assessment
-  const plan = await unlessStopped(replayPlanOf(job, performer), stop)
+  // The preview is newer than the step's reading, so it is outdated only if the driver has read again.
+  const isCurrent = previewed !== undefined && performer.shown === job.action
+  const plan = isCurrent ? previewed : await unlessStopped(replayPlanOf(job, performer), stop)
   if (plan === null) return { isDone: false, text: 'Stopped before anything was replayed.', notes: [] }
   let done = 0
   const onStored = (records: number): void => {
@@ -114,6 +116,6 @@ export async function performReplay(job: StepJob<'produce'>, performer: Confirme
       ),
     ],
     events: [replayedEvent(plan, report, clock.now()), ...(isNews ? [checked] : [])],
-    produced: { plan, findings: findingsIn(plan, report) },
+    produced: { findings: findingsIn(plan, report) },
   }
 }

@@ -242,7 +242,7 @@ export interface StepOutcome {
   /** The events to add to the incident state. */
   readonly events?: readonly IncidentEvent[]
   readonly election?: { readonly report: RecoveryReport }
-  readonly produced?: { readonly plan: ProducePlan; readonly findings: ReturnType<typeof findingsIn> }
+  readonly produced?: { readonly findings: ReturnType<typeof findingsIn> }
 }
 
 /** What the driver reports. Front ends only render it. */
