@@ -1,6 +1,7 @@
 // 200,000 partitions on 30 brokers, 20,000 of them offline, served by a simulator in a process of its own. Each command of the
 // client runs in its own process, too. Prints wall time, the client's own processor time, requests, rounds (how many round
 // trips follow each other), bytes and the client's peak memory. With names ("plan capture") only those commands run.
+// BENCH_TOPICS sets the size, BENCH_ROUND_MS=0 leaves the rounds uncounted, and BENCH_PROGRAM names the bin/kafka-recovery.js of another build.
 import { spawn } from 'node:child_process'
 import { readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,31 +12,45 @@ const hook = fileURLToPath(new URL('./client-hook.mjs', import.meta.url))
 const unbundled = fileURLToPath(new URL('./unbundled-program.mjs', import.meta.url))
 const wanted = process.argv.slice(2)
 /** Far longer than anything takes to encode or decode. ms */
-const ROUND_MS = 300
+const ROUND_MS = Number(process.env.BENCH_ROUND_MS ?? 300)
+const RISKS = 'betterMissing,committedLoss'
+const PROGRAM = process.env.BENCH_PROGRAM ?? bin
 
 const { folder, requestLog, partitions, servers, stop } = await startLargeCluster({ offlineShare: 0.1 })
 
 try {
   const server = ['--bootstrap-server', servers]
-  const plan = join(folder, 'plan.json')
+  const [plan, saved, exported] = ['plan.json', 'saved', 'incident.json'].map((name) => join(folder, name))
   // A simulator on a machine that does other things as well answers slowly: late logs would be other work than logs that are there.
   const patient = [...server, '--recovery-duration-ms', '180000', '--request-timeout-ms', '180000']
   console.log(`${partitions} partitions, ${BROKERS} brokers (3 down), Node ${process.version}`)
   console.log('command                   seconds  processor s  requests  rounds  peak MB  stdout KB  exit')
+  await measure('--help', ['--help'])
   await measure('status', ['status', ...server], { rounds: true })
   await measure('status --json', ['status', ...server, '--json'], { rounds: true })
-  await measure('replicas (offline)', ['replicas', '--all-offline-partitions', ...patient], { rounds: true })
+  await measure('check', ['check', ...server])
+  await measure('log-dirs', ['log-dirs', ...server])
+  await measure('repair', ['repair', '--broker', '1', ...server])
+  await measure('declare', ['declare', '--broker', '1', '--disks', 'intact', ...server])
+  await measure('recover --dry-run', ['recover', '--dry-run', ...server])
+  await measure('replicas', ['replicas', '--all-offline-partitions', ...patient], { rounds: true })
   await measure('plan', ['plan', '--all-offline-partitions', ...patient, '--output', plan], { rounds: true })
-  const captured = join(folder, 'captured.json')
-  await measure('capture', ['capture', captured, ...patient], { rounds: false })
-  // It elects what is offline, so it runs once: its rounds are not counted.
-  await measure('elect', ['elect', '--plan', plan, '--yes', '--accept', 'betterMissing', ...patient], { rounds: false })
-  await measure('status', ['status', ...server], { rounds: false })
+  await measure('capture', ['capture', join(folder, 'captured.json'), ...patient])
+  await measure('salvage take', ['salvage', 'take', '--plan', plan, '--output', saved, ...server])
+  await measure('salvage show', ['salvage', 'show', saved])
+  await measure('elect', ['elect', '--plan', plan, '--yes', '--no-salvage', '--accept', RISKS, ...patient])
+  await measure('salvage produce', ['salvage', 'produce', saved, '--yes', ...server])
+  await measure('restore', ['restore', ...server])
+  await measure('history', ['history'])
+  await measure('incident', ['incident', ...server])
+  await measure('incident export', ['incident', 'export', exported, ...server])
+  await measure('incident import', ['incident', 'import', exported, ...server])
+  await measure('status afterwards', ['status', ...server])
 } finally {
   stop()
 }
 
-async function measure(name, args, { rounds }) {
+async function measure(name, args, { rounds = false } = {}) {
   if (wanted.length > 0 && !wanted.includes(name)) return
   const logFrom = sizeOf(requestLog)
   const { exit, seconds, bytes, stderr, used } = await run(args, 0)
@@ -44,7 +59,7 @@ async function measure(name, args, { rounds }) {
     .split('\n')
     .slice(0, -1)
     .map((l) => JSON.parse(l))
-  const counted = rounds ? String((await run(args, ROUND_MS)).used.rounds) : '-'
+  const counted = rounds && ROUND_MS > 0 ? String((await run(args, ROUND_MS)).used.rounds) : '-'
   const columns = [
     name.padEnd(24),
     seconds.toFixed(2).padStart(8),
@@ -71,15 +86,19 @@ async function run(args, roundMs) {
   // A plan is not written over one that is there.
   for (const [index, word] of args.entries()) if (args[index - 1] === '--output') rmSync(word, { force: true })
   const startedAt = performance.now()
-  const child = spawn(process.execPath, ['--import', hook, roundMs > 0 ? unbundled : bin, ...args], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: {
-      ...process.env,
-      HOOK_FILE: hookFile,
-      ROUND_MS: String(roundMs),
-      KAFKA_RECOVERY_HOME: join(folder, 'home'),
+  const child = spawn(
+    process.execPath,
+    [...process.execArgv, '--import', hook, roundMs > 0 ? unbundled : PROGRAM, ...args],
+    {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: {
+        ...process.env,
+        HOOK_FILE: hookFile,
+        ROUND_MS: String(roundMs),
+        KAFKA_RECOVERY_HOME: join(folder, 'home'),
+      },
     },
-  })
+  )
   let bytes = 0
   let stderr = ''
   child.stdout.on('data', (chunk) => {

@@ -76,17 +76,24 @@ async function measure(way, folder) {
       ...(way !== 'no-host' && (await writeHost(simulator, folder))),
     }
     writeFileSync(join(folder, 'profiles.json'), JSON.stringify({ profiles: { site } }), { mode: 0o600 })
-    const declare = ['declare', '--broker', String(LAST_LEADER), '--disks']
-    if (way === 'no-host') await run(folder, [...declare, 'intact'])
+    const recover = way === 'no-host' ? [...RECOVER, '--disks', `${LAST_LEADER}=intact`] : RECOVER
     if (way === 'dead') {
-      await run(folder, [...declare, 'readable', '--log-dir', `broker-${LAST_LEADER}:`])
+      await run(folder, [
+        'declare',
+        '--broker',
+        String(LAST_LEADER),
+        '--disks',
+        'readable',
+        '--log-dir',
+        `broker-${LAST_LEADER}:`,
+      ])
       await run(folder, ['recover'], 1)
       await run(folder, ['recover', '--step', 'copyTarget', '--skip'])
     }
-    for (const step of process.env.BENCH_STOPS ? LONG_STEPS[way] : []) await run(folder, RECOVER, EXIT_SIGTERM, step)
+    for (const step of process.env.BENCH_STOPS ? LONG_STEPS[way] : []) await run(folder, recover, EXIT_SIGTERM, step)
     requests = 0
     const begunAt = performance.now()
-    const lines = await run(folder, RECOVER)
+    const lines = await run(folder, recover)
     if (process.env.BENCH_STOPS) return console.log(lines.find(({ text }) => text.startsWith('Truncated')).text)
     const lineOf = (pattern) => lines.findLast(({ text }) => pattern.test(text))
     const [saving, saved, replaying, replayed] = [/\] Save /, /Done: Saved/, /\] Replay /, /Done: Replayed/].map(lineOf)

@@ -27,10 +27,12 @@ import {
 
 // How much longer partitions stay offline with `recover` than if the last leader is just started, on the same real
 // cluster (npm run bench:kafka). BENCH_WAYS chooses among the ways, and BENCH_LINES=1 prints each line with its time.
-// BENCH_PROFILES names a folder for the program's CPU profiles.
+// BENCH_PROFILES names a folder for the program's CPU profiles. The way `declare` answers with a command of its own, so
+// BENCH_PROGRAM can name the bin/kafka-recovery.js of an earlier release for it.
 
 const WAYS = process.env.BENCH_WAYS?.split(',') ?? ['just-start', 'no-host', 'host']
-const PROGRAM = process.env.BENCH_PROGRAM ?? join(inject('packageRoot'), 'bin/kafka-recovery.js')
+const PROGRAM = join(inject('packageRoot'), 'bin/kafka-recovery.js')
+const OTHER_PROGRAM = process.env.BENCH_PROGRAM ?? PROGRAM
 const PROFILING = process.env.BENCH_PROFILES ? ['--cpu-prof', `--cpu-prof-dir=${process.env.BENCH_PROFILES}`] : []
 const DISTANT_SHELL = fileURLToPath(new URL('../distant-shell.mjs', import.meta.url))
 const ROUND_TRIP_MS = 30
@@ -140,14 +142,15 @@ async function recover(way: string): Promise<Times> {
   const stop = (): Promise<void> => Promise.reject(new Error('this incident needs no stop'))
   await saveProfile(home, 'site', kafka.bootstrapServers, { start, stop }, way === 'host' ? host : {})
   const run = (...args: string[]) =>
-    execa(process.execPath, [...PROFILING, PROGRAM, ...args, '--profile', 'site'], {
+    execa(process.execPath, [...PROFILING, way === 'declare' ? OTHER_PROGRAM : PROGRAM, ...args, '--profile', 'site'], {
       env: { KAFKA_RECOVERY_HOME: home },
       all: true,
     })
   const begunAt = performance.now()
-  if (way !== 'host') await run('declare', '--broker', String(LAST_LEADER), '--disks', 'intact')
+  if (way === 'declare') await run('declare', '--broker', String(LAST_LEADER), '--disks', 'intact')
+  const answers = way === 'no-host' ? ['--disks', `${LAST_LEADER}=intact`] : []
   const lines: { readonly at: number; readonly text: string }[] = []
-  for await (const text of run('recover', '--yes', '--accept', RISKS).iterable({ from: 'all' })) {
+  for await (const text of run('recover', '--yes', '--accept', RISKS, ...answers).iterable({ from: 'all' })) {
     lines.push({ at: performance.now(), text })
     if (process.env.BENCH_LINES) process.stdout.write(`${((performance.now() - begunAt) / 1000).toFixed(1)} ${text}\n`)
   }

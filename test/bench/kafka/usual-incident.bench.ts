@@ -15,6 +15,8 @@ const OFFLINE = TOPICS.length * PARTITIONS.length
 const READS = 7
 /** Each side elects half of the partitions of an incident, so each further election needs a new incident. */
 const INCIDENTS = Number(process.env.BENCH_INCIDENTS ?? 3)
+/** The bin/kafka-recovery.js of another build, whose first `status` is timed too. */
+const OTHER_BUILD = process.env.BENCH_PROGRAM
 const LIMIT_MS = 1_800_000
 
 const folder = ownFolder()
@@ -35,8 +37,12 @@ async function kafkaTool(name: string, args: readonly string[]): Promise<string>
   return (await execa('java', [...tool, ...server, ...args], { stderr: 'ignore' })).stdout
 }
 
-async function ownTool(name: string, args: readonly string[], home: string): Promise<string> {
-  const bin = join(inject('packageRoot'), `bin/${name}.js`)
+async function ownTool(
+  name: string,
+  args: readonly string[],
+  home: string,
+  bin = join(inject('packageRoot'), `bin/${name}.js`),
+): Promise<string> {
   const env = { KAFKA_RECOVERY_HOME: folder.path(home) }
   return (await execa(process.execPath, [bin, ...args, '--bootstrap-server', kafka.bootstrapServers], { env })).stdout
 }
@@ -76,6 +82,11 @@ it('reads beside kafka-topics', { timeout: LIMIT_MS }, async () => {
         expect(await ownTool('kafka-recovery', ['status'], `home-${run}`)).toContain(
           `${count(OFFLINE)} of ${count(OFFLINE)} OFFLINE`,
         )
+      })
+    }
+    if (OTHER_BUILD !== undefined) {
+      await time(times, 'status, other build', async () => {
+        expect(await ownTool('kafka-recovery', ['status'], `other-${run}`, OTHER_BUILD)).toContain('OFFLINE')
       })
     }
   }
