@@ -13,7 +13,7 @@ const unbundled = fileURLToPath(new URL('./unbundled-program.mjs', import.meta.u
 const wanted = process.argv.slice(2)
 /** Far longer than anything takes to encode or decode. ms */
 const ROUND_MS = Number(process.env.BENCH_ROUND_MS ?? 300)
-const RISKS = 'betterMissing,committedLoss'
+const RISKS = 'betterMissing,committedLoss,contested'
 const PROGRAM = process.env.BENCH_PROGRAM ?? bin
 
 const { folder, requestLog, partitions, servers, stop } = await startLargeCluster({ offlineShare: 0.1 })
@@ -34,7 +34,9 @@ try {
   await measure('declare', ['declare', '--broker', '1', '--disks', 'intact', ...server])
   await measure('recover --dry-run', ['recover', '--dry-run', ...server])
   await measure('replicas', ['replicas', '--all-offline-partitions', ...patient], { rounds: true })
-  await measure('plan', ['plan', '--all-offline-partitions', ...patient, '--output', plan], { rounds: true })
+  await measure('plan', ['plan', '--all-offline-partitions', ...patient, '--accept', 'contested', '--output', plan], {
+    rounds: true,
+  })
   await measure('capture', ['capture', join(folder, 'captured.json'), ...patient])
   await measure('salvage take', ['salvage', 'take', '--plan', plan, '--output', saved, ...server])
   await measure('salvage show', ['salvage', 'show', saved])

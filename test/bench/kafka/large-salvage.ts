@@ -5,12 +5,18 @@ import { makeFolder } from '../../../src/lib/files/make-folder.js'
 import { SegmentFile } from '../../../src/salvage/folder/segment-file.js'
 import { salvagedPath, writeManifest } from '../../../src/salvage/manifest-file.js'
 
+/** A replay of records that were just written first waits for their producers' retries, which is not to be measured. */
+const AGE_MS = 600_000
+
 /** The batches of a segment, repeated under new producer ids until they hold so many records. */
 export function* clonedBatches(segment: Buffer, records: number): Generator<Buffer> {
   for (let [id, done] = [1_000_000n, 0]; done < records; id += 1n) {
     for (const batch of batchesIn(segment)) {
       done += batch.records
-      yield sealBatch(Buffer.from(batch.bytes), { ...batch.producer!, id })
+      const bytes = Buffer.from(batch.bytes)
+      for (const at of [AT.baseTimestamp, AT.maxTimestamp])
+        bytes.writeBigInt64BE(bytes.readBigInt64BE(at) - BigInt(AGE_MS), at)
+      yield sealBatch(bytes, { ...batch.producer!, id })
     }
   }
 }
@@ -19,7 +25,7 @@ export const keyOf = (index: number) => `customer-${100_000_000 + index}`
 
 /** Batches of distinct keys with values of 20 bytes, without every fifth offset. */
 export function* keyedBatches(keys: number): Generator<Buffer> {
-  const same = { timestamp: Date.now(), value: Buffer.alloc(20, 'v'), headers: [] }
+  const same = { timestamp: Date.now() - AGE_MS, value: Buffer.alloc(20, 'v'), headers: [] }
   const records = Array.from({ length: 400 }, (_, index) => ({
     ...same,
     offset: Math.floor(index * 1.25),

@@ -36,7 +36,7 @@ const OTHER_PROGRAM = process.env.BENCH_PROGRAM ?? PROGRAM
 const PROFILING = process.env.BENCH_PROFILES ? ['--cpu-prof', `--cpu-prof-dir=${process.env.BENCH_PROFILES}`] : []
 const DISTANT_SHELL = fileURLToPath(new URL('../distant-shell.mjs', import.meta.url))
 const ROUND_TRIP_MS = 30
-const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk,unreadLog'
+const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk'
 const LIMIT_MS = 3_600_000
 /** The partitions that broker 1 leads before the incident, and the records that it alone gets of each. */
 const DIVERGING = PARTITIONS.filter((partition) => partition % 3 === 0)
@@ -148,9 +148,10 @@ async function recover(way: string): Promise<Times> {
     })
   const begunAt = performance.now()
   if (way === 'declare') await run('declare', '--broker', String(LAST_LEADER), '--disks', 'intact')
+  const risks = way === 'declare' ? RISKS : `${RISKS},unreadLog`
   const answers = way === 'no-host' ? ['--disks', `${LAST_LEADER}=intact`] : []
   const lines: { readonly at: number; readonly text: string }[] = []
-  for await (const text of run('recover', '--yes', '--accept', RISKS, ...answers).iterable({ from: 'all' })) {
+  for await (const text of run('recover', '--yes', '--accept', risks, ...answers).iterable({ from: 'all' })) {
     lines.push({ at: performance.now(), text })
     if (process.env.BENCH_LINES) process.stdout.write(`${((performance.now() - begunAt) / 1000).toFixed(1)} ${text}\n`)
   }
