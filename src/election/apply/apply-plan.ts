@@ -28,9 +28,10 @@ import { reportOf } from './report.js'
 import type { Run } from './run.js'
 
 /**
- * Carries a plan out and reports one outcome for each of its partitions, planned and skipped. Throws RefusedError
- * (or that the cluster does not answer: RequestFailedError) before anything that writes was sent; after that it never rejects. It does not depend on anyone listening: what
- * `emit` throws is ignored.
+ * Applies a plan, and reports one outcome for each of its partitions, planned or skipped. It never rejects once a write
+ * has been sent, and it ignores errors that `emit` throws.
+ *
+ * @throws RefusedError, or RequestFailedError if the cluster does not answer; both only before the first write
  */
 export async function runPlan(
   cluster: ClusterToRecover,
@@ -42,26 +43,26 @@ export async function runPlan(
   const started = ports.clock.monotonicMs()
   let requests = 0
   const phases: PhaseBegun[] = []
-  const tell = (event: RecoveryEvent) => {
+  const publish = (event: RecoveryEvent) => {
     if (event.type === 'request') requests += 1
     if (event.type === 'phase') phases.push({ phase: event.phase, batch: event.batch, at: ports.clock.now() })
     try {
       emit(event)
     } catch {
-      // Anyone who renders must not be able to leave assignments re-ordered.
+      // A failing front end must not abort the run and leave assignments re-ordered.
     }
   }
   const outcomes: PartitionOutcome[] = []
   const finishOutcomes = (some: readonly PartitionOutcome[]) => {
     for (const outcome of some) {
       outcomes.push(outcome)
-      tell({ type: 'outcome', outcome })
+      publish({ type: 'outcome', outcome })
     }
   }
   const batches = batchesOf(plan, options)
   const journal = await openFor(cluster, plan, ports, options)
   const total = plan.partitions.length + plan.skipped.length
-  tell({ type: 'started', total, batches: batches.length, batchSize: batches[0]?.length ?? 0 })
+  publish({ type: 'started', total, batches: batches.length, batchSize: batches[0]?.length ?? 0 })
   const states = await statesNow(cluster, plan)
   finishOutcomes(plan.skipped.map((skipped) => outcomeOfSkipped(skipped, states.get(partitionName(skipped)))))
   const ordersLeft: OrderLeft[] = []
@@ -79,7 +80,7 @@ export async function runPlan(
       journal,
       batches: batches.length,
       stopReason: () => stopReasonOf(options, ports.clock.monotonicMs() - started),
-      emit: tell,
+      emit: publish,
       ordersLeft,
       ordersReplaced,
     }
@@ -96,11 +97,11 @@ export async function runPlan(
     ordersReplaced,
     openJournal,
   })
-  tell({ type: 'finished', report })
+  publish({ type: 'finished', report })
   return report
 }
 
-/** Of what is skipped. It only makes the report more exact: where it cannot be read, the plan counts. */
+/** Reads the current state of the skipped partitions for the report. If that fails, the plan's states are used. */
 async function statesNow(
   cluster: ClusterToRecover,
   { clusterId, skipped }: Plan,
@@ -115,14 +116,14 @@ function batchesOf({ partitions }: Plan, options: ApplyOptions): (readonly Plann
   return [...chunks(partitions, size)]
 }
 
-/** Refuses, or gives the journal; null where the plan has nothing to write. */
+/** Checks that the plan may be applied, and starts its journal. Returns null if the plan has nothing to write. */
 async function openFor(
   cluster: ClusterToRecover,
   plan: Plan,
   ports: ApplyPorts,
   options: ApplyOptions,
 ): Promise<Journal | null> {
-  refuseDoubles(plan)
+  refuseDuplicates(plan)
   const [first] = plan.partitions
   if (first === undefined) return null
   if (options.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is elected'))
@@ -138,7 +139,7 @@ async function openFor(
   })
 }
 
-function refuseDoubles({ partitions, skipped }: Plan): void {
+function refuseDuplicates({ partitions, skipped }: Plan): void {
   const seen = new Set<string>()
   for (const partition of [...partitions, ...skipped]) {
     const name = partitionName(partition)
@@ -148,7 +149,10 @@ function refuseDoubles({ partitions, skipped }: Plan): void {
   }
 }
 
-/** Each partition is named in up to seven entries, at most so many bytes each beside its topic (JSON may escape a character in six). */
+/**
+ * An upper bound of the journal's size. A partition appears in up to seven entries, and JSON may need six bytes for
+ * each character of its topic name.
+ */
 function estimatedBytes(partitions: readonly PlannedPartition[]): number {
   return partitions.reduce(
     (sum, { topic, electionOrder }) => sum + 7 * (6 * topic.length + 60) + 24 * electionOrder.length,
@@ -162,7 +166,7 @@ function stopReasonOf({ stop, timeLimitMs }: ApplyOptions, elapsedMs: number): R
   return isLate ? { code: 'timeLimit', text: `the time limit of ${timeLimitMs} ms was reached first` } : null
 }
 
-/** @returns whether it is unknown where some order stands */
+/** @returns whether some replica order may not have been restored */
 async function runBatches(
   run: Run,
   batches: readonly (readonly PlannedPartition[])[],
@@ -187,7 +191,7 @@ async function runBatches(
       stop = { code: 'clusterLost', text: `not attempted, the cluster was lost: ${result.lost}` }
       run.emit({ type: 'stopping', reason: result.lost })
     } else if (run.journal.failure !== null && stop === null) {
-      // Room may come back in between; what a disk says after a failed sync is not to be relied on.
+      // Stop even if disk space returns, because a file cannot be trusted after a failed fsync.
       const text = `the journal ${run.journal.path} could not be written: ${run.journal.failure}`
       stop = { code: 'journal', text: `not attempted, the run stopped: ${text}` }
       if (index + 1 < batches.length) run.emit({ type: 'stopping', reason: text })
@@ -196,14 +200,14 @@ async function runBatches(
   return ordersOpen
 }
 
-/** The path of the journal if it stays open. */
+/** Closes or suspends the journal. Returns its path if it stays open for `restore`. */
 async function finishJournal({ journal, emit, ordersLeft }: Run, ordersOpen: boolean): Promise<string | null> {
   try {
     if (ordersOpen) await journal.suspend('some original orders may not be restored')
     else if (ordersLeft.some(({ stands }) => stands)) await journal.closeWithOrdersLeft()
     else await journal.close()
   } catch (error) {
-    // What it says is settled anyway; the next start finds it and says so.
+    // The outcomes do not depend on this. The next run finds the open journal and reports it.
     emit({ type: 'notice', text: `the journal ${journal.path} could not be closed: ${errorText(error)}` })
   }
   return ordersOpen ? journal.path : null

@@ -8,7 +8,10 @@ import { recheckCandidate, verdictOnState } from './recheck.js'
 import { enterPhase, lookNow, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
 
-/** 84: the controller knows a leader, whatever the view of the broker that was asked (docs/contributing/kafka.md, measured on 4.4.0). */
+/**
+ * Error 84: the controller knows a leader, even if the broker that was asked shows none (measured on 4.4.0, see
+ * docs/contributing/kafka.md).
+ */
 const NOT_NEEDED = 'ELECTION_NOT_NEEDED'
 const HAS_A_LEADER: Verdict = {
   kind: 'unknown',
@@ -17,8 +20,8 @@ const HAS_A_LEADER: Verdict = {
 }
 
 /**
- * Elects the designated leaders of these partitions and looks until they show. Afterwards each is decided. At most
- * 1 + electionAttempts requests name a partition. Throws ClusterLostError.
+ * Elects the designated leaders, and polls until the metadata shows them. Afterwards each candidate has a verdict. A
+ * partition is named in at most 1 + electionAttempts requests. Throws ClusterLostError.
  */
 export async function electStep(run: Run, candidates: readonly Candidate[], batch: number): Promise<void> {
   if (candidates.length === 0) return
@@ -27,7 +30,7 @@ export async function electStep(run: Run, candidates: readonly Candidate[], batc
   let pending = undecided(candidates)
   for (let tries = 0; pending.length > 0 && tries <= run.policy.retries; tries += 1) {
     if (tries > 0) await pauseBeforeRetry(run, tries, lastProblem(pending, results))
-    if (!(await announce(run, pending, batch, tries + 1))) break
+    if (!(await journalElections(run, pending, batch, tries + 1))) break
     const ready = await untilReady(run, pending)
     for (const [kind, group] of byKind(ready)) await electGroup(run, kind, group, results)
     await untilLeadersShow(run, ready, results, candidates)
@@ -40,7 +43,12 @@ export async function electStep(run: Run, candidates: readonly Candidate[], batc
   if (elected.length > 0) await noteInJournal(run, { type: 'elected', batch, partitions: elected })
 }
 
-async function announce(run: Run, pending: readonly Candidate[], batch: number, attempt: number): Promise<boolean> {
+async function journalElections(
+  run: Run,
+  pending: readonly Candidate[],
+  batch: number,
+  attempt: number,
+): Promise<boolean> {
   try {
     for (const [kind, group] of byKind(pending)) {
       await run.journal.append({
@@ -61,7 +69,10 @@ async function announce(run: Run, pending: readonly Candidate[], batch: number, 
   }
 }
 
-/** Reads until the orders show that we expect; gives back those that may be elected by the last reading, the rest is decided. */
+/**
+ * Polls until the metadata shows the expected replica orders. Returns the candidates that the last read allows to
+ * elect, and gives the others a verdict.
+ */
 async function untilReady(run: Run, candidates: readonly Candidate[]): Promise<Candidate[]> {
   const { clock } = run.ports
   const deadline = clock.monotonicMs() + run.visibleWithinMs
@@ -82,13 +93,18 @@ async function untilReady(run: Run, candidates: readonly Candidate[]): Promise<C
   }
 }
 
-/** `stale` says that nothing was elected; once an election was sent, a change is that election's failure. */
+/** Turns `stale` into `failed` once an election was sent, because `stale` promises that nothing was elected. */
 function afterElections({ attempts }: Candidate, verdict: Verdict): Verdict {
   if (attempts === 0 || verdict.kind !== 'stale') return verdict
-  return { kind: 'failed', code: verdict.code, text: `after ${timesText(attempts)}: ${verdict.text}`, leader: null }
+  return {
+    kind: 'failed',
+    code: verdict.code,
+    text: `after ${electionCountText(attempts)}: ${verdict.text}`,
+    leader: null,
+  }
 }
 
-function timesText(attempts: number): string {
+function electionCountText(attempts: number): string {
   return attempts === 1 ? '1 election' : `${attempts} elections`
 }
 
@@ -127,8 +143,9 @@ async function electGroup(
 }
 
 /**
- * Looks until each of these has a leader, or its time is over. Error 0 and 84 (there is a leader already), and no answer, are
- * worth waiting for; after any other error one look has to do. A refusal is final once that look has shown no leader.
+ * Polls until each partition has a leader, or the time is up. A leader may still appear after error 0, error 84
+ * (ELECTION_NOT_NEEDED) or a lost response. After any other error the partition is read only once, and a refusal is
+ * final if that read shows no leader.
  */
 async function untilLeadersShow(
   run: Run,
@@ -160,13 +177,16 @@ async function untilLeadersShow(
     pending = undecided(pending).filter((one) => waitsForLeader(one) || !states.has(one.name))
     if (pending.length > 0) await clock.sleep(delayBeforeRetry(LOOK_AGAIN, look))
   }
-  // Asked again it would answer the same.
+  // The controller knows a leader for these, so a retry would only get ELECTION_NOT_NEEDED again.
   for (const candidate of undecided(sent)) if (candidate.hasLeader) candidate.decide(HAS_A_LEADER)
 }
 
-/** No leader shows after the last request. Where one had no answer, it may still be applied. */
+/**
+ * Gives a verdict to a partition that still has no leader. It is `unknown` while an unanswered election may take
+ * effect.
+ */
 function decideWithoutLeader(run: Run, candidate: Candidate, result: WriteResult | undefined): void {
-  const times = timesText(candidate.attempts)
+  const times = electionCountText(candidate.attempts)
   if (run.ports.clock.monotonicMs() < candidate.lateElectionUntil) {
     const last = result?.text ?? 'answered without an error'
     const text = `no leader shows after ${times} (the last: ${last}), and an unanswered request may still take effect`

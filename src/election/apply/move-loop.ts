@@ -28,11 +28,11 @@ export interface ReplicaMove extends TopicPartition {
 
 export interface MoveOptions {
   readonly clusterId: string
-  /** For each request, and for its effect to show. */
+  /** The time limit for each request, and for its effect to appear in the metadata. */
   readonly timeoutMs: number
-  /** No batch begins after it; the one in progress is finished. */
+  /** Once this is aborted, the current batch is finished and no further one begins. */
   readonly stop: AbortSignal | null
-  /** The number of partitions that have their result. */
+  /** Called with the number of partitions that have their result. */
   readonly onProgress?: (done: number) => void
 }
 
@@ -43,19 +43,19 @@ type Write = 'reassignment' | 'cancellation' | 'election' | 'preferred election'
 /** The write that a partition needs next, or its result. */
 export type NextWrite = Write | { readonly problem: string | null }
 
-/** A move and its partition, read just now. */
+/** A move together with the current state of its partition. */
 export interface MoveView {
   readonly move: ReplicaMove
   readonly state: PartitionState
   readonly pending: PendingMove | undefined
   readonly brokers: FreshStates['brokers']
-  /** The controller has `to` as the target, or as the assignment. */
+  /** Whether the controller has `to` as the target of a reassignment, or as the assignment. */
   readonly taken: boolean
-  /** The last write for it, if the controller accepted that. */
+  /** The last write for this partition, if the controller accepted it. */
   readonly accepted: Write | null
 }
 
-/** Chooses the next write. It may read more about the batch first. */
+/** Reads what it needs about a batch, and returns the function that chooses each partition's next write. */
 export type MoveRule = (batch: readonly ReplicaMove[]) => Promise<(view: MoveView) => NextWrite>
 
 interface Progress {
@@ -112,7 +112,7 @@ async function runBatch(
       const step = paced(one, typeof view === 'string' ? { problem: view } : next(view), options.timeoutMs)
       if (typeof step === 'object') problems.set(one.move, step.problem)
       else if (step !== 'wait') write ??= step
-      // Those that need another kind of request wait for the next reading.
+      // One request is sent for each read, so partitions that need another kind of write wait for the next read.
       if (step === write) ready.push(one)
     }
     if (partitions.some((move) => problems.has(move))) options.onProgress?.(problems.size)
@@ -122,7 +122,7 @@ async function runBatch(
   }
 }
 
-/** A string: why nothing more is sent for it. */
+/** Returns the view of a move, or the reason why nothing more may be sent for it. */
 function viewOf({ move, last }: Progress, reading: FreshStates): MoveView | string {
   const name = partitionName(move)
   const { from, to } = move
@@ -141,7 +141,7 @@ function viewOf({ move, last }: Progress, reading: FreshStates): MoveView | stri
   return { move, state, pending, brokers: reading.brokers, taken, accepted }
 }
 
-/** A write that is needed again waits for its effect to show, or for the pause before a retry. */
+/** Delays a repeated write until the earlier one has had time to take effect, or the retry backoff has passed. */
 function paced({ last, writes, failures }: Progress, step: NextWrite, timeoutMs: number): NextWrite | 'wait' {
   if (typeof step === 'object') return step
   if (last?.write === step) {

@@ -15,18 +15,18 @@ const result = z.enum([
   'skipped',
   'stale',
   'notAttempted',
-  // The cluster was lost after a request was sent.
+  // A request was sent, and its effect could not be confirmed.
   'unknown',
 ])
 export type OutcomeResult = z.output<typeof result>
 
 /**
- * The log with which a leader was elected, as it was read before. What another log holds beyond it is lost with the election: a disk that turns up
- * later is compared with it.
+ * The elected leader's log as it was read before the election. A disk that turns up later is compared with it, to find
+ * the records that the election has lost.
  */
 const leaderLog = z.object({
   topicId: z.string().nullable(),
-  /** Of the partition, right before the election: it orders the elections of one partition. Missing in the reports of earlier builds. */
+  /** The partition's leader epoch right before the election, which orders its elections. Older reports lack it. */
   leaderEpoch: z.int().exactOptional(),
   logStartOffset: whole,
   logEndOffset: whole,
@@ -38,22 +38,22 @@ export type LeaderLog = ReadonlyDeep<z.output<typeof leaderLog>>
 const partitionOutcome = z.object({
   ...named,
   result,
-  /** A SkipCode, a Kafka error name, or a word of our own; null on success. */
+  /** A SkipCode, a Kafka error name or a code of this program. Null on success. */
   code: z.string().nullable(),
   /** One line; null on success. */
   error: z.string().nullable(),
   leader: id.nullable(),
   designatedLeader: id.nullable(),
-  /** Election requests that named it. */
+  /** The number of election requests that named the partition. */
   attempts: whole,
   loss: z.object({
-    /** Lower bound from the plan, offsets; null: nothing was planned, or it had a leader. */
+    /** The plan's lower bound of lost offsets. Null if nothing was planned, or the partition had a leader. */
     predicted: whole.nullable(),
-    /** Of these, lower bound of what had been committed; null as `predicted`. */
+    /** A lower bound of how many of those offsets were committed. Null whenever `predicted` is. */
     committed: whole.nullable().default(null),
     /** Only in the reports of earlier releases. The ledger has what an election has really truncated. */
     measured: whole.nullable().exactOptional(),
-    /** As the plan has it: with the designated leader, the partition loses all its records. */
+    /** Set if the plan says that the partition loses all its records under the designated leader. */
     all: z.literal(true).exactOptional(),
   }),
   /** Absent: no leader was elected, or its log was not read. */
@@ -61,19 +61,24 @@ const partitionOutcome = z.object({
 })
 export type PartitionOutcome = ReadonlyDeep<z.output<typeof partitionOutcome>>
 
-/** An assignment that was re-ordered and not restored; the error of its partition's outcome says so, too. */
+/** An assignment that was re-ordered and not restored. The partition's outcome mentions it in `error` too. */
 const orderLeft = z.object({
   ...named,
-  /** One line. */
   reason: z.string(),
-  /** `kafka-recovery restore` finds it: our order stands, or may stand again. It finds none that the first release has left. */
+  /**
+   * Whether the election's order is, or may again be, in effect, so that `kafka-recovery restore` finds it. That
+   * command finds no order that the first release has left.
+   */
   stands: z.boolean().default(false),
-  /** The file for kafka-reassign-partitions that would restore it; null: none would, or it would undo someone else's change. */
+  /**
+   * Input for kafka-reassign-partitions that restores the order. Null if none can, or it would undo another client's
+   * change.
+   */
   reassignmentJson: z.string().nullable(),
 })
 export type OrderLeft = ReadonlyDeep<z.output<typeof orderLeft>>
 
-/** Someone else's assignment that one of ours has replaced: it came between our last look and our write. */
+/** An assignment that another client set between this program's last read and its write, which overwrote it. */
 const orderReplaced = z.object({
   ...named,
   replicas: z.array(id),
@@ -92,7 +97,7 @@ const phaseBegun = z.object({
 export type PhaseBegun = Readonly<z.output<typeof phaseBegun>>
 export type RecoveryPhase = PhaseBegun['phase']
 
-/** Reads what reportToJson wrote. Further keys are passed over; what earlier versions did not write may be missing. */
+/** Parses the output of reportToJson. Unknown keys are ignored, and keys that older versions lacked are optional. */
 export const reportFromJson = z.object({
   /** Absent: nothing was to be elected. */
   clusterId: z.string().min(1).exactOptional(),
@@ -101,11 +106,11 @@ export const reportFromJson = z.object({
   outcome: z.array(partitionOutcome),
   summary: z.partialRecord(result, whole),
   durationMs: whole,
-  /** Writing requests that were sent. Null: unknown, in a report of the first release. */
+  /** The number of write requests that were sent. Null in reports of the first release. */
   requests: whole.nullable().default(null),
   ordersLeft: z.array(orderLeft),
   ordersReplaced: z.array(orderReplaced).default([]),
-  /** Path of the journal, where it stays open for `restore`: some order is not known to be back. */
+  /** The journal's path, if it stays open for `restore` because some replica order may not have been restored. */
   openJournal: z.string().nullable(),
 })
 export type RecoveryReport = ReadonlyDeep<z.output<typeof reportFromJson>>
@@ -117,9 +122,9 @@ export type RecoveryEvent =
   /** `batchSize`: partitions in each batch but the last. */
   | { readonly type: 'started'; readonly total: number; readonly batches: number; readonly batchSize: number }
   | { readonly type: 'phase'; readonly phase: RecoveryPhase; readonly batch: number; readonly batches: number }
-  /** Within the phase in progress: brokers that were read, or partitions that are decided. */
+  /** Progress of the current phase, counted in brokers that were read or in partitions that have a verdict. */
   | { readonly type: 'progress'; readonly done: number; readonly total: number }
-  /** A writing request is sent now. What is not known to have left counts, too. */
+  /** A write request is about to be sent. It is counted even if it may never reach a broker. */
   | { readonly type: 'request'; readonly purpose: WritePurpose; readonly partitions: number }
   | { readonly type: 'outcome'; readonly outcome: PartitionOutcome }
   | { readonly type: 'retry'; readonly attempt: number; readonly of: number; readonly reason: string }

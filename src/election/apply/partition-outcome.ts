@@ -12,7 +12,7 @@ import type { OrderResult } from './order-to-restore.js'
 import type { PartitionOutcome } from './outcome.js'
 import { replacedText, restoredByToolText } from './restore-guard.js'
 
-/** The outcome of a partition of a batch: how its election ended, and where its order stands if it is not back.  */
+/** Combines the verdict of a partition's election with the result of restoring its replica order. */
 export function outcomeOf(candidate: Candidate, order: OrderResult | undefined): PartitionOutcome {
   const verdict: Verdict = candidate.verdict ?? { kind: 'unknown', code: 'internal', text: 'left without a verdict' }
   const { code, text } = 'code' in verdict ? verdict : { code: null, text: null }
@@ -36,12 +36,12 @@ export function outcomeOf(candidate: Candidate, order: OrderResult | undefined):
   }
 }
 
-/** Also of a leader that came instead of the one that was planned: what was elected is what counts. */
+/** The log of the replica that was actually elected, even if the plan designated another one. */
 function leaderLogOf({ planned, touched }: Candidate, verdict: Verdict): Pick<PartitionOutcome, 'leaderLog'> {
   return touched && 'leader' in verdict ? leaderLogIn(planned, verdict.leader) : {}
 }
 
-/** The log of this leader as the plan has it; nothing where it was not read. */
+/** The leader's log from the plan's evidence, or an empty object if that log was not read. */
 export function leaderLogIn(
   { topicId, evidence }: PlannedPartition,
   leader: number | null,
@@ -53,7 +53,7 @@ export function leaderLogIn(
   return { leaderLog: { topicId, leaderEpoch, logStartOffset, logEndOffset, epochs, epochCoverage } }
 }
 
-/** @param said what the text before it says: a reason is given once */
+/** @param said the text that precedes this one, so that a reason is not repeated */
 function orderTextOf(candidate: Candidate, order: OrderResult, said: string): string | null {
   switch (order.kind) {
     case 'original':
@@ -70,7 +70,7 @@ function orderTextOf(candidate: Candidate, order: OrderResult, said: string): st
   }
 }
 
-/** A partition that no request was sent for, because it never came to its batch. */
+/** The outcome of a partition whose batch never began, so that no request was sent for it. */
 export function outcomeNotAttempted(planned: PlannedPartition, why: { code: string; text: string }): PartitionOutcome {
   const candidate = new Candidate(planned)
   candidate.decide({ kind: 'notAttempted', ...why })
@@ -78,8 +78,10 @@ export function outcomeNotAttempted(planned: PlannedPartition, why: { code: stri
 }
 
 /**
- * A partition that the plan does not touch. Unknown ones fail by name, one with a leader is done, the rest is the operator's.
- * @param now its state when the plan is applied: a broker may have returned since it was made. Absent: it was not reported
+ * The outcome of a partition that the plan skips. It fails if it does not exist or has another leader than the wanted
+ * one, and is done if it has a suitable leader. Any other needs the operator's decision.
+ *
+ * @param now its state when the plan is applied, if reported. A broker may have returned since the plan was made.
  */
 export function outcomeOfSkipped(planned: SkippedPartition, now?: PartitionState): PartitionOutcome {
   const skipped = planned.insteadOf === undefined ? skippedNow(planned, now) : planned

@@ -18,14 +18,14 @@ import type { Run } from './run.js'
 
 export type Recheck =
   | { readonly kind: 'ready' }
-  /** Not reported, or not shown yet: look again; final when the time for that is over. */
+  /** The state is missing or lags, so read it again. `ifNever` is the verdict once the time is up. */
   | { readonly kind: 'lookAgain'; readonly ifNever: Verdict }
   | { readonly kind: 'decided'; readonly verdict: Verdict }
 
 /**
- * Whether the next write may be sent for a partition, by a state read just now. Nothing is ever sent without it: no leader,
- * the same topic, the same members in the order that we expect, nothing changed since the plan, and the controller would take
- * the designated leader.
+ * Decides from a fresh read whether the next write may be sent for a partition. Every write needs this check. The
+ * partition must have no leader, the same topic id and the expected replica order. Nothing may have changed since the
+ * plan, and the controller must be going to elect the designated leader.
  */
 export function recheckCandidate(
   candidate: Candidate,
@@ -45,7 +45,8 @@ export function recheckCandidate(
     if (!notShownYet && candidate.touched) candidate.othersOrder = state.replicas
     if (!notShownYet) {
       const changed = stale('replicas', `its assignment is [${state.replicas.join(', ')}] now`)
-      // Ours was accepted after what they did, if this broker only lags: then it shows ours next (measured on 4.4.0). If not, theirs stands.
+      // Another client has re-ordered the replicas. If our write came after theirs, this broker only lags and will show
+      // our order next (measured on 4.4.0). Otherwise their order is in effect.
       const mayLag = candidate.reordering === 'done' && sameMembers(state.replicas, expected)
       return mayLag ? { kind: 'lookAgain', ifNever: changed.verdict } : changed
     }
@@ -56,20 +57,20 @@ export function recheckCandidate(
         : { kind: 'unknown', code: 'noAnswer', text: 'the answer to its re-ordering was lost; no election was sent' }
     return { kind: 'lookAgain', ifNever }
   }
-  return judged(candidate, state, run, { ...reading, strategy: run.options.context.strategy })
+  return recheckAgainstPlan(candidate, state, run, { ...reading, strategy: run.options.context.strategy })
 }
 
 type ChangeContext = Pick<PlanningContext, 'brokers' | 'strategy'> & Pick<FreshStates, 'reassigning'>
 
-/** The parts that need no look at the order any more. */
-function judged(candidate: Candidate, state: PartitionState, run: Run, context: ChangeContext): Recheck {
+/** The checks that remain once the replica order is known to be the expected one. */
+function recheckAgainstPlan(candidate: Candidate, state: PartitionState, run: Run, context: ChangeContext): Recheck {
   const { planned, evidence } = candidate
   if (evidence === null) return stale('unread', 'its logs were not read')
   if (!sameMembers(state.replicas, planned.electionOrder))
     return stale('replicas', 'its replicas are not those of the plan')
   const obstacle = obstacleOfMove(candidate, state, context.reassigning.get(candidate.name))
   if (obstacle !== null) return stale('reassigning', obstacle)
-  // In ZooKeeper mode a mere re-ordering may raise the epoch; there it does not show a change between it and the election.
+  // In ZooKeeper mode our own re-ordering may raise the leader epoch, so a higher epoch proves no change there.
   const epochIsOurs = run.options.mode === 'zookeeper' && candidate.touched
   const leaderEpoch = epochIsOurs ? evidence.state.leaderEpoch : state.leaderEpoch
   const asPlanned = { ...state, leaderEpoch, replicas: candidate.original }
@@ -78,7 +79,7 @@ function judged(candidate: Candidate, state: PartitionState, run: Run, context: 
   return change === null ? { kind: 'ready' } : stale('changed', change)
 }
 
-/** Why its reassignment, or the end of one, forbids the next write; null: it does not. */
+/** Why a reassignment that began, changed or ended forbids the next write. Null if none does. */
 function obstacleOfMove(
   candidate: Candidate,
   { isr }: PartitionState,
@@ -98,7 +99,7 @@ function obstacleOfMove(
   return `any election completes its reassignment and deletes the replica on broker ${planned.designatedLeader}: save that log with kafka-recovery salvage take, then start ${brokerList(isr)}`
 }
 
-/** What a state that shows a leader, or is of another topic of that name, means: it settles the partition. Null: it does not. */
+/** The verdict for a partition that has a leader, or whose topic was created again. Otherwise null. */
 export function verdictOnState(candidate: Candidate, state: PartitionState): Verdict | null {
   if (!sameTopic(candidate.planned, state.topicId)) return otherTopic(candidate)
   return state.leader === null ? null : verdictOnLeader(candidate, state.leader)
@@ -113,7 +114,7 @@ function verdictOnLeader({ planned, touched }: Candidate, leader: Exclude<Partit
   return { kind: 'failed', code: 'otherLeader', text, leader: knownLeader(leader) }
 }
 
-/** Who leads says nothing about the partition that was planned: it is another one. */
+/** The verdict if the topic id has changed. The new topic's leader says nothing about the planned partition. */
 function otherTopic({ touched }: Candidate): Verdict {
   const text = 'the topic was deleted and created again'
   return touched

@@ -7,20 +7,20 @@ import { enterPhase, noteInJournal, pauseBeforeRetry, type Run, readNow } from '
 import { sendWrite, type WriteResult } from './write.js'
 
 /**
- * Re-orders the assignments of these partitions (none has a leader) so that the designated leader stands first. Afterwards each
- * is decided against, or its `reordering` is done or unsure. Throws ClusterLostError.
+ * Re-orders the assignments of these offline partitions so that the designated leader comes first. Afterwards each
+ * candidate has a verdict, or its `reordering` is `done` or `unsure`. Throws ClusterLostError.
  */
 export async function reorderStep(run: Run, candidates: readonly Candidate[], batch: number): Promise<void> {
   if (candidates.length === 0) return
   enterPhase(run, 'journal', batch)
   for (const candidate of candidates) candidate.reordering = 'never'
-  if (!(await announce(run, candidates, batch))) return
+  if (!(await journalReorderings(run, candidates, batch))) return
   enterPhase(run, 're-order', batch)
   let pending: readonly Candidate[] = candidates
   for (let tries = 0; pending.length > 0 && tries <= run.policy.retries; tries += 1) {
     if (tries > 0) {
       await pauseBeforeRetry(run, tries, 're-ordering had no clear answer')
-      if (!(await announce(run, pending, batch))) break
+      if (!(await journalReorderings(run, pending, batch))) break
     }
     pending = await reorderOnce(run, pending, tries === run.policy.retries)
   }
@@ -28,7 +28,7 @@ export async function reorderStep(run: Run, candidates: readonly Candidate[], ba
   if (done.length > 0) await noteInJournal(run, { type: 'reordered', batch, partitions: done.map(topicPartitionOf) })
 }
 
-async function announce(run: Run, candidates: readonly Candidate[], batch: number): Promise<boolean> {
+async function journalReorderings(run: Run, candidates: readonly Candidate[], batch: number): Promise<boolean> {
   const orders = candidates.map(({ journalled }) => journalled)
   try {
     await run.journal.append({ type: 'about-to-reorder', clusterId: run.plan.clusterId, batch, orders })
@@ -40,7 +40,7 @@ async function announce(run: Run, candidates: readonly Candidate[], batch: numbe
   }
 }
 
-/** Reads, checks, sends; gives back what is to be tried again. On the last try nothing is: it is decided, or left unsure. */
+/** Reads, re-checks and sends one request. Returns the candidates to retry, which are none on the last attempt. */
 async function reorderOnce(run: Run, candidates: readonly Candidate[], last: boolean): Promise<Candidate[]> {
   const reading = await readNow(run, candidates)
   const again: Candidate[] = []
@@ -48,7 +48,7 @@ async function reorderOnce(run: Run, candidates: readonly Candidate[], last: boo
   for (const candidate of candidates) {
     const shown = reading.states.get(candidate.name)?.replicas
     if (candidate.touched && shown !== undefined && sameOrder(shown, candidate.planned.electionOrder)) {
-      // The answer was lost, or spoke of an error, and it was applied anyway.
+      // An earlier request was applied, although its response was lost or reported an error.
       candidate.reordering = 'done'
       continue
     }
@@ -68,7 +68,7 @@ async function reorderOnce(run: Run, candidates: readonly Candidate[], last: boo
   return undecided(again)
 }
 
-/** True: to be tried again. */
+/** Records the result of a re-ordering in the candidate, and returns whether to retry it. */
 function noteResult(run: Run, candidate: Candidate, { kind, code, text }: WriteResult, last: boolean): boolean {
   if (kind !== 'notSent') candidate.reorderings += 1
   if (kind !== 'notSent' && kind !== 'refused') candidate.touched = true
@@ -84,6 +84,6 @@ function noteResult(run: Run, candidate: Candidate, { kind, code, text }: WriteR
   if (kind === 'refused' || (last && !wasUnsure)) {
     candidate.decide({ kind: 'failed', code: code ?? 'noAnswer', text: `re-ordering failed: ${text}`, leader: null })
   }
-  // On the last try an unsure one goes on: before the election its order has to show.
+  // After the last attempt an `unsure` candidate continues, because the election step waits until its order appears.
   return !last
 }

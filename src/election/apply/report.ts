@@ -3,7 +3,7 @@ import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
 import { byTopicPartition, partitionName } from '../../kafka/cluster/snapshot.js'
 import type { OutcomeResult, PartitionOutcome, RecoveryReport } from './outcome.js'
 
-/** Sums up. Outcomes and orders left are put in order of topic, then partition. */
+/** Builds the report, with counts by result and with its lists sorted by topic and partition. */
 export function reportOf(
   outcomes: readonly PartitionOutcome[],
   rest: Omit<SetOptional<RecoveryReport, 'ordersReplaced'>, 'outcome' | 'summary'>,
@@ -24,8 +24,8 @@ export function reportOf(
 }
 
 /**
- * The exit code that follows (docs/reference/scripts.md): 0 only if every partition of the input was elected or has a leader already, and nothing
- * is left changed. A signal's 130 or 143 comes before it.
+ * The exit code for a report (docs/reference/scripts.md). It is 0 only if every partition was elected or already had a
+ * leader, and no assignment stays changed. The codes 130 and 143 of a signal take precedence.
  */
 export function exitCodeOf({ outcome, ordersLeft, ordersReplaced, openJournal }: RecoveryReport): 0 | 1 {
   const done = outcome.every(isDone)
@@ -43,7 +43,7 @@ export const RESULT_WORDS: Readonly<Record<OutcomeResult, string>> = {
   skipped: 'skipped',
 }
 
-/** "37 elected", "2 failed", ...: what was done first, then what was not; results that none has are left out. */
+/** Such as "37 elected" and "2 failed", successes first. Results that no partition has are left out. */
 export function countsInWords(counts: RecoveryReport['summary'], numberText: (number: number) => string): string[] {
   return (Object.keys(RESULT_WORDS) as OutcomeResult[]).flatMap((result) => {
     const number = counts[result]
@@ -51,7 +51,7 @@ export function countsInWords(counts: RecoveryReport['summary'], numberText: (nu
   })
 }
 
-/** What it was all about: an election, or a leader that was there already. */
+/** Whether the partition has its leader, from this run or from before it. */
 export function isDone({ result }: Pick<PartitionOutcome, 'result'>): boolean {
   return result === 'elected' || result === 'alreadyHasLeader'
 }

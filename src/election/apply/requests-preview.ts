@@ -6,9 +6,9 @@ import { groupByTopic } from '../../kafka/cluster/snapshot.js'
 import { MAX_BATCH } from './ports.js'
 import { sameOrder } from './restore-guard.js'
 
-/** To which broker the writing requests go, and in which versions, as the connection would choose. */
+/** The broker that would get the write requests, and the API versions that the connection would use. */
 export interface RequestTarget {
-  /** For people: "broker 2 (forwards to the controller)". */
+  /** The broker in words, such as "broker 2 (forwards to the controller)". */
   readonly to: string
   readonly alterVersion: number
   readonly electVersion: number
@@ -42,8 +42,8 @@ interface PreviewedElection {
 export type PreviewedRequest = PreviewedAlter | PreviewedElection
 
 /**
- * Every writing request that carrying this plan out would send, in that order, if nothing changes and nothing fails. Each is
- * preceded by reads, which may drop partitions from it; a failed election may be sent again. Pure.
+ * Lists in order the write requests that applying the plan would send if nothing changes or fails. In a real run, the
+ * read before each request may drop partitions from it, and a failed election may be retried.
  */
 export function previewRequests(
   { partitions }: Pick<Plan, 'partitions'>,
@@ -102,7 +102,7 @@ export function previewRequests(
   return requests
 }
 
-/** A request in words: what, to which broker, then one line for each topic. Names from the cluster are not escaped here. */
+/** Describes a request in a heading and one line for each topic. Names from the cluster are not escaped here. */
 export function requestLines(request: PreviewedRequest): string[] {
   const head = `${request.api} v${request.version} to ${request.to} (${request.purpose})`
   if (request.api === 'ElectLeaders') {

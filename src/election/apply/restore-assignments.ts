@@ -10,15 +10,16 @@ import { reassignmentJson, requestFor } from './restore-guard.js'
 import { sendWrite, type WriteResult } from './write.js'
 
 export interface RestoreResults {
-  /** By partitionName; one for each order. */
+  /** One result for each order, keyed by partitionName. */
   readonly results: ReadonlyMap<string, OrderResult>
-  /** The last state seen. */
+  /** The last state that was read of each partition. */
   readonly states: ReadonlyMap<string, PartitionState>
 }
 
 /**
- * Puts original orders back, at most 1,000 at once, each under the guard by a state read right before, and looks until they
- * show. Never rejects because of the cluster. The caller has journalled it.
+ * Restores the original replica orders of at most 1,000 partitions, and polls until the metadata shows them. Each write
+ * is checked against a read right before it. The caller must have journalled the first attempt. A failure of the
+ * cluster becomes a result, never a rejection.
  */
 export async function restoreAssignments(items: readonly OrderToRestore[], deps: RestoreDeps): Promise<RestoreResults> {
   const { clock, policy } = deps
@@ -58,7 +59,7 @@ export async function restoreAssignments(items: readonly OrderToRestore[], deps:
     const again = ready.filter((one) => !one.announced)
     if (announced.length > 0) failures = (await send(announced, deps, results)) ? 0 : failures + 1
     if (again.length > 0) {
-      // Journal, then read, then send: so they come round again.
+      // A retry is journalled now and sent in the next round, so that a read comes between the journal and the write.
       await deps.announceAgain(again.map(({ item }) => item.order))
       for (const one of again) one.announced = true
     }
@@ -72,7 +73,7 @@ export async function restoreAssignments(items: readonly OrderToRestore[], deps:
   return { results, states }
 }
 
-/** @param seen what was seen of each, also where the reassignments fail after it */
+/** @param seen collects the partition states, even if listing the reassignments fails afterwards */
 async function readOrLost(
   pending: readonly Pending[],
   deps: RestoreDeps,
@@ -95,7 +96,10 @@ async function readOrLost(
   }
 }
 
-/** ELR decides which replica a touch would elect, where there is no leader; without it one request is enough for many topics. */
+/**
+ * Reads the ELR only if a partition is offline, where it decides which replica a write would elect. A read without the
+ * ELR takes one request for any number of topics.
+ */
 async function readWithElrIfLeaderless(
   cluster: OrdersOfCluster,
   partitions: readonly TopicPartition[],
@@ -104,7 +108,7 @@ async function readWithElrIfLeaderless(
   return read.found.some(({ leader }) => leader === null) ? cluster.readPartitions(partitions) : read
 }
 
-/** True where nothing transient came in between. */
+/** Sends the original orders, and returns whether no partition had a transient failure. */
 async function send(ready: readonly Pending[], deps: RestoreDeps, results: Map<string, OrderResult>): Promise<boolean> {
   const orders = ready.map(({ item }) => requestFor(item.order, 'original'))
   deps.onRequest(orders.length)
@@ -116,7 +120,8 @@ async function send(ready: readonly Pending[], deps: RestoreDeps, results: Map<s
       results.set(one.name, asRefused(one.item.order, result))
       continue
     }
-    // Sent again, one before it may still be on its way; a single one has come once the original order shows.
+    // After a retry, an earlier unanswered request may still be applied later. With only one request there is no such
+    // doubt: it has been applied once the original order appears.
     if (one.mayComeLate) one.lateRestoreUntil = deps.clock.monotonicMs() + deps.lateWriteMs
     one.mayComeLate ||= result.kind === 'unsure'
     one.sends += 1
@@ -131,11 +136,14 @@ async function send(ready: readonly Pending[], deps: RestoreDeps, results: Map<s
   return good
 }
 
-/** A right can be granted, and then it is restored: all other refusals are for good, and would stand in the way of every later run. */
-const FOR_NOW = new Set(['CLUSTER_AUTHORIZATION_FAILED', 'TOPIC_AUTHORIZATION_FAILED'])
+/**
+ * A missing permission can be granted, so these errors keep the journal open. Any other refusal is permanent, and an
+ * open journal would block every later run.
+ */
+const PERMISSION_ERRORS = new Set(['CLUSTER_AUTHORIZATION_FAILED', 'TOPIC_AUTHORIZATION_FAILED'])
 
 function asRefused(order: JournalledOrder, { code, text }: WriteResult): OrderResult {
   const reason = `restoring it was refused: ${text ?? ''}`
-  if (code !== null && FOR_NOW.has(code)) return { kind: 'open', reason }
+  if (code !== null && PERMISSION_ERRORS.has(code)) return { kind: 'open', reason }
   return { kind: 'left', reason, stands: true, reassignmentJson: reassignmentJson([order]) }
 }

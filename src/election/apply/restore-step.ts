@@ -6,8 +6,8 @@ import { reassignmentJson } from './restore-guard.js'
 import { enterPhase, noteInJournal, type Run } from './run.js'
 
 /**
- * Puts the original orders of a batch back, also of partitions whose election failed, and notes in the journal what became of
- * each. Never rejects. If the journal cannot be written any more it goes on: the original orders are in it already.
+ * Restores the original replica orders of a batch, even where the election failed, and journals each result. Never
+ * rejects. It continues if the journal cannot be written, because the original orders are already in it.
  */
 export async function restoreStep(run: Run, candidates: readonly Candidate[], batch: number): Promise<RestoreResults> {
   const results = new Map<string, OrderResult>()
@@ -46,7 +46,7 @@ async function restoreChanged(
       othersOrder,
     }
   })
-  sayIfWaiting(run, items)
+  reportWait(run, items)
   return restoreAssignments(items, {
     cluster: run.cluster,
     clusterId: run.plan.clusterId,
@@ -65,8 +65,8 @@ async function restoreChanged(
   })
 }
 
-/** Of several re-orderings of one partition an earlier one may come after its order was restored. */
-function sayIfWaiting(run: Run, items: readonly OrderToRestore[]): void {
+/** Announces the wait for a repeated re-ordering, whose earlier request may be applied after the order is restored. */
+function reportWait(run: Run, items: readonly OrderToRestore[]): void {
   const until = Math.max(...items.map((item) => (item.reorderedOnce ? 0 : item.lateReorderingUntil)))
   const leftMs = until - run.ports.clock.monotonicMs()
   if (leftMs <= 0) return

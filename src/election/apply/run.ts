@@ -8,7 +8,7 @@ import type { OrderLeft, OrderReplaced, RecoveryEvent, RecoveryPhase } from './o
 import type { ApplyOptions, ApplyPorts, ClusterToRecover } from './ports.js'
 import { type FreshStates, readStates, readStatesAlone } from './reading.js'
 
-/** One application of a plan: what its steps share. */
+/** The state that the steps share while one plan is applied. */
 export interface Run {
   readonly cluster: ClusterToRecover
   readonly plan: Plan
@@ -19,7 +19,7 @@ export interface Run {
   readonly lateWriteMs: number
   readonly journal: Journal
   readonly batches: number
-  /** Why no further batch, nor a write of one that has sent nothing yet, may begin; null: go on. */
+  /** Why the run must stop, or null. After that no batch may send its first write. */
   readonly stopReason: () => { readonly code: string; readonly text: string } | null
   readonly emit: (event: RecoveryEvent) => void
   readonly ordersLeft: OrderLeft[]
@@ -30,7 +30,7 @@ export function readNow(run: Run, partitions: readonly TopicPartition[]): Promis
   return readStates(run.cluster, partitions, run.plan.clusterId, run.ports.clock, run.policy)
 }
 
-/** Who leads, read now: for looking alone, never before a write. */
+/** Reads only the partition states, to poll for leaders. That is not enough for the check before a write. */
 export function lookNow(run: Run, partitions: readonly TopicPartition[]): Promise<FreshStates['states']> {
   return readStatesAlone(run.cluster, partitions, run.plan.clusterId, run.ports.clock, run.policy)
 }
@@ -39,13 +39,16 @@ export function enterPhase(run: Run, phase: RecoveryPhase, batch: number): void 
   run.emit({ type: 'phase', phase, batch, batches: run.batches })
 }
 
-/** Waits before retry `n`, from 1, and says so. */
+/** Reports retry `n`, counted from 1, and waits for its backoff. */
 export async function pauseBeforeRetry(run: Run, n: number, reason: string): Promise<void> {
   run.emit({ type: 'retry', attempt: n, of: run.policy.retries, reason })
   await run.ports.clock.sleep(delayBeforeRetry(run.policy, n))
 }
 
-/** For entries that no write depends on: what they tell, `restore` can learn. */
+/**
+ * Appends an entry that no write depends on. A failure is only reported, since `restore` can read the same facts from
+ * the cluster.
+ */
 export async function noteInJournal(run: Run, entry: JournalEntry): Promise<void> {
   try {
     await run.journal.append(entry)

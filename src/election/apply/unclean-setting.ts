@@ -53,7 +53,7 @@ export async function setUncleanOverrides(
   return [...values.keys()].map((topic) => ({ topic, problem: problems.get(topic) ?? null }))
 }
 
-/** The topics whose value did not show in time, each with what was seen last. */
+/** Polls until the values appear. Returns the topics for which that timed out, each with what was read last. */
 async function untilShown(
   cluster: Pick<Cluster, 'uncleanOverrides'>,
   values: Overrides,

@@ -2,14 +2,15 @@ import { RequestFailedError, type TopicAnswer } from '../../kafka/cluster/cluste
 import { errorText } from '../../lib/text/error-text.js'
 
 /**
- * What came of a writing request for one partition, as far as the answer shows. None of them proves what the cluster did:
- * error 0 was seen where nothing was done (measured on 4.4.0), a lost answer may hide a success.
- * done: error 0. refused: an error that will not go away. again: a transient error. unsure: no answer, may be applied.
- * notSent: it never left.
+ * The result of a write request for one partition, according to the response. No result proves what the cluster did:
+ * Kafka can answer error 0 and do nothing (measured on 4.4.0), and a lost response may hide a success.
+ *
+ * `done` is error 0, `refused` a permanent error, and `again` a transient one. `unsure` means that the write may have
+ * been applied, and `notSent` that it never left this process.
  */
 export interface WriteResult {
   readonly kind: 'done' | 'refused' | 'again' | 'unsure' | 'notSent'
-  /** Kafka's name of the error, or a word of our own; null for done. */
+  /** Kafka's name of the error, or a code of this program. Null for `done`. */
   readonly code: string | null
   /** One line; null for done. */
   readonly text: string | null
@@ -18,7 +19,10 @@ export interface WriteResult {
 /** A partition, or a topic whose setting is written. */
 type Named = { readonly topic: string; readonly partition?: number }
 
-/** Sends one request. Its result can then be looked up for all that it named, also if the answer leaves some out. Never throws. */
+/**
+ * Sends one request, and returns a lookup of its results. A partition that the response omits is `unsure`. Never
+ * throws.
+ */
 export async function sendWrite(send: () => Promise<readonly TopicAnswer[]>): Promise<(named: Named) => WriteResult> {
   const keyOf = ({ topic, partition }: Named): string => `${topic} ${partition}`
   try {

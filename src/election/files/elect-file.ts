@@ -8,7 +8,7 @@ export type ElectFile =
   | {
       readonly kind: 'plain'
       readonly partitions: readonly (NamedPartition & { readonly designatedLeader: number })[]
-      /** Fields that were passed over, each name once. */
+      /** The names of the unexpected fields, which were ignored. */
       readonly extraFields: readonly string[]
     }
 

@@ -9,7 +9,10 @@ import {
 import { knownLeader, leaderText } from '../../kafka/cluster/snapshot.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
 
-/** The shape (docs/reference/json.md) of one partition's logs; the fields beyond it (isr to readAt, notRead, unknown) let a plan file be read back. */
+/**
+ * One partition's logs as JSON (docs/reference/json.md). The fields from `isr` to `readAt`, `notRead` and `unknown` are
+ * there so that a plan file can be read back.
+ */
 export function evidenceToJson(
   evidence: PartitionEvidence,
   ranking: readonly RankedReplica[],
@@ -22,7 +25,7 @@ export function evidenceToJson(
     topicId: state.topicId,
     partition: state.partition,
     leader: knownLeader(state.leader),
-    // Why `leader` is null although the partition is led; null: it is not.
+    // Why `leader` is null although the partition has a leader. Otherwise null.
     leaderReason: state.leader === 'notOnListener' ? `${leaderText(state.leader)} leads it` : null,
     leaderEpoch: state.leaderEpoch,
     isr: state.isr,
@@ -41,7 +44,7 @@ export function evidenceToJson(
   }
 }
 
-/** Offsets are numbers. Null is unknown, and `unknown` says why for each such field. */
+/** One replica as JSON. A null field is unknown, and `unknown` gives the reason for each such field. */
 function replicaToJson(replica: ReplicaRead, ranked: RankedReplica | undefined, { state }: PartitionEvidence) {
   const log = reportedLog(replica)
   const disk = diskLog(replica)
@@ -54,9 +57,9 @@ function replicaToJson(replica: ReplicaRead, ranked: RankedReplica | undefined, 
     inIsr: state.isr.includes(replica.broker),
     inElr: state.elr?.includes(replica.broker) ?? null,
     inLastKnownElr: state.lastKnownElr?.includes(replica.broker) ?? null,
-    // Null: it was read. A fenced broker's offsets may stand above anyway; they never count.
+    // Null if the log was read. A fenced broker's offsets may appear above anyway, but are never used for a decision.
     notRead: replica.kind === 'notRead' ? { cause: replica.cause, reason: replica.reason } : null,
-    // Its log on its stopped broker's disk. `whole` false: it may have held more.
+    // The log as read from the stopped broker's disk. If `whole` is false, it may have held more.
     ...(disk === undefined ? {} : { onDisk: { ...logToJson(disk.log), whole: disk.isWhole } }),
     unknown: unknownFields(replica, state),
   }

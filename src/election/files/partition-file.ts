@@ -4,7 +4,7 @@ import { isTopicName } from '../../kafka/cluster/topic-name.js'
 import { isJsonObject, type JsonDocument, pathText, readStrictJson, valueText } from '../../lib/strict-json.js'
 import { MAX_ID } from './partition-names.js'
 
-/** Fields of Kafka's own files (kafka-reassign-partitions) that mean nothing here: passed over in silence. */
+/** Fields of kafka-reassign-partitions files that are not needed here, and are ignored without a warning. */
 const SILENTLY_IGNORED: ReadonlySet<string> = new Set(['version', 'replicas', 'log_dirs'])
 const DOCUMENT_FIELDS: ReadonlySet<string> = new Set(['partitions'])
 const ENTRY_FIELDS: ReadonlySet<string> = new Set(['topic', 'partition', 'partitions', 'designatedLeader'])
@@ -17,7 +17,7 @@ export interface NamedPartition extends TopicPartition {
 export interface PartitionFile {
   /** In the file's order; no partition twice, at least one. */
   readonly partitions: readonly NamedPartition[]
-  /** Fields that were passed over and that no one expects there, each name once. */
+  /** The names of the unexpected fields, which were ignored. */
   readonly extraFields: readonly string[]
 }
 
@@ -32,7 +32,7 @@ export function parsePartitionFile(bytes: Uint8Array, file: string, unquotedName
   return partitionsOf(readStrictJson(bytes, file, { unquotedNames, listsPartitions: true }))
 }
 
-/** The same, of a document that was read already. */
+/** Like `parsePartitionFile`, for a document that is already parsed. */
 export function partitionsOf(document: JsonDocument): PartitionFile {
   const { value } = document
   const expected = 'expected {"partitions": [{"topic": "foo", "partitions": [0, 3]}]}'
@@ -44,7 +44,7 @@ export function partitionsOf(document: JsonDocument): PartitionFile {
 
   const extraFields = new Set(unexpectedFields(value, DOCUMENT_FIELDS))
   const partitions: NamedPartition[] = []
-  // By topic, then number: a name for each of a million partitions takes seconds to make and hash.
+  // Keyed by topic and then partition, because building and hashing a million partition names takes seconds.
   const places = new Map<string, Map<number, JSONPath>>()
   list.forEach((entry: unknown, index) => {
     for (const [named, path] of entryPartitions(document, entry, ['partitions', index])) {

@@ -16,14 +16,14 @@ import { type JsonDocument, pathText } from '../../lib/strict-json.js'
 import { sameMembers } from '../apply/restore-guard.js'
 
 /**
- * Reads back what planFileText wrote. What a plan file says is evidence to be checked against the cluster, so its numbers
- * have to be numbers of the right kind; whether they are still true is checked when the plan is applied.
+ * The schemas for what planFileText writes. They check only types and ranges. Whether the evidence is still true is
+ * checked against the cluster when the plan is applied.
  */
 
 const id = z.int().min(0).max(2_147_483_647)
 const offset = z.int().min(0)
 const epoch = z.int().min(0).max(2_147_483_647)
-/** Equal lists and texts are one each: a large plan is mostly made of them. */
+/** Equal broker lists and texts share one object, because they make up most of a large plan. */
 const brokers = z.array(id).transform((ids) => brokerLists.of(ids))
 const text = z.string().transform(sharedText)
 const verdict = z.enum(['ready', 'waiting', 'undecided', 'held']).exactOptional()
@@ -169,12 +169,12 @@ const plan = z.object({
 const plannedEntry = planned.transform(plannedFromJson)
 const skippedEntry = skipped.transform(skippedFromJson)
 
-/** What a reader of plans asks of a document. */
+/** The parts of a JSON document that parsing a plan needs. */
 export type PlanDocument = Pick<JsonDocument, 'value' | 'errorAt' | 'place'>
 
 /**
- * A plan from a document that readStrictJson gave; InputFileError at the first thing that does not fit. The document's lists are emptied meanwhile: a large
- * plan does not take its memory twice.
+ * Parses a plan from the result of readStrictJson. It empties the document's lists, so that a large plan is not in
+ * memory twice. Throws InputFileError at the first invalid value.
  */
 export function planFromDocument(document: PlanDocument): Plan {
   const { createdAt, partitions, skipped, ...head } = parsed(document, plan, document.value, [])
@@ -185,7 +185,7 @@ export function planFromDocument(document: PlanDocument): Plan {
     partitions: entriesOf(document, 'partitions', plannedEntry, partitions),
     skipped: entriesOf(document, 'skipped', skippedEntry, skipped),
   }
-  refuseTwice(document, entries)
+  refuseDuplicates(document, entries)
   return { ...head, ...entries, createdAt: new Date(createdAt) }
 }
 
@@ -206,8 +206,8 @@ function parsed<Value>(document: PlanDocument, schema: z.ZodType<Value>, value: 
   )
 }
 
-/** A partition that is both planned and skipped, or one of them twice, has no one meaning. */
-function refuseTwice(document: PlanDocument, { partitions, skipped }: Pick<Plan, 'partitions' | 'skipped'>): void {
+/** Refuses a partition that appears twice among the planned and skipped ones, because that is ambiguous. */
+function refuseDuplicates(document: PlanDocument, { partitions, skipped }: Pick<Plan, 'partitions' | 'skipped'>): void {
   const seen = new Map<string, readonly (string | number)[]>()
   for (const [list, entries] of Object.entries({ partitions, skipped })) {
     for (const [index, entry] of entries.entries()) {
@@ -252,7 +252,8 @@ function evidenceFromJson({
   seemsUnwritten,
   ...state
 }: EvidenceInFile): PartitionEvidence {
-  // Led anyway, by a broker that the listener does not show: never to be read back as offline.
+  // A `leaderReason` means that the leader has no address on the listener. The partition must not be read back as
+  // offline.
   const leader = state.leader === null && leaderReason != null ? 'notOnListener' : state.leader
   return {
     state: { ...state, leader, replicas: replicas.map(brokerOf) },

@@ -13,14 +13,20 @@ import { planFromDocument } from './plan-file.js'
 export interface ElectionReport {
   readonly clusterId: string
   readonly elected: readonly ElectedPartition[]
-  /** Where the records that it truncated were saved before; null: nowhere, or an earlier version wrote it. */
+  /**
+   * The folder in which the truncated records were saved. Null if there is none, or the report is of an earlier
+   * version.
+   */
   readonly salvageFolder: string | null
 }
 
 export interface ElectedPartition extends TopicPartition {
   readonly leader: number
   readonly leaderLog: LeaderLog
-  /** Only where the result is unknown: the logs of all replicas that were read, any of which may lead. `leader` is the planned one then. */
+  /**
+   * Set only if the election's result is unknown: the logs of all replicas that were read, any of which may be the
+   * leader. `leader` is then the planned one.
+   */
   readonly possibleLeaders?: readonly ReplicaLog[]
   /** Set if the plan says so. Absent means no or unknown: the output of `elect --json` has no plan. */
   readonly isCompacted?: true
@@ -33,8 +39,8 @@ export function isResultKnown({ possibleLeaders }: ElectedPartition): boolean {
 }
 
 /**
- * What reportToJson wrote, in a report file or as `elect --json` printed it; or the plan of a runbook, whose leaders Kafka's tools have elected.
- * @throws InputFileError at the first thing that does not fit
+ * Parses a report file, the output of `elect --json`, or the plan of a runbook whose leaders were elected with Kafka's
+ * own tools. Throws InputFileError at the first invalid value.
  */
 export function parseReportFile(bytes: Uint8Array, file: string): ElectionReport {
   const document = readStrictJson(bytes, file)

@@ -1,6 +1,6 @@
 import type { LeaderLog, RecoveryReport } from '../apply/outcome.js'
 
-/** docs/reference/json.md, "elect": one entry for each partition of the input; beyond it, what was left re-ordered and where that is noted. */
+/** The JSON of `elect` (docs/reference/json.md): each partition's outcome, and the orders that were not restored. */
 export function reportToJson({ phases, ...report }: RecoveryReport) {
   return {
     ...report,
@@ -12,7 +12,7 @@ export function reportToJson({ phases, ...report }: RecoveryReport) {
   }
 }
 
-/** Epochs as in a plan's evidence. */
+/** Writes the epochs as pairs, like a plan's evidence. */
 function leaderLogToJson({ epochs, ...log }: LeaderLog) {
   return { ...log, epochs: epochs.map(({ epoch, startOffset }) => [epoch, startOffset] as const) }
 }

@@ -3,30 +3,30 @@ import type { ProcessIdentity } from '../../lib/files/process-table.js'
 import { JOURNAL_FORMAT, type JournalEntry, type JournalledOrder } from './entry.js'
 import { LineReader, type LinesRead } from './read-lines.js'
 
-/** An order that, as far as the journal shows, may still be the one for the election. */
+/** A partition that, according to the journal, may still have the replica order of the election. */
 export interface LeftOrder extends JournalledOrder {
-  /** When its re-ordering was last announced. Like all times here by the writer's clock; invalid dates are possible. */
+  /** When the re-ordering was last journalled. All times here are by the writer's clock, and may be invalid dates. */
   readonly announcedAt: Date
-  /** How often: so many requests may have been sent. */
+  /** How often the re-ordering was journalled, which is the most requests that may have been sent. */
   readonly announcements: number
-  /** When the cluster had confirmed it; null: it is not known to have been carried out. */
+  /** When the cluster confirmed the re-ordering. Null if it is not known to have been applied. */
   readonly reorderedAt: Date | null
-  /** When an election of it was last announced; it may still be applied some time after a crash. Null: never. */
+  /** When an election was last journalled, or null. Kafka may still apply it for some time after a crash. */
   readonly electionAt: Date | null
-  /** The same for putting it back: come late, it would change an order that a later run has made. */
+  /** When restoring the order was last journalled. If applied late, that request would change a later run's order. */
   readonly restoreAnnouncedAt: Date | null
-  /** Why it was not restored when that was last tried, and reported; null: not reported. */
+  /** Why the last attempt did not restore the order, if that was reported to the operator. Otherwise null. */
   readonly reported: string | null
 }
 
-/** What a journal says. Made from whatever of it can be read. */
+/** The state that a journal records, built from its readable lines. */
 export interface JournalContents extends LinesRead {
-  /** Null: no line has it. */
+  /** Null if no readable line names the cluster. */
   readonly clusterId: string | null
   readonly planId: string | null
   readonly startedAt: string | null
   readonly owner: ProcessIdentity | null
-  /** Where the records that it cuts were saved before; null: nowhere, or no line says it. */
+  /** The folder in which the truncated records were saved. Null if there is none, or no readable line names it. */
   readonly salvage: string | null
   readonly state: 'open' | 'suspended' | 'closed'
   /** The number of partitions that it has begun to elect. */
@@ -37,8 +37,8 @@ export interface JournalContents extends LinesRead {
 }
 
 /**
- * Reads a whole journal, piece by piece. Throws only what `pieces` throws: what is damaged is left out and noted. A cut last line
- * was never synced, so the request that it announces was never sent.
+ * Reads a whole journal as a stream. Damaged lines are skipped and noted, so it throws only what `pieces` throws. An
+ * incomplete last line was never synced, so the request that it announces was never sent.
  */
 export async function readContents(pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<JournalContents> {
   let clusterId: string | null = null
@@ -64,7 +64,7 @@ export async function readContents(pieces: AsyncIterable<Uint8Array> | Iterable<
         break
       case 'about-to-reorder':
         clusterId ??= entry.clusterId
-        // Two files put together by hand: what is of another cluster must not be restored on this one.
+        // Someone may have joined two journals. Orders of another cluster must not be restored on this one.
         if (entry.clusterId !== clusterId) foreign += 1
         else for (const order of entry.orders) announce(left, order, new Date(at))
         break
@@ -122,7 +122,7 @@ export async function readContents(pieces: AsyncIterable<Uint8Array> | Iterable<
   }
 }
 
-/** A retry names it again: what is to be restored is the first original order, in one run they are anyway. */
+/** Records a re-ordering. A retry names the partition again, and the first original order is the one to restore. */
 function announce(left: Map<string, LeftOrder>, order: JournalledOrder, announcedAt: Date): void {
   const known = left.get(partitionName(order)) ?? {
     ...order,

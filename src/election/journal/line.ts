@@ -3,17 +3,17 @@ import { z } from 'zod'
 import { parseJson } from '../../lib/json.js'
 import { entrySchema, type JournalEntry } from './entry.js'
 
-// A line is JSON, and its checksum is taken over its very bytes: {"crc":"1a2b3c4d",<checked bytes>. Reading it needs no second
-// writing of the same object.
+// A line is JSON of the form {"crc":"1a2b3c4d",<checked bytes>. The checksum covers the bytes as written, so a reader
+// does not have to serialize the object again.
 const PREFIX = /^\{"crc":"([0-9a-f]{8})",/
 const PREFIX_LENGTH = '{"crc":"00000000",'.length
 
 const lineSchema = z.object({ crc: z.string(), seq: z.int().nonnegative(), at: z.string(), entry: entrySchema })
 
 export interface JournalLine {
-  /** From 0, without gaps: a line that got lost shows. */
+  /** Counts from 0 without gaps, so that a lost line is detected. */
   readonly seq: number
-  /** ISO time by the writer's clock; for people. */
+  /** An ISO time by the writer's clock. */
   readonly at: string
   readonly entry: JournalEntry
 }
@@ -23,7 +23,7 @@ export function encodeLine(line: JournalLine): Uint8Array {
   return checkedLine(line)
 }
 
-/** An object that is not empty as one line of JSON with a checksum as its first key, and a newline. */
+/** Encodes a non-empty object as one line of JSON, with a checksum as its first key and a newline at its end. */
 export function checkedLine(value: object): Uint8Array {
   const checked = JSON.stringify(value).slice(1)
   return new TextEncoder().encode(`{"crc":"${checksum(new TextEncoder().encode(checked))}",${checked}\n`)
@@ -42,7 +42,7 @@ function checksum(bytes: Uint8Array): string {
 
 export type DecodedLine =
   | { readonly kind: 'line'; readonly line: JournalLine }
-  /** intact: the checksum fits, so a newer version of this program may have written it. */
+  /** If `intact`, the checksum matches, so a newer version of this program may have written the line. */
   | { readonly kind: 'unreadable'; readonly intact: boolean }
 
 const HEAD = '{"crc":"00000000",'
@@ -50,13 +50,13 @@ const SEQ = /^.{18}"seq":(\d{1,15}),/
 const MAX_SEQ_LENGTH = 24
 
 export interface LineBeginning {
-  /** Null: it was cut before the number was whole. */
+  /** Null if the line ends before its sequence number is complete. */
   readonly seq: number | null
 }
 
 /**
- * What is left of a line whose writing was cut off or failed: it begins as a line does, and holds no byte that JSON escapes. Null: zeros,
- * garbage, or something else that no cut makes.
+ * Recognises the remains of an interrupted write: they begin like a line, and have no control characters. Returns null
+ * for zeros or garbage, which an interrupted write does not explain.
  */
 export function beginningOfLine(bytes: Uint8Array): LineBeginning | null {
   if (bytes.some((byte) => byte < 0x20)) return null

@@ -8,7 +8,7 @@ import type { JournalFile, JournalStorage } from './storage.js'
 
 const NEWLINE = 10
 const PIECE_BYTES = 1024 * 1024
-/** Always the same: what a crash left of it is taken away by the next one. */
+/** The probe file has a fixed name, so that the next probe removes one that a crash has left. */
 const PROBE = 'probe'
 
 /** Journals in a folder of this machine. The folder is made when it is first written to, for its owner alone (0700). */
@@ -25,10 +25,10 @@ export function nodeJournalStorage(folder: string): JournalStorage {
       }
     },
     async *read(name) {
-      // Without blocking: a pipe in a journal's place would wait for someone to write to it.
+      // O_NONBLOCK, because opening a named pipe in a journal's place would wait for a writer.
       const handle = await open(path(name), constants.O_RDONLY | constants.O_NONBLOCK)
       try {
-        await refuseNoFile(handle)
+        await refuseNonFile(handle)
         for (;;) {
           const { bytesRead, buffer } = await handle.read(Buffer.allocUnsafe(PIECE_BYTES), 0, PIECE_BYTES)
           if (bytesRead === 0) return
@@ -44,9 +44,9 @@ export function nodeJournalStorage(folder: string): JournalStorage {
       const flags = constants.O_CREAT | constants.O_WRONLY | constants.O_TRUNC | constants.O_NOFOLLOW
       const handle = await open(probe, flags, 0o600)
       try {
-        // Before it is written: it takes up room until it is closed, and a crash leaves nothing of that behind.
+        // Unlink it before writing. The file takes up space until it is closed, and a crash leaves nothing behind.
         await unlink(probe).catch((error: unknown) => {
-          // Another process was a moment faster: the file is open here anyway.
+          // Another process has unlinked it first, which does not affect this handle.
           if (codeOf(error) !== 'ENOENT') throw error
         })
         await handle.writeFile(Buffer.alloc(bytes, 32))
@@ -70,7 +70,7 @@ export function nodeJournalStorage(folder: string): JournalStorage {
       // Not `a`: the last byte is read, and the file must exist already.
       const handle = await open(path(name), constants.O_RDWR | constants.O_APPEND | constants.O_NONBLOCK)
       try {
-        await refuseNoFile(handle)
+        await refuseNonFile(handle)
         const { size } = await handle.stat()
         const last = Buffer.alloc(1)
         if (size > 0) await handle.read(last, 0, 1, size - 1)
@@ -100,7 +100,7 @@ class NodeJournalFile implements JournalFile {
       await this.handle.appendFile(whole)
       await this.handle.sync()
     } catch (error) {
-      // Half a line would look like damage later: take it away, or else begin a new line next time.
+      // Half a line would look like damage later. Truncate it, or else start the next append with a newline.
       this.cut = await this.handle.truncate(this.length).then(
         () => this.cut,
         () => true,
@@ -116,7 +116,7 @@ class NodeJournalFile implements JournalFile {
   }
 }
 
-async function refuseNoFile(handle: FileHandle): Promise<void> {
+async function refuseNonFile(handle: FileHandle): Promise<void> {
   const found = await handle.stat()
   if (found.isFile()) return
   throw new Error(found.isDirectory() ? 'it is a folder, not a file' : 'it is no regular file')

@@ -1,26 +1,28 @@
 import { beginningOfLine, decodeLine, type JournalLine, type LineBeginning } from './line.js'
 
 /**
- * The longest line that is looked at: a batch of 1,000 partitions with the longest topic names has less than 3 MB. What is longer is
- * no line of ours, and is not kept in memory. Bytes.
+ * A longer line is not from this program, and is not kept in memory. A batch of 1,000 partitions with the longest topic
+ * names takes less than 3 MB.
  */
 const MAX_LINE_BYTES = 32 * 1024 * 1024
-/** Of so many unreadable lines no more is read: a file of newlines would take minutes. */
+/** Reading stops after this many unreadable lines, because a file of newlines would take minutes. */
 const MAX_UNREADABLE_LINES = 10_000
 const NEWLINE = 10
 
 export interface LinesRead {
-  /** What could not be read, one line each for all of a kind. */
+  /** One message for each kind of unreadable line. */
   readonly notes: readonly string[]
   /** A line that was on the disk is lost, and may have named partitions. A write cut off by a crash is no damage. */
   readonly damaged: boolean
-  /** Written by a newer version: not understood as a whole, and not to be closed by this one. */
+  /**
+   * Whether a newer version wrote the journal. This version then understands only part of it, and must not close it.
+   */
   readonly newer: boolean
-  /** For the writer that continues. */
+  /** The sequence number with which a writer continues the journal. */
   readonly nextSeq: number
 }
 
-/** Some lines of one kind, for one note: a file of garbage may have millions. */
+/** A count of lines of one kind, with the first one's number. A file of garbage may have millions. */
 interface Counted {
   count: number
   first: number
@@ -53,7 +55,7 @@ export class LineReader {
     this.#onLine = onLine
   }
 
-  /** Enough was seen that cannot be read: what follows is not looked at, and counts as damaged. */
+  /** Whether too many lines were unreadable. The rest is then skipped, and the journal counts as damaged. */
   get hasGivenUp(): boolean {
     return this.#damaged.count + this.#cut.count + this.#unreadable.count >= MAX_UNREADABLE_LINES
   }
@@ -120,7 +122,7 @@ export class LineReader {
 
   #decode(bytes: Uint8Array, ended: boolean): void {
     const decoded = decodeLine(bytes)
-    // Written as a whole, and its newline became something else: a cut line has none of its end.
+    // The last line may be complete, with only its newline damaged. So try it again without its last byte.
     const whole = ended || decoded.kind === 'line' ? decoded : decodeLine(bytes.subarray(0, -1))
     if (whole.kind === 'line') {
       this.#endDamaged ||= whole !== decoded
@@ -133,20 +135,23 @@ export class LineReader {
 
   #readable(line: JournalLine): void {
     this.#judgeUnreadable(line, false)
-    // The same number twice: a write that was reported to have failed, and had not.
+    // A number may appear twice in a row, if a write was reported as failed but reached the disk.
     if (line.seq < this.#expectedSeq - 1) add(this.#misplaced, this.#number)
     this.#expectedSeq = Math.max(this.#expectedSeq, line.seq + 1)
     this.#onLine(line)
   }
 
   #unreadableLine(beginning: LineBeginning | null): void {
-    // No number was used up by the lines before it: they were writes that failed.
+    // If this line has the expected number, the unreadable lines before it were failed writes, and nothing is lost.
     if (beginning !== null && beginning.seq !== null && beginning.seq <= this.#expectedSeq) this.#nothingLost()
     const { count, first } = this.#unreadable
     this.#unreadable = { count: count + 1, first: count === 0 ? this.#number : first, beginning: beginning !== null }
   }
 
-  /** @param next the line behind them; null: the file ends. @param inLine it ends without a newline */
+  /**
+   * Classifies the pending unreadable lines as damage or as interrupted writes. `next` is the readable line after them,
+   * or null at the end of the file. `inLine` says that the file ends without a newline.
+   */
   #judgeUnreadable(next: JournalLine | null, inLine: boolean): void {
     const { count, first, beginning } = this.#unreadable
     // Entries are numbered without gaps, and a write that failed or was cut off uses up no number.

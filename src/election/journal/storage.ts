@@ -1,24 +1,24 @@
 /**
- * Where journals lie: a folder of append-only files. A port, so that tests can pull the plug at each sync. Every method
- * rejects with the system's error; what a rejected `append` wrote may be there in part.
+ * A folder of append-only journal files. It is an interface so that tests can simulate a crash at each fsync. Every
+ * method rejects with the system's error, and a rejected `append` may have written some of its bytes.
  */
 export interface JournalStorage {
   /** For messages: where the operator finds the file. */
   pathOf(name: string): string
-  /** Names of all that is in it, also of what is no file; empty where the folder does not exist yet. */
+  /** The names of all entries, whether files or not. Empty if the folder does not exist yet. */
   list(): Promise<readonly string[]>
-  /** Its bytes, piece by piece: no one knows how large a file is that is in a journal's place. Throws where it is no file. */
+  /** Streams the file, which may be huge if it is not a journal. Throws if it is not a regular file. */
   read(name: string): AsyncIterable<Uint8Array>
   /**
-   * Makes the folder if need be, writes `bytes` bytes and syncs them: is there room, may we write? Nothing of it stays, even if the process
-   * dies over it.
+   * Tests space and permissions: creates the folder if needed, then writes and syncs `bytes` bytes. The space is freed
+   * even if the process dies meanwhile.
    */
   probe(bytes: number): Promise<void>
-  /** A new file, for its owner alone (0600). Rejects if there is one. The folder is synced: the file is there after a crash. */
+  /** Creates a file with mode 0600, and syncs the folder so that the file survives a crash. Rejects if it exists. */
   create(name: string): Promise<JournalFile>
-  /** An existing file, to write behind its end. */
+  /** Opens an existing file for appending. */
   open(name: string): Promise<JournalFile>
-  /** Synced. */
+  /** Renames a file, and syncs the folder. */
   rename(from: string, to: string): Promise<void>
 }
 

@@ -11,12 +11,12 @@ import type { RestoreOptions, RestoreReport } from './restore.js'
 import { sortOut } from './restore-journals.js'
 
 export interface RestorePreview extends Pick<RestoreReport, 'inPlace' | 'left' | 'gone'> {
-  /** What would be sent: present order, and the one to be restored. */
+  /** The partitions whose order would be restored, with their present and original orders. */
   readonly toRestore: readonly (TopicPartition & {
     readonly present: readonly number[]
     readonly original: readonly number[]
   })[]
-  /** One line each: damage, journals of other clusters, writers that cannot be asked. */
+  /** One line each about damage, journals of other clusters, and writers whose process cannot be checked. */
   readonly notes: readonly string[]
 }
 
@@ -32,7 +32,10 @@ export async function planRestore(
   const left: OrderLeft[] = []
   const gone: RestorePreview['gone'][number][] = []
   const { usable, notes } = sortOut(journals, options.clusterId)
-  /** What stands once the orders of later runs are restored; null: one of those has to stay, and all earlier ones with it. */
+  /**
+   * Each partition's order once the journals of later runs are restored. Null if a later run's order cannot be
+   * restored, which also blocks all earlier ones.
+   */
   const after = new Map<string, readonly number[] | null>()
   for (const order of usable.flatMap(({ orders }) => [...chunks(orders, MAX_BATCH)])) {
     const reading = await readStates(cluster, order, options.clusterId, clock, electionRetries(options.attempts))

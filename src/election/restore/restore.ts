@@ -18,38 +18,42 @@ import { type Journal, type JournalPlace, startJournal, takeOverJournal } from '
 import { sortOut, type Usable } from './restore-journals.js'
 import type { RestoreWait } from './wait-text.js'
 
-/** Retries of transient failures, as by default for elections, and how long brokers may take to show a change. */
+/**
+ * The same defaults as for elections: retries of transient failures, and how long brokers may take to show a change.
+ */
 export const RESTORE_DEFAULTS = { attempts: 3, visibleWithinMs: DEFAULT_VISIBLE_WITHIN_MS } as const
 
 export interface RestoreOptions {
-  /** Of the cluster connected to. Journals of others are left alone. */
+  /** The id of the connected cluster. Journals of other clusters are left alone. */
   readonly clusterId: string
   readonly readOnly: boolean
   /** Retries of transient failures. */
   readonly attempts: number
   readonly requestTimeoutMs: number
   readonly visibleWithinMs: number
-  /** As far as they are known: with unclean.leader.election.enable, any touch elects. */
+  /**
+   * The known topic configurations. With unclean.leader.election.enable, restoring an order can trigger an election.
+   */
   readonly topicConfigs: PlanningContext['topicConfigs']
-  /** Called when it begins to wait for something that may still take effect. */
+  /** Called when the restore begins to wait for an earlier request that may still take effect. */
   readonly onWait?: (wait: RestoreWait) => void
 }
 
 export interface RestoreReport {
   readonly restored: readonly TopicPartition[]
-  /** The original order stands already. */
+  /** Partitions that already have their original order. */
   readonly inPlace: readonly TopicPartition[]
-  /** Writing requests that were sent. */
+  /** The number of write requests that were sent. */
   readonly requests: number
   readonly left: readonly OrderLeft[]
-  /** No order of ours can stand there any more: the topic was deleted, and perhaps created again. */
+  /** Partitions with nothing to restore, because their topic was deleted and perhaps created again. */
   readonly gone: readonly (TopicPartition & { readonly reason: string })[]
-  /** Not known where they stand: their journals stay open, run it again. */
+  /** Partitions whose order is unknown. Their journals stay open for another `restore`. */
   readonly unknown: readonly (TopicPartition & { readonly reason: string })[]
   readonly notes: readonly string[]
   /**
-   * Every journal that concerns this cluster was read as a whole, and is closed. A line that a crash cut off, a journal of another
-   * cluster, or one of another host take nothing from that.
+   * Whether every journal of this cluster was read completely and closed. A line that a crash cut off does not count
+   * against that, nor does a journal of another cluster or host.
    */
   readonly complete: boolean
 }
@@ -73,7 +77,7 @@ export async function restoreReplicaOrder(
     0,
   )
   const own = await startJournal(place, { purpose: 'restore', planId: null, clusterId: options.clusterId, bytes })
-  const now = sortOut(await againNow(journals, place, own), options.clusterId)
+  const now = sortOut(await rereadJournals(journals, place, own), options.clusterId)
   const { usable } = now
   const report = reportOn(now)
   const standing = new Set<string>()
@@ -90,10 +94,14 @@ function reportOn({ notes, complete }: ReturnType<typeof sortOut>): OpenReport {
 }
 
 /**
- * The same journals as they are now that no other process can touch them: a confirmation takes time, and another restore may have
- * settled them meanwhile, and another run been interrupted.
+ * Reads the journals again, now that no other process can change them. While the operator was confirming, another
+ * restore may have settled them, and another run may have been interrupted.
  */
-async function againNow(journals: readonly FoundJournal[], place: JournalPlace, own: Journal): Promise<FoundJournal[]> {
+async function rereadJournals(
+  journals: readonly FoundJournal[],
+  place: JournalPlace,
+  own: Journal,
+): Promise<FoundJournal[]> {
   const names = new Set(journals.map(({ name }) => name))
   try {
     return (await findRestorable(place.storage, place.processes)).filter(({ name }) => names.has(name))
@@ -108,8 +116,10 @@ type OpenReport = {
 }
 
 /**
- * @param standing partitionName of those on which a later run's order has to stay, or may stand: what an earlier one has left can be restored only
- *   after it, and stays in its journal. Added to
+ * Restores the orders of one journal.
+ *
+ * @param standing the names of partitions that still have, or may have, the order of a later run. That order must be
+ * restored first, so they stay in this journal. This function adds the partitions that it could not restore.
  */
 async function restoreJournal(
   cluster: OrdersOfCluster,
@@ -165,7 +175,7 @@ async function restoreJournal(
   let stands = waiting.length > 0
   for (const some of chunks(orders, MAX_BATCH)) {
     const items = some.map((order) => orderToRestore(order, clock, options))
-    sayIfWaiting(items, clock, options)
+    reportWait(items, clock, options)
     const { results } = await restoreAssignments(items, deps)
     const looked = some.map((order) => ({ order, result: results.get(partitionName(order)) ?? NOT_LOOKED_AT }))
     await noteResults(journal, looked, report)
@@ -186,7 +196,7 @@ async function restoreJournal(
   }
 }
 
-function sayIfWaiting(items: readonly OrderToRestore[], clock: Clock, { onWait }: RestoreOptions): void {
+function reportWait(items: readonly OrderToRestore[], clock: Clock, { onWait }: RestoreOptions): void {
   const waits: readonly [RestoreWait['what'], number][] = items.flatMap((item) => [
     ['election', item.lateElectionUntil] as const,
     ['reordering', item.lateReorderingUntil] as const,
@@ -201,25 +211,25 @@ function orderToRestore(order: LeftOrder, clock: Clock, { visibleWithinMs }: Res
   const now = clock.monotonicMs()
   const { reorderedAt, announcedAt, announcements, electionAt, restoreAnnouncedAt } = order
   const reorderedOnce = announcements <= 1
-  // Confirmed is the last one alone: an earlier one that had no answer may still come.
+  // A confirmation covers only the last request. An earlier one without a response may still be applied.
   const reorderingMs =
     reorderedAt !== null && reorderedOnce
-      ? stillMs(reorderedAt, visibleWithinMs, clock)
-      : stillMs(announcedAt, LATE_WRITE_MS, clock)
+      ? remainingMs(reorderedAt, visibleWithinMs, clock)
+      : remainingMs(announcedAt, LATE_WRITE_MS, clock)
   return {
     order,
     reordering: reorderedAt === null ? 'unsure' : 'done',
     reorderedOnce,
     lateReorderingUntil: now + reorderingMs,
-    lateElectionUntil: now + (electionAt === null ? 0 : stillMs(electionAt, LATE_WRITE_MS, clock)),
-    lateRestoreUntil: now + (restoreAnnouncedAt === null ? 0 : stillMs(restoreAnnouncedAt, LATE_WRITE_MS, clock)),
+    lateElectionUntil: now + (electionAt === null ? 0 : remainingMs(electionAt, LATE_WRITE_MS, clock)),
+    lateRestoreUntil: now + (restoreAnnouncedAt === null ? 0 : remainingMs(restoreAnnouncedAt, LATE_WRITE_MS, clock)),
     hasLeader: false,
     othersOrder: null,
   }
 }
 
-/** How much of `ms` after `since` is still to come. The wall clock may have been set in between: never more than all of it. */
-function stillMs(since: Date, ms: number, clock: Clock): number {
+/** The time left until `ms` after `since`. It is never more than `ms`, even if the wall clock was set back. */
+function remainingMs(since: Date, ms: number, clock: Clock): number {
   const ago = clock.now().getTime() - since.getTime()
   return ago >= 0 ? Math.max(0, ms - ago) : ms
 }
@@ -254,7 +264,7 @@ async function noteResults(
   if (left.length > 0) await note(journal, { type: 'left', partitions: left }, report)
 }
 
-/** For what can be learned again should it be missing. */
+/** Appends an entry whose facts can be read from the cluster again, so a failure is only noted. */
 async function note(journal: Journal, entry: JournalEntry, report: OpenReport): Promise<void> {
   try {
     await journal.append(entry)
