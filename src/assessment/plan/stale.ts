@@ -12,11 +12,12 @@ import { type PlannedPartition, rankedLogs } from './plan.js'
 import { plannedDuringMove } from './warnings.js'
 
 /**
- * Why the plan of a partition does not hold any more, in one line; null: its choice, its predicted winner and its loss are as
- * planned. Checked right before each write, and before each retry. `now` needs no epoch history.
+ * Says in one line why a partition's plan is stale. Returns null if the chosen replica, the replica that Kafka would
+ * elect (the winner) and the loss are still as planned. It is called right before each write and each retry, and `now`
+ * needs no epoch history.
  *
- * KIP-1275 asks for best effort: what cannot change one of the three does not stop an election. One frozen broker must not stop
- * 400 of them.
+ * KIP-1275 asks for best effort, so a change that cannot affect one of those three does not stop an election. For
+ * example, one frozen broker must not stop 400 elections. In the table, x marks what an input can affect.
  *
  * | input that changed | choice | winner | loss | result |
  * | --- | --- | --- | --- | --- |
@@ -88,7 +89,7 @@ function changedLogs(
   return changedLoss(planned, planLog, now)
 }
 
-/** Another replica's log that costs something else than planned: also where someone has edited the plan's evidence. */
+/** Describes a change in another replica's log that alters the planned loss. This also catches edited plan files. */
 function changedLoss(planned: PlannedPartition, leader: ReplicaLog, now: PartitionEvidence): string | null {
   for (const log of now.replicas) {
     if (log.kind !== 'read' || log.broker === leader.broker) continue
@@ -106,8 +107,8 @@ function changedLoss(planned: PlannedPartition, leader: ReplicaLog, now: Partiti
 }
 
 /**
- * Whether a follower loses anything under this leader, by its last epoch and its end alone: Kafka's first question to the leader is
- * the end of that epoch, and the log stays whole exactly where that end is not below its own.
+ * Whether a follower loses records under this leader, judged only by its last epoch and its log end offset. A follower
+ * asks the leader where that epoch ends, and truncates exactly if the answer is below its own log end offset.
  */
 function lossFor(leader: ReplicaLog, log: ReplicaLog): 'nothing' | 'something' | 'unknown' {
   if (isEmptyLog(log)) return 'nothing'
@@ -169,7 +170,10 @@ function changedWinner(
   return `Kafka would now elect ${other} instead of broker ${planned.designatedLeader}`
 }
 
-/** A log that was never read, and could be now: it may hold more than the chosen one, and would be cut to it without a question. */
+/**
+ * Describes a replica that was unavailable for the plan, and is back but still unread. It may hold more than the chosen
+ * log, and the election would truncate it without asking the operator.
+ */
 function unreadReturn(
   { evidence }: PlannedPartition,
   now: PartitionEvidence,
