@@ -3,9 +3,9 @@ import type { LogDir, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import type { ClusterReading } from './read-cluster.js'
 
-/** Where a replica lies whose directory was not reported; so do all of a broker that is down. */
+/** The placeholder directory of a replica whose real one was not reported, as on a broker that is down. */
 export const UNKNOWN_DIRECTORY = '/not-read'
-/** The same where the metadata calls the replica offline although its broker is up. */
+/** The placeholder directory of a replica that the metadata lists as offline although its broker is up. */
 export const UNKNOWN_FAILED_DIRECTORY = '/not-read-and-failed'
 
 interface DirectoriesOfBroker {
@@ -16,8 +16,8 @@ interface DirectoriesOfBroker {
 export interface ScenarioDirectories {
   of(broker: number): DirectoriesOfBroker
   /**
-   * Where this replica lies. In a failed directory no broker reports replicas: where several have failed it is unknown in which one it is, and the first
-   * is taken.
+   * The log directory of a replica. Brokers list no replicas for a failed directory, so a replica on one is placed in
+   * its broker's first failed directory.
    */
   placeOf(partition: TopicPartition, replica: ReplicaRead): string
 }
@@ -53,7 +53,7 @@ export function scenarioDirectories({ snapshot, evidences, unreadPlaces }: Clust
     placeOf,
     of(broker) {
       const { logDirs = new Set<string>(), failedLogDirs = [] } = known.get(broker) ?? {}
-      // A broker needs a directory that works: without one it would not run.
+      // A broker shuts down without a working directory, so give it a placeholder if none is known.
       const works = [...logDirs].some((path) => !failedLogDirs.includes(path))
       return { logDirs: [...logDirs, ...(works ? [] : [UNKNOWN_DIRECTORY])], failedLogDirs }
     },

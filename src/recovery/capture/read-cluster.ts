@@ -8,12 +8,12 @@ import type { ClusterSnapshot, PartitionState, TopicConfig } from '../../kafka/c
 import { configuredVoters } from '../read/configured-voters.js'
 
 export interface CaptureOptions {
-  /** How long the logs of all replicas may take. ms */
+  /** The time limit for reading the logs of all replicas. */
   readonly durationMs: number
   readonly onProgress?: (progress: LogReadProgress) => void
 }
 
-/** All that a copy of a cluster is made from; what could not be read is missing in it. */
+/** Everything that a capture is made from. It lacks whatever could not be read. */
 export interface ClusterReading {
   readonly snapshot: ClusterSnapshot
   readonly capabilities: Capabilities
@@ -24,9 +24,9 @@ export interface ClusterReading {
   /** Present only without a quorum. */
   readonly configuredVoters?: readonly number[]
   readonly evidences: readonly PartitionEvidence[]
-  /** Where replicas lie whose logs were not read, as far as their brokers reported it; by broker id. */
+  /** The log directories of replicas whose logs were not read, by broker id, if their brokers reported them. */
   readonly unreadPlaces: ReadonlyMap<number, PartitionMap<string>>
-  /** By partitionName. */
+  /** The names of the offline partitions that are being reassigned. */
   readonly reassigning: ReadonlySet<string>
 }
 
@@ -38,7 +38,7 @@ export async function readForCapture(cluster: Cluster, options: CaptureOptions):
   ])
   const { partitions } = snapshot
   const names = [...new Set(partitions.map(({ topic }) => topic))]
-  // At once, so that states and logs are of the same moment.
+  // Read the logs first, so that they match the partition states of the snapshot as closely as possible.
   const read =
     partitions.length === 0
       ? []
@@ -69,7 +69,10 @@ export async function readForCapture(cluster: Cluster, options: CaptureOptions):
   }
 }
 
-/** A snapshot has the ELR of partitions without a leader alone; of others it counts once their leader stops. */
+/**
+ * Adds the ELR of under-replicated partitions. A snapshot has it only for offline ones, but it matters for the others
+ * as soon as their leader stops.
+ */
 async function withElr(
   cluster: Cluster,
   evidences: readonly PartitionEvidence[],
@@ -90,7 +93,10 @@ async function withElr(
   })
 }
 
-/** A log that was read says where it lies. Brokers are asked for the others alone: it is a list of all their replicas. */
+/**
+ * Finds the log directories of unread replicas. Only their brokers are asked, because the response lists every replica
+ * of a broker.
+ */
 async function readUnreadPlaces(
   cluster: Cluster,
   evidences: readonly PartitionEvidence[],

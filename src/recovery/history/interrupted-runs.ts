@@ -9,20 +9,23 @@ export interface InterruptedRun {
   readonly startedAt: Date
   readonly clusterId: string
   readonly planId: string | null
-  /** So many partitions it had begun to elect. */
+  /** The number of partitions that it had begun to elect. */
   readonly partitions: number
-  /** Where the records that it truncated were saved before; null: nowhere. */
+  /** The folder in which the truncated records were saved, or null. */
   readonly salvage: string | null
   /** Path of the journal. */
   readonly journal: string
 }
 
-/** One line. What such an election has cut was never measured. */
+/** Describes an interrupted run in one line. Its loss is unknown, because it was never measured. */
 export function interruptedText({ startedAt, clusterId, partitions, journal }: InterruptedRun): string {
   return `INTERRUPTED, without a report: the election that began at ${utcText(startedAt)} on ${clusterId}, ${counted(partitions, 'partition')}; what it lost is unknown (${journal})`
 }
 
-/** Newest first. `runs`: those with a report. Rejects only if the folder cannot be listed. */
+/**
+ * Finds the interrupted runs, newest first. `runs` are those with a report. Rejects only if the folder cannot be
+ * listed.
+ */
 export async function interruptedRuns(
   storage: JournalStorage,
   processes: ProcessTable,
@@ -45,10 +48,10 @@ async function interruptedRun(
   const contents = await readContents(storage.read(name))
   const { clusterId, planId, owner, salvage, elections, takenOverAt } = contents
   if (clusterId === null || owner === null || contents.startedAt === null || elections === 0) return null
-  // Closed by itself, or still at work.
+  // The run has closed its own journal, or its process may still be running.
   if (takenOverAt === null && (contents.state === 'closed' || processes.stateOf(owner) !== 'gone')) return null
   const startedAt = new Date(contents.startedAt)
-  // One that gave up on the cluster has a report.
+  // A run that lost the cluster leaves its journal open too, but it has written a report.
   const isReported = runs.some(
     (run) => run.planId === planId && run.endedAt >= startedAt && (takenOverAt === null || run.endedAt <= takenOverAt),
   )

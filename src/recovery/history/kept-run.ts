@@ -22,24 +22,24 @@ import { errorText } from '../../lib/text/error-text.js'
 import { type SalvageReport, salvageFromJson } from '../../salvage/events.js'
 import { salvageToJson } from '../../salvage/report.js'
 
-/** One election of this machine, with all that it was decided on. */
+/** The stored report of one election from this machine, with the plan that it applied. */
 export interface KeptRun {
   readonly endedAt: Date
-  /** Null: an earlier version kept it. */
+  /** Null in reports of earlier versions. */
   readonly by: RunBy | null
-  /** The profile's label, else the servers that were connected to; null: an earlier version kept it. */
+  /** The profile's label, or else the bootstrap servers. Null in reports of earlier versions. */
   readonly clusterName: string | null
   readonly report: RecoveryReport
   readonly plan: Plan
-  /** What was saved before; null: nothing was. */
+  /** The records that were saved before the election, or null if none were. */
   readonly salvage: SalvageReport | null
 }
 
 export interface RunBy {
-  /** Who logged in: the user before `sudo`. Null: this user has no name. */
+  /** The login name, from before `sudo` if that was used. Null if the user has no name. */
   readonly user: string | null
   readonly host: string
-  /** Of this program. */
+  /** The version of this program. */
   readonly version: string
 }
 
@@ -56,12 +56,12 @@ function userName(): string | null {
   }
 }
 
-/** The document of a report file: that of `elect --json`, with what was known before and around it. */
+/** The JSON of a report file: the output of `elect --json`, plus the plan and the details of the run. */
 export function keptRunToJson(run: KeptRun) {
   return { ...aroundPlan(run), plan: planToJson(run.plan) }
 }
 
-/** The text of its file, in pieces that can be gone through again. */
+/** The text of a report file, in pieces that can be iterated more than once. */
 function keptRunPieces(run: KeptRun): Iterable<string> {
   const open = JSON.stringify(aroundPlan(run)).slice(0, -1)
   return {
@@ -90,7 +90,7 @@ const run = reportFromJson.extend({
   salvage: salvageFromJson.nullable().default(null),
 })
 
-/** Reads back what keptRunToJson wrote, of earlier versions, too. @throws InputFileError at the first thing that does not fit */
+/** Parses the output of keptRunToJson, also of earlier versions. Throws InputFileError at the first invalid value. */
 export function keptRunFromJson(value: unknown, file: string): KeptRun {
   const errorAt = (path: readonly (string | number)[], what: string) =>
     new InputFileError(`${file}: ${path.length === 0 ? '' : `${pathText([...path])}: `}${what}`)
@@ -111,10 +111,13 @@ export function foldersOf({ folder, otherFolders = [] }: NonNullable<KeptRun['sa
   return [folder, ...otherFolders]
 }
 
-/** Where a report is, or one line that says why it is nowhere. */
+/** The path of a written report, or one line that says why it could not be written. */
 export type SavedReport = { readonly path: string } | { readonly problem: string }
 
-/** Writes the report of an election as a new file of this folder, which is made if it is missing. Never rejects: the election is done. */
+/**
+ * Writes an election's report to a new file, creating the folder if needed. Never rejects, since the election has
+ * already happened.
+ */
 export async function keepRun(folder: string, run: Omit<KeptRun, 'by'>): Promise<SavedReport> {
   const time = run.endedAt.toISOString().replace(/[:.]/g, '')
   const path = join(folder, `report-${time}-${run.plan.planId.slice(0, 8)}.json`)
@@ -129,7 +132,7 @@ export async function keepRun(folder: string, run: Omit<KeptRun, 'by'>): Promise
 
 type ExportedReport = IncidentExport['reports'][number]
 
-/** A report, or the plan of a runbook, as an export holds it. @throws InputFileError or SyntaxError */
+/** Reads a report or a runbook's plan in the form that an export holds. @throws InputFileError or SyntaxError */
 export async function reportContents(path: string): Promise<ExportedReport['contents']> {
   return JSON.parse(new TextDecoder().decode(await readRegularFile(path)))
 }

@@ -12,18 +12,18 @@ import { foldersOf, type KeptRun, keptRunFromJson } from './kept-run.js'
 
 /** One earlier election, as lists show it. */
 export interface EarlierRun extends Pick<KeptRun, 'endedAt' | 'by' | 'clusterName'> {
-  /** Its file's name without what all have: `2026-12-17T101821123Z-1f3a2b4c`. */
+  /** The file name without its prefix and extension, such as `2026-12-17T101821123Z-1f3a2b4c`. */
   readonly id: string
   readonly path: string
   readonly clusterId: string
   readonly planId: string
-  /** Partitions of the input. */
+  /** The number of partitions in the election's input. */
   readonly partitions: number
   readonly elected: number
-  /** Neither elected nor led before. */
+  /** The number of partitions that were not elected, and did not already have a leader. */
   readonly notElected: number
   readonly truncated: ShownLoss
-  /** Records that were saved before; null: nothing was to be saved. */
+  /** The number of records that were saved before the election. Null if there was no salvage. */
   readonly saved: number | null
 }
 
@@ -42,7 +42,7 @@ export interface EarlierRuns {
 
 const REPORT_FILE = /^report-(.+)\.json$/
 
-/** Reads the reports of a folder, newest first, and one at a time: one of 200,000 partitions takes some hundred MB. */
+/** Reads a folder's reports newest first, one at a time, because one of 200,000 partitions takes hundreds of MB. */
 async function eachReport(folder: string, use: (report: KeptReport, id: string) => void): Promise<DamagedReport[]> {
   const damaged: DamagedReport[] = []
   for (const id of await reportIds(folder)) {
@@ -118,7 +118,7 @@ export async function findRun(folder: string, name: string): Promise<string> {
   return pathOf(folder, only)
 }
 
-/** Newest first: they begin with the time. */
+/** The ids of a folder's reports, newest first. An id begins with its time, so they sort by name. */
 async function reportIds(folder: string): Promise<string[]> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return []
