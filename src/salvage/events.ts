@@ -21,21 +21,23 @@ const whole = z.int().min(0)
 const salvagedPartition = z.object({
   topic: z.string(),
   partition: whole,
-  /** Offsets that the election cuts, as the plan has it. */
+  /** The number of offsets that the election truncates, according to the plan. */
   lost: whole,
-  /** The election cuts all its records, counted in `lost` or not. */
+  /** Set if the election truncates all records of the partition, whether or not `lost` counts them. */
   all: z.literal(true).exactOptional(),
-  /** Of these, offsets that the saved files cover. */
+  /** The number of `lost` offsets that the saved files cover. */
   saved: whole,
   records: whole,
   bytes: whole,
   firstTimestamp: timestamp,
   lastTimestamp: timestamp,
-  /** Replicas whose logs could not be read for the plan: what they lose is unknown. No reason to call the salvage incomplete. */
+  /**
+   * Replicas that could not be read for the plan, so their loss is unknown. They do not make the salvage incomplete.
+   */
   notRead: z.array(whole),
-  /** Stopped brokers whose disks alone hold some of `lost`. No reason to call the salvage incomplete. Absent: none. */
+  /** Stopped brokers whose disks hold the only copy of some `lost` offsets. They do not make the salvage incomplete. */
   onDisks: z.array(whole).exactOptional(),
-  /** Null: all that the plan names was saved. Else one line: what is missing, and why. */
+  /** One line that says what is missing and why. Null if everything that the plan names was saved. */
   incomplete: z.string().nullable(),
 })
 export type SalvagedPartition = ReadonlyDeep<z.output<typeof salvagedPartition>>
@@ -43,23 +45,26 @@ export type SalvagedPartition = ReadonlyDeep<z.output<typeof salvagedPartition>>
 /** Reads back what salvageToJson wrote; the totals are worked out again. */
 export const salvageFromJson = z.object({
   folder: z.string(),
-  /** Guided steps save into a new folder each time: the further ones that `partitions` sums up. Absent: none. */
+  /** Further folders that `partitions` includes, since each recovery step saves into a new folder. */
   otherFolders: z.array(z.string()).exactOptional(),
-  /** Brokers that were not read because a log directory of theirs has failed, or may have: reading them has to be accepted. */
+  /**
+   * Brokers that were not read because a log directory has failed, or may have. The operator must accept that risk
+   * first.
+   */
   failingBrokers: z.array(whole),
   partitions: z.array(salvagedPartition),
   durationMs: whole,
 })
 export type SalvageReport = ReadonlyDeep<z.output<typeof salvageFromJson>>
 
-/** What a take wanted of one replica, and got from none. */
+/** The offsets of one replica that `salvage take` wanted, and could not get from any replica. */
 export interface UnsavedReplica extends TopicPartition {
   readonly broker: number
   /** Offsets that the replica holds in a form that cannot be saved. */
   readonly damaged: readonly LostRange[]
   /** Offsets that the replica has deleted since the plan was made. */
   readonly deleted: readonly LostRange[]
-  /** All the others. The replica may hold them intact. */
+  /** The remaining unsaved offsets, which the replica may hold intact. */
   readonly unread: readonly LostRange[]
 }
 

@@ -8,13 +8,13 @@ import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import { manifestSchema, type SalvagedFile, type SalvageManifest } from './manifest.js'
 
 /**
- * manifest.json of a salvage folder. Its last key, `checksum`, is the SHA-256 of all that stands before it: what was edited or damaged is refused,
- * because records would otherwise be shown or produced as something that they are not.
+ * The manifest of a salvage folder. Its last key, `checksum`, is the SHA-256 of all other keys. An edited or damaged
+ * manifest is refused, because records would otherwise be shown or replayed as something that they are not.
  */
 
 export const MANIFEST_NAME = 'manifest.json'
 
-/** Where the file of a replica that begins with the batch at `baseOffset` lies, relative to the folder. */
+/** The path, relative to the salvage folder, of a replica's file whose first batch is at `baseOffset`. */
 export function salvagedPath(
   replica: Pick<SalvagedFile, 'topic' | 'partition' | 'broker'>,
   baseOffset: number,
@@ -40,7 +40,7 @@ export function manifestText({ files, takenAt, ...head }: SalvageManifest): stri
 export function manifestOf(bytes: Uint8Array, name: string): SalvageManifest {
   const document = readStrictJson(bytes, name)
   const read = verifiedContents(document, manifestSchema, 'salvage', checksumOf)
-  refuseStrangePaths(document, read.files)
+  refuseUnexpectedPaths(document, read.files)
   return { ...read, takenAt: new Date(read.takenAt) }
 }
 
@@ -59,7 +59,7 @@ function checksumOf(value: object): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex')
 }
 
-function refuseStrangePaths(document: JsonDocument, files: readonly SalvagedFile[]): void {
+function refuseUnexpectedPaths(document: JsonDocument, files: readonly SalvagedFile[]): void {
   const seen = new Set<string>()
   for (const [index, one] of files.entries()) {
     const base = /(\d{20})\.log$/.exec(one.path)?.[1]

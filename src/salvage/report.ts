@@ -3,10 +3,10 @@ import { bytesText } from '../lib/text/bytes.js'
 import { count, counted, lostOffsetsText, recordTimeText } from '../lib/text/wording.js'
 import type { SalvagedPartition, SalvageReport } from './events.js'
 
-/** Over all partitions of a salvage. */
+/** Totals over all partitions of a salvage. */
 export interface SalvageTotals
   extends Pick<SalvagedPartition, 'lost' | 'saved' | 'records' | 'bytes' | 'firstTimestamp' | 'lastTimestamp'> {
-  /** Some replica was not read for the plan: what it holds is lost, too, and `lost` is a lower bound. */
+  /** Whether some replica was not read for the plan, which makes `lost` a lower bound. */
   readonly someNotRead: boolean
   /** Partitions that lose all their records. Absent: none. */
   readonly allIn?: number
@@ -56,7 +56,7 @@ export function timesText({
   ]
 }
 
-/** docs/reference/json.md: what `salvage take` prints, and `elect` beside its outcome. Times are ms since 1970. */
+/** The JSON of `salvage take`, which `elect` includes too (docs/reference/json.md). Times are ms since 1970. */
 export function salvageToJson({ folder, otherFolders, failingBrokers, partitions, durationMs }: SalvageReport) {
   const { someNotRead: _, ...totals } = salvageTotals({ partitions })
   return { folder, ...(otherFolders && { otherFolders }), ...totals, failingBrokers, partitions, durationMs }
