@@ -2,25 +2,25 @@
 export interface RetryPolicy {
   /** Tries after the first one. */
   readonly retries: number
-  /** Before the first retry; doubled before each further one. ms */
+  /** The delay before the first retry. It doubles for each further one. */
   readonly firstDelayMs: number
   readonly maxDelayMs: number
 }
 
-/** The pause before retry `n`, from 1. ms */
+/** The delay in milliseconds before retry `n`, counted from 1. */
 export function delayBeforeRetry({ firstDelayMs, maxDelayMs }: RetryPolicy, n: number): number {
   return Math.min(maxDelayMs, firstDelayMs * 2 ** (n - 1))
 }
 
 /**
- * How long a writing request without an answer may still be applied, counted from when we gave up on it. Without a controller
- * a broker holds what it has to forward for 60 s, whatever the request's own time limit says (measured on 4.4.0). ms
+ * How long after its timeout an unanswered write may still be applied. Without a controller, a broker queues a
+ * forwarded request for 60 s, whatever the request's own timeout is (measured on 4.4.0).
  */
 export const LATE_WRITE_MS = 75_000
 
 /**
- * Pauses between looks at something that should show soon: brokers showed a new leader about 100 ms late, and the last of a thousand after a second
- * (measured on 4.4.0).
+ * The backoff for polling until a change appears in the metadata. Brokers showed a new leader after about 100 ms, and
+ * the last of a thousand after a second (measured on 4.4.0).
  */
 export const LOOK_AGAIN: RetryPolicy = { retries: Number.POSITIVE_INFINITY, firstDelayMs: 50, maxDelayMs: 250 }
 

@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 
-/** The first thing that does not fit a schema: where, as JSON path, and what. Undefined: the schema does not say it. */
+/** The JSON path and the message of the first schema violation. The message is undefined if Zod gives none. */
 export function firstIssue({ issues: [issue] }: Pick<z.ZodError, 'issues'>): {
   readonly path: (string | number)[]
   readonly message: string | undefined
@@ -9,7 +9,7 @@ export function firstIssue({ issues: [issue] }: Pick<z.ZodError, 'issues'>): {
   return { path, message: issue?.message }
 }
 
-/** What the schema reads. Otherwise it throws the error for the first thing that does not fit. */
+/** Parses a value, or throws the error that `errorAt` makes for the first schema violation. */
 export function parseOrThrow<Value>(
   schema: z.ZodType<Value>,
   value: unknown,

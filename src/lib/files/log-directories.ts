@@ -10,7 +10,9 @@ const MARKERS = [
   '__cluster_metadata-0',
 ]
 
-/** Brokers' log directories that this process has learned of, each with its real path once that was needed. */
+/**
+ * The log directories that brokers have reported to this process, each mapped to its real path once that is resolved.
+ */
 const known = new Map<string, string | null>()
 
 /**

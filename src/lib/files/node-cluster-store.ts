@@ -10,7 +10,7 @@ import { lockFileBriefly } from './folder-lock.js'
 import { makeFolder } from './make-folder.js'
 import { systemProcesses } from './process-table.js'
 
-/** Stored files are far smaller: a larger one is not read into memory. */
+/** A larger file is not read into memory. Files that this program stores are far smaller. */
 const MAX_FILE_BYTES = 256 * 1024 * 1024
 
 export interface Stored<T> {
@@ -27,7 +27,7 @@ export interface StoredFormat<T> {
   readonly nothing: T
   /** Null: some part of the file cannot be understood. */
   parse(bytes: Uint8Array, path: string): Stored<T> | null | Promise<Stored<T> | null>
-  /** Whole, or in pieces that are made as they are written. Null: the value needs no file. */
+  /** The file's text, whole or as lazily made pieces. Null if the value needs no file. */
   text(clusterId: string, value: T): string | Iterable<string> | null | Promise<string>
   /** Runs under the lock, before the file at `path` changes. */
   beforeWrite?(path: string, kept: T, next: T): Promise<void>
@@ -64,7 +64,7 @@ export function nodeClusterStore<T>(folder: string, format: StoredFormat<T>): Cl
   }
 
   async function update(clusterId: string, change: (kept: T) => T): Promise<T> {
-    // Most updates change nothing. Finding that out without the lock leaves the folder untouched.
+    // Most updates change nothing. Checking that before taking the lock leaves the folder untouched.
     const before = await load(clusterId)
     const proposed = change(before)
     if (proposed === before) return before
