@@ -149,7 +149,7 @@ const NAMES: ReadonlyMap<number, ErrorName> = new Map(
   Object.entries(ErrorCode).map(([name, code]) => [code, name as ErrorName]),
 )
 
-/** Those whose Java exception is a RetriableException: the same request may succeed a moment later. */
+/** The codes whose Java exception is a RetriableException. */
 const RETRIABLE: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

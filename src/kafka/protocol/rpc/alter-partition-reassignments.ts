@@ -2,8 +2,9 @@ import { rpc } from '../schema/rpc.js'
 import { array, arrayOf, bool, int16, int32, nullable, optional, since, string } from '../schema/types.js'
 
 /**
- * KIP-455. A missing broker is accepted and drops that replica at once (measured): a re-ordering sends exactly the same members.
- * Version 1 with allowReplicationFactorChange false refuses a changed count (38), not a changed set of the same size.
+ * KIP-455. Kafka accepts a list that lacks a broker, and drops that replica at once (measured), so a re-ordering must
+ * send exactly the same members. With allowReplicationFactorChange false, version 1 refuses a different number of
+ * replicas (error 38), but not a different set of the same size.
  */
 export const AlterPartitionReassignments = rpc({
   name: 'AlterPartitionReassignments',

@@ -1,7 +1,10 @@
 import { rpc } from '../schema/rpc.js'
 import { arrayOf, bool, int16, int32, int64, since, string, tagged } from '../schema/types.js'
 
-/** Its response header never has a tag buffer, in no version: it must be readable before versions are known (KIP-511). */
+/**
+ * The response header has no tagged fields in any version, because a client must read it before it knows the broker's
+ * versions (KIP-511).
+ */
 export const ApiVersions = rpc({
   name: 'ApiVersions',
   apiKey: 18,

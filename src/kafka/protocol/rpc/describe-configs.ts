@@ -4,7 +4,10 @@ import { array, arrayOf, bool, int8, int16, int32, nullable, optional, since, st
 export const TOPIC_RESOURCE = 2
 export const BROKER_RESOURCE = 4
 
-/** Of BROKER resource N, sent to another broker, answers 42 "Unexpected broker id": shows who is at the other end. */
+/**
+ * A broker answers a request for another broker's BROKER resource with error 42, "Unexpected broker id". That shows
+ * which broker is at the other end of a connection.
+ */
 export const DescribeConfigs = rpc({
   name: 'DescribeConfigs',
   apiKey: 32,

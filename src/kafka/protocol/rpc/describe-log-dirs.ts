@@ -20,7 +20,10 @@ export const DescribeLogDirs = rpc({
         partitions: arrayOf({
           partitionIndex: int32,
           partitionSize: int64,
-          /** Relative to the high watermark, for future copies to the current log end: no comparison of replicas. */
+          /**
+           * The lag behind the high watermark, or for a future replica behind the current log's end. It cannot be used
+           * to compare replicas.
+           */
           offsetLag: int64,
           isFutureKey: bool,
         }),

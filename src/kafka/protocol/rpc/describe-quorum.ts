@@ -23,7 +23,10 @@ const replicaStates = arrayOf({
   lastCaughtUpTimestamp: since(1, int64, -1n),
 })
 
-/** KIP-595; lists every broker as an observer with its log end beside the controller's high watermark: how stale its view is. */
+/**
+ * KIP-595. The response lists every broker as an observer. Its log end offset, compared with the high watermark, shows
+ * how stale its metadata is.
+ */
 export const DescribeQuorum = rpc({
   name: 'DescribeQuorum',
   apiKey: 55,

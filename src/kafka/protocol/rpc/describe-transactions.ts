@@ -18,7 +18,7 @@ export const DescribeTransactions = rpc({
       transactionStartTimeMs: int64,
       producerId: int64,
       producerEpoch: int16,
-      /** When it is being ended: only those without a marker yet. */
+      /** While the transaction is ending, this lists only the partitions that have no marker yet. */
       topics: arrayOf({ topic: string, partitions: array(int32) }),
     }),
   },

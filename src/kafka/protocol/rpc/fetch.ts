@@ -55,7 +55,7 @@ const fetchedPartitions = arrayOf({
   records: nullable(bytes),
 })
 
-/** For records. Brokers before 2.7 have no version 12; from 13 on topics have ids in place of names. */
+/** The Fetch for reading records. Brokers before 2.7 lack version 12, and version 13 names topics by id. */
 export const FetchRecords = rpc({
   name: 'Fetch',
   apiKey: 1,
@@ -89,13 +89,16 @@ export const FetchRecords = rpc({
   },
 })
 
-/** For epochs: version 12 alone, the first that reports the diverging epoch (KIP-595). */
+/** The Fetch for reading leader epochs. Version 12 is the first that reports the diverging epoch (KIP-595). */
 export const Fetch = rpc({ ...FetchRecords, versions: [12, 12] })
 
 /** The fixed topic id of the metadata log. */
 export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
-/** For the metadata log, from a controller: it answers version 12 with error 42. Replica -1 is not noted as an observer. */
+/**
+ * The Fetch for the metadata log. A controller answers version 12 with error 42. It does not register replica id -1 as
+ * an observer.
+ */
 export const FetchMetadataLog = rpc({
   ...FetchRecords,
   versions: [13, 13],

@@ -2,8 +2,9 @@ import { rpc } from '../schema/rpc.js'
 import { array, arrayOf, bool, int16, int32, int64, nullable, uuid } from '../schema/types.js'
 
 /**
- * KIP-1275, as it was in Kafka's development branch in 2025; reverted before any release, and 4.4.0 released key 93 as another
- * request. So the key below is that of the draft: a real one has to be configured, and proven by an answer (ReplicaLogInfo).
+ * KIP-1275, as it was in Kafka's development branch in 2025. It was reverted before any release, and 4.4.0 uses the
+ * draft's key 93 for another request. So the operator has to configure the real key, and a broker has to prove it with
+ * a valid response (ReplicaLogInfo).
  */
 export const GetReplicaLogInfo = rpc({
   name: 'GetReplicaLogInfo',

@@ -1,7 +1,10 @@
 import { rpc } from '../schema/rpc.js'
 import { array, arrayOf, int16, int32, since, string } from '../schema/types.js'
 
-/** The groups that one broker coordinates. Without DESCRIBE on the cluster only those with DESCRIBE on the group (KafkaApis, 4.4.0). */
+/**
+ * Lists the groups that one broker coordinates. A user without DESCRIBE on the cluster sees only the groups that they
+ * may describe (KafkaApis, 4.4.0).
+ */
 export const ListGroups = rpc({
   name: 'ListGroups',
   apiKey: 16,

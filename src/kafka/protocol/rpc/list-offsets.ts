@@ -4,7 +4,10 @@ import { arrayOf, int8, int16, int32, int64, since, string } from '../schema/typ
 /** Special timestamps. With replica id -2 they are answered from that broker's local log, leader or not (measured). */
 export const LATEST_TIMESTAMP = -1n
 export const EARLIEST_TIMESTAMP = -2n
-/** Reads segments; an I/O error there takes the whole directory offline: only when the operator asks for times. */
+/**
+ * The broker reads segments for this, and an I/O error takes the whole log directory offline. So it is sent only when
+ * the operator asks for times.
+ */
 export const MAX_TIMESTAMP = -3n
 /** The first offset on the broker's own disk, with tiered storage (KIP-405); from version 8. */
 export const EARLIEST_LOCAL_TIMESTAMP = -4n
@@ -38,9 +41,9 @@ export const ListOffsets = rpc({
         timestamp: since(1, int64, -1n),
         offset: since(1, int64, -1n),
         /**
-         * For the latest offset the partition's current epoch, not that of the last record (measured): not used. For the earliest the
-         * epoch of the first entry of the log's history, or -1 where that entry starts above the log start (Kafka's
-         * UnifiedLog.fetchOffsetByTimestamp; measured on 3.9.2, 4.0.2 and 4.4.0).
+         * For the latest offset this is the partition's current epoch, not the last record's (measured), so it is not
+         * used. For the earliest offset it is the first epoch of the log's history, or -1 if that epoch starts above
+         * the log start offset (UnifiedLog.fetchOffsetByTimestamp; measured on 3.9.2, 4.0.2 and 4.4.0).
          */
         leaderEpoch: since(4, int32, -1),
       }),

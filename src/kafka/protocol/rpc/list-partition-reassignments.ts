@@ -1,7 +1,7 @@
 import { rpc } from '../schema/rpc.js'
 import { array, arrayOf, int16, int32, nullable, optional, string } from '../schema/types.js'
 
-/** KIP-455. A second reassignment replaces one that is in progress (measured): look here first. */
+/** KIP-455. A new reassignment replaces one that is in progress (measured), so send this request first. */
 export const ListPartitionReassignments = rpc({
   name: 'ListPartitionReassignments',
   apiKey: 46,
@@ -10,7 +10,7 @@ export const ListPartitionReassignments = rpc({
   writes: false,
   request: {
     timeoutMs: optional(int32, 60_000),
-    /** Null: all. */
+    /** Null lists all reassignments. */
     topics: optional(nullable(arrayOf({ name: string, partitionIndexes: array(int32) })), null),
   },
   response: {

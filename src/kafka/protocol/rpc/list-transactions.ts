@@ -1,7 +1,7 @@
 import { rpc } from '../schema/rpc.js'
 import { array, arrayOf, int16, int32, int64, nullable, since, string } from '../schema/types.js'
 
-/** The transactions that one broker coordinates; only those with DESCRIBE on the transactional id. */
+/** Lists the transactions that one broker coordinates, if the user has DESCRIBE on their transactional ids. */
 export const ListTransactions = rpc({
   name: 'ListTransactions',
   apiKey: 66,

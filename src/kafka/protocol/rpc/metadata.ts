@@ -15,7 +15,7 @@ import {
 
 const NO_AUTHORIZED_OPERATIONS = -2147483648
 
-/** Brokers holds only unfenced brokers; a partition without a leader has error 5 and leader -1 (measured, 3.9.2 to 4.4.0). */
+/** `brokers` lists only unfenced brokers. An offline partition has error 5 and leader -1 (measured, 3.9.2 to 4.4.0). */
 export const Metadata = rpc({
   name: 'Metadata',
   apiKey: 3,

@@ -10,7 +10,7 @@ export const Produce = rpc({
   writes: true,
   request: {
     transactionalId: optional(nullable(string), null),
-    /** -1: all in sync. With 0 a broker sends no answer at all: never used here. */
+    /** -1 waits for all in-sync replicas. This program never sends 0, to which a broker does not respond. */
     acks: int16,
     timeoutMs: int32,
     topicData: arrayOf({ name: string, partitionData: arrayOf({ index: int32, records: nullable(bytes) }) }),

@@ -21,7 +21,7 @@ import { NotAdmittedError, TransportError } from './transport-error.js'
 import { askVersions, type BrokerVersions, commonVersion } from './versions.js'
 
 export interface RequestOptions {
-  /** Time for this request, connecting not included. ms */
+  /** The time limit of this request, without the time to connect. */
   readonly timeoutMs: number
   /** Do not use a version above this one. */
   readonly maxVersion?: number
@@ -30,7 +30,7 @@ export interface RequestOptions {
 export interface Answer<R extends AnyRpc> {
   readonly version: number
   readonly body: ResponseOf<R>
-  /** The broker wants no further request for so long (a quota, KIP-219); it is held back here. ms; 0: at once. */
+  /** How long the broker wants no further request because of a quota (KIP-219). The connection waits by itself. */
   readonly throttleTimeMs: number
 }
 
@@ -47,9 +47,9 @@ export class BrokerConnection {
   #hasAnswered = false
   #servedOnce = false
   readonly #throttle: Throttle
-  /** Requests whose answer is still waited for. */
-  #underWay = 0
-  /** Called when the last of them is done. */
+  /** The number of requests in flight. */
+  #inFlight = 0
+  /** Called when the last request in flight has finished. */
   #whenIdle: (() => void) | null = null
 
   private constructor(address: BrokerAddress, settings: TransportSettings, connection: GuardedConnection) {
@@ -60,10 +60,10 @@ export class BrokerConnection {
   }
 
   /**
-   * Connects, asks for versions, logs in.
-   * @param timeoutMs for all of it. ms
-   * @param signal gives it up at once: no socket and no timer is left
-   * @throws TransportError, never `sent`
+   * Connects, asks for the API versions and logs in, all within `timeoutMs`. Aborting `signal` stops that at once, and
+   * leaves no socket or timer behind.
+   *
+   * @throws TransportError, with `sent` false
    */
   static async open(
     address: BrokerAddress,
@@ -118,7 +118,7 @@ export class BrokerConnection {
     return this.#connection.closedReason === null && this.#connection.isConnected()
   }
 
-  /** The highest version that both sides speak; null: none. */
+  /** The highest version that both sides support, or null if there is none. */
   versionFor(rpc: AnyRpc, maxVersion?: number): number | null {
     return commonVersion(this.#versions, rpc, maxVersion)
   }
@@ -149,9 +149,10 @@ export class BrokerConnection {
   }
 
   /**
-   * Logs in again on the open connection, before the broker ends it (KIP-368); all who ask meanwhile wait for the same login.
-   * If it fails, the connection is of no more use.
-   * @throws TransportError, never `sent`
+   * Re-authenticates before the broker closes the connection (KIP-368). Concurrent requests wait for the same login. If
+   * it fails, the connection is closed.
+   *
+   * @throws TransportError, with `sent` false
    */
   async #renewLogin(timeoutMs: number): Promise<void> {
     const where = formatAddress(this.address)
@@ -165,22 +166,22 @@ export class BrokerConnection {
     }
   }
 
-  /** Whatever is still in progress on it fails. */
+  /** Closes the connection, which fails the requests in flight. */
   close(): void {
     this.#connection.abort(new ClosedHereError('closed by this program'))
   }
 
   /**
-   * Closes it because the broker did not answer a request in time: it answers in order, so nothing behind that request is answered either. What is
-   * still in progress fails as `timeout`, too, and not as a connection that broke.
+   * Closes the connection after a request has timed out. A broker responds in order, so the requests behind that one
+   * would get no response either. They fail as `timeout` too, not as a broken connection.
    */
   giveUp(late: string): void {
     this.#connection.abort(new GivenUpError(`given up: ${late}`))
   }
 
-  /** Closes it as soon as no answer is waited for any more. */
+  /** Closes the connection as soon as no request is in flight. */
   async closeWhenIdle(): Promise<void> {
-    if (this.#underWay > 0) {
+    if (this.#inFlight > 0) {
       await new Promise<void>((resolve) => {
         this.#whenIdle = resolve
       })
@@ -194,12 +195,12 @@ export class BrokerConnection {
     body: RequestInput<R>,
     timeoutMs: number,
   ): Promise<ResponseOf<R>> {
-    this.#underWay += 1
+    this.#inFlight += 1
     try {
       return await this.#sendAndWait(rpc, version, body, timeoutMs)
     } finally {
-      this.#underWay -= 1
-      if (this.#underWay === 0) this.#whenIdle?.()
+      this.#inFlight -= 1
+      if (this.#inFlight === 0) this.#whenIdle?.()
     }
   }
 
@@ -240,7 +241,8 @@ export class BrokerConnection {
             async decode(payload) {
               const response = await decodeResponseInSlices(rpc, version, withoutHeader(payload, rpc, version))
               throttle.note(throttleTimeOf(response))
-              // Requests are held back before they are encoded, not by kafkajs: it calls them sent.
+              // `Throttle` delays requests before they are encoded. One that kafkajs delayed would already count as
+              // sent.
               return { response, clientSideThrottleTime: 0 }
             },
             parse: async (decoded) => decoded,

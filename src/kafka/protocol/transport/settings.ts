@@ -10,7 +10,7 @@ export type SaslLogin =
   // The functions are called at each (re-)authentication, with the broker's advertised host. They throw CredentialsError.
   | {
       readonly mechanism: 'OAUTHBEARER'
-      /** Whose settings describe the token, for messages. */
+      /** The login handler whose settings describe the token. It is used in messages. */
       readonly handler: 'kafka' | 'strimzi' | 'aws'
       readonly token: (host: string) => Promise<BearerToken>
     }
@@ -46,7 +46,7 @@ export interface TransportSettings {
   /** The ports are published by a proxy, and their listeners are known to have this security protocol. */
   readonly hasPublishedPorts?: true
   readonly tunnel?: Tunnel
-  /** Every writing RPC is refused here, whatever asks for it. */
+  /** If set, the transport refuses every RPC that writes, whichever code sends it. */
   readonly readOnly: boolean
   /** Called after each exchange: for --verbose, counters and benchmarks. Never sees a login or a body. */
   readonly onExchange?: (exchange: Exchange) => void
@@ -59,6 +59,6 @@ export interface Exchange {
   readonly api: string
   readonly version: number
   readonly durationMs: number
-  /** Null: answered. */
+  /** Null if the broker responded. */
   readonly error: string | null
 }

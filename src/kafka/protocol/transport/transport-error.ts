@@ -1,8 +1,7 @@
 /**
- * Why an exchange with a broker failed.
- * timeout: no answer within the deadline. connection: refused, reset, closed, name not found. tls, authentication: the login.
- * malformed: the answer does not decode. unsupported: the broker lacks the API or every version spoken here.
- * readOnly: a writing request, refused here and never sent.
+ * Why an exchange with a broker failed. `connection` covers a refused, reset or closed connection, and an unknown host
+ * name. `malformed` is a response that cannot be decoded. `unsupported` means that the broker lacks the API, or every
+ * version that this program knows. `readOnly` is a write that was refused before it was sent.
  */
 export type TransportFailure =
   'timeout' | 'connection' | 'tls' | 'authentication' | 'malformed' | 'unsupported' | 'readOnly'
@@ -11,9 +10,8 @@ export class TransportError extends Error {
   override readonly name = 'TransportError'
 
   /**
-   * @param failure the kind
-   * @param sent false: the request certainly never reached a broker. true: it may have been carried out.
-   * @param throttled a timeout because the broker limits this client (a quota): asked later, it answers
+   * `sent` is false only if the request certainly never reached a broker. Otherwise it may have been applied.
+   * `throttled` marks a timeout that a quota has caused, so that a later request can succeed.
    */
   constructor(
     readonly failure: TransportFailure,
