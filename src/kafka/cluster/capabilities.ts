@@ -14,7 +14,7 @@ import type { ClusterSnapshot } from './snapshot.js'
 
 const ELR_FEATURE = 'eligible.leader.replicas.version'
 const METADATA_FEATURE = 'metadata.version'
-/** Requests of a controller to brokers: only brokers in ZooKeeper mode advertise them to clients (Kafka: ApiMessageType listeners, 3.9). */
+/** Only brokers in ZooKeeper mode advertise LeaderAndIsr to clients (Kafka 3.9, the listeners of ApiMessageType). */
 const LEADER_AND_ISR_KEY = 4
 
 /**
@@ -58,7 +58,10 @@ export async function readCapabilities(session: ClusterSession): Promise<Capabil
   }
 }
 
-/** ALTER implies DESCRIBE, which ListPartitionReassignments needs before and after; a rule of its own may deny that. */
+/**
+ * Whether the user has ALTER and DESCRIBE on the cluster, or null if that is not reported. ListPartitionReassignments
+ * needs DESCRIBE. ALTER implies it, but an ACL can still deny it.
+ */
 async function mayElect(session: ClusterSession): Promise<boolean | null> {
   const { link } = await session.freshView()
   const allowed = await readClusterOperations(link, session.requestTimeoutMs)
@@ -69,7 +72,7 @@ async function mayElect(session: ClusterSession): Promise<boolean | null> {
 
 function methodOf(mode: Capabilities['mode'], brokers: readonly BrokerCapabilities[]): Capabilities['method'] {
   if (brokers.length > 0 && brokers.every((one) => one.designatedElection && one.replicaLogInfo)) return 'designated'
-  // Where it is unknown what this is, a controller with other rules may decide: there a method has to be named.
+  // An unknown kind of controller may elect by other rules, so the operator has to name the method.
   return mode === 'unknown' ? null : 'reorder'
 }
 
@@ -77,7 +80,10 @@ async function connect(session: ClusterSession, id: number): Promise<BrokerConne
   return (await session.connections.link(id)?.connection(session.requestTimeoutMs).catch(nullIfUnanswered)) ?? null
 }
 
-/** Asks the brokers that offer it about one partition each, if any is known: only an answer counts. */
+/**
+ * Tests GetReplicaLogInfo with one known partition on each broker that advertises it. Only a valid response proves
+ * support.
+ */
 async function replicaLogInfoStates(
   session: ClusterSession,
   ids: readonly number[],
@@ -93,7 +99,7 @@ async function replicaLogInfoStates(
   }
   const open = [...links].filter(([id]) => states.get(id) === 'unknown')
   if (open.length === 0) return states
-  // Not session.metadata: that would call fenced brokers down, as of now, while others look at them.
+  // session.metadata is avoided here: it would mark fenced brokers as down while other code is reading their state.
   const { link: anyLink } = await session.freshView()
   const { topics } = await readMetadata(anyLink, null, requestTimeoutMs)
   const known = topics.flatMap(({ partitions }) => partitions.filter(({ topicId }) => topicId !== null))
@@ -117,7 +123,7 @@ function capabilitiesOf(
   const { apis } = connection.versions
   const designatedElection = (apis.get(ElectLeaders.apiKey)?.max ?? 0) >= DESIGNATED_VERSION
   const named = ALL_RPCS.flatMap((rpc) => {
-    // Its key is the one that was named, and means it only where that is proven.
+    // GetReplicaLogInfo has the configured API key, which counts only once the broker has proved its meaning.
     const own = rpc.name === 'GetReplicaLogInfo'
     const range =
       own && (state !== 'proven' || replicaLogInfoApiKey === null)
@@ -134,7 +140,7 @@ function capabilitiesOf(
   }
 }
 
-/** Only the controller knows reassignments in progress, and reports them to those who may elect. */
+/** Whether reassignments can be listed. That needs an active controller, and the permissions for an election. */
 export function reportsReassignments(
   { problems }: Pick<ClusterSnapshot, 'problems'>,
   { mayElect }: Pick<Capabilities, 'mayElect'>,

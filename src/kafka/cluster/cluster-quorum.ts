@@ -4,23 +4,23 @@ import type { BrokerLink } from './broker-link.js'
 import type { BrokerConnections } from './connections.js'
 import { type QuorumRead, readQuorum } from './read-quorum.js'
 
-/** The quorum is asked again after this: it decides which broker's view is read. ms */
+/** How long a DescribeQuorum response is cached. It decides which broker's metadata is read. */
 const QUORUM_FRESH_MS = 2_000
-/** Without a quorum a broker holds DescribeQuorum back until its own time-out: the rest is not to wait for that. ms */
+/** Without a quorum, a broker holds DescribeQuorum until its own timeout. Other reads must not wait that long. */
 const QUORUM_TIMEOUT_MS = 3_000
-/** A broker that has not reported the quorum by then is not waited for alone. ms */
-export const QUORUM_SOON_MS = 500
+/** If the first broker has not described the quorum within this time, other brokers are asked too. */
+export const ASK_OTHERS_AFTER_MS = 500
 
 /** Brokers that may know the quorum where the one at `link` does not. */
 type OthersToAsk = (link: BrokerLink) => Promise<readonly BrokerLink[]>
 
-/** What brokers report of the controller quorum of one cluster, kept for a moment. */
+/** Reads the controller quorum through the brokers, and caches the result briefly. */
 export class ClusterQuorum {
-  /** `until`: monotonic ms; then it is asked again. */
-  #asked: { readonly read: Promise<QuorumRead>; until: number } | null = null
+  /** The cached read, and the monotonic time in milliseconds at which it expires. */
+  #cached: { readonly read: Promise<QuorumRead>; until: number } | null = null
   #heardAt: Date | null = null
-  /** Where DescribeQuorum once got stuck it is asked over connections of its own: nothing else is to wait behind it. */
-  #apart = false
+  /** Set once DescribeQuorum has hung. It then gets its own connections, so that no other request queues behind it. */
+  #usesOwnConnections = false
 
   constructor(private readonly connections: Pick<BrokerConnections, 'apart' | 'bootstrap'>) {}
 
@@ -29,23 +29,23 @@ export class ClusterQuorum {
     return this.#heardAt
   }
 
-  /** The next one to ask is not answered from memory. */
+  /** Drops the cached read. */
   forget(): void {
-    this.#asked = null
+    this.#cached = null
   }
 
-  /** Not older than two seconds since it was reported. @throws NoBrokerReachableError */
+  /** Reads the quorum, unless it was reported within the last two seconds. @throws NoBrokerReachableError */
   async read(requestTimeoutMs: number, othersToAsk: OthersToAsk): Promise<QuorumRead> {
-    const known = this.#asked
+    const known = this.#cached
     if (known !== null && performance.now() < known.until) return known.read
     const asked = { read: this.#ask(requestTimeoutMs, othersToAsk), until: Number.POSITIVE_INFINITY }
-    this.#asked = asked
+    this.#cached = asked
     asked.read.then(
       (read) => {
         if (read.kind === 'read') this.#heardAt = new Date()
         asked.until = performance.now() + QUORUM_FRESH_MS
       },
-      // That no broker was reached says nothing of the next moment: the next one to ask is not answered from memory.
+      // A failure is not cached, because a broker may be reachable a moment later.
       () => {
         asked.until = Number.NEGATIVE_INFINITY
       },
@@ -53,16 +53,20 @@ export class ClusterQuorum {
     return asked.read
   }
 
-  /** `link`, or where a question for controllers once got stuck a connection of its own, which the caller closes. */
+  /**
+   * The link for a request that is forwarded to a controller. It is `link`, unless such a request has hung before. Then
+   * it is a new connection, which the caller must close.
+   */
   forControllers(link: BrokerLink): BrokerLink {
-    return this.#apart ? this.connections.apart(link) : link
+    return this.#usesOwnConnections ? this.connections.apart(link) : link
   }
 
   /**
-   * A broker may be cut off from the controllers while others are not, or be silent altogether: one that does not answer soon, or
-   * says that there is none, is no reason to say that there is no quorum, so others are asked beside it. All within the time that one may take.
-   * A broker that waits for a controller answers nothing else on that connection until it gives up (Kafka answers in order): it is left to the
-   * question, and everything else goes over a new one.
+   * Asks one broker for the quorum, and others too if that one is slow or reports no quorum. A single broker may be
+   * frozen or cut off from the controllers, so its response does not prove that the quorum is lost.
+   *
+   * Kafka responds in order, so a broker that waits for a controller answers nothing else on that connection. Such a
+   * connection is left to the pending request, and all other requests use a new one.
    */
   async #ask(requestTimeoutMs: number, othersToAsk: OthersToAsk): Promise<QuorumRead> {
     const timeoutMs = Math.min(QUORUM_TIMEOUT_MS, requestTimeoutMs)
@@ -74,11 +78,11 @@ export class ClusterQuorum {
       apart.add(own)
       return readQuorum(own, timeoutMs).finally(() => void own.close())
     }
-    const first = ask(link, this.#apart)
-    const soon = await answeredWithin(Math.min(QUORUM_SOON_MS, timeoutMs / 2), first)
+    const first = ask(link, this.#usesOwnConnections)
+    const soon = await answeredWithin(Math.min(ASK_OTHERS_AFTER_MS, timeoutMs / 2), first)
     if (soon !== null && soon.kind !== 'noQuorum') return soon
-    if (soon === null && !this.#apart) {
-      this.#apart = true
+    if (soon === null && !this.#usesOwnConnections) {
+      this.#usesOwnConnections = true
       link.leaveConnection()
     }
     const others = (await othersToAsk(link)).map((other) => ask(other, true))
@@ -97,7 +101,7 @@ export class ClusterQuorum {
   }
 }
 
-/** An answer that there is no quorum is none where another broker may know better. @throws Error */
+/** Rejects a `noQuorum` result, so that Promise.any waits for a broker that may know better. */
 async function unlessNoQuorum(answer: Promise<QuorumRead>): Promise<QuorumRead> {
   const read = await answer
   if (read.kind === 'noQuorum') throw new Error(read.text)

@@ -8,34 +8,39 @@ import type { ClusterSnapshot, PartitionState, TopicConfig, TopicPartition } fro
 import type { CopyingReplica, ReplicationThrottle } from './throttles.js'
 
 /**
- * A connected cluster: the port through which recovery/, repair/ and the front ends see and change one. Implemented by
- * connect.ts over the wire protocol. Nothing here retries: the caller decides.
+ * A connected cluster: the interface through which all other code reads and changes one. connect.ts implements it over
+ * the wire protocol. Nothing here retries, because the caller decides that.
  */
 export interface Cluster {
   readonly records: ClusterRecords
-  /** Reads brokers and all partitions; with what `options` names besides. Fails only if no broker could be reached. */
+  /**
+   * Reads the brokers, all partitions, and whatever else `options` asks for. Fails only if no broker can be reached.
+   */
   snapshot(options: SnapshotOptions): Promise<ClusterSnapshot>
-  /** Brings a snapshot up to date in what is wrong in it, cheaply: for watching. */
+  /** Cheaply refreshes the unhealthy parts of a snapshot, for watching. */
   refresh(previous: ClusterSnapshot): Promise<RefreshedSnapshot>
   /**
-   * Reads just these partitions again, ELR included, from a broker whose view is fresh. For re-checks right before a write. `elr: false`: one request,
-   * however many partitions their topics have; never before a write: which replica Kafka would elect depends on it.
+   * Reads these partitions with their ELR from a broker with fresh metadata, for the check right before a write. With
+   * `elr: false` it takes one request, however large the topics are. Never use that before a write, because the ELR
+   * decides which replica Kafka elects.
    */
   readPartitions(partitions: readonly TopicPartition[], options?: { readonly elr: boolean }): Promise<PartitionsRead>
   /** Asks every replica's broker for its log. Never fails as a whole: a replica that was not read says why. */
   readReplicaLogs(partitions: readonly PartitionState[], options: ReplicaLogOptions): Promise<PartitionEvidence[]>
   /**
-   * Where the logs of these partitions' leaders begin; what is missing was not read. Asks leaders alone, one request for 2,000 partitions, so it is cheap for
-   * many. Never fails as a whole. @param durationMs ms
-   * @param since asks for the first record that is not older instead. A log without one is missing too
+   * Reads the log start offsets from these partitions' leaders. One request covers 2,000 partitions, so it is cheap. It
+   * never fails as a whole: a partition that was not read is missing from the result.
+   *
+   * @param since asks for the first record at or after this time instead. A log without one is missing too.
    */
   leaderStarts(partitions: readonly PartitionState[], durationMs: number, since?: Date): Promise<PartitionMap<LogStart>>
   /**
-   * When the last record of these partitions was written to the log on this broker: its greatest timestamp. One for each, in their order. The broker reads its
-   * disk for it, so only when the operator asks; refused where it has a failed directory, and before Kafka 3.0. @throws TransportError
+   * The greatest timestamp in this broker's log of each partition, in the given order. The broker reads its disk for
+   * this, so call it only when the operator asks. It is refused for a broker with a failed log directory, and before
+   * Kafka 3.0. @throws TransportError
    */
   lastRecordTimes(broker: number, partitions: readonly TopicPartition[]): Promise<LastRecordTime[]>
-  /** What consumer groups have committed for these partitions. Never fails as a whole. @param durationMs for all of it. ms */
+  /** Reads the consumer groups' committed offsets for these partitions, within `durationMs`. Never fails as a whole. */
   groupOffsets(partitions: readonly TopicPartition[], durationMs: number): Promise<GroupOffsetsRead>
   /** Asks these brokers whether they coordinate what they lead. `partitions` has the whole internal topics. Never fails. */
   unloadedCoordinators(
@@ -53,14 +58,14 @@ export interface Cluster {
     replicas: readonly (TopicPartition & { readonly broker: number })[],
     durationMs: number,
   ): Promise<ReadonlyMap<string, boolean>>
-  /** Those that these replicas remember. A replica that does not answer adds none. */
+  /** The idempotent producers that these replicas remember. A replica that does not answer adds none. */
   idempotentProducers(
     replicas: readonly (TopicPartition & { readonly broker: number })[],
     durationMs: number,
   ): Promise<readonly IdempotentProducer[]>
   /**
-   * Unfinished transactions on these partitions, by their coordinators and in the log of the replica on `broker`. Never fails as a whole.
-   * @param durationMs for all of it. ms
+   * Reads the unfinished transactions of these partitions within `durationMs`, both from their coordinators and from
+   * the replica on `broker`. Never fails as a whole.
    */
   transactions(
     replicas: readonly (TopicPartition & { readonly broker: number })[],
@@ -68,7 +73,7 @@ export interface Cluster {
   ): Promise<TransactionsRead>
   /** Reassignments in progress among these partitions, by partitionName, with what each adds and removes, as the controller reports them. */
   pendingMoves(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, PendingMove>>
-  /** Which brokers offer what; asks every broker for its versions. */
+  /** Asks every broker for its API versions and features. */
   capabilities(): Promise<Capabilities>
   /** What this user may do on the cluster and on these topics (KIP-430). Writes nothing, tries nothing out. */
   permissions(topics: readonly string[]): Promise<Permissions>
@@ -85,8 +90,8 @@ export interface Cluster {
   /** IncrementalAlterConfigs of that one setting; null deletes the override. At most 1,000 topics. */
   alterUncleanOverrides(values: ReadonlyMap<string, boolean | null>, timeoutMs: number): Promise<TopicAnswer[]>
   /**
-   * Asks every server that was named for its cluster: where they belong to more than one, nothing is written (by `reorder` and `elect` neither).
-   * To be called before anyone is asked to confirm a write. @throws RequestFailedError, NoBrokerReachableError
+   * Asks every named server for its cluster id, and throws if they differ. `reorder` and `elect` check that too, but
+   * call this before the operator confirms a write. @throws RequestFailedError, NoBrokerReachableError
    */
   refuseMixedClusters(): Promise<void>
   /** AlterPartitionReassignments with exactly these orders. At most 1,000 partitions. */
@@ -95,7 +100,7 @@ export interface Cluster {
   cancelMoves(partitions: readonly TopicPartition[], timeoutMs: number): Promise<PartitionAnswer[]>
   /** ElectLeaders for exactly these partitions. At most 1,000. */
   elect(election: Election | PreferredElection, timeoutMs: number): Promise<PartitionAnswer[]>
-  /** Who would take these two requests now, and in which versions. Sends neither. */
+  /** The broker and API versions that `reorder` and `elect` would use now. It sends neither request. */
   writingTarget(): Promise<WritingTarget>
   close(): Promise<void>
 }
@@ -103,45 +108,48 @@ export interface Cluster {
 export interface SnapshotOptions {
   /** Log directories of every live broker (DescribeLogDirs). */
   readonly logDirs: boolean
-  /** With logDirs: which replicas lie in each directory, not just how many. Some 100 bytes of memory for each. */
+  /**
+   * With `logDirs`, lists the replicas of each directory, not just their count. Each takes about 100 bytes of memory.
+   */
   readonly placements?: boolean
   /** With logDirs: keep `offlinePlacements`, for logs that are read right afterwards. */
   readonly offlinePlacements?: boolean
-  /** ELR of topics with something wrong (DescribeTopicPartitions), where offered. */
+  /** Reads the ELR of unhealthy topics (DescribeTopicPartitions), if the brokers support it. */
   readonly elr: boolean
-  /** Configuration of topics with something wrong (DescribeConfigs). */
+  /** Reads the configuration of unhealthy topics (DescribeConfigs). */
   readonly configs: boolean
-  /** DescribeQuorum. */
+  /** Reads the controller quorum (DescribeQuorum). */
   readonly quorum: boolean
-  /** The one read before, if any: partitions that are as they were are its objects. */
+  /** The previous snapshot. Its objects are reused for partitions that have not changed. */
   readonly previous?: ClusterSnapshot | null
 }
 
 export interface ReplicaLogOptions {
-  /** A broker that has not reported a log within this time is late. ms */
+  /** A broker that has not reported a log within this time counts as `late`. */
   readonly durationMs: number
-  /** The whole epoch history, not just the last epochs: needed for losses. */
+  /** Reads the whole leader epoch history, not just the last epochs. Computing a loss needs it. */
   readonly history: boolean
   /** Log directory and size of each replica, too (DescribeLogDirs). Default: with the history. */
   readonly placements?: boolean
-  /** The `offlinePlacements` of the snapshot that the partitions come from: what they give is not asked again. */
+  /** The log directories from the partitions' snapshot, which then need not be requested again. */
   readonly offlinePlacements?: ClusterSnapshot['offlinePlacements']
-  /** What was read before (a plan's evidence): the epochs are looked for there first, which saves rounds. Never believed. */
+  /**
+   * Earlier reads, such as a plan's evidence. The epoch search tries them first to save round trips, but verifies them.
+   */
   readonly expected?: readonly PartitionEvidence[]
-  /** A broker has answered, or will not. */
+  /** Called whenever a broker has answered or failed. */
   readonly onProgress?: (progress: LogReadProgress) => void
 }
 
-/** Brokers; those that are known to be down are not asked, and not counted. */
+/** Counts of brokers. Those that are known to be down are neither asked nor counted. */
 export interface LogReadProgress {
-  /** Reported their logs. */
   readonly answered: number
   /** Timed out, refused, or lost. */
   readonly failed: number
   readonly asked: number
 }
 
-/** none: it has no record with a timestamp. refused: it was not looked for; one line, why. */
+/** `none` means that no record has a timestamp. `refused` means that the time was not read, and says why. */
 export type LastRecordTime =
   | { readonly kind: 'time'; readonly offset: number; readonly at: Date }
   | { readonly kind: 'none' }
@@ -154,14 +162,19 @@ export interface PartitionsRead {
     readonly code: 'unknownTopic' | 'unknownPartition' | 'permission' | 'error'
     readonly text: string
   })[]
-  /** Brokers that the controller counts on, as this same read reported; those that serve on another listener alone, as the last snapshot did. */
+  /**
+   * The brokers that the controller considers alive, according to this read. For brokers that serve only on another
+   * listener, the last snapshot decides.
+   */
   readonly brokersUp: ReadonlySet<number>
   readonly clusterId: string
 }
 
 export interface AssignmentOrder extends TopicPartition {
   readonly replicas: readonly number[]
-  /** The number of replicas may differ from the present target's. Without it a broker refuses that, where it can. */
+  /**
+   * Allows the number of replicas to differ from the present target's. Otherwise brokers that can check it refuse that.
+   */
   readonly resizes?: true
 }
 
@@ -194,7 +207,7 @@ export interface WritingTarget {
   readonly broker: number | null
   /** `host:port` of the connection. */
   readonly address: string
-  /** KRaft: it hands the request on to the controller. ZooKeeper mode: it is the controller. */
+  /** True in KRaft mode, where the broker forwards the request. In ZooKeeper mode it is the controller itself. */
   readonly forwards: boolean
   /** Versions that would be used. */
   readonly alterVersion: number
@@ -211,8 +224,8 @@ export interface PartitionAnswer extends TopicPartition {
 }
 
 /**
- * A request as a whole came to nothing. `sent` false: it never left, nothing was changed. `sent` true: it may have been
- * carried out; read the state before anything else.
+ * A whole request has failed. If `sent` is false, it never left this process and changed nothing. Otherwise it may have
+ * been applied, so read the state before doing anything else.
  */
 export class RequestFailedError extends Error {
   override readonly name: string = 'RequestFailedError'
@@ -247,29 +260,29 @@ export interface BrokerCapabilities {
 }
 
 export interface Capabilities {
-  /** By what the brokers advertise; unknown: nothing of it proves one or the other. */
+  /** Derived from the APIs that the brokers advertise. It is `unknown` if they prove neither mode. */
   readonly mode: 'kraft' | 'zookeeper' | 'unknown'
   readonly brokers: readonly BrokerCapabilities[]
   /** The key that GetReplicaLogInfo was configured with; null: none, it is not used. */
   readonly replicaLogInfoApiKey: number | null
   /**
-   * designated where every reachable broker offers it and has answered GetReplicaLogInfo, reorder on stock brokers, null where the mode is unknown (needs
-   * naming).
+   * `designated` if every reachable broker supports it and has answered GetReplicaLogInfo, and `reorder` on stock
+   * brokers. Null if the mode is unknown, so that the operator has to name the method.
    */
   readonly method: 'designated' | 'reorder' | null
-  /** This user may send what elects (ALTER and DESCRIBE on the cluster), as the brokers report it; null: not reported. */
+  /** Whether this user has ALTER and DESCRIBE on the cluster, which an election needs. Null if it is not reported. */
   readonly mayElect: boolean | null
   /** The finalized feature eligible.leader.replicas.version is above 0. */
   readonly elr: boolean
 }
 
 /**
- * So many partitions a writing request names at most. Controllers serve no more of a KIP-1275 request; Kafka limits no other. One
- * batch is also what a failure can leave half done, so that more would make one mistake larger.
+ * Maximum partitions per write. Controllers serve no more in a KIP-1275 request. Kafka does not limit the other
+ * requests, but a larger batch would let one failure leave more partitions half done.
  */
 export const PARTITIONS_PER_WRITE = 1_000
 
-/** A snapshot with all that a situation needs. `previous`: its unchanged partitions are not kept twice. */
+/** Takes a snapshot with everything that an assessment needs. Unchanged partitions are shared with `previous`. */
 export function takeSnapshot(
   cluster: Pick<Cluster, 'snapshot'>,
   logDirs: boolean,

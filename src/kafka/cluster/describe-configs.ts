@@ -3,7 +3,7 @@ import { DescribeConfigs } from '../protocol/rpc/describe-configs.js'
 import type { ResponseOf } from '../protocol/schema/rpc.js'
 import type { BrokerLink } from './broker-link.js'
 
-/** Some 250 bytes come back for each. */
+/** Each resource adds about 250 bytes to the response. */
 const RESOURCES_PER_REQUEST = 2000
 
 /** These settings of each named topic or broker. @throws TransportError */

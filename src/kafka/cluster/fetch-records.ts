@@ -10,7 +10,7 @@ import { groupByTopic, partitionName, topicPartitionOf } from './snapshot.js'
 const NO_RECORDS = Buffer.alloc(0)
 
 const CONSUMER_REPLICA_ID = -1
-/** Before Kafka 3.8 a read from tiered storage may take as long as the request's own wait, ms. */
+/** Before Kafka 3.8, the request's maximum wait also limits a read from tiered storage. */
 const REMOTE_WAIT_MS = 5_000
 
 /** ClusterRecords.fetch over one connection. @throws TransportError */
@@ -81,14 +81,15 @@ async function fetchAs(
   for (const { topic, partitions } of body.responses) {
     for (const { partitionIndex: partition, errorCode, records } of partitions) {
       const place = { topic, partition }
-      // Each once, and only what was asked for, whatever a broker answers.
+      // Accept each requested partition once, and ignore anything else in the response.
       if (!asked.delete(place)) continue
       if (errorCode !== ErrorCode.NONE) {
         fetched.push({ ...place, ...errorOf(errorCode) })
         continue
       }
       const bytes = records ?? NO_RECORDS
-      // Behind one with records, no records may mean that there was no room for the next batch (ReplicaManager.readFromLog): it is not the log end.
+      // After a partition with records, an empty one may only mean that its next batch did not fit into the response
+      // (ReplicaManager.readFromLog). It must not be taken for the log end.
       if (bytes.length === 0 && isRoomUsed) continue
       if (bytes.length > 0) isRoomUsed = true
       fetched.push({ ...place, kind: 'records', bytes })

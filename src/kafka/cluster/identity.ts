@@ -6,8 +6,9 @@ import { describeConfigs } from './describe-configs.js'
 import { readMetadata } from './read-metadata.js'
 
 /**
- * Who is at the other end of a connection. Through tunnels and --broker-endpoint it may be another broker, or another cluster.
- * unconfirmed: the cluster is the right one, but which broker it is cannot be asked (needs DESCRIBE_CONFIGS on the cluster, or a broker that offers it).
+ * Whether a connection reaches the expected broker. A tunnel or --broker-endpoint may lead to another broker, or
+ * another cluster. `unconfirmed` means that the cluster id matches but the broker id cannot be checked, because
+ * DescribeConfigs is not permitted or not supported.
  */
 export type Identity =
   | { readonly kind: 'confirmed' }
@@ -15,8 +16,8 @@ export type Identity =
   | { readonly kind: 'wrong'; readonly text: string }
 
 /**
- * DescribeConfigs of BROKER N is answered with error 42 by any other broker (measured); the cluster id comes by Metadata.
- * @throws TransportError
+ * Checks the cluster id with Metadata, and the broker id with DescribeConfigs, which any other broker answers with
+ * error 42 (measured). @throws TransportError
  */
 export async function identify(
   link: BrokerLink,

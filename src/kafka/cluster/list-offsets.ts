@@ -5,7 +5,7 @@ import { PARTITIONS_PER_REQUEST } from './log-reading.js'
 import type { TopicPartition } from './snapshot.js'
 import { groupByTopic } from './snapshot.js'
 
-/** ListOffsets 7 is what was measured to answer from the local log. */
+/** Version 7 was measured to answer from the broker's local log. */
 const VERSION = 7
 const VERSION_WITH_LOCAL_START = 8
 
@@ -14,9 +14,9 @@ export interface ListedOffset {
   readonly partition: TopicPartition
   readonly errorCode: number
   readonly offset: bigint
-  /** Of the record at that offset, if a time was asked for; otherwise negative. */
+  /** The timestamp of the record at that offset if a time was asked for, and otherwise negative. */
   readonly timestamp: bigint
-  /** Of the record at that offset; negative: none is kept. */
+  /** The leader epoch of the record at that offset. Negative if the broker keeps none. */
   readonly leaderEpoch: number
 }
 

@@ -21,8 +21,8 @@ const KEYS = [
 const FETCH = { apiKey: 1, versionOfKafka37: 16 }
 
 /**
- * DescribeConfigs of BROKER N, which only broker N answers (measured on 4.4.0: another one answers 42). Needs DESCRIBE_CONFIGS on the
- * cluster. Never fails: a broker that is away is one that was not read.
+ * Reads a broker's configuration from that broker, since any other answers error 42 (measured on 4.4.0). It needs
+ * DESCRIBE_CONFIGS on the cluster. Never fails: an unavailable broker gives `notRead`.
  */
 export async function readBrokerConfig(session: ClusterSession, broker: number): Promise<BrokerConfigRead> {
   const link = session.connections.link(broker)

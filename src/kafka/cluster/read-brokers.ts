@@ -5,14 +5,14 @@ import type { MetadataBroker, MetadataRead } from './read-metadata.js'
 import type { ClusterSession } from './session.js'
 import type { Broker, PartitionState } from './snapshot.js'
 
-/** A broker that is in no metadata is given this long to answer: it is most likely gone. ms */
+/** The short timeout for a broker that the metadata does not list, since it is most likely down. */
 export const PROBE_TIMEOUT_MS = 2_000
 const DESCRIBE_CLUSTER_WITH_FENCED = 2
 
 /** Null: this broker is too old to list fenced ones. */
 export type ListedBrokers = readonly MetadataBroker[] | null
 
-/** DescribeCluster 2 lists fenced brokers, too, and stopped ones as fenced (4.4.0): the way to learn their addresses. */
+/** Lists the brokers with DescribeCluster 2, which gives the addresses of fenced and stopped brokers too (4.4.0). */
 export async function listedBrokers(session: ClusterSession): Promise<ListedBrokers> {
   try {
     const link = await session.connections.bootstrap(session.requestTimeoutMs)
@@ -30,8 +30,9 @@ export async function listedBrokers(session: ClusterSession): Promise<ListedBrok
 }
 
 /**
- * Every broker that is known of. One of the metadata is up if a connection to it can be opened, else unreachable: the controller counts on it
- * either way. Any other one is asked: it is fenced if it answers; without an address on this listener it may serve anyway; else it is down.
+ * Determines the state of every known broker. One that the metadata lists is `up` if it accepts a connection, and
+ * otherwise `unreachable`. Any other is `fenced` if it answers and `down` if not, unless it turns out to serve on
+ * another listener.
  */
 export async function readBrokers(
   session: ClusterSession,
@@ -42,7 +43,7 @@ export async function readBrokers(
   const inMetadata = new Map(metadata.brokers.map((broker) => [broker.id, broker]))
   const missing = new Map<number, MetadataBroker | null>()
   for (const broker of listed ?? []) if (!inMetadata.has(broker.id)) missing.set(broker.id, broker)
-  // Equal lists are one object: each is looked at once.
+  // Equal replica lists share one object, so the Set visits each of them once.
   for (const replicas of new Set(partitions.map((state) => state.replicas))) {
     for (const id of replicas) if (!inMetadata.has(id) && !missing.has(id)) missing.set(id, null)
   }
@@ -57,7 +58,7 @@ export async function readBrokers(
   return [...reached, ...probed]
 }
 
-/** The metadata counts on it: up if a connection to it can be opened, which every reading wants to do anyway. */
+/** Connects to a broker that the metadata lists. That costs nothing extra, since every reading needs the connection. */
 async function reach(session: ClusterSession, broker: Broker): Promise<Broker> {
   const link = session.connections.link(broker.id)
   if (link === null) return broker
@@ -76,9 +77,12 @@ export function unreachableBy(broker: Broker, error: unknown): Broker {
 }
 
 /**
- * Brokers that the metadata does not list, and that serve nevertheless: they have no address on the listener that was asked, which leaves them out of
- * every list (measured on 4.4.0). The controller takes a broker that it fences out of every ISR at the same moment, so one that is in the ISR of
- * a partition with a leader is not fenced; nor is one that follows the controller's log now although no list with fenced brokers has it.
+ * Finds the brokers that serve although the metadata omits them, because they have no address on the listener that was
+ * asked (measured on 4.4.0).
+ *
+ * Two signs prove that. The controller removes a broker from the ISRs as it fences it, so a member of an online
+ * partition's ISR is not fenced. Nor is a broker that is caught up with the metadata log, yet missing from a list that
+ * includes fenced brokers.
  */
 async function servingUnlisted(
   session: ClusterSession,

@@ -15,15 +15,15 @@ import { logBefore, sameEpochs, sameRead } from './same-reads.js'
 import type { ClusterSession } from './session.js'
 import { isCountedOn, type LogDir, type PartitionState } from './snapshot.js'
 
-/** Logs that are searched at once, shared among the brokers: a search takes several times the memory of what it finds. */
+/** Maximum logs searched at once over all brokers. A search takes several times the memory of its result. */
 const LOGS_AT_ONCE = 50_000
-/** The least share of one broker: each further pass over its logs repeats every round trip. */
+/** The minimum share of one broker, because each further pass over its logs repeats every round trip. */
 const LOGS_OF_ONE_BROKER = 2_500
 
 /** What one broker reported of its replicas, or why it reported nothing. */
 interface BrokerAnswer {
   readonly results: ReplicaLogResults
-  /** For every partition that has no result. */
+  /** The result for every partition that is missing from `results`. */
   readonly otherwise: ReplicaNotRead
   readonly fenced: boolean
   /** `failed`: it was asked and did not report its logs. */
@@ -31,8 +31,8 @@ interface BrokerAnswer {
 }
 
 /**
- * Reads every replica of these partitions, all brokers at once, each within the duration. Never fails as a whole. What is as `expected` has it, or equal to
- * another replica's, is the same object.
+ * Reads every replica of these partitions, from all brokers at once and within the duration. Never fails as a whole.
+ * Results that equal `options.expected`, and epochs that equal another replica's, share their objects.
  */
 export async function readEvidence(
   session: ClusterSession,
@@ -41,7 +41,7 @@ export async function readEvidence(
 ): Promise<PartitionEvidence[]> {
   const deadline = performance.now() + Math.min(options.durationMs, session.timeLeftMs)
   const expected = await byPartitionInSlices(options.expected ?? [])
-  // A replica whose directory the cluster itself calls offline is not asked: the answer is known (56).
+  // A replica that the metadata lists as offline on a live broker is not asked for: it would give error 56.
   const onOfflineLogDir = (partition: PartitionState, broker: number) =>
     partition.offlineReplicas.includes(broker) && isCountedOn(session.brokerState(broker))
   const byBroker = new Map<number, PartitionState[]>()
@@ -77,7 +77,7 @@ export async function readEvidence(
   return evidences
 }
 
-/** The replicas with what is equal being one object: of what was read before, or of another replica. */
+/** Saves memory by reusing equal objects, from the earlier read or from another replica's epochs. */
 function shareReads(replicas: readonly OwnRead[], before: readonly ReplicaRead[] | undefined): readonly ReplicaRead[] {
   let asBefore = before?.length === replicas.length
   const reads = replicas.map((replica, index): ReplicaRead => {
@@ -95,7 +95,7 @@ function shareReads(replicas: readonly OwnRead[], before: readonly ReplicaRead[]
   return asBefore && before !== undefined ? before : reads
 }
 
-/** Replicas mostly have the same history, but for its end. */
+/** Reuses the equal entries of another replica's epoch history. The histories mostly differ only at their end. */
 function sharedEpochs(epochs: ReplicaLog['epochs'], known: ReplicaLog['epochs']): ReplicaLog['epochs'] {
   if (sameEpochs(epochs, known)) return known
   return epochs.map((entry, index) => {
@@ -169,7 +169,7 @@ async function readBroker(
   try {
     await withDeadline(Math.max(1, deadline - performance.now()), late, async () => {
       const identity = await session.identity(broker, link)
-      // Where it could not be asked for, at an address that the operator gave, its logs are shown, and nothing is written (write.ts).
+      // An unconfirmed broker is still read. If the operator gave its address, write.ts then refuses every write.
       if (identity.kind === 'wrong') throw new WrongBrokerError(identity.text)
       const shortHistories: PartitionState[] = []
       const readOptions: BrokerReadOptions = {
@@ -195,7 +195,7 @@ async function readBroker(
     const otherwise = nothing('error', `broker ${broker} left this partition out of its answer`, 'answered')
     return { ...otherwise, results }
   } catch (error) {
-    // Requests may still wait on it for a moment, and whatever comes next would fail with them.
+    // Requests may still be pending on this connection, and any new request would fail together with them.
     if (error instanceof DeadlineError) link.leaveConnection()
     const { cause, reason } = failureOf(error, broker, late())
     const otherwise = nothing(fenced ? 'fenced' : cause, fenced ? fencedReason(broker) : reason, 'failed')
@@ -203,7 +203,7 @@ async function readBroker(
   }
 }
 
-/** Known to be down: it is not asked. */
+/** Whether the broker is known to be down or has no address, so that it is not asked. */
 function isDown(session: ClusterSession, broker: number): boolean {
   const state = session.brokerState(broker)
   return state === 'down' || state === null || session.connections.link(broker) === null
@@ -231,7 +231,9 @@ function failureOf(error: unknown, broker: number, late: string): { cause: NotRe
   return { cause: 'error', reason: `broker ${broker}: ${errorText(error)}` }
 }
 
-/** Which directory each replica lies in, and its size: shown, never a criterion. Whatever fails leaves them unknown. */
+/**
+ * Reads each replica's log directory and size. They never decide an election, so a failure just leaves them unknown.
+ */
 async function readPlacements(
   link: BrokerLink,
   broker: number,

@@ -11,7 +11,7 @@ export interface MetadataRead {
   readonly controller: number | null
   /** Unfenced brokers only (measured). */
   readonly brokers: readonly MetadataBroker[]
-  /** By name (code units). */
+  /** Sorted by name, in UTF-16 code units. */
   readonly topics: readonly MetadataTopic[]
 }
 
@@ -26,7 +26,7 @@ interface MetadataTopic {
   readonly name: string
   readonly errorCode: number
   readonly internal: boolean
-  /** ELR is not reported here: null. By partition. */
+  /** Sorted by partition. Their ELR is null, because Metadata does not report it. */
   readonly partitions: readonly PartitionState[]
 }
 
@@ -76,13 +76,16 @@ function topicOf(topic: WireTopic, version: number): MetadataTopic {
   return { name, errorCode: topic.errorCode, internal: topic.isInternal, partitions: sortedByPartition(partitions) }
 }
 
-/** Brokers whose newest version this is (2.4 to 2.7) answer error 72 for a partition without a leader, too (measured on 2.4.1). */
+/**
+ * Brokers with this as their newest version (2.4 to 2.7) also answer error 72 for an offline partition (measured on
+ * 2.4.1).
+ */
 const VERSION_WITH_ONE_ERROR = 9
 
 /**
- * Metadata answers leader -1 both where there is none (error 5) and where the leader has no address on the listener that was asked (error 72, from
- * version 6 on; Kafka's KRaftMetadataCache, measured on 4.4.0): only the first is offline. Where old brokers answer 72 for both, a leader shows in the
- * ISR: without one, all of the ISR is offline.
+ * Metadata reports leader -1 in two cases: the partition is offline (error 5), or its leader has no address on the
+ * listener that was asked (error 72, from version 6 on; KRaftMetadataCache, measured on 4.4.0). Old brokers answer 72
+ * for both. There the ISR decides, because all ISR members of an offline partition are offline.
  */
 function leaderOf(
   { leaderId, errorCode, isrNodes, offlineReplicas }: WireTopic['partitions'][number],
@@ -95,7 +98,7 @@ function leaderOf(
 }
 
 function sortedByPartition(partitions: PartitionState[]): PartitionState[] {
-  // Brokers mostly report them in order: then there is nothing to be done.
+  // Brokers mostly report the partitions in order already.
   const ordered = partitions.every(({ partition }, index) => partition >= (partitions[index - 1]?.partition ?? 0))
   return ordered ? partitions : partitions.sort((a, b) => a.partition - b.partition)
 }

@@ -26,19 +26,20 @@ const OPERATIONS = OPERATIONS_BEFORE_2_8.filter((name) => name !== 'IDEMPOTENT_W
 const NOT_REPORTED = -2147483648
 const NOTHING_REPORTED: AllowedOperations = new Map()
 /** A name that no cluster has. Nothing is created: the request forbids it. */
-export const NOBODYS_TOPIC = '__kafka-recovery.no-such-topic'
+export const NONEXISTENT_TOPIC = '__kafka-recovery.no-such-topic'
 
 /**
- * KIP-430: Metadata and DescribeCluster report the authorized operations on request. A topic without DESCRIBE is answered with 29,
- * existing or not (measured on 4.4.0): so a name that no one has shows what is allowed on every topic, the hidden ones included.
- * What a broker does not answer is not reported.
+ * Reads the authorized operations from Metadata and DescribeCluster (KIP-430). A topic without DESCRIBE gives error 29
+ * whether or not it exists (measured on 4.4.0). So asking for a topic that does not exist shows what is allowed on
+ * every topic, hidden ones included. An unanswered request leaves its operations unknown.
+ *
  * @throws NoBrokerReachableError
  */
 export async function readPermissions(session: ClusterSession, topics: readonly string[]): Promise<Permissions> {
   const { link } = await session.freshView()
   const timeoutMs = session.requestTimeoutMs
   const asked = {
-    topics: [...topics, NOBODYS_TOPIC].map((name) => ({ name })),
+    topics: [...topics, NONEXISTENT_TOPIC].map((name) => ({ name })),
     allowAutoTopicCreation: false,
     includeTopicAuthorizedOperations: true,
   }
@@ -50,14 +51,14 @@ export async function readPermissions(session: ClusterSession, topics: readonly 
   return {
     cluster,
     topics: new Map(topics.map((name) => [name, reported.get(name) ?? NOTHING_REPORTED])),
-    everyTopic: reported.get(NOBODYS_TOPIC) ?? NOTHING_REPORTED,
+    everyTopic: reported.get(NONEXISTENT_TOPIC) ?? NOTHING_REPORTED,
   }
 }
 
 /**
- * Without DESCRIBE on the cluster a broker reports 0: DESCRIBE is then known to be missing, and ALTER, which would imply it
- * (AclAuthorizer and StandardAuthorizer; unless DESCRIBE is denied by a rule of its own). DESCRIBE_CONFIGS is then tried, by asking for
- * one broker setting: it may be there anyway.
+ * Reads the operations that are allowed on the cluster. Without DESCRIBE a broker reports none at all. ALTER is then
+ * missing too, since it would imply DESCRIBE unless an ACL denies that (AclAuthorizer and StandardAuthorizer).
+ * DESCRIBE_CONFIGS may still be allowed, so it is tested with a request.
  */
 export async function readClusterOperations(link: BrokerLink, timeoutMs: number): Promise<AllowedOperations> {
   const reported = await readClusterBits(link, timeoutMs).catch(nullIfUnanswered)
@@ -95,7 +96,7 @@ function topicOperations({
   readonly errorCode: number
   readonly topicAuthorizedOperations: number
 }): AllowedOperations {
-  // Of a topic that may not be seen none are reported, and READ or WRITE would imply DESCRIBE.
+  // Kafka reports no operations for a topic without DESCRIBE. READ and WRITE are missing too, as they would imply it.
   if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
     return new Map([
       ['DESCRIBE', false],

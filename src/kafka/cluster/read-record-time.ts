@@ -16,13 +16,12 @@ import type { TopicPartition } from './snapshot.js'
 const VERSION = 7
 
 /** Partitions in one request: the broker reads a segment for each. */
-const AT_ONCE = 100
+const PARTITIONS_PER_REQUEST = 100
 
 /**
- * Asks one broker for the record with the greatest timestamp in its own log of each of these partitions, as leader or follower. It reads segments for
- * it, so its directories are looked at right before: with a failed one, or if they are not reported, nothing is asked.
- * @returns one for each partition, in their order
- * @throws TransportError
+ * Asks one broker for the greatest timestamp in its own log of each partition, and returns them in the given order. The
+ * broker reads segments for this, so its log directories are checked first. Nothing is asked if one has failed, or they
+ * are not reported. @throws TransportError
  */
 export async function readLastRecordTimes(
   session: ClusterSession,
@@ -40,7 +39,7 @@ export async function readLastRecordTimes(
     return refused(`broker ${broker} cannot look for a time: that needs Kafka 3.0 or newer (ListOffsets ${VERSION})`)
   }
   const times: LastRecordTime[] = []
-  for (const some of chunks(partitions, AT_ONCE)) {
+  for (const some of chunks(partitions, PARTITIONS_PER_REQUEST)) {
     const danger = readingDanger(broker, await readLogDirs(link, broker, some, true, timeoutMs))
     if (danger !== null) {
       for (const _ of some) times.push({ kind: 'refused', reason: danger })

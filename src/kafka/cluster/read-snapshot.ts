@@ -16,7 +16,7 @@ import { listedBrokers, PROBE_TIMEOUT_MS, readBrokers, unreachableBy } from './r
 import { readLogDirs, type WantedPlacements } from './read-log-dirs.js'
 import type { MetadataRead } from './read-metadata.js'
 import { readMetadata } from './read-metadata.js'
-import { NOBODYS_TOPIC } from './read-permissions.js'
+import { NONEXISTENT_TOPIC } from './read-permissions.js'
 import type { QuorumRead } from './read-quorum.js'
 import { readTopicConfigs } from './read-topic-configs.js'
 import { readElr } from './read-topic-partitions.js'
@@ -48,7 +48,7 @@ export async function readSnapshot(session: ClusterSession, options: SnapshotOpt
   const { views } = session
   const beganMs = systemClock.monotonicMs()
   for (;;) {
-    // First: where a broker waits for a controller, nothing else that it is asked on that connection is answered.
+    // This comes first, because a broker that waits for a controller answers nothing else on that connection.
     const usesZookeeper = (await session.quorum()).kind === 'notOffered'
     if (usesZookeeper) await chooseSourceInZookeeperMode(session)
     const snapshot = await readFromSource(session, options, true)
@@ -95,7 +95,7 @@ async function readFromSource(
 ): Promise<ClusterSnapshot> {
   const problems: ReadProblem[] = []
   const [metadata, listed] = await Promise.all([session.metadata(null), listedBrokers(session)])
-  // Known by now: metadata asked for it, and again through another broker if the first one fell silent.
+  // The quorum is already known: `session.metadata` has read it, through another broker if the first fell silent.
   const known = await session.quorum()
   const view = await session.freshView()
   if (options.quorum) problems.push(...quorumProblems(known, view.stale))
@@ -262,7 +262,7 @@ function quorumProblems(read: QuorumRead, stale: string | null): ReadProblem[] {
 }
 
 /** Topics of which something is not as it should be: a partition without a leader, or with fewer in-sync replicas. */
-function troubledTopics(metadata: MetadataRead): string[] {
+function unhealthyTopics(metadata: MetadataRead): string[] {
   return metadata.topics
     .filter((topic) => topic.partitions.some((p) => p.leader === null || p.isr.length < p.replicas.length))
     .map((topic) => topic.name)
@@ -274,7 +274,7 @@ async function readConfigs(
   timeoutMs: number,
   problems: ReadProblem[],
 ): Promise<ReadonlyMap<string, TopicConfig>> {
-  const topics = troubledTopics(metadata)
+  const topics = unhealthyTopics(metadata)
   if (topics.length === 0) return new Map()
   try {
     const { configs, errors } = await readTopicConfigs(link, topics, timeoutMs)
@@ -301,7 +301,8 @@ async function readAllLogDirs(
   onDisk: { readonly names: Set<string>; readonly brokers: Set<number> },
 ): Promise<LogDir[]> {
   const limit = pLimit(BROKERS_AT_ONCE)
-  // All at once, for that is small: a silent broker takes its whole deadline, and the others are not to wait behind it.
+  // Check all identities at once, outside the limit. The requests are small, and a silent broker must not delay the
+  // rest.
   const identities = new Map<number, ReturnType<ClusterSession['identity']>>()
   for (const { id, state } of brokers.values()) {
     const link = session.connections.link(id)
@@ -345,7 +346,7 @@ async function readAllLogDirs(
           return []
         } catch (error) {
           if (!(error instanceof TransportError)) throw error
-          brokers.set(broker.id, await stillThere(link, broker, error))
+          brokers.set(broker.id, await probeAfterFailure(link, broker, error))
           problems.push({ code: 'unreadable', broker: broker.id, text: `broker ${broker.id}: ${error.message}` })
           return []
         }
@@ -359,8 +360,11 @@ function answers(state: Broker['state']): boolean {
   return state === 'up' || state === 'fenced'
 }
 
-/** A disk that hangs holds back just this answer; a broker that died, or was frozen, since it was connected to accepts no connection any more. */
-async function stillThere(link: BrokerLink, broker: Broker, failure: TransportError): Promise<Broker> {
+/**
+ * Checks whether a broker is still up after DescribeLogDirs has failed. A hanging disk blocks only that response, while
+ * a dead or frozen broker also fails a new connection.
+ */
+async function probeAfterFailure(link: BrokerLink, broker: Broker, failure: TransportError): Promise<Broker> {
   const asBefore = { ...broker, error: failure.message }
   if (broker.state !== 'up' || (failure.failure !== 'timeout' && failure.failure !== 'connection')) return asBefore
   try {
@@ -371,22 +375,24 @@ async function stillThere(link: BrokerLink, broker: Broker, failure: TransportEr
   }
 }
 
-/** Brokers list it among their directories, and never show it in the metadata. */
-const NEVER_SHOWN = '__cluster_metadata'
-const NAMED_AT_MOST = 5
+/** Brokers list this topic in their log directories, but never in Metadata. */
+const METADATA_TOPIC = '__cluster_metadata'
+const MAX_NAMED_TOPICS = 5
 
-/** What the log directories of the brokers reported of topics. */
+/** The topics that the brokers' log directories hold. */
 interface TopicsOnDisk {
   readonly names: ReadonlySet<string>
-  /** Every broker reported its own. */
+  /** Whether every broker has reported its log directories. */
   readonly complete: boolean
 }
 
 /**
- * Metadata leaves out, without a word, topics that the user may not describe (measured on 4.4.0): their partitions would pass for
- * healthy. But log directories list every topic (that needs DESCRIBE on the cluster alone), and a hidden one that is asked for by
- * name is refused with 29, where one that is just being deleted is unknown. Where a broker is down or its directories were not reported, a name that
- * no one has shows whether there may be more.
+ * Detects topics that the user may not describe. Metadata silently omits them (measured on 4.4.0), so their offline
+ * partitions would go unnoticed.
+ *
+ * DescribeLogDirs lists every topic, and needs only DESCRIBE on the cluster. Asked for by name, a hidden topic gives
+ * error 29, while one that is being deleted is unknown. If some broker has not reported its directories, a request for
+ * a topic that does not exist shows whether more may be hidden.
  */
 async function hiddenTopicsProblem(
   link: BrokerLink,
@@ -395,14 +401,14 @@ async function hiddenTopicsProblem(
   timeoutMs: number,
 ): Promise<ReadProblem | null> {
   const shown = new Set(topics.map(({ name }) => name))
-  const asked = [...names].filter((name) => !shown.has(name) && name !== NEVER_SHOWN)
-  if (!complete) asked.push(NOBODYS_TOPIC)
+  const asked = [...names].filter((name) => !shown.has(name) && name !== METADATA_TOPIC)
+  if (!complete) asked.push(NONEXISTENT_TOPIC)
   if (asked.length === 0) return null
   const refused = new Set(await refusedTopics(link, asked, timeoutMs))
   if (refused.size === 0) return null
-  const mayBe = refused.delete(NOBODYS_TOPIC)
+  const mayBe = refused.delete(NONEXISTENT_TOPIC)
   const hidden = [...refused].sort()
-  const listed = `${hidden.slice(0, NAMED_AT_MOST).join(', ')}${hidden.length > NAMED_AT_MOST ? ', ...' : ''}`
+  const listed = `${hidden.slice(0, MAX_NAMED_TOPICS).join(', ')}${hidden.length > MAX_NAMED_TOPICS ? ', ...' : ''}`
   const known = hidden.length === 1 ? `1 topic is hidden: ${listed}` : `${hidden.length} topics are hidden: ${listed}`
   const what = hidden.length === 0 ? 'topics may be hidden' : mayBe ? `at least ${known}` : known
   return {

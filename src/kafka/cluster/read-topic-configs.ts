@@ -48,7 +48,10 @@ export async function readTopicConfigs(
   return { configs, errors }
 }
 
-/** For this topic, or dynamically for all brokers: then controllers go by it, too. A source that is not reported may be either. */
+/**
+ * Whether unclean.leader.election.enable is set for the topic, or dynamically for all brokers, so that the controllers
+ * use the same value. An unreported source also gives true.
+ */
 function isSetForAll(configs: readonly { readonly name: string; readonly configSource: number }[]): boolean {
   const source = configs.find(({ name }) => name === 'unclean.leader.election.enable')?.configSource
   return source === undefined || !SOURCES_OF_ONE_BROKER.includes(source)

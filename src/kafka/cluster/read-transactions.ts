@@ -32,8 +32,11 @@ const TRANSACTIONS_PER_REQUEST = 100
 /** Most transactions that one coordinator is asked to describe. */
 const MAXIMUM_TRANSACTIONS = 2_000
 
-/** A name that no producer has: whether it may be described shows whether any may, since Kafka leaves out of its list what this user may not see. */
-const NOBODYS_TRANSACTION = '__kafka-recovery.no-such-transaction'
+/**
+ * A transactional id that no producer has. Kafka silently omits the ids that a user may not describe, so describing
+ * this one shows whether the user may see them all.
+ */
+const NONEXISTENT_TRANSACTION = '__kafka-recovery.no-such-transaction'
 
 /** A replica whose log is looked at. */
 export interface ReplicaOfPartition extends TopicPartition {
@@ -41,9 +44,8 @@ export interface ReplicaOfPartition extends TopicPartition {
 }
 
 /**
- * Unfinished transactions on these partitions: as their coordinators report them, and as they stand in the log of the named replica of each partition
- * (KIP-664). Never fails as a whole.
- * @param durationMs for all of it. ms
+ * Reads the unfinished transactions of these partitions within `durationMs`, both from their coordinators and from the
+ * producer state of the given replicas (KIP-664). Never fails as a whole.
  */
 export async function readTransactions(
   session: ClusterSession,
@@ -93,7 +95,7 @@ async function unfinishedInLogs(
 
 /** Whether this user may describe every transactional id. @throws TransportError */
 async function maySeeAll({ link, timeLeft }: CoordinatorReading): Promise<boolean> {
-  const probe = { transactionalIds: [NOBODYS_TRANSACTION] }
+  const probe = { transactionalIds: [NONEXISTENT_TRANSACTION] }
   const { body } = await link.request(DescribeTransactions, probe, { timeoutMs: timeLeft() })
   return body.transactionStates.every(({ errorCode }) => errorCode !== ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
 }

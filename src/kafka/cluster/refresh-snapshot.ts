@@ -9,8 +9,9 @@ import type { ClusterSession } from './session.js'
 import { type ClusterSnapshot, isCountedOn, type LogDir, type PartitionState, type ReadProblem } from './snapshot.js'
 
 /**
- * Reads again what is wrong in `previous`, and no more: the topics that have a partition without a leader, which brokers are
- * up, and the state of their log directories. A sick cluster is not to be loaded.
+ * Reads again only the topics with an offline partition, the list of live brokers, and the state of their log
+ * directories. That keeps the load on an unhealthy cluster low.
+ *
  * @throws NoBrokerReachableError, TransportError, ClusterChangedError
  */
 export async function refreshSnapshot(session: ClusterSession, previous: ClusterSnapshot): Promise<RefreshedSnapshot> {
@@ -54,17 +55,20 @@ async function withRead(
   return merged
 }
 
-/** A broker with healthy disks reports their state within a few ms: a slower one must not hold up the rest. ms */
-const SMALL_READ_MS = 3_000
+/** A broker with healthy disks reports their state within a few ms. A slower one must not delay the refresh. */
+const LOG_DIRS_TIMEOUT_MS = 3_000
 
-/** So long a broker that was not to be reached may take to accept a connection: one that is silent must not hold up the rest. ms */
+/** How long an unreachable broker may take to accept a connection. A silent one must not delay the refresh. */
 const ACCEPTS_WITHIN_MS = 300
 
 async function accepts(link: BrokerLink): Promise<boolean> {
   return (await link.connection(ACCEPTS_WITHIN_MS).catch(nullIfUnanswered)) !== null
 }
 
-/** No topics are named: directories and their errors come back, without their replicas. A broker that was restarted since is asked over a new connection. */
+/**
+ * Reads the state of a broker's log directories, without their replicas. It retries once on a new connection, in case
+ * the broker has restarted.
+ */
 async function readDirectories(link: BrokerLink, broker: number, timeoutMs: number): Promise<LogDirsRead> {
   try {
     return await readLogDirs(link, broker, [], false, timeoutMs)
@@ -80,7 +84,7 @@ async function refreshLogDirs(
   known: readonly LogDir[],
 ): Promise<{ logDirs: readonly LogDir[]; changed: boolean; problems: readonly ReadProblem[] }> {
   const reported = new Set(known.map(({ broker }) => broker))
-  // Said of brokers alone whose directories could not be read.
+  // An `unreadable` problem names a broker only if its log directories could not be read.
   for (const { code, broker } of previous.problems)
     if (code === 'unreadable' && broker !== null) reported.delete(broker)
   const problems: ReadProblem[] = []
@@ -92,14 +96,14 @@ async function refreshLogDirs(
       if (state === 'unreachable' && link !== null && (await accepts(link))) changed = true
       if (state !== 'up' || link === null || !reported.has(id)) return
       try {
-        const read = await readDirectories(link, id, Math.min(SMALL_READ_MS, session.requestTimeoutMs))
+        const read = await readDirectories(link, id, Math.min(LOG_DIRS_TIMEOUT_MS, session.requestTimeoutMs))
         if (read.kind === 'read') for (const dir of read.logDirs) states.set(`${id} ${dir.path}`, dir)
       } catch (error) {
         if (!(error instanceof TransportError)) throw error
-        // It died, and is still listed: only reading everything shows what that means.
+        // The broker has died but is still listed. Only a full read shows the consequences.
         if (error.failure === 'connection') changed = true
         if (error.failure !== 'timeout') return
-        // A disk that hangs holds its broker's threads: it is not asked again before everything is, and shown as it was.
+        // A hanging disk blocks the broker's request threads, so it is not asked again until the next full read.
         problems.push({
           code: 'unreadable',
           broker: id,

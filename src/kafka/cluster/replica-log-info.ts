@@ -11,7 +11,7 @@ import { groupByTopic } from './snapshot.js'
 export const DESIGNATED_VERSION = 3
 /** GetReplicaLogInfo serves only the first 1,000 (KIP-1275). */
 const REPLICA_LOG_INFO_LIMIT = 1_000
-/** A broker that does not answer the first request by then does not know it. ms */
+/** A broker that does not answer the first GetReplicaLogInfo within this time is taken not to support it. */
 const PROOF_TIMEOUT_MS = 3_000
 
 export interface IdentifiedPartition extends TopicPartition {
@@ -27,8 +27,9 @@ interface KnownBroker {
 type Answers = ReadonlyMap<string, ReadonlyMap<number, number>>
 
 /**
- * GetReplicaLogInfo, asked over connections of its own: a broker that takes its key for another request closes the connection, and
- * nothing else may suffer from that. An advertised key proves nothing: 4.4.0 released 93 as StreamsGroupTopologyDescriptionUpdate.
+ * Sends GetReplicaLogInfo over separate connections. A broker that uses its API key for another request closes the
+ * connection, which must not affect other requests. An advertised key proves nothing: 4.4.0 released key 93 as
+ * StreamsGroupTopologyDescriptionUpdate.
  */
 export class ReplicaLogInfo {
   readonly #rpc: typeof GetReplicaLogInfo | null
@@ -58,7 +59,7 @@ export class ReplicaLogInfo {
     return this.#known.get(broker)?.state ?? 'unknown'
   }
 
-  /** The state after this broker was asked about one partition that is known to exist; asked once. Never throws. */
+  /** Tests a broker once, with a partition that is known to exist, and returns the resulting state. Never throws. */
   async prove(
     broker: number,
     link: BrokerLink,
@@ -80,7 +81,8 @@ export class ReplicaLogInfo {
   }
 
   /**
-   * The last written leader epochs of these partitions, by topic id and partition, where this broker reports them. What it leaves out, or gets wrong, the fetches find. Never throws.
+   * The last written leader epochs that this broker reports, by topic id and partition. The epoch search with Fetch
+   * makes up for any that are missing or wrong. Never throws.
    */
   async lastWrittenEpochs(
     broker: number,
@@ -142,7 +144,7 @@ export class ReplicaLogInfo {
       )
     } catch (error) {
       if (!(error instanceof TransportError)) throw error
-      // What never reached the broker says nothing about it; nor does a quota.
+      // A request that was never sent, or was throttled by a quota, does not show that the broker lacks the API.
       if (error.sent && !error.throttled) this.#refuse(known)
       return null
     }

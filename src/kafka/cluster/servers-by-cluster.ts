@@ -4,26 +4,23 @@ import { type BrokerAddress, formatAddress } from '../protocol/transport/address
 import { RequestFailedError } from './cluster.js'
 
 /**
- * Which cluster each server of the bootstrap list, and each --broker-endpoint, belongs to, as far as they have answered. A list that
- * mixes two clusters (an old address, a tunnel that was moved) is worked with whichever answers first: that has to show when it is
- * read, and nothing may be written then.
+ * The cluster id of each bootstrap server and --broker-endpoint that has answered. An old address or a moved tunnel can
+ * mix two clusters, and the session then uses whichever answers first. Reads must report that, and writes must be
+ * refused.
  */
 export class ServersByCluster {
-  readonly #told = new Map<string, string>()
+  readonly #clusterIds = new Map<string, string>()
   readonly #asking = new Map<string, Promise<void>>()
 
-  /**
-   * Notes the cluster that a server belongs to; asked once as long as it has answered, or is being asked. What fails is unknown, and can be asked again.
-   * @param ask the id of its cluster
-   */
+  /** Records a server's cluster id, which `ask` reads. A server is asked again only if the last attempt has failed. */
   asked(address: BrokerAddress, ask: () => Promise<string>): Promise<void> {
     const name = formatAddress(address)
-    if (this.#told.has(name)) return Promise.resolve()
+    if (this.#clusterIds.has(name)) return Promise.resolve()
     const known = this.#asking.get(name)
     if (known !== undefined) return known
     const asking = ask()
       .then(
-        (clusterId) => void this.#told.set(name, clusterId),
+        (clusterId) => void this.#clusterIds.set(name, clusterId),
         () => {},
       )
       .finally(() => this.#asking.delete(name))
@@ -37,17 +34,17 @@ export class ServersByCluster {
     await answeredWithin(timeMs, Promise.all(this.#asking.values()))
   }
 
-  /** One line that names every cluster with its servers; null: all that have answered are of this one. */
+  /** One line that lists each cluster with its servers. Null if all that have answered belong to `clusterId`. */
   mixture(clusterId: string): string | null {
     const clusters = new Map<string, string[]>([[clusterId, []]])
-    for (const [server, id] of this.#told) addTo(clusters, id, server)
+    for (const [server, id] of this.#clusterIds) addTo(clusters, id, server)
     if (clusters.size === 1) return null
     const parts = [...clusters].map(([id, servers]) => `${id} (${servers.sort().join(', ') || 'others'})`)
     return `the servers that were named belong to more than one cluster: ${parts.join(' and ')}`
   }
 }
 
-/** The servers that were named belong to more than one cluster: nothing is written. Never sent anything. */
+/** A write was refused before it was sent, because the named servers belong to more than one cluster. */
 export class MixedClustersError extends RequestFailedError {
   override readonly name = 'MixedClustersError'
   constructor(mixture: string, option = '--broker-endpoint') {

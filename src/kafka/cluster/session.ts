@@ -3,7 +3,7 @@ import type { BrokerAddress } from '../protocol/transport/address.js'
 import type { TransportSettings } from '../protocol/transport/settings.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
-import { ClusterQuorum, QUORUM_SOON_MS } from './cluster-quorum.js'
+import { ASK_OTHERS_AFTER_MS, ClusterQuorum } from './cluster-quorum.js'
 import { BrokerConnections, type NoBrokerReachableError } from './connections.js'
 import { ForgottenEpochs } from './forgotten-epochs.js'
 import { type Identity, identify } from './identity.js'
@@ -65,7 +65,7 @@ interface SessionState {
    * The brokers at the operator's endpoints whose identity could not be checked, with the reason. What they report is
    * shown, but no write is based on it.
    */
-  readonly unvouched: Map<number, string>
+  readonly identityProblems: Map<number, string>
   clusterId: string | null
   controller: number | null
   silence: Silence | null
@@ -100,7 +100,7 @@ export class ClusterSession {
       brokers: new Map(),
       notOnListener: new Set(),
       identities: new Map(),
-      unvouched: new Map(),
+      identityProblems: new Map(),
       clusterId: null,
       controller: null,
       silence: null,
@@ -189,8 +189,8 @@ export class ClusterSession {
   /**
    * Why writes must be refused: the broker at one of the operator's endpoints could not be identified. Otherwise null.
    */
-  get unvouched(): string | null {
-    const [text] = this.#state.unvouched.values()
+  get identityProblem(): string | null {
+    const [text] = this.#state.identityProblems.values()
     return text ?? null
   }
 
@@ -320,7 +320,7 @@ export class ClusterSession {
     const trusted = await Promise.all(
       candidates.slice(0, MAX_OTHER_BROKERS_ASKED).map(async ({ id, other }) => {
         if (!this.connections.hasEndpoint(id)) return other
-        const identity = await answeredWithin(QUORUM_SOON_MS, this.identity(id, other))
+        const identity = await answeredWithin(ASK_OTHERS_AFTER_MS, this.identity(id, other))
         return identity?.kind === 'confirmed' ? other : null
       }),
     )
@@ -389,8 +389,9 @@ export class ClusterSession {
     this.#state.identities.set(id, { link, identity })
     identity.then(
       (found) => {
-        if (found.kind === 'unconfirmed' && this.connections.hasEndpoint(id)) this.#state.unvouched.set(id, found.text)
-        else this.#state.unvouched.delete(id)
+        if (found.kind === 'unconfirmed' && this.connections.hasEndpoint(id))
+          this.#state.identityProblems.set(id, found.text)
+        else this.#state.identityProblems.delete(id)
       },
       () => this.#state.identities.delete(id),
     )

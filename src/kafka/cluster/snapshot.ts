@@ -9,13 +9,14 @@ import { awaitsFencing, type NodeOnHost } from './nodes.js'
  */
 
 /**
- * up: in Metadata.Brokers. fenced: answers, but is not in Metadata.Brokers. down: not in it, and does not answer.
- * unreachable: the metadata counts on it, but this program cannot reach it: it is listed and refuses or does not answer connections
- * (died a moment ago, cut off from us, or the metadata is old), or it serves and has no address on the listener that was asked.
+ * A broker is `up` if Metadata lists it. If not, it is `fenced` if it answers, and otherwise `down`.
+ *
+ * `unreachable` means that the controller considers it alive, but this program cannot connect to it. It may have just
+ * died, the network may be cut, the metadata may be stale, or it may have no address on the listener that was asked.
  */
 export type BrokerState = 'up' | 'fenced' | 'down' | 'unreachable'
 
-/** Whether the controller, as the metadata shows it, counts on this broker: it may be elected. Predictions need this, not whether it answers. */
+/** Whether the controller considers the broker alive, and so may elect it, whether or not this program can reach it. */
 export function isCountedOn(state: BrokerState | null | undefined): boolean {
   return state === 'up' || state === 'unreachable'
 }
@@ -58,8 +59,8 @@ export interface PartitionState {
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
   /**
-   * Null: not reported (ZooKeeper mode, not asked for this topic, or not allowed). A cluster that keeps no ELR (its feature is off: 4.0
-   * and older by default) reports empty lists, and that is true: no one is in it.
+   * Null if it was not reported: in ZooKeeper mode, if not asked for, or if not permitted. A cluster with the ELR
+   * feature off (the default up to 4.0) reports empty lists, which is accurate.
    */
   readonly elr: readonly number[] | null
   readonly lastKnownElr: readonly number[] | null
@@ -105,8 +106,9 @@ export interface TopicConfig {
   readonly minInsyncReplicas: number | null
   readonly uncleanLeaderElection: boolean | null
   /**
-   * It is set neither for the topic nor for the whole cluster, but is the own value of the broker that was asked. A controller elects by its own
-   * (measured on 4.4.0: test/real-brokers/unclean-controller.test.ts). Absent: it is set, or unknown.
+   * Set if the value is only the default of the broker that was asked, not a setting of the topic or the cluster. A
+   * controller elects by its own default, which may differ (measured on 4.4.0:
+   * test/real-brokers/unclean-controller.test.ts).
    */
   readonly uncleanLeaderElectionOfBroker?: true
   readonly cleanupPolicy: string | null
@@ -126,7 +128,10 @@ export function isCompacted(config: TopicConfig | undefined): boolean {
 interface QuorumVoter {
   readonly id: number
   readonly logEndOffset: number | null
-  /** Has everything that is committed, or fetched within the last seconds: it counts for the majority. Absent: not reported. */
+  /**
+   * Whether the voter has all committed records or fetched in the last seconds, and so counts for the majority. Absent
+   * if it is not reported.
+   */
   readonly caughtUp?: boolean
 }
 export interface Quorum {
@@ -208,13 +213,13 @@ export interface ClusterSnapshot {
   readonly clusterId: string
   readonly simulated: boolean
   /**
-   * Node id of the active controller: the quorum's leader; with ZooKeeper as Metadata names it. In KRaft Metadata names any live broker, which is left out
-   * (KIP-590). Null: unknown.
+   * The node id of the active controller, or null if unknown. In KRaft mode it is the quorum's leader, because Metadata
+   * names an arbitrary live broker (KIP-590). In ZooKeeper mode it comes from Metadata.
    */
   readonly controller: number | 'none' | null
   readonly readAt: Date
   readonly brokers: readonly Broker[]
-  /** By topic, then partition. */
+  /** Sorted by topic, then partition. */
   readonly partitions: readonly PartitionState[]
   /** Names of topics that Kafka calls internal. */
   readonly internalTopics: ReadonlySet<string>
@@ -268,7 +273,10 @@ export function areRolesOpen(snapshot: Pick<ClusterSnapshot, 'nodes' | 'usesZook
   return awaitsFencing(snapshot.nodes) || isZookeeperBlackout(snapshot)
 }
 
-/** The sentences that say that no broker answered, and that the snapshot is the controllers' metadata, asked for or read on their disks. Null: one did. */
+/**
+ * The text that explains that no broker answered, so that the snapshot comes from the controllers or their disks. Null
+ * if a broker answered.
+ */
 export function fromControllersText({ problems }: Pick<ClusterSnapshot, 'problems'>): string | null {
   return problems.find(({ code }) => code === 'fromControllers')?.text ?? null
 }
@@ -279,8 +287,8 @@ export function isNoBrokerUp({ brokers }: Pick<ClusterSnapshot, 'brokers'>): boo
 }
 
 /**
- * The state without those offline replicas that are on a broker which serves and has no address on this listener: the metadata lists each of them,
- * whatever it is (measured on 4.4.0). Whether its directory failed is unknown then, and it may be elected.
+ * Removes from `offlineReplicas` the brokers that serve but have no address on this listener. Metadata lists all their
+ * replicas as offline, whatever their state (measured on 4.4.0), and Kafka may still elect them.
  */
 export function servedReplicas(state: PartitionState, notOnListener: ReadonlySet<number>): PartitionState {
   if (notOnListener.size === 0 || !state.offlineReplicas.some((id) => notOnListener.has(id))) return state
@@ -314,7 +322,7 @@ export function byTopicPartition(a: TopicPartition, b: TopicPartition): number {
   return a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition
 }
 
-/** Topic ids are not reported by all brokers: unknown ones are taken for the same. */
+/** Whether two topic ids match. Not all brokers report them, so an unknown id matches any. */
 export function sameTopic({ topicId }: { readonly topicId: string | null }, now: string | null): boolean {
   return topicId === null || now === null || topicId === now
 }
@@ -364,7 +372,7 @@ export function lastLeader(state: Pick<PartitionState, 'isr' | 'lastKnownElr'>):
   return known.length === 1 ? (known[0] ?? null) : null
 }
 
-/** Names in one line before it says how many more there are. */
+/** Maximum partition names in one line. The rest are only counted. */
 export const NAMES = 8
 
 /** "p-0 p-2 q-3", "p-0 p-1 ... and 12 more". */

@@ -28,7 +28,7 @@ const DESIGNATED = 2
 /** How a broker refuses a request that it reads as another one. */
 const NOT_UNDERSTOOD: ReadonlySet<number> = new Set([ErrorCode.UNSUPPORTED_VERSION, ErrorCode.INVALID_REQUEST])
 const USE_REORDER = 'where brokers do not know designated leaders, use --election-method reorder'
-/** Our own deadline lies behind the broker's: its answer shows more than our giving up. ms */
+/** Wait this much longer than the request's timeout, so that the broker's error arrives first. */
 const ANSWER_MARGIN_MS = 2_000
 
 /** @throws RequestFailedError */
@@ -55,7 +55,7 @@ export async function reorder(
   const { version, body } = await write(session, AlterPartitionReassignments, timeoutMs, (version) => ({
     timeoutMs,
     topics,
-    // A changed number of members is then refused by the broker, too; the same members are our own promise.
+    // This makes the broker refuse another number of replicas. Only this program checks that the members are the same.
     ...(version >= 1 ? { allowReplicationFactorChange: orders.some(({ resizes }) => resizes === true) } : {}),
   }))
   refuseTopLevelError(`AlterPartitionReassignments ${version}`, body.errorCode, body.errorMessage)
@@ -166,8 +166,10 @@ export async function writingTarget(session: ClusterSession): Promise<WritingTar
 }
 
 /**
- * Sends a writing request, once it is certain which cluster and broker get it.
- * @param linkTo where to; by default any broker that hands it on to the controller, or the controller
+ * Sends a write request, after checking that it reaches the right cluster and broker.
+ *
+ * @param linkTo chooses the broker. By default it is the controller, or a broker that forwards to it.
+ *
  * @throws RequestFailedError
  */
 export async function write<R extends AnyRpc>(
@@ -179,9 +181,9 @@ export async function write<R extends AnyRpc>(
 ): Promise<{ version: number; body: ResponseOf<R> }> {
   try {
     await session.refuseMixedClusters()
-    // Logs of a broker that may be another one decide what is elected.
-    if (session.unvouched !== null) {
-      throw new RequestFailedError(`nothing is written: ${session.unvouched}`, false, 'connection', false)
+    // The choice of a leader rests on the logs that were read, so no broker's identity may be in doubt.
+    if (session.identityProblem !== null) {
+      throw new RequestFailedError(`nothing is written: ${session.identityProblem}`, false, 'connection', false)
     }
     const link = await linkTo()
     const version = await link.versionFor(rpc, session.requestTimeoutMs)
@@ -191,7 +193,7 @@ export async function write<R extends AnyRpc>(
   }
 }
 
-/** What a write has thrown, as the one error that says whether it was sent. */
+/** Converts any error of a write to a RequestFailedError, which says whether the request was sent. */
 export function requestFailure(error: unknown): RequestFailedError {
   if (error instanceof RequestFailedError) return error
   if (!(error instanceof TransportError)) return new RequestFailedError(errorText(error), false, 'connection', true)
@@ -213,8 +215,9 @@ export function requestFailure(error: unknown): RequestFailedError {
 }
 
 /**
- * KRaft brokers forward to the controller: any whose identity is not in doubt will do, best one with a fresh view. In ZooKeeper
- * mode both requests must go to the controller (elsewhere error 41, measured on 3.9.2).
+ * Chooses the broker for a write. KRaft brokers forward to the controller, so any broker whose identity is not in doubt
+ * will do, preferably one with fresh metadata. In ZooKeeper mode only the controller accepts elections and
+ * reassignments, and other brokers answer error 41 (measured on 3.9.2).
  */
 async function writingLink(session: ClusterSession): Promise<BrokerLink> {
   const quorum = await session.quorum()
@@ -242,7 +245,7 @@ function refuseTooMany(count: number): void {
 /** @throws RequestFailedError for any code but 0 */
 function refuseTopLevelError(request: string, code: number, message: string | null): void {
   if (code === 0) return
-  // KRaft's own words are its whole request, with session and principal (measured on 4.4.0).
+  // KRaft's message for this error is a dump of the request, with session and principal (measured on 4.4.0).
   const notAllowed = code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   const detail = notAllowed
     ? ': `kafka-recovery check` names the missing permission'
