@@ -16,7 +16,7 @@ import type { Incident, Progress } from './state/record.js'
 import { NOTHING_SEEN, type SeenCluster } from './state/seen-placements.js'
 import { update, updateFacts } from './update.js'
 
-/** Where the parts of the incident record are kept. */
+/** The stores of the three parts of the incident state. */
 export interface IncidentStores {
   readonly memory: ClusterStore<RememberedFacts>
   readonly progress: ClusterStore<Progress>
@@ -24,7 +24,7 @@ export interface IncidentStores {
   readonly directories?: ClusterStore<SeenCluster>
 }
 
-/** The part that `loadIncident` leaves out. Rejects with one line if it is damaged. */
+/** Loads the `directories` part, which `loadIncident` omits. Rejects with one line if it is damaged. */
 export async function loadDirectories(
   stores: Pick<IncidentStores, 'directories'>,
   clusterId: string,
@@ -39,9 +39,9 @@ export async function loadIncident(stores: IncidentStores, clusterId: string): P
 }
 
 /**
- * Applies events to the stored record, each part under its lock. The safety facts are written first: if the process
- * dies between the two writes, the next reading observes the same things again.
- * Rejects with one line if the record cannot be read or written.
+ * Applies events to the stored incident state, each part under its lock. The safety facts are written first: if the
+ * process dies between the two writes, the next reading observes the same things again. Rejects with one line if the
+ * state cannot be read or written.
  */
 export async function record(
   stores: IncidentStores,
@@ -52,7 +52,10 @@ export async function record(
   return recordApplied(stores, clusterId, events, { before, after: events.reduce(update, before) })
 }
 
-/** As `record`, where the events were applied already. They are applied again only if the stored record differs. */
+/**
+ * Like `record`, for events that the caller has already applied. They are applied again only if the stored state has
+ * changed.
+ */
 export async function recordApplied(
   stores: IncidentStores,
   clusterId: string,
@@ -97,14 +100,19 @@ async function writeFacts(
   return { remembered, progress }
 }
 
-/** The safety facts. Never rejects: a file that cannot be read is `trouble`, as it may name a broker with emptied disks. */
+/**
+ * Loads the safety facts, and never rejects. An unreadable file sets `trouble`, which raises an alarm, because the file
+ * may name a broker with emptied disks.
+ */
 export function loadFacts(memory: IncidentStores['memory'], clusterId: string): Promise<RememberedFacts> {
   return memory.load(clusterId).catch((error: unknown) => ({ ...NOTHING_REMEMBERED, trouble: unreadable(error) }))
 }
 
 /**
- * Applies an event to the stored safety facts. Never rejects: if they cannot be read or written, the result has `trouble`.
- * `last`: an earlier result of this run. What it could not store still counts.
+ * Applies an event to the stored safety facts. Never rejects: if they cannot be read or written, the result has
+ * `trouble`.
+ *
+ * @param last an earlier result of this run, whose facts still count if they could not be stored
  */
 export async function keepFacts(
   memory: IncidentStores['memory'],
@@ -129,7 +137,10 @@ export async function keepFacts(
   }
 }
 
-/** Stored facts that the file now lacks were acknowledged by another run, so only unsaved ones are carried over. */
+/**
+ * Adds the facts of `last` only if they could not be stored. If they were, and the file now lacks them, another run has
+ * acknowledged them.
+ */
 function withUnsaved(kept: RememberedFacts, last: RememberedFacts): RememberedFacts {
   if (last.trouble === undefined) return kept
   return {
@@ -149,7 +160,7 @@ export function notKept(error: unknown): string {
   return `The incident state cannot be kept: ${problem}. Once a broker is stopped, nothing else shows that its disks were emptied. Write down the alarms, and fix that or set KAFKA_RECOVERY_HOME to another folder. Start no broker before that.`
 }
 
-/** Ends the alarm about wiped partitions. Rejects with one line if that cannot be stored. @returns those partitions */
+/** Clears the alarm about wiped partitions, and returns them. Rejects with one line if that cannot be stored. */
 export async function acknowledgeWiped(
   memory: IncidentStores['memory'],
   clusterId: string,

@@ -12,16 +12,18 @@ import { concernsGroups } from './observe-groups.js'
 export interface AffectedGroup extends TopicPartition {
   readonly group: string
   readonly truncatedTo: number
-  /** Its offset in the old log. Null: unknown. */
+  /** The group's committed offset in the log before the truncation. Null if it is unknown. */
   readonly committed: number | null
   /** Its offset when it was last read or moved. */
   readonly offset: number
   readonly outcome: Exclude<GroupOutcome, 'unaffected'>
-  /** The most offsets of the new log that it has passed over. */
+  /** An upper bound of the offsets of the new log that the group has skipped. */
   readonly skips: number
-  /** The most offsets that it reads twice, through a replay or a move. Null: the replay depends on an unread log. */
+  /**
+   * An upper bound of the offsets that it reads twice, after a replay or a move. Null if that depends on an unread log.
+   */
   readonly repeats: number | null
-  /** It had members when it was last read. */
+  /** Whether the group had members when it was last read. */
   readonly active: boolean
   /** Its offset before this program moved it. Null: it was not moved. */
   readonly movedFrom: number | null
@@ -48,8 +50,8 @@ export function affectedGroup(
   if (outcome === 'unaffected') return []
   const from = outcome === 'moved' ? (movedFrom?.offset ?? null) : null
   // A running consumer has read further than it has committed.
-  const hasRested = !isActive && outcome !== 'maySkip' && (from ?? offset) === committed
-  const readBefore = committed === null || !hasRested ? replayed : Math.min(replayed, committed - truncatedTo)
+  const hasStayedIdle = !isActive && outcome !== 'maySkip' && (from ?? offset) === committed
+  const readBefore = committed === null || !hasStayedIdle ? replayed : Math.min(replayed, committed - truncatedTo)
   const readSince = from === null || from === committed ? 0 : from - offset
   return [
     {

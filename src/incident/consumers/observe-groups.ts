@@ -87,8 +87,9 @@ function withCommits(
     return { ...truncation, groups: [...truncation.groups, ...early] }
   }
   const isOfOldLog = (commit: Commit): boolean => refersToOldLog(commit, leaderEpoch, log)
-  // An eligible leader lacks only uncommitted records, unless it was killed. A group that rests in them suggests that.
-  const restsInTail = (commit: Commit): boolean =>
+  // An ISR or ELR member lacks only uncommitted records, unless it was killed. An idle group whose offset lies in the
+  // truncated range suggests that it was.
+  const isIdleInTruncatedRange = (commit: Commit): boolean =>
     commit.leaderEpoch === null &&
     !commit.isActive &&
     cut.some(({ from, to }) => from < commit.offset && commit.offset <= to + 1)
@@ -101,7 +102,7 @@ function withCommits(
     else if (known !== undefined && known.outcome !== 'unaffected') continue
     else if (commit.offset > offset && isOfOldLog(commit)) groups.set(commit.group, groupInOldLog(commit, offset))
     else if (known === undefined && !isChecked)
-      groups.set(commit.group, firstReadLate(commit, offset, isUnclean || restsInTail(commit)))
+      groups.set(commit.group, firstReadLate(commit, offset, isUnclean || isIdleInTruncatedRange(commit)))
   }
   const present = byGroup(commits)
   const isGone = (group: FollowedGroup): boolean => isWhole && isPending(group) && !present.has(group.group)

@@ -42,7 +42,7 @@ export function withTruncations(
   if (leader === null || !(mayHaveLost || after.commits || after.truncations)) return after
   const { commits = NONE, truncations: known = NONE, ...rest } = after
   const log = reportedLog(evidence?.replicas.find(({ broker }) => broker === leader))
-  const all = [...known, ...takeover(before, after, leader, elections)].map((truncation) => {
+  const all = [...known, ...truncationAtLeaderChange(before, after, leader, elections)].map((truncation) => {
     if (truncation.offset !== null || log === undefined) return truncation
     const offset = truncationOffset(log, truncation.leaderEpoch, unexplained(after.cut, known))
     return { ...truncation, offset, groups: commits.map((commit) => groupInOldLog(commit, offset)) }
@@ -64,8 +64,8 @@ export function withTruncations(
 export function withTruncationsByStart(progress: Progress, tears: readonly TornAt[]): Progress {
   const isOfEarlierIncident = (tear: TornAt): boolean =>
     (progress.earlier ?? NONE).some(({ partitions }) => {
-      const account = findPartition(partitions, tear)
-      return account !== undefined && mayLackRecords(account) && (account.state?.leaderEpoch ?? -1) > tear.leaderEpoch
+      const entry = findPartition(partitions, tear)
+      return entry !== undefined && mayLackRecords(entry) && (entry.state?.leaderEpoch ?? -1) > tear.leaderEpoch
     })
   const fresh = tears.filter((tear) => !isOfEarlierIncident(tear))
   const partitions = changed(progress, fresh, (watched, { state, offset, leaderEpoch }) => {
@@ -106,7 +106,7 @@ export function earlierTruncationsIn(
 }
 
 /** The change of leader that ended an outage, passed over a replica, or began an empty log, unless it is known already. */
-function takeover(
+function truncationAtLeaderChange(
   before: WatchedPartition,
   after: WatchedPartition,
   leader: number,

@@ -2,34 +2,40 @@ import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot
 import type { IncidentEvent } from '../state/event.js'
 import type { CopyTarget, Progress } from '../state/record.js'
 
-// What the record says about brokers that take the logs of a readable disk. Each function is pure.
+// Pure updates of the incident state for a log copy, in which a surviving broker takes logs from a readable disk.
 
-/** The directories in which this machine writes a broker's logs. Null: it is no target, or has started since. */
+/**
+ * The directories in which this machine writes a broker's logs. Null if the broker is not the target of a copy, or has
+ * started since.
+ */
 export function dirsOfTarget({ copies = [] }: Progress, broker: number): readonly string[] | null {
   return copies.findLast((copy) => copy.broker === broker && copy.phase !== 'past')?.dirs ?? null
 }
 
-/** One copy is open at a time. */
+/** Names the target of a log copy. It replaces any copy that is still pending, since only one may be. */
 export function withCopyNamed(progress: Progress, target: Omit<CopyTarget, 'phase'>): Progress {
   const earlier = (progress.copies ?? []).filter(({ phase }) => phase !== 'named')
   return { ...progress, copies: [...earlier, { ...target, phase: 'named' }] }
 }
 
-/** A new declaration about these brokers takes back the directories that were named for them. */
+/** Drops the pending copy to any of these brokers, because a new declaration supersedes its directories. */
 export function withoutNamedCopy(progress: Progress, brokers: ReadonlySet<number>): Progress {
   const { copies } = progress
   if (copies === undefined) return progress
   return { ...progress, copies: copies.filter(({ broker, phase }) => phase !== 'named' || !brokers.has(broker)) }
 }
 
-/** The directories of a broker that runs again may no longer be mounted here. */
+/** Closes the copies to brokers that have started, whose directories may no longer be mounted on this machine. */
 export function afterTargetsStarted(progress: Progress, started: ReadonlySet<number>): Progress {
   if (progress.copies === undefined) return progress
   const { copies = [] } = withoutNamedCopy(progress, started)
   return { ...progress, copies: copies.map((copy) => (started.has(copy.broker) ? { ...copy, phase: 'past' } : copy)) }
 }
 
-/** The logs are unknown until the broker's directories are read again, whatever becomes of the run that replaces them. */
+/**
+ * Forgets what was read of the logs that a copy replaces. They are unknown until the broker's directories are read
+ * again, whether or not the copy succeeds.
+ */
 export function withLogsReplaced(
   progress: Progress,
   { broker, folder, partitions: replaced }: IncidentEvent & { readonly type: 'logsReplaced' },
@@ -47,7 +53,7 @@ export function withLogsReplaced(
   }
 }
 
-/** The other partitions of the named copy come from another disk, and stay open. */
+/** Marks these partitions of the pending copy as tried. Its others come from another disk, and stay pending. */
 export function copiesAfterTry(
   copies: readonly CopyTarget[],
   broker: number,

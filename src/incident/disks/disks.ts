@@ -43,8 +43,9 @@ export interface BrokerDisks {
   readonly mounts: readonly string[]
   readonly unreadMounts: readonly string[]
   /**
-   * Whether the disks are declared to have logs that no start brings back: those of an old disk, or of partitions that
-   * were moved off the broker unread. Example: solo-0 is recreated because broker 3 is gone, which is then found intact.
+   * Whether the disks are declared to hold logs that no start brings back: those of a disk that is only readable, or of
+   * partitions that were moved off the broker unread. Example: solo-0 is recreated elsewhere because broker 3 is gone,
+   * and broker 3 is later found intact.
    */
   hasStrandedLogs(): boolean
   /** Whether the operator has confirmed a step that gives up logs of this broker. */

@@ -2,17 +2,19 @@ import type { IncidentEvent } from '../state/event.js'
 import { type NodeRecord, nodeRecordOf } from '../state/node-records.js'
 import type { HostRead, Progress } from '../state/record.js'
 
-/** The last look at a broker's host, unless the broker has run since. */
+/** The last inspection of a broker's disks on its host, unless the broker has run since. */
 export function lookAt(progress: Progress, broker: number, logDir: string | null): HostRead | undefined {
   const last = lastLookAt(progress, broker, logDir)
   return last === undefined || hasRunSince(nodeRecordOf(progress, broker), last) ? undefined : last
 }
 
 /**
- * Whether the broker's logs were read in a blackout in ZooKeeper mode, and it has not run beside another broker since.
+ * Whether the broker's logs were read during a blackout in ZooKeeper mode, and it has not run together with another
+ * broker since.
  *
- * A run of its own outdates the look, but gives the broker no one to follow. Example: broker 1 was killed. At its start
- * it opens its port, exits on its own stale registration, and is restarted. The other brokers were down all that time.
+ * Any run outdates the inspection, but a broker that runs alone has no leader to follow. Example: broker 1 was killed.
+ * At its next start it opens its port, exits because of its own stale registration, and is restarted. The other brokers
+ * were down all that time.
  */
 export function hasBeenAloneSinceBlackout(progress: Progress, broker: number): boolean {
   const look = lastLookAt(progress, broker, null)

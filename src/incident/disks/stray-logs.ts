@@ -31,7 +31,10 @@ export interface StrayHolder {
   /** Whether it is a KRaft broker, which has renamed the logs to -stray folders and will not touch them again. */
   readonly isRenamed: boolean
   readonly partitions: readonly PartitionState[]
-  /** The stopped brokers whose whole disks its logs match. There are several if those have the same partitions. */
+  /**
+   * The stopped brokers whose whole assignment these logs match, so that this broker may have had their id. There are
+   * several if they have the same partitions.
+   */
   readonly formerIds: readonly number[]
   /** Whether partitions are assigned to its present id, which would lose a replica if the id changed. */
   readonly hasOwnReplicas: boolean
@@ -39,7 +42,10 @@ export interface StrayHolder {
   readonly leftOutDirs?: readonly string[]
 }
 
-/** Every holder that the brokers report, or that their hosts show. An empty log counts only as a sign of the former id. */
+/**
+ * Finds the holders of stray logs from the brokers' reports and from their hosts. An empty log holds nothing to keep,
+ * so it only helps to identify the former broker id.
+ */
 export function strayHoldersIn({ snapshot, strayFolders }: Pick<Reading, 'snapshot' | 'strayFolders'>): StrayHolder[] {
   const { strayLogs, partitions, brokers } = snapshot
   const renamed = [...(strayFolders ?? [])].filter(([, found]) => found?.logs.length !== 0)
@@ -86,7 +92,10 @@ function holdersOfLeftOutDirs({ snapshot, leftOutDirs }: Reading): StrayHolder[]
   }))
 }
 
-/** Whether to search a broker's host for left-out directories. A disk that was declared lost is left out on purpose, and may hang. */
+/**
+ * Whether to search a broker's host for directories that were taken out of log.dirs. A disk that was declared lost is
+ * left out on purpose, and reading it may hang.
+ */
 export function mayHaveLeftOutDirs(broker: number, declarations: readonly Declaration[] = []): boolean {
   return declarations.every((fact) => fact.broker !== broker || fact.disks === 'intact')
 }
@@ -110,9 +119,11 @@ export function strayStepId({ broker, isKnown, leftOutDirs }: StepOfHolder): str
 }
 
 /**
- * The holders that the recovery waits for, each with the partitions at stake, until the operator skips their steps.
- * A left-out directory and a stopped broker's whole disks always count. Other strays are common leftovers, and count once a replica's own disk
- * is declared not to return. A broker that could not be asked counts only where no other record is left.
+ * The holders that the recovery waits for until the operator skips their steps, each with the partitions at stake.
+ *
+ * A directory that was left out of log.dirs always counts, and so do logs that match a stopped broker's whole
+ * assignment. Other stray logs are common leftovers, and count only once a replica's own data is declared not to
+ * return. A broker whose logs could not be listed counts only for partitions that have no other records left.
  */
 export function awaitedStrayHolders(reading: Reading, incident: Incident): StrayHolder[] {
   const { partitions: watched } = incident.progress
@@ -158,8 +169,8 @@ export function strayLogsLeftOut(reading: Reading, recreated: readonly TopicPart
 }
 
 /**
- * Ends the declarations that call disks lost on which another broker seems to run. Otherwise the partitions would be
- * recreated as soon as the operator stops that broker to give it its old id.
+ * Expires the declarations that a broker's disks are lost if another broker seems to run on those disks. Otherwise the
+ * partitions would be recreated as soon as the operator stops that broker to give it its old id.
  */
 export function withoutRefutedLosses(incident: Incident, reading: Reading): Incident {
   const found = new Set(awaitedStrayHolders(reading, incident).flatMap(({ formerIds }) => formerIds))

@@ -2,8 +2,8 @@ import { hasStayedDown, isUntruncated, type Progress, type WatchedPartition } fr
 import { isUnknownOn } from '../state/unknown-loss-list.js'
 
 /**
- * The partitions that have gone on without a log of this broker, in this incident or an earlier one, while its disk can
- * still show what that log held.
+ * The partitions that have continued without this broker's log, in this incident or an earlier one. Empty once the
+ * broker has truncated its logs, because its disk can then no longer show what they held.
  */
 export function partitionsWithUnseenLogOn(progress: Progress, broker: number): WatchedPartition[] {
   if (!isUntruncated(progress, broker)) return []

@@ -5,7 +5,10 @@ import { isoTime } from '../../lib/iso-time.js'
 import { runAtOnce, runInSlices, sharedSlices } from '../../lib/slices.js'
 import { NOTHING_SEEN, type SeenCluster, type SeenDirectory, type SeenReplica } from '../state/seen-placements.js'
 
-/** What was seen of one cluster's directories, as a file of ours. Replicas stand below their topic: there may be many. */
+/**
+ * The format number of the file that stores one cluster's log directories. Replicas are grouped by topic to keep it
+ * small.
+ */
 
 const PLACEMENTS_FORMAT = 1
 
@@ -14,7 +17,7 @@ const replicas = z.array(
   z.object({
     topic: z.string(),
     topicId: z.string().nullable(),
-    /** partition, size in bytes, log end */
+    /** Each tuple is the partition, its size in bytes and its log end offset. */
     partitions: z.array(z.tuple([z.int().min(0), number, number])),
   }),
 )
@@ -31,7 +34,7 @@ const contents = z.object({
       processRoles: z.array(z.string()),
     }),
   ),
-  /** Each on its own: there may be 300,000 replicas, and anyone who draws a screen meanwhile must not stand still. */
+  /** Parsed one by one, so that up to 300,000 replicas do not freeze the console. */
   directories: z.array(z.unknown()),
 })
 const directory = z.object({
@@ -40,7 +43,7 @@ const directory = z.object({
   seenAt: at,
   replicas: replicas.nullable(),
   lost: z.object({ since: at, exact: z.boolean(), replicas }).nullable(),
-  /** Files of before do not have these. */
+  /** Absent in files of earlier versions. */
   room: z.object({ totalBytes: z.int().min(0), usableBytes: z.int().min(0) }).exactOptional(),
 })
 
@@ -48,7 +51,7 @@ export function seenPlacementsText(clusterId: string, seen: SeenCluster): string
   return [...seenPlacementsPieces(clusterId, seen)].join('')
 }
 
-/** The file's text piece by piece, a directory each. */
+/** The file's text in pieces, one for each directory. */
 function* seenPlacementsPieces(clusterId: string, seen: SeenCluster): Generator<string, void> {
   const brokers: z.input<typeof contents>['brokers'] = seen.brokers.map((one) => ({
     ...one,
@@ -75,13 +78,13 @@ function* seenPlacementsPieces(clusterId: string, seen: SeenCluster): Generator<
   yield ']}\n'
 }
 
-/** Reads it back. Null: it cannot be understood, or is of another cluster. */
+/** Parses the file. Returns null if it is invalid, or belongs to another cluster. */
 export function seenPlacementsOf(bytes: Uint8Array, clusterId: string): SeenCluster | null {
   const stored = runAtOnce(seenPlacementsIn(bytes))
   return stored?.clusterId === clusterId ? stored.value : null
 }
 
-/** The same in steps, a directory each. */
+/** Parses the file, and yields before each directory so that the caller can pause. */
 function* seenPlacementsIn(bytes: Uint8Array): Generator<void, Stored<SeenCluster> | null> {
   let value: unknown
   try {
@@ -135,7 +138,7 @@ const FORMAT: StoredFormat<SeenCluster> = {
   text: seenPlacementsPieces,
 }
 
-/** The directories of each cluster's incident record, in `seen-placements-<cluster>.json`. */
+/** Stores the `directories` part of each cluster's incident state, in `seen-placements-<cluster>.json`. */
 export function nodeDirectoriesStore(folder: string): ClusterStore<SeenCluster> {
   return nodeClusterStore(folder, FORMAT)
 }

@@ -21,7 +21,7 @@ const FORMAT: StoredFormat<Progress> = {
   },
 }
 
-/** A store keeps what it has parsed, so the parts of one command share theirs: a record can take many megabytes. */
+/** The parts of one command share a store, because it caches the parsed file, which can take many megabytes. */
 let last: { readonly folder: string; readonly store: ClusterStore<Progress> } | null = null
 
 /**
@@ -33,7 +33,7 @@ export function nodeProgressStore(folder: string): ClusterStore<Progress> {
   return last.store
 }
 
-/** The records of clusters that were reached at one of these servers. Files that cannot be read are left out. */
+/** Loads the incidents of the clusters that were reached at one of these servers. Unreadable files are skipped. */
 export async function progressAt(
   folder: string,
   servers: readonly string[],

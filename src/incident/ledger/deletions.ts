@@ -48,7 +48,10 @@ export function withDeletions(
   }
 }
 
-/** Notes the deletions on a disk that an election has passed over unread, whether or not the leader lacks any of its records. */
+/**
+ * Notes the deletions that a disk shows after an election has passed it over unread, whether or not the leader lacks
+ * any of its records.
+ */
 export function withDeletionsOnDisk(
   watched: WatchedPartition,
   log: ReplicaLog,
@@ -62,11 +65,12 @@ export function withDeletionsOnDisk(
 }
 
 /**
- * Adds the offsets of `logs` that a witness has both held and deleted. `reported` are the logs that came from brokers.
+ * Extends the evidence with the offsets of `logs` that a witness has both held and deleted. A witness is a log whose
+ * deletions count (`witnessesAmong`). Only the `reported` logs, which came from running brokers, give proof.
  *
- * Only an epoch that both logs have shows that. Example: the witness starts at offset 155 with epoch 3. A log with
- * epoch 3 from offset 31 is of its branch. One with only epoch 0 up to 41 may have records that the witness never had,
- * and that no one has deleted.
+ * A witness has certainly held the records only if both logs share a leader epoch. Example: the witness starts at
+ * offset 155 with epoch 3. A log with epoch 3 from offset 31 is on the same branch. A log with only epoch 0 up to 41
+ * may have records that the witness never had, and that no one has deleted.
  */
 function evidenceWith(
   { topic, deletionEvidence: known }: WatchedPartition,
@@ -88,10 +92,12 @@ function evidenceWith(
 }
 
 /**
- * An empty log has no epoch that shows its branch, and Kafka keeps none across a restart. Its log start still shows that
- * every record below it was deleted, unless the other log has begun again at offset 0 since. Example: broker 1 starts and
- * ends at offset 200. Offsets 0-189 of broker 2 count as deleted if they begin in epoch 0, and not if they begin in epoch 5.
- * The last leader's log is the newest one, so it speaks for every other.
+ * The offsets of `logs` that the witness's log start shows to be deleted.
+ *
+ * An empty witness has no epoch that shows its branch, because Kafka drops the epochs of an empty log at a restart. Its
+ * log start still covers any log, unless that one began again at offset 0. Example: broker 1 starts and ends at
+ * offset 200. Offsets 0-189 of broker 2 count as deleted if they begin in epoch 0, but not if they begin in epoch 5.
+ * The last leader has the newest log, so its log start covers every other log.
  */
 function deletionsShownBy(
   witness: ReplicaLog,
@@ -116,8 +122,9 @@ function deletedBeyond(
 }
 
 /**
- * The logs whose deletions count. In an outage those are all. While a partition is in service, each replica applies
- * retention by itself, so only a log that was passed over counts, and a leader whose own deletion was undone.
+ * The witnesses, which are the logs whose deletions count. During an outage those are all logs. While a partition is
+ * online, each replica applies retention by itself, so only two kinds count: a log that an election has passed over,
+ * and a leader whose own deletion was undone.
  */
 function witnessesAmong(
   before: WatchedPartition,
@@ -133,7 +140,10 @@ function witnessesAmong(
   ]
 }
 
-/** The leader's log from the outage comes first, because retention can have raised its start since. */
+/**
+ * The offsets of other logs that lie below a new leader's log start, and may be of another branch. It prefers the
+ * leader's log as read during the outage, because retention may have raised its start since.
+ */
 function leftBehindAtTakeover(
   before: WatchedPartition,
   state: PartitionState,
@@ -160,7 +170,7 @@ export function leftBehindOnDisk(
   return isSettled ? NONE : rangesOfUnknownBranch(leader, log)
 }
 
-/** The offsets of `log` that the witness has deleted. It never had those of a branch that had diverged before. */
+/** The offsets of `log` that the witness has deleted. This excludes a diverged branch, which the witness never had. */
 function rangesDeletedBy(witness: ReplicaLog, log: ReplicaLog): readonly LostRange[] {
   const end = witness.historyStart ?? witness.logStartOffset
   if (end <= log.logStartOffset || witness.hasMissingSegments) return NONE
@@ -185,13 +195,15 @@ function servedAgainBy(
   return { from, end, ...(provenEnd !== null && { provenEnd }), ...(likelyEnd !== null && { likelyEnd }) }
 }
 
-/** The offset after the last of these records that the leader has. All of its records below that are of their branch. */
+/**
+ * The offset after the last of `ranges` that the leader has, or null. All its earlier records are on the same branch.
+ */
 export function endOfServed(leader: ReplicaLog, ranges: readonly LostRange[] = NONE): number | null {
   const served = commonRanges(ranges, rangesOf(leader))
   return served.length === 0 ? null : Math.max(...served.map(({ to }) => to + 1))
 }
 
-/** The partition once its leader's log starts at `start`. */
+/** Updates `servedAgain` after the leader's log start offset has moved to `start`. */
 export function withLeaderStart(watched: WatchedPartition, start: number): WatchedPartition {
   const { servedAgain, ...rest } = watched
   if (servedAgain === undefined || start <= servedAgain.from) return watched

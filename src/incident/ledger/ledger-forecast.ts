@@ -11,11 +11,11 @@ import { ledgerOf, preservedIn, rangesToReplay, savedRangesLackedBy, withSalvage
 /** What one step adds to a partition's ledger, in offsets. */
 export interface LedgerDifference {
   readonly truncated: number
-  /** Of `truncated`: the incident's total has them already, since an earlier leader was elected without them. */
+  /** The part of `truncated` that is already in the incident's total, because an earlier leader lacked it too. */
   readonly countedBefore: number
-  /** Of `truncated`: a salvage holds them, or will hold them by then. */
+  /** The part of `truncated` that a salvage holds, or will hold by then. */
   readonly saved: number
-  /** Of `saved`: a step of this path saves them. */
+  /** The part of `saved` that a step of this path saves. */
   readonly savedBySteps: number
   /** The rest of `truncated`. */
   readonly lost: number
@@ -29,7 +29,10 @@ interface Forecast {
   later: WatchedPartition
 }
 
-/** The ledgers along a path of steps. The figures of a dry run are their differences, so they follow the summary's rules. */
+/**
+ * Plays a path of steps on copies of the partitions' ledgers. A dry run shows the differences between those ledgers, so
+ * its figures follow the same rules as the incident summary.
+ */
 export class LedgerForecast {
   readonly #recorded = new PartitionMap<WatchedPartition>()
   readonly #changed = new PartitionMap<Forecast>()

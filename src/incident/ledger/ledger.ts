@@ -24,7 +24,9 @@ export interface Ledger {
   readonly saved: readonly LostRange[]
   /** No salvage at hand holds them, and the topic shows that another run has replayed them. */
   readonly replayedElsewhere: readonly LostRange[]
-  /** No salvage holds them, and a running replica of their branch had deleted them. They do not count as truncated. */
+  /**
+   * No salvage holds them, but a running replica of their branch had deleted them, so they do not count as truncated.
+   */
   readonly purged: readonly LostRange[]
   /** They were saved in a folder that this machine cannot open, so no step can replay them. */
   readonly salvageMissing: readonly LostRange[]
@@ -36,7 +38,9 @@ export interface Ledger {
   readonly lost: readonly LostRange[]
 }
 
-/** `missingFolders`: the salvage folders that this machine cannot open. */
+/**
+ * Sorts a partition's truncated offsets by their fate. `missingFolders` are the salvages that this machine cannot open.
+ */
 export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): Ledger {
   let open = watched.cut
   const take = (ranges: readonly LostRange[]): readonly LostRange[] => {
@@ -128,7 +132,9 @@ export function ofThisIncident({ earlier }: WatchedPartition, ranges: readonly L
   return withoutRanges(ranges, earlier?.cut ?? NONE)
 }
 
-/** The offset from which an earlier incident has truncated a stopped replica's log, and has saved it or given it up. */
+/**
+ * The end of a stopped replica's log without the tail that an earlier incident has truncated, and saved or given up.
+ */
 export function endOfUnsettled(
   log: ReplicaLog,
   watched: WatchedPartition,
@@ -186,19 +192,19 @@ export function rangesToReplay(watched: WatchedPartition, missingFolders: Readon
 }
 
 /**
- * Of the offsets that a replay has gone through, those that are known to be truncated. The others were saved as a
- * precaution, and need a replay of their own if the leader loses them later.
+ * The part of a replay's offsets that is known to be truncated. The rest was saved as a precaution, and needs a replay
+ * of its own if the leader loses it later.
  */
 export function rangesSettledBy(
   replay: readonly LostRange[],
   { cut, writtenOff = NONE }: WatchedPartition,
 ): LostRange[] {
-  // No reading tracks a truncation below an epoch history, so the replay's own comparison stands for those records.
+  // Readings cannot track the truncation of records without a leader epoch, so the replay's own comparison counts.
   const withoutEpoch = replay.filter(({ epoch }) => epoch === null)
   return mergeRanges(withoutEpoch.concat(commonRanges(replay, cut.concat(writtenOff))))
 }
 
-/** Whether the record knows the folder, and shows that none of its records awaits a replay. */
+/** Whether the incident state knows this salvage folder, and none of its records awaits a replay. */
 export function isReplayed(progress: Progress, folder: string): boolean {
   const saves = [progress, ...(progress.earlier ?? [])]
     .flatMap(({ partitions }) => partitions.filter(({ topic }) => !INTERNAL_TOPICS.has(topic)))

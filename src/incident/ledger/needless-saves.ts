@@ -7,7 +7,8 @@ import { ledgerOf } from './ledger.js'
 
 /** The salvages of a partition of which no record is known to be truncated. They were saved as a precaution. */
 export function precautionsOf(watched: WatchedPartition): SavedRanges[] {
-  // Epochs prove nothing where replicas may differ, and a replay that is still owed can need the records around its own.
+  // Keep every salvage if the replicas may differ, because epochs then prove nothing. Also keep them while a replay is
+  // outstanding, because it can need the neighbouring records.
   if (mayReplicasDiffer(watched) || watched.leftWrong !== undefined || ledgerOf(watched, new Set()).saved.length > 0)
     return []
   const truncated = watched.cut.concat(watched.earlier?.cut ?? [], watched.ofUnknownBranch ?? [])

@@ -6,9 +6,7 @@ import type { PartitionRanges, ReplayedPartition } from '../state/event.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
 import { foldersHolding, leftBehindIn, rangesSettledBy } from './ledger.js'
 
-/**
- * The record after a replay. It counts for each incident that has truncated and saved some of its records.
- */
+/** Enters a replay into the incident state, for each incident that has truncated and saved some of its records. */
 export function withReplay(progress: Progress, replays: readonly ReplayedPartition[]): Progress {
   const byName = new Map(replays.map((replay) => [partitionName(replay), replay]))
   const all = [...(progress.earlier ?? []), progress]
@@ -18,8 +16,8 @@ export function withReplay(progress: Progress, replays: readonly ReplayedPartiti
       const replay = byName.get(partitionName(watched))
       if (replay === undefined) return watched
       if (!isOfSalvages(replay, watched)) return withEarlierReplayed(watched, replay)
-      const accounts = all.flatMap(({ partitions }) => findPartition(partitions, watched) ?? [])
-      const producedRecords = Math.max(watched.producedRecords, recordsOf(watched, accounts, replay))
+      const entries = all.flatMap(({ partitions }) => findPartition(partitions, watched) ?? [])
+      const producedRecords = Math.max(watched.producedRecords, recordsOf(watched, entries, replay))
       return withEarlierReplayed({ ...replayed(watched, replay), producedRecords }, replay)
     }),
   })
@@ -27,22 +25,23 @@ export function withReplay(progress: Progress, replays: readonly ReplayedPartiti
 }
 
 /**
- * The replayed records that count for one of a partition's `accounts`, which are those of all incidents, oldest first.
+ * The number of replayed records that count for one incident. `own` is the partition in that incident, and `entries`
+ * are the same partition in all incidents, oldest first.
  *
- * A record counts for the incident that has truncated it. Example: one folder has 70 records that the first incident has
- * truncated, and 100 of a precaution that the second one truncates. A replay also sends records that no reading has seen
- * truncated, such as the beginning of a transaction. Those count for the newest incident that it serves.
+ * A record counts for the incident that has truncated it. Example: one folder has 70 records that the first incident
+ * has truncated, and 100 that were saved as a precaution and that the second one truncates. A replay also sends records
+ * that no reading has seen truncated, such as the beginning of a transaction. Those count for the newest incident whose
+ * salvages it has used.
  */
-function recordsOf(own: WatchedPartition, accounts: readonly WatchedPartition[], replay: ReplayedPartition): number {
+function recordsOf(own: WatchedPartition, entries: readonly WatchedPartition[], replay: ReplayedPartition): number {
   const truncated = replay.records.within(own.cut)
-  if (own !== accounts.findLast((account) => isOfSalvages(replay, account))) return truncated
+  if (own !== entries.findLast((entry) => isOfSalvages(replay, entry))) return truncated
   return (
-    truncated +
-    replay.records.requestedOutside(accounts.flatMap(({ cut, earlier }) => cut.concat(earlier?.cut ?? NONE)))
+    truncated + replay.records.requestedOutside(entries.flatMap(({ cut, earlier }) => cut.concat(earlier?.cut ?? NONE)))
   )
 }
 
-/** A replay that has not finished names no offsets, and counts wherever the partition has a salvage. */
+/** Whether the replay has used this incident's salvages. An unfinished one names no offsets, so any salvage counts. */
 function isOfSalvages({ ranges }: ReplayedPartition, watched: WatchedPartition): boolean {
   if (ranges.length === 0) return watched.saved.length > 0
   return foldersHolding(watched, rangesSettledBy(ranges, watched)).length > 0
@@ -79,7 +78,7 @@ function withEarlierReplayed(watched: WatchedPartition, { ranges }: ReplayedPart
   return { ...watched, earlier: { ...earlier, replayed } }
 }
 
-/** The partition once its leader has shown copies of these offsets. */
+/** Notes that the leader has copies of these offsets, which another run has replayed. */
 export function withCopies(watched: WatchedPartition, { ranges }: PartitionRanges): WatchedPartition {
   return { ...watched, replayedElsewhere: mergeRanges(ranges.concat(watched.replayedElsewhere ?? NONE)) }
 }

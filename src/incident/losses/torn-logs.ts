@@ -44,8 +44,8 @@ export function brokersWithHarmlessTears(
 }
 
 /**
- * The brokers whose logs have a bad sector before their last batch, once a sound log leads. It is known where such a log
- * ends, so each of its offsets is either in the leader's log or counts as truncated.
+ * The brokers whose logs have a bad sector before their last batch, which is harmless once an undamaged log leads. The
+ * end of such a log is known, so each of its offsets is either in the leader's log or counts as truncated.
  *
  * Example: broker 3 has offsets 0-299, of which 100-199 are unreadable, and the leader has 0-249. Only 250-299 are
  * truncated. If broker 3 led, no log would show which of its offsets consumers cannot read.
@@ -58,7 +58,10 @@ export function brokersWithHarmlessDamage(
   return logs.flatMap(({ log, isEndIntact }) => (isEndIntact ? log.broker : []))
 }
 
-/** The record once a server log has shown that these logs lost their ends at an earlier start, whatever their disks show. */
+/**
+ * Marks these logs as damaged, whatever their disks show now. The broker's server log has shown that they lost their
+ * ends at an earlier start.
+ */
 export function withEarlierTears(progress: Progress, broker: number, partitions: readonly TopicPartition[]): Progress {
   const torn = ({ isEndIntact: _, ...seen }: SeenLog): SeenLog => seen
   return {

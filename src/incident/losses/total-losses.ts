@@ -13,9 +13,9 @@ import type { WatchedPartition } from '../state/record.js'
 type Lost = NonNullable<WatchedPartition['lost']>
 
 /**
- * The loss of a partition's whole log, as soon as a reading shows it: no replica has a record from before the outage or
- * will bring one back, and either some were seen or every replica has lost its disk. An original disk with an empty log
- * and nothing else is no such loss, since the partition may never have been written.
+ * Detects that a partition has lost its whole log. That needs two things. No replica has a record from before the
+ * outage, or will bring one back. And either such records were seen, or every replica has lost its disk. An empty log
+ * on an original disk is not enough, since the partition may never have been written to.
  */
 export function totalLossOf(
   watched: WatchedPartition,
@@ -26,7 +26,7 @@ export function totalLossOf(
 ): Lost | undefined {
   const { state: before, lost, held, logs } = watched
   const read = (evidence?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
-  // Until some replica leads, another declaration can take the loss back.
+  // The loss is final once a replica has led, unless old records reappear. Until then a new declaration can revoke it.
   if (lost !== undefined && hasHadLeaderSince(lost, state)) {
     return read.some((log) => hasRecordsBeforeEpoch(lost.leaderEpoch, log)) ? undefined : lost
   }
@@ -35,7 +35,7 @@ export function totalLossOf(
   const leaderEpoch = Math.min(
     lost?.leaderEpoch ?? outage.leaderEpoch + (outage.leader === null || outage === state ? 0 : 1),
     ...state.replicas.map((broker) => origins.emptiedIn(broker, state) ?? Number.POSITIVE_INFINITY),
-    // Records that were cut stay in `held`, and the logs that replaced them may be several epochs old by now.
+    // Truncated records stay in `held`, and the logs that replaced them may be several epochs old by now.
     ...(watched.cut.length > 0 && state.leader !== null
       ? [Math.max(...watched.cut.map(({ epoch }) => epoch ?? 0)) + 1]
       : []),
@@ -56,7 +56,7 @@ export function totalLossOf(
     const log = logOf(broker)
     return log !== undefined && beginsAgain(log, leaderEpoch)
   }
-  // A wipe that was reported or chosen also cuts the replicas that are still away.
+  // A wipe that was reported or chosen will also truncate the replicas that are still unavailable.
   const isKnown = state.leader !== null && lossKnownIn(state)
   if (!isKnown && !state.replicas.every(hasNothing)) return undefined
   const brokers = outage.replicas.filter(isDestroyed)
@@ -89,8 +89,8 @@ export function isLostEntirely(watched: WatchedPartition, missingFolders: Readon
 }
 
 /**
- * The wipe that only the record can show: a leader took over with an empty log that no one had seen, and the others
- * truncated records that were neither saved nor given up. Null: there is none, or it is reported or chosen already.
+ * Detects a wipe that only the incident state can show: a log that was never seen empty became leader, and the others
+ * truncated records that were neither saved nor given up. Null if there is none, or it was already reported or chosen.
  */
 export function unseenWipe(
   before: WatchedPartition,

@@ -13,8 +13,8 @@ import { groupInOldLog, groupsFirstAffectedBy, isProvenByCommit, type Truncation
 import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 
 /**
- * The replicas that may hold more than the leader that an offline partition has got since it was last seen, whether an
- * operator, a broker's start or Kafka's timer elected it.
+ * The replicas that may hold more than a partition's new leader, if it has got one since it was last seen offline. It
+ * does not matter whether an operator, a broker's start or Kafka's timer caused the election.
  */
 export function passedOver(
   watched: WatchedPartition,
@@ -71,8 +71,8 @@ function wasHandedOn(
 }
 
 /**
- * The leader, once a commit shows that consumers have read records which no log was seen with. `before` and `after` are
- * the partition without and with a reading.
+ * Returns the leader if a group's commit newly shows that consumers have read records which were never seen in a log.
+ * `before` and `after` are the partition without and with a reading.
  *
  * Example: the only replica loses offsets 10-30 in a power loss, and starts without its disk being read. Nothing in
  * Kafka shows that, except for a group that had committed offset 31 while the old log now ends at 10.
@@ -86,7 +86,9 @@ export function leaderShortenedByCommits(before: WatchedPartition, after: Watche
   return truncations.some((one) => !known.has(one.leaderEpoch) && unseenOffsetsOf(one, after) > 0) ? [leader] : NONE
 }
 
-/** The most offsets that the commits of groups show one truncation to have removed, beyond all that were seen in a log. */
+/**
+ * The number of truncated offsets that only groups' commits show, and no log. With several truncations, the largest.
+ */
 export function offsetsShownOnlyByCommits(watched: WatchedPartition): number {
   const { truncations = NONE, unknownLosses, lost, shownByCommits = 0 } = watched
   if (unknownLosses.length === 0 && lost === undefined) return 0
@@ -97,8 +99,8 @@ export function offsetsShownOnlyByCommits(watched: WatchedPartition): number {
 }
 
 /**
- * The same before the election: the offsets of an offline partition that a group has consumed, and that neither a log nor
- * a salvage was seen with. Every leader among those logs lacks them, and their leader epochs are unknown.
+ * The offsets of an offline partition that a group has consumed, but that were never seen in a log or a salvage. Any
+ * leader chosen from those logs lacks them, and their leader epochs are unknown.
  *
  * Example: the longest log that was read ends at 180, and a group has committed offset 241. So 180-240 were committed.
  */

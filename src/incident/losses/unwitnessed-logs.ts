@@ -5,8 +5,9 @@ import type { Progress, WatchedPartition } from '../state/record.js'
 import { causeOn } from '../state/unknown-loss-list.js'
 
 /**
- * The broker that has returned with a partition's only replica, if its disk was not read first. No other replica can
- * show what that log held. `before` and `after` are the partition during and after its outage.
+ * The broker that has returned with a partition's only replica, if its disk was not read first. Such a log is
+ * "unwitnessed": no other replica can show what it held. `before` and `after` are the partition during and after its
+ * outage.
  */
 export function unwitnessedBrokerOf(before: WatchedPartition, after: WatchedPartition): number | undefined {
   const [broker, other] = after.state?.replicas ?? []
@@ -24,7 +25,7 @@ export function leaderThatLostItsTail(before: WatchedPartition, after: WatchedPa
 }
 
 /**
- * Doubts the unwitnessed logs of brokers that are shown to have lost the end of another log.
+ * Marks the loss as unknown in the unwitnessed logs of these brokers, which have lost the end of some other log.
  *
  * A kill alone loses nothing, since the operating system still writes its cache, so it is no reason for doubt. A power
  * loss looks the same to Kafka, and shortens every log that was being written. Example: broker 2 returns with 89 of the

@@ -11,7 +11,10 @@ export function isRestartHold({ id, broker }: Pick<StepSummary, 'id' | 'broker'>
   return id.split('.')[0] === restartHoldId(broker)
 }
 
-/** The timeline's kind of a hold's release. It is neither a stop nor a start, and no rule proposes it. */
+/**
+ * The step kind under which the timeline lists the release of a hold. It is neither a stop nor a start, and no rule
+ * proposes it.
+ */
 export const RELEASE_KIND = 'release'
 
 /** The timeline's entries about stops and starts of a node. */
@@ -45,7 +48,10 @@ export function wasHeldLast(progress: Progress, node: number): boolean {
   return step?.result === 'done' && isRestartHold(step)
 }
 
-/** The holds whose effect shows for the first time. Without access to its host, that of a hung broker ends with its fencing. */
+/**
+ * The hold steps whose node is now seen stopped. Without host access, a hung broker counts as stopped once it is
+ * `down`.
+ */
 export function finishedRestartHolds(progress: Progress, { supervised, snapshot }: Reading): StepSummary[] {
   const asked = progress.asked?.step
   const stopped =

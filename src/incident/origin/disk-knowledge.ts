@@ -6,7 +6,7 @@ import type { Reading } from '../state/reading.js'
 import type { Incident } from '../state/record.js'
 import { LogOrigins } from './log-origin.js'
 
-/** What the record and a view say about the disks behind the logs. */
+/** What the incident state and a reading say about the disks behind the logs. */
 export interface Knowledge extends Pick<Reading, 'missingFolders'> {
   readonly disks: (broker: number) => BrokerDisks
   readonly origins: LogOrigins

@@ -73,7 +73,7 @@ export function findEmptiedLeaders(
   const isNew = nothingWritten && !anyLogHasRecords(offline)
   const looksEmptied = buildEmptiedLogPredicate([...records, ...withOldRecords], offline, seen, isNew)
 
-  /** Whether a log goes back beyond this outage. Records without leader epochs do. */
+  /** Whether a log has history from before this outage. Records without leader epochs count as old. */
   function isOld(log: ReplicaLog, { topic, leaderEpoch }: PartitionState): boolean {
     if (isEmptyLog(log)) return log.logEndOffset > 0
     const [first] = log.epochs

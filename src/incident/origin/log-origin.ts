@@ -60,7 +60,10 @@ export function showsOriginalStart(log: ReplicaLog): boolean {
   return !mayHaveBegunAgain(log, undefined)
 }
 
-/** Answers every question about emptied and unwritten logs, for one reading. The steps and the ledger both ask here. */
+/**
+ * Decides for one reading which logs were emptied or never written to. The steps and the ledger both use it, so they
+ * agree.
+ */
 export class LogOrigins {
   readonly #signs: OriginSigns
 
@@ -72,10 +75,13 @@ export class LogOrigins {
     this.#signs = originSignsOf(incident, reading)
   }
 
-  /** `log` is null if it was not read. A broker can lose one directory and keep another, so the log has a say. */
+  /**
+   * The origin of a replica's log, which is null if it was not read. The log itself matters, because a broker can lose
+   * one directory and keep another.
+   */
   of(broker: number, log: ReplicaLog | null, state: PartitionState, watched: WatchedPartition | undefined): Origin {
     const signs = this.#signs
-    // Every member of the ISR has followed an empty leader.
+    // If the leader's log was emptied, every ISR member has truncated to it.
     const ledSince = typeof state.leader === 'number' ? signs.seenEmptyIn(state.leader, state) : undefined
     if (
       ledSince !== undefined &&
@@ -93,7 +99,7 @@ export class LogOrigins {
     return leadsWithoutOldRecords(log, state, watched, signs) ? 'suspect' : 'original'
   }
 
-  /** The leader or last leader, if its log may not be the one with which it led. That one may have held more. */
+  /** The leader or last leader, if its present log may not be the one with which it led, which may have held more. */
   doubtedLeaderOf(
     watched: WatchedPartition | undefined,
     state: PartitionState,
@@ -141,7 +147,10 @@ export class LogOrigins {
     return isSoleIsrLeaderWithSuspectLog(log, state, this.#signs.configOf(state))
   }
 
-  /** Whether the log's directory has old records of other partitions that its broker leads. That is a sign, and no proof. */
+  /**
+   * Whether the log's directory has old records of other partitions that its broker leads. That suggests an original
+   * disk, but does not prove it.
+   */
   isBesideOldRecords(log: ReplicaLog, state: PartitionState): boolean {
     return this.#signs.hasHistory(log, state)
   }
@@ -172,7 +181,10 @@ export function originAfterSighting(leaderEpoch: number, log: ReplicaLog | null)
   return log !== null && hasRecordsBeforeEpoch(leaderEpoch, log) ? 'replaced' : 'emptied'
 }
 
-/** Whether an untrimmed log is what a broker that is declared emptied has written, or has passed on to its follower. */
+/**
+ * Whether an untrimmed log looks as if a broker that is declared emptied has written it, or has replicated it to this
+ * follower.
+ */
 function fitsDeclaredLoss(
   log: ReplicaLog,
   state: PartitionState,
@@ -202,7 +214,8 @@ function fitsDeclaredLoss(
   const beginsLate =
     isLateEnoughToBeEmptied(firstEpoch) && firstRecordEpochKind(firstEpoch, state.leaderEpoch - 1) !== 'older'
   if (!beginsLate || !state.replicas.some((id) => declaredEmptied.has(id))) return false
-  // A topic whose first record came late looks the same. It is one if no replica has an older record, and no new disk has run.
+  // A topic whose first record came late looks the same. The log counts as such a topic only if every replica was
+  // compared, none has an older record, and no broker has run on a new disk.
   const isCompared = (id: number): boolean =>
     id === broker || declaredEmptied.has(id) || watched?.logs.some((seen) => seen.log.broker === id) === true
   return (
@@ -226,7 +239,10 @@ function leadsWithoutOldRecords(
   )
 }
 
-/** The brokers whose logs have records, and rank as emptied. Without a sighting or a declaration, the other logs can show that. */
+/**
+ * The brokers whose logs have records, but rank as emptied. The other logs can show that even without a sighting or a
+ * declaration.
+ */
 export function emptiedAmong(
   replicas: readonly { readonly log: ReplicaLog; readonly isRefilled: boolean }[],
 ): number[] {
@@ -264,8 +280,8 @@ export function mayBeNewDisk(broker: number, logs: readonly LogInDirectory[], sn
 }
 
 /**
- * Whether a stopped broker's disk was read without damage, and no replica was ever seen with a record that is older than
- * the leader's log. Then that leader wipes nothing there, however late its log begins.
+ * Whether this leader cannot wipe anything on a stopped broker, however late its log begins. That holds if the broker's
+ * disk was read without damage, and no replica was ever seen with a record older than the leader's log.
  */
 export function hasNothingToWipe(
   progress: Progress,
@@ -298,7 +314,7 @@ export function passedOverBrokerOf(evidence: PartitionEvidence): number | null {
   )
 }
 
-/** A replica with the log that it was last seen with. `isSuspect`: that log was emptied, or has shrunk. */
+/** A replica with its last known log. `isSuspect` means that this log was emptied or has shrunk. */
 interface SeenReplica {
   readonly held: ReplicaLog | null
   readonly isSuspect: boolean

@@ -3,7 +3,10 @@ import type { PartitionState, TopicConfig } from '../../kafka/cluster/snapshot.j
 import { hasRecordsBeforeEpoch, isTrimmed } from '../detectors/held-logs.js'
 import { MIN_EPOCH_OF_EMPTIED_LEADER } from '../detectors/led-to-read.js'
 
-/** Whether the log may be that of a new disk, which has led from offset 0 since this epoch. The default is the earliest possible. */
+/**
+ * Whether the log may have begun again at offset 0 on a new disk, in `leaderEpoch` or later. The default is the
+ * earliest epoch in which that is possible.
+ */
 export function mayHaveBegunAgain(
   log: ReplicaLog,
   config: TopicConfig | undefined,

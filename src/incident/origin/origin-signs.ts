@@ -14,7 +14,9 @@ import type { Reading } from '../state/reading.js'
 import type { Incident, WatchedPartition } from '../state/record.js'
 import { mayHaveBegunAgain } from './log-shapes.js'
 
-/** The evidence from which log-origin.ts concludes: the sightings, the declarations and the controllers' history. */
+/**
+ * The evidence that log-origin.ts uses: the logs that were seen empty, the declarations and the controllers' history.
+ */
 export interface OriginSigns {
   /** The log of the partition's leader. Null if it has none, or that log was not read. */
   leaderLogOf(state: PartitionState): ReplicaLog | null
@@ -26,13 +28,13 @@ export interface OriginSigns {
   readonly declaredEmptied: ReadonlySet<number>
   /** Whether the broker is known to have run since it lost that data. */
   hasRunEmptied(broker: number): boolean
-  /** Whether such a declaration covers the directory of this very log. */
+  /** Whether this log's directory, or all disks of its broker, are declared to have lost their data. */
   isInLostDir(log: ReplicaLog): boolean
   /** Whether the controllers saw the broker start without this replica's directory. */
   wasReplaced(broker: number, partition: TopicPartition): boolean
   /** Whether the log's directory holds old records of which its broker is the leader. */
   hasHistory(log: ReplicaLog, partition: TopicPartition): boolean
-  /** Whether it does, or was declared intact. */
+  /** Whether `hasHistory` holds, or the broker's disks were declared intact. */
   isInOriginalDir(log: ReplicaLog, partition: TopicPartition): boolean
   configOf(partition: TopicPartition): TopicConfig | undefined
 }
@@ -86,7 +88,9 @@ function directoryOf({ broker, logDir }: ReplicaLog, partition: TopicPartition):
   return `${broker} ${logDir?.endsWith(folder) === true ? logDir.slice(0, -folder.length) : logDir}`
 }
 
-/** A follower's records prove nothing: a new disk copies them from the leader. */
+/**
+ * The directories in which a leader has old records. A follower's records prove nothing, since a new disk copies them.
+ */
 function directoriesWithHistory({ progress }: Incident, { logs, snapshot }: Reading): ReadonlySet<string> {
   const found = new Set<string>()
   const note = (state: PartitionState, log: ReplicaLog | null): void => {

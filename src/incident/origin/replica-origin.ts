@@ -5,7 +5,10 @@ import type { WatchedPartition } from '../state/record.js'
 import { causeOn } from '../state/unknown-loss-list.js'
 import type { LogOrigins } from './log-origin.js'
 
-/** What the origin of a replica's log means for the steps. The forecast carries it on, since it has no reading to ask. */
+/**
+ * What the origin of a replica's log means for the steps. The forecast updates it from step to step, because there is
+ * no reading of a future state.
+ */
 export interface ReplicaOrigin {
   /**
    * Whether the log was emptied and began again at offset 0, or may do so when its broker starts. Example: broker 1 had
@@ -44,7 +47,10 @@ interface ReadReplica {
   readonly isOnDisk: boolean
 }
 
-/** A forecast begins with the doubts that the summary already has, so a leader is doubted exactly if the ledger does. */
+/**
+ * A replica's origin at the start of a forecast. It uses the recorded unknown losses, so that the forecast doubts a
+ * leader exactly if the ledger does.
+ */
 export function replicaOriginOf(
   { broker, fate, log, isOnDisk }: ReadReplica,
   state: PartitionState,

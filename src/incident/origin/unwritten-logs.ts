@@ -16,9 +16,9 @@ interface Evidence {
 }
 
 /**
- * Whether nothing was ever written to the partition: the original disk of its leader or last leader has an empty log at
- * offset 0. That stays known over one change of leader, and a handover to the preferred replica. More changes leave
- * room for writes and a wipe between readings.
+ * Whether it is proven that nothing was ever written to the partition. The proof is an empty log at offset 0 on the
+ * original disk of its leader or last leader. It stays valid over one change of leader, and a handover to the preferred
+ * replica. More changes leave room for writes and a wipe between two readings.
  */
 export function isUnwritten(
   watched: WatchedPartition,
@@ -46,7 +46,8 @@ export function isUnwritten(
   }
   if (log.logEndOffset > 0) return false
   const isOnDisk = logReadFromBroker(log.broker, evidence) === null
-  // An inspection comes before the declaration that vouches for its disk, and is in doubt until then.
+  // An unknown loss rules out the proof, with one exception: an inspected disk has one merely because the operator has
+  // not declared it intact yet.
   if (brokersUnknownIn(watched).some((id) => id !== log.broker || !isOnDisk || !isUntruncated(progress, id)))
     return false
   const changes = was === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
@@ -61,7 +62,7 @@ export function isUnwritten(
       isInOriginalDir(log, state) && logs.every((seen) => seen.isDamaged !== true && seen.salvageable === undefined)
     )
   }
-  // A running broker may have refilled its directory, so a replica that is away and may hold records keeps the doubt.
+  // A running broker may have refilled its directory, so the proof fails while an unavailable replica may hold records.
   const isSettled = (id: number): boolean =>
     logReadFromBroker(id, evidence) !== null ||
     onDiskOf(id) !== undefined ||
@@ -69,7 +70,10 @@ export function isUnwritten(
   return state.replicas.every(isSettled) && !isPassedOverWhileUp(log, state, evidence) && hasHistory(log, state)
 }
 
-/** With its original disk, a last leader that is up would have been elected at once. */
+/**
+ * Whether the last leader is up with an empty log, and still not elected. With its original disk, Kafka would have
+ * elected it at once.
+ */
 export function isPassedOverWhileUp(
   { broker }: ReplicaLog,
   state: PartitionState,

@@ -39,7 +39,7 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
     failedDirs,
     disks,
     settings,
-    partitions: finished.partitions.map((watched) => withoutAccount(watched, missingFolders)),
+    partitions: finished.partitions.map((watched) => inheritedPartition(watched, missingFolders)),
     nodes: changedNodes(finished, [], ({ id }) => ({
       silentSince: undefined,
       hold: undefined,
@@ -53,14 +53,15 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
 }
 
 /**
- * What a step can still use passes to the new incident: unsaved offsets on an offline replica, groups that are beyond a
- * truncation, and records that were saved as a precaution, which the new outage may truncate.
+ * A partition as the next incident inherits it, without this incident's cost. It keeps what a step can still use:
+ * unsaved offsets on an offline replica, groups that are beyond a truncation, and records that were saved as a
+ * precaution, which the new outage may truncate.
  */
-function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<string>): WatchedPartition {
+function inheritedPartition(watched: WatchedPartition, missingFolders: ReadonlySet<string>): WatchedPartition {
   const { state, logs, held, cut, givenUp, writtenOff, damaged, unknownLosses, isUnwritten, earlier } = watched
   const { onDisk, replayed, deleted, expired } = ledgerOf(watched, missingFolders)
   const closed = withoutRanges(cut, onDisk)
-  // The doubt about a log that was read from its disk is what marks that log as incomplete.
+  // Keep the unknown loss of a log that was read from its disk, because nothing else marks that log as incomplete.
   const isOnDisk = (broker: number): boolean =>
     logs.some(({ log, source }) => log.broker === broker && source === 'disk')
   const partsOfSalvages = (partOf: (ranges: readonly LostRange[]) => readonly LostRange[]): SavedRanges[] =>
@@ -95,14 +96,17 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
   }
 }
 
-/** An earlier incident keeps only the brokers that have stayed down to the end of `last`, whose disks can settle its doubts. */
+/**
+ * Keeps only the brokers that have stayed down to the end of `last`. Only their disks can still settle an unknown loss.
+ */
 export function withBrokersStillDown(incident: EarlierIncident, last: Progress): EarlierIncident {
   return { ...incident, brokers: incident.brokers.filter(({ id }) => hasStayedDown(last, id)) }
 }
 
 /**
- * The earlier incidents without their doubts about these logs, which were just read whole from a broker's disk. What the
- * logs hold counts for the present incident. A doubt stays if the broker has run since, because its start truncates.
+ * Removes the earlier incidents' unknown losses in these logs, which were just read whole from a broker's disk. What
+ * the logs hold counts for the present incident. A loss stays unknown if the broker has run since, because a start
+ * truncates.
  */
 export function withEarlierDoubtsSettled(
   progress: Progress,
@@ -154,7 +158,7 @@ function withoutLossOf(found: readonly LostRange[], { lost, ...watched }: Watche
 }
 
 /** An earlier incident, reduced to what it has cost. Its offsets on offline replicas have passed to the next incident. */
-export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
+export function reducedToCost(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
   const { id, finishedAt, hasUnreportedLoss } = incident
   const partitions = incident.partitions
     .filter((watched) => isInTotals(watched, missingFolders) || leftBehindIn(watched).length > 0)

@@ -4,10 +4,10 @@ import { declarationAppliesToNextStart } from '../detectors/declarations.js'
 import { hasNoQuorum } from '../nodes/observe-nodes.js'
 import type { Reading } from '../state/reading.js'
 import { type EarlierIncident, type Incident, isSameDir, NO_PROGRESS, type Progress } from '../state/record.js'
-import { accountOf, knowledgeLeftBy, replaysOwedBy, withBrokersStillDown } from './earlier-incidents.js'
+import { knowledgeLeftBy, reducedToCost, replaysOwedBy, withBrokersStillDown } from './earlier-incidents.js'
 import { knownLossesOf, lostWithoutConsent } from './totals.js'
 
-/** How long after its last step an incident is still shown, and can still go on. ms */
+/** How long a finished incident is still shown, and can still be continued. */
 export const RECENT_MS = 12 * 3_600_000
 
 /** Whether steps were left when the cluster was last read. */
@@ -25,8 +25,9 @@ export function isDuring({ id, finishedAt }: Progress, at: Date): boolean {
 }
 
 /**
- * The record that a reading belongs to. A finished incident goes on while it is recent and nothing new has failed, as
- * when a disk is found later. Otherwise a new one begins, and the finished one joins the earlier incidents.
+ * Opens or continues the incident that a reading belongs to. A finished incident continues while it is recent and
+ * nothing new has failed, as when a disk is found later. Otherwise a new one begins, and the finished one joins the
+ * earlier incidents.
  */
 export function begun(incident: Incident, reading: Reading, at: Date): Incident {
   const { progress } = incident
@@ -51,7 +52,9 @@ export function begun(incident: Incident, reading: Reading, at: Date): Incident 
   }
 }
 
-/** The unclean elections up to this time are a finished incident's. Their times come from the controllers' clocks. */
+/**
+ * The time up to which unclean elections belong to a finished incident. Election times are by the controllers' clocks.
+ */
 function endOf({ finishedAt, electionsJudgedUntil }: Progress): Date {
   return new Date(Math.max(finishedAt?.getTime() ?? 0, electionsJudgedUntil?.getTime() ?? 0))
 }
@@ -73,8 +76,8 @@ function showsNewOutage({ snapshot }: Reading, progress: Progress): boolean {
 }
 
 /**
- * What is still reported of these incidents. That is all their cost while they are recent, or until `recover` has failed
- * for their loss. Afterwards it is only the replays that they owe.
+ * Reduces earlier incidents to what is still reported. An incident keeps its whole cost while it is recent, or until
+ * `recover` has failed for its loss. Afterwards only its outstanding replays remain.
  */
 export function stillReported(
   incidents: readonly EarlierIncident[],
@@ -82,16 +85,16 @@ export function stillReported(
   now: Date,
 ): EarlierIncident[] {
   return incidents
-    .map((one) => (isRecent(one, now) || one.hasUnreportedLoss ? accountOf : replaysOwedBy)(one, missingFolders))
+    .map((one) => (isRecent(one, now) || one.hasUnreportedLoss ? reducedToCost : replaysOwedBy)(one, missingFolders))
     .filter(({ partitions }) => partitions.length > 0)
 }
 
-/** The record after a reading that has no step. */
+/** Finishes the open incident, after a reading that leaves no step. */
 export function finished({ remembered, progress }: Incident, missingFolders: ReadonlySet<string>, at: Date): Incident {
   if (!isOpen(progress)) return { remembered, progress }
   if (progress.isRoutine) return { remembered, progress: lastOf(progress.earlier ?? []) }
   const { declarations = [], ...rest } = remembered
-  // Only a broker that will not return outlasts the incident.
+  // Only declarations about a broker's next start outlast the incident, as for a broker that is gone.
   const lasting = declarations.filter(declarationAppliesToNextStart)
   const timeline = [...progress.timeline, { at, text: 'The steps of the outage are done.', step: null }]
   const hasLoss = lostWithoutConsent(knownLossesOf(progress, missingFolders)).length > 0
@@ -107,7 +110,7 @@ function lastOf(incidents: readonly EarlierIncident[]): Progress {
   return { ...(incidents.at(-1) ?? NO_PROGRESS), ...(earlier.length > 0 && { earlier }) }
 }
 
-/** The record after a run of `recover` has failed for its losses, and for those of the earlier incidents. */
+/** Notes that a run of `recover` has failed for the losses of this incident and of the earlier ones. */
 export function withLossesReported(progress: Progress): Progress {
   const reported = ({ hasUnreportedLoss: _, ...incident }: Progress): Progress => incident
   return { ...reported(progress), ...(progress.earlier && { earlier: progress.earlier.map(reported) }) }
@@ -118,7 +121,10 @@ export function timesLedAgain({ ledAgain = [] }: Progress): Map<string, Date> {
   return new Map(ledAgain.flatMap(({ at, partitions }) => partitions.map((name) => [name, at])))
 }
 
-/** Whether the incident state was kept while brokers answered, so that it gives the steps once none does. */
+/**
+ * Whether the incident was recorded while brokers still answered, so that its state can order their starts once none
+ * does.
+ */
 export function canOrderStarts(progress: Progress): boolean {
   return isOpen(progress) && progress.isBlackout !== true
 }

@@ -37,12 +37,15 @@ export type OutcomeKind =
 /** The result of one incident. Every command and screen displays it, and looking never changes it. */
 export interface Outcome {
   readonly kind: OutcomeKind
-  /** Null: steps are left, so the result is only that so far. */
+  /** Null while steps are left, which makes the outcome provisional. */
   readonly finishedAt: Date | null
   readonly totals: IncidentTotals
   /** Whether clients are still affected by something that a closing step, or their owner, has to put right. */
   readonly needsAction: boolean
-  /** Whether `recover` fails for it. A loss that cannot be repaired fails one run, and what can be repaired every run. */
+  /**
+   * Whether `recover` fails for this incident. An irreparable loss fails one run, and a repairable fault fails every
+   * run.
+   */
   readonly failsRecover: boolean
 }
 
@@ -88,14 +91,17 @@ export function earlierOutcomesOf(
     .filter(({ kind }) => kind !== 'recovered')
 }
 
-/** The outcomes that stand beside the state of a cluster. */
+/** The outcomes that are shown together with the state of a cluster. */
 export interface ShownOutcomes {
-  /** While steps are left, it has only the known losses. Once it is no longer recent, it has only the replays that it owes. */
+  /**
+   * While steps are left, this has only the known losses. For an incident that is no longer recent, it has only the
+   * outstanding replays.
+   */
   readonly current: Outcome
   readonly earlier: readonly Outcome[]
 }
 
-/** The console asks for each frame. */
+/** A cache, because the console asks for the outcomes in every frame. */
 const shown = new WeakMap<Reading, { readonly progress: Progress; readonly outcomes: ShownOutcomes }>()
 
 export function shownOutcomes({ incident, reading }: { incident: Incident; reading: Reading }): ShownOutcomes {
@@ -119,10 +125,13 @@ export function unservedPartitionsOf({ snapshot, service }: Reading): TopicParti
   return [...unserved, ...ledByUnreachable, ...faultyPartitionsOf(service)]
 }
 
-/** Why a recovery has not succeeded. `unserved`: a partition is offline or fails its clients. `workLeft`: see `needsAction`. */
+/**
+ * Why a recovery has not succeeded. `unserved` means that a partition is offline or fails its clients. For `workLeft`,
+ * see `Outcome.needsAction`.
+ */
 export type Shortfall = 'unserved' | 'failed' | 'blocked' | 'workLeft'
 
-/** What keeps a recovery without further steps from being a success, for every front end. Null: it is one. */
+/** Why a recovery that has no steps left is still not a success, or null if it is one. Every front end uses this. */
 export function shortfallOf(assessed: { incident: Incident; reading: Reading }): Shortfall | null {
   const { snapshot, service } = assessed.reading
   const isOffline = snapshot.partitions.some(({ leader }) => leader === null)

@@ -56,8 +56,9 @@ export function partitionsToCompare({ partitions }: Progress, snapshot: ClusterS
 }
 
 /**
- * The logs of the in-sync replicas, and those that have truncated records below the leader's epoch history. Kafka never
- * removes those. If such a log ends inside one of the leader's batches, it does not get in sync either.
+ * The logs to compare: those of the in-sync replicas, and any that still has truncated records from below the leader's
+ * epoch history. Kafka never removes such records, and if that log ends inside one of the leader's batches, it never
+ * joins the ISR either.
  */
 export function logsToCompare({ watched, state }: PartitionToCheck, logs: readonly ReplicaLog[]): ReplicaLog[] {
   const kept = rangesBelowHistories(
@@ -67,7 +68,10 @@ export function logsToCompare({ watched, state }: PartitionToCheck, logs: readon
   return logs.filter((log) => state.isr.includes(log.broker) || commonRanges(kept, rangesOf(log)).length > 0)
 }
 
-/** The offsets at which a replica would most likely have kept truncated records, and the last one. All of the logs have them. */
+/**
+ * Chooses where to compare the logs: at the offsets where a replica would most likely have kept truncated records, and
+ * at the last one. Every log has the chosen offsets.
+ */
 export function offsetsToCompare({ cut, check }: WatchedPartition, logs: readonly ReplicaLog[]): number[] {
   const start = Math.max(...logs.map(({ logStartOffset }) => logStartOffset))
   const end = Math.min(...logs.map(({ logEndOffset }) => logEndOffset))
@@ -89,8 +93,8 @@ export function offsetsToCompare({ cut, check }: WatchedPartition, logs: readonl
 }
 
 /**
- * What the batches of these brokers show. Null if they settle nothing: an earlier difference stands until that very
- * replica is seen to agree. `withoutRecords` are the brokers that will not return with their logs.
+ * Compares the batches of these brokers. Returns null if they settle nothing: an earlier difference remains until that
+ * same replica is seen to agree. `withoutRecords` are the brokers that will not return with their logs.
  */
 export function replicaCheckOf(
   { watched, state }: PartitionToCheck,

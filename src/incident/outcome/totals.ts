@@ -27,11 +27,13 @@ import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
 interface Totals {
-  /** Seen on some replica, and missing from the leader's log. Unsaved offsets whose deletion is proven are left out. */
+  /**
+   * Offsets that were seen on a replica, and that the leader lacks. Unsaved ones whose deletion is proven are left out.
+   */
   readonly cut: number
-  /** Of `cut`, held by a salvage that this machine can open, or replayed from one. */
+  /** The part of `cut` that is in a salvage which this machine can open, or was replayed from one. */
   readonly saved: number
-  /** Records that were produced again. */
+  /** The number of records that were replayed. */
   readonly produced: number
 }
 
@@ -56,17 +58,17 @@ export interface PartitionTotals extends TopicPartition, Totals, UnknownLossKeys
   readonly replayedElsewhere?: number
   /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
   readonly unreplayed?: number
-  /** Why a finished replay has left those out. Absent: none has finished, or an earlier release has run it. */
+  /** Why a finished replay has left `unreplayed` out. Absent if none has finished, or an earlier release has run it. */
   readonly withheldFor?: readonly WithheldCause[]
   /** Saved offsets that were not replayed, because a replica had deleted them. Absent: none. */
   readonly deleted?: number
   /** Saved offsets that were not replayed, because they were older than retention.ms. Absent: none. */
   readonly expired?: number
-  /** The application's records that a replay has left under an older value. Absent: none. */
+  /** The number of the application's records that a replay has overwritten with an older value. Absent: none. */
   readonly overwritten?: number
   /** The offsets that Kafka cleaned before a replay could check that it had not overwritten them. Absent: none. */
   readonly maybeOverwritten?: number
-  /** The salvages that hold what was cut. */
+  /** The salvage folders that hold truncated records. */
   readonly folders: readonly string[]
 }
 
@@ -83,7 +85,10 @@ export interface TotalLoss extends TopicPartition {
 }
 
 export interface IncidentTotals extends Totals, ReplicaFindings {
-  /** Without those of which all that was seen is saved. They are in `partitions`, too. By topic, then partition. */
+  /**
+   * Partitions that have lost their whole log, unless all their known records are saved. `partitions` has them too, in
+   * the same order.
+   */
   readonly lostEntirely: readonly TotalLoss[]
   /** Partitions that lost records, or may have. By topic, then partition. */
   readonly partitions: readonly PartitionTotals[]
@@ -91,7 +96,10 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
   readonly unknown: number
   /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
-  /** The brokers that have stayed down, and whose unread disks would settle a doubt. Lost disks come last. Absent: steps are left. */
+  /**
+   * The brokers that have stayed down, and whose unread disks could settle an unknown loss. Lost disks come last.
+   * Absent while steps are left.
+   */
   readonly disksToRead?: readonly number[]
   /** Offsets below a new leader's log start that it may never have had, and how many of them are saved. Absent: none. */
   readonly ofUnknownBranch?: readonly (TopicPartition & {

@@ -15,12 +15,13 @@ import type { TransactionFinding } from '../state/findings.js'
 import type { Progress } from '../state/record.js'
 
 const STATE_TOPIC = '__transaction_state'
-/** Batches that could not be read are tried again after this time, since each attempt can fetch megabytes. ms */
+/** Batches that could not be read are tried again only after this time, since each attempt can fetch megabytes. */
 const RETRY_MS = 60_000
 
 /**
- * The partitions in which a transaction may have lost its end marker. After the last step those are all that were
- * offline or truncated, or every partition if the coordinators' own log was. Later they are only the unsettled ones.
+ * The partitions in which a transaction may have lost its end marker. The first check after the last step covers all
+ * that were offline or truncated, or every partition if __transaction_state may have lost records. Later checks cover
+ * only those with an open finding.
  */
 export function partitionsToCheckForMarkers(
   progress: Progress,
@@ -44,7 +45,7 @@ export function partitionsToCheckForMarkers(
   return partitions.filter((state) => !INTERNAL_TOPICS.has(state.topic) && (isAll || names.has(partitionName(state))))
 }
 
-/** Whether the transaction coordinators may have forgotten transactions that their producers go on with. */
+/** Whether the transaction coordinators may have forgotten transactions that their producers are still using. */
 export function mayCoordinatorsLackRecords({ partitions }: Progress): boolean {
   return partitions.some((one) => one.topic === STATE_TOPIC && mayLackRecords(one))
 }
@@ -55,12 +56,15 @@ export function deletedSinceCheck({ transactions }: Progress, snapshot: ClusterS
   return transactions.findings.filter((one) => !isFinal(one) && findPartition(snapshot.partitions, one) === undefined)
 }
 
-/** A transaction that has run into the next one, or may have, stays listed, because nothing repairs it. */
+/**
+ * Whether a finding stays listed for good. Nothing repairs a transaction that has merged with the next one, or may
+ * have.
+ */
 function isFinal({ kind }: TransactionFinding): boolean {
   return kind === 'merged' || kind === 'maybeMerged'
 }
 
-/** The record after a check of these partitions. */
+/** Replaces the findings of the checked partitions with the new ones. Final findings are kept. */
 export function withTransactionFindings(
   progress: Progress,
   checked: readonly TopicPartition[],
@@ -107,9 +111,9 @@ export function outageOffsetsOf({ epochs, logEndOffset }: ReplicaLog, leaderEpoc
  * have that epoch too. Records on both sides of an outage then look the same with and without a lost marker.
  */
 export class MarkerSearch {
-  /** The first offset that was read of each transaction that has run into the next one. */
+  /** The first offset that was read of each transaction that has merged with its producer's next one. */
   readonly merged: number[] = []
-  /** The same for those of the old protocol that have records on both sides of the outage. */
+  /** The first offsets of old-protocol transactions that have records on both sides of the outage. */
   readonly maybeMerged: number[] = []
   readonly #open = new Map<bigint, { readonly epoch: number; readonly offset: number; goesOn?: boolean }>()
 

@@ -15,7 +15,10 @@ const CLOCK_SKEW_MS = 30_000
 
 type Election = TopicPartition & Pick<UnseenElection, 'leader' | 'at'>
 
-/** The last unclean election of each partition, if it is recent and was not judged yet. An only replica truncates no other. */
+/**
+ * The last unclean election of each partition, if it is recent and was not judged yet. Partitions with one replica are
+ * skipped, since no other log can have been truncated.
+ */
 function newElectionsIn(
   { uncleanElections = [], partitions, readAt }: ClusterSnapshot,
   { electionsJudgedUntil }: Progress,
@@ -68,7 +71,7 @@ export function withUnseenElections(progress: Progress, snapshot: ClusterSnapsho
   }
 }
 
-/** The unseen elections of this incident and of earlier ones that came after `since`, in ms. */
+/** The unseen elections of this incident and of earlier ones that came after `since`, in ms since 1970. */
 function unseenElectionsSince(since: number, progress: Progress): Election[] {
   return [...(progress.earlier ?? []), progress].flatMap(({ partitions }) =>
     partitions.flatMap((watched) => {
@@ -79,12 +82,12 @@ function unseenElectionsSince(since: number, progress: Progress): Election[] {
   )
 }
 
-/** Whether a reading has found one. That is an incident even if the cluster is healthy. */
+/** Whether a reading has found a new unseen election. That is an incident even if the cluster is healthy. */
 export function hasNewUnseenElection(before: Progress, after: Progress): boolean {
   return unseenElectionsSince(before.electionsJudgedUntil?.getTime() ?? 0, after).length > 0
 }
 
-/** Those that are still recent. Null: this reading has no elections. */
+/** The unseen elections that are still recent. Null if the snapshot has no data about elections. */
 export function recentUnseenElections(progress: Progress, snapshot: ClusterSnapshot): Election[] | null {
   if (snapshot.uncleanElections === undefined) return null
   return unseenElectionsSince(snapshot.readAt.getTime() - RECENT_MS, progress)

@@ -25,14 +25,17 @@ export interface LogOnBroker extends TopicPartition {
   readonly broker: number
 }
 
-/** The record with an unknown loss in each of these logs. */
+/** Marks the loss in each of these logs as unknown. */
 export function withUnknownLosses(progress: Progress, logs: readonly LogOnBroker[], cause: UnknownLossCause): Progress {
   if (logs.length === 0) return progress
   const partitions = changed(progress, logs, (watched, { broker }) => withUnknownLossOn(watched, [broker], cause))
   return { ...progress, partitions }
 }
 
-/** The watched partitions with each of `entries` applied to its own; those that are not watched yet are added. */
+/**
+ * Applies `change` to the watched partition of each entry, and returns all of them. A partition that is not watched yet
+ * is added.
+ */
 export function changed<Entry extends TopicPartition>(
   { partitions }: Progress,
   entries: readonly Entry[],

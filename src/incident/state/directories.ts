@@ -16,7 +16,7 @@ import { findSeen, replicasOffDisk, type SeenCluster, type SeenDirectory } from 
 
 /** The part of a reading that only views of log directories need. */
 export interface DirectoryReading {
-  /** By broker, then path. */
+  /** Sorted by broker, then path. */
   readonly all: readonly Directory[]
   /** What could not be read or recorded, one line each. */
   readonly problems: readonly string[]
@@ -25,9 +25,11 @@ export interface DirectoryReading {
 }
 
 /**
- * cordoned: it takes no new replicas, which is no failure. failed: its broker reports it offline (error 56).
- * answersError: another error, as for a directory that was moved away. missing: its broker answers without it.
- * notAllowed: this user may not ask. notTold: it was not reported for another reason.
+ * The state of a log directory. An online one may be `cordoned`: it takes no new replicas, which is not a failure.
+ *
+ * `failed` means that its broker reports it offline (error 56), and `answersError` that it reports another error, as
+ * for a directory that was moved. `missing` means that its broker no longer lists it. `notAllowed` means that this user
+ * may not ask, and `notTold` that it was not reported for another reason.
  */
 type DirectoryStanding =
   | { readonly kind: 'online'; readonly cordoned: boolean }
@@ -42,13 +44,13 @@ export interface ListedDirectory {
   readonly standing: DirectoryStanding
   /** Null: it was not reported. */
   readonly dir: LogDir | null
-  /** As the record had it before this reading. */
+  /** The directory as the incident state had it before this reading. */
   readonly recorded: SeenDirectory | null
 }
 
 export interface Directory extends ListedDirectory {
   readonly held: HeldPartitions
-  /** When it was last seen online. Null: never, or now. */
+  /** When it was last seen online. Null if it never was, or is online now. */
   readonly seenGoodAt: Date | null
   /** Partitions that the broker still leads from a failed directory, although the metadata shows no error. */
   readonly ledFromFailed: readonly TopicPartition[]
@@ -58,13 +60,14 @@ export interface Directory extends ListedDirectory {
 
 interface HeldPartitions {
   /**
-   * told: its broker reports them. derived: it failed, and they are in no online directory of its broker.
-   * noted: they were recorded when it failed or went. seen: they were recorded while it was online.
+   * How the partitions are known. Normally their broker reports them. They are `derived` if the directory has failed
+   * and they are in none of its broker's online directories. They are `noted` if they were recorded when the directory
+   * failed or disappeared, and `seen` if they were recorded while it was online.
    */
   readonly source: 'told' | 'derived' | 'noted' | 'seen' | 'unknown'
   /** False: several directories of the broker failed, and some of these may have been in another one. */
   readonly exact: boolean
-  /** As they are now, by topic, then partition. */
+  /** Their current states, sorted by topic and partition. */
   readonly partitions: readonly PartitionState[]
 }
 
@@ -89,7 +92,7 @@ export function listDirectories(
   })
 }
 
-/** Null: it reported them. Every broker has at least one. */
+/** Why a broker's directories are unknown, or null if it reported them. Every broker has at least one directory. */
 function whyNotReported(
   broker: number,
   reported: readonly LogDir[],
@@ -114,7 +117,7 @@ function standingOf({ state, cordoned, error }: LogDir): DirectoryStanding {
   }
 }
 
-/** The directories of all brokers, or of one, with their contents. `seen`: the record before this snapshot. */
+/** The directories of all brokers, or of one, with their contents. `seen` is what was stored before this snapshot. */
 export function describeDirectories(
   snapshot: ClusterSnapshot,
   seen: SeenCluster,
@@ -153,7 +156,7 @@ function heldIn(
   isUp: boolean,
   snapshot: ClusterSnapshot,
 ): HeldPartitions {
-  // Replicas that this very snapshot shows in sync again are still those of the repair.
+  // Fall back to the stored list, so that the replicas of a repair are still shown when this snapshot has them in sync.
   const lost = observed?.lost ?? recorded?.lost ?? null
   const replicas = lost?.replicas ?? observed?.replicas ?? null
   if (replicas === null) return UNKNOWN
@@ -190,7 +193,10 @@ export interface SeenFailure {
   readonly partitions: number | null
 }
 
-/** By broker, then path. Empty if the directories of the record were not loaded. */
+/**
+ * The failures that were seen on brokers that are not up, by broker and path. Empty if the incident state was loaded
+ * without its `directories`.
+ */
 export function seenFailures({ brokers }: ClusterSnapshot, { remembered, directories }: Incident): SeenFailure[] {
   return (directories?.directories ?? []).flatMap(({ broker, path, lost, replicas }): SeenFailure[] => {
     if (brokers.some(({ id, state }) => id === broker && state === 'up')) return []

@@ -7,7 +7,10 @@ export interface ServedAgain {
   readonly from: number
   /** Exclusive. Null: unknown. */
   readonly end: number | null
-  /** The ends, exclusive, of the leader's records that are in each part of `DeletionEvidence`. Absent: it has none. */
+  /**
+   * The exclusive ends of the leader's records that are `proven` and `likely` deleted (see `DeletionEvidence`). Each is
+   * absent if there are none.
+   */
   readonly provenEnd?: number
   readonly likelyEnd?: number
 }
@@ -16,7 +19,7 @@ export interface ServedAgain {
 export interface DeletionEvidence {
   /** A running broker has reported a log start above them. */
   readonly proven: readonly LostRange[]
-  /** Also those for which only a disk or a shortened epoch history speaks. Lost files look the same. */
+  /** The proven ones, and those that only a disk or a shortened epoch history suggests. Lost files look the same. */
   readonly likely: readonly LostRange[]
 }
 

@@ -24,9 +24,12 @@ export interface GroupMove extends TopicPartition {
   readonly to: number
 }
 
-/** The end with which a broker has loaded a torn log. `leaderEpoch`: the last one that the lost records can have. */
+/**
+ * A torn log, which its broker has loaded with the end `offset`. `leaderEpoch` is the last epoch that the lost records
+ * can have.
+ */
 export interface TornAt extends TopicPartition {
-  /** As it is now. */
+  /** The partition's current state. */
   readonly state: PartitionState
   readonly offset: number
   readonly leaderEpoch: number

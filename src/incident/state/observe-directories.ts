@@ -17,7 +17,7 @@ import {
   type SeenReplica,
 } from './seen-placements.js'
 
-/** Replicas that are remembered of one cluster: some 10 MB. What failed directories held always goes first. */
+/** Maximum replicas remembered for one cluster, which take about 10 MB. Those of failed directories have priority. */
 export const REPLICAS_KEPT = 300_000
 
 export interface DirectoriesRead {
@@ -28,7 +28,7 @@ export interface DirectoriesRead {
 
 type SeenNow = Omit<DirectoriesRead, 'snapshot'>
 
-/** What is to be remembered after this reading, in which directories were asked for. Pure. */
+/** Updates the remembered log directories from a snapshot. A snapshot without log directories changes nothing. */
 export function observeDirectories(before: SeenCluster, snapshot: ClusterSnapshot, now: SeenNow = {}): SeenCluster {
   if (snapshot.logDirs === null) return before
   const states = new Map(snapshot.partitions.map((state) => [partitionName(state), state]))
@@ -41,7 +41,7 @@ export function observeDirectories(before: SeenCluster, snapshot: ClusterSnapsho
     for (const dir of dirs) {
       const key = keyOf(broker, dir.path)
       const old = known.get(key) ?? null
-      const noted = dir.state === 'online' ? noteGood(dir, old, states, snapshot.readAt) : old
+      const noted = dir.state === 'online' ? noteOnline(dir, old, states, snapshot.readAt) : old
       const lost = dir.state === 'online' ? noted?.lost : (noteFailed(dir, old, snapshot, known) ?? noted?.lost)
       if (noted === null && lost === undefined) continue
       next.set(key, {
@@ -71,7 +71,7 @@ function keyOf(broker: number, path: string): string {
   return `${broker} ${path}`
 }
 
-function noteGood(
+function noteOnline(
   dir: LogDir,
   old: SeenDirectory | null,
   states: ReadonlyMap<string, PartitionState>,
@@ -100,7 +100,10 @@ function roomOf({ totalBytes, usableBytes }: LogDir): { readonly room?: Room } {
   return totalBytes === null || usableBytes === null ? {} : { room: { totalBytes, usableBytes } }
 }
 
-/** Retention alone shrinks a replica too, but makes no follower fall behind. */
+/**
+ * A replica that has shrunk to this share of its size counts as rebuilt if it is also out of sync. Retention shrinks a
+ * replica too, but does not make it fall behind.
+ */
 const SHRUNK_TO = 0.5
 
 /** Whether a recorded replica, which now has this size on the broker, was created again. */
@@ -115,7 +118,10 @@ export function isRebuilt(
   return size === 0 || (isBehind && size <= (earlier.sizeBytes ?? 0) * SHRUNK_TO)
 }
 
-/** No one looked while the directory was replaced: its replicas are there again, but far smaller, and behind or without a leader. */
+/**
+ * Detects a directory that was replaced between two readings. Its replicas exist again, but they are empty, or far
+ * smaller and out of sync.
+ */
 function emptiedMeanwhile(
   dir: LogDir,
   old: SeenDirectory | null,
@@ -132,7 +138,7 @@ function emptiedMeanwhile(
   return replicas.length === 0 ? null : { since: readAt, exact: true, replicas }
 }
 
-/** Undefined: nothing that is known was in it. */
+/** The replicas that a failed directory held. Undefined if it is not known to have held any. */
 function noteFailed(
   dir: LogDir,
   old: SeenDirectory | null,
@@ -156,7 +162,7 @@ function noteFailed(
     const mine = earlier !== undefined && sameTopic(earlier, state.topicId)
     const isSure = mine && surelyHere.has(name)
     if (!isSure && elsewhere.has(name)) return []
-    // A guess that was noted is still a guess.
+    // With several failed directories, it stays a guess that the replica was in this one, even if it was stored before.
     if (!isSure && others.length > 0) exact = false
     const { topic, topicId, partition } = state
     if (mine) return [{ ...earlier, topicId }]
@@ -166,12 +172,15 @@ function noteFailed(
   return { since: old?.lost?.since ?? snapshot.readAt, exact, replicas: replicas.sort(byTopicPartition) }
 }
 
-/** Without what was only noted because it may have been in this directory as well as in another one. */
+/** The replicas that were certainly in this directory, without those that may have been in another failed one. */
 function surelyIn(dir: SeenDirectory | null): readonly SeenReplica[] {
   return [...(dir?.replicas ?? []), ...(dir?.lost?.exact === true ? dir.lost.replicas : [])]
 }
 
-/** Null: to be forgotten. What was lost is over once all of it that is left is in sync on that broker. */
+/**
+ * Clears `lost` once all its replicas that still exist are in sync on that broker. Returns null if the directory can
+ * then be forgotten, because the broker no longer lists it.
+ */
 function settled(
   dir: SeenDirectory,
   reports: readonly LogDir[] | null,

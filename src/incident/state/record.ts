@@ -30,7 +30,7 @@ export interface Incident {
 export interface Progress extends NodeRecords {
   /** The time at which it began, in ISO form. Null: there is no incident. */
   readonly id: string | null
-  /** When no step was left. Null: some step is. */
+  /** When the last step was done. Null while steps are left. */
   readonly finishedAt: Date | null
   /** It has ended with a loss that no one gave up, and no run of `recover` has failed for that yet. */
   readonly hasUnreportedLoss?: true
@@ -38,12 +38,12 @@ export interface Progress extends NodeRecords {
   readonly recordsElections?: true
   /** The incidents before this one that are still reported, oldest first. See earlier-incidents.ts. Absent: none. */
   readonly earlier?: readonly EarlierIncident[]
-  /** `host:port` of the cluster, ascending: they identify it while no broker answers. */
+  /** The cluster's `host:port` addresses, sorted. They identify it while no broker answers. */
   readonly servers: readonly string[]
   /** The brokers as they were last seen. */
   readonly brokers: readonly Broker[]
   readonly failedDirs: readonly FailedDir[]
-  /** By topic, then partition. */
+  /** Sorted by topic, then partition. */
   readonly partitions: readonly WatchedPartition[]
   /** What became of the disks of brokers that are still unavailable. */
   readonly disks: readonly HandledDisk[]
@@ -57,7 +57,10 @@ export interface Progress extends NodeRecords {
   readonly repairs?: readonly ReplicaRepair[]
   /** An offline partition had a live replica, which shows that the controllers' own default allows no unclean election. */
   readonly isUncleanOffByDefault?: true
-  /** No broker has answered since the cluster was read on its hosts, so the record alone cannot order the starts. */
+  /**
+   * No broker has answered since the cluster was read on its hosts, so the incident state alone cannot order the
+   * starts.
+   */
   readonly isBlackout?: true
   /**
    * When offline partitions were first seen with a leader again, oldest first. A partition that has lost nothing leaves
@@ -73,11 +76,11 @@ export interface Progress extends NodeRecords {
   }[]
   /** When a reading last found a partition newly offline, other than by a step's stop. Absent: none has. */
   readonly lastOutageAt?: Date
-  /** The unclean elections up to this time are in this account or in an earlier one. Absent: none is. */
+  /** The unclean elections up to this time are covered by this incident or an earlier one. Absent if none is. */
   readonly electionsJudgedUntil?: Date
   /** What the last check for lost transaction markers has left. Absent: there was none. See transaction-checks.ts. */
   readonly transactions?: { readonly checkedAt: Date; readonly findings: readonly TransactionFinding[] }
-  /** The last look at each broker's host, and at each failed directory. Absent: none. */
+  /** The last inspection of each broker's host, and of each failed directory. Absent: none. */
   readonly looks?: readonly HostRead[]
   readonly options?: RecoveryOptions
   /** Why the last reading of the consumer groups has missed some. Absent: they were never read. */
@@ -125,16 +128,19 @@ export function hasStayedDown(progress: Progress, broker: number): boolean {
   return isUntruncated(progress, broker) && progress.brokers.some(({ id, state }) => id === broker && state === 'down')
 }
 
-/** A look at a broker's disks on its host, also one that failed. */
+/** An inspection of a broker's disks on its host, which the steps call a look. A failed one is stored too. */
 export interface HostRead {
   readonly broker: number
-  /** Null: all of them. */
+  /** The inspected log directory, or null for all of them. */
   readonly logDir: string | null
   /** What keeps the broker from starting, or from serving its logs. */
   readonly faults: readonly StartFault[]
-  /** `Hosts.key` of the settings that reached it. Null: the faults are known from a mount, an inspection or an undo. */
+  /**
+   * The `Hosts.key` of the settings that reached the host. Null if the faults are known from a mount, an inspection or
+   * an undo.
+   */
   readonly via: string | null
-  /** It was made before a quorum had fenced the brokers, and so only for the faults. */
+  /** Set if it was made before a quorum had fenced the brokers, so that only its faults count. */
   readonly isProvisional?: true
   /** The end offset of each log, with its first and last epoch. Present only in ZooKeeper mode while no broker answers. */
   readonly logs?: readonly (TopicPartition & {
@@ -166,13 +172,18 @@ export interface HandledDisk {
   readonly broker: number
   /** Mounted paths whose logs were read. */
   readonly read: readonly string[]
-  /** Every log counts as given up. Only releases that stored no `givenUp` have set this. */
+  /** Whether every log counts as given up. Only older releases, which had no `givenUp`, have set this. */
   readonly isGivenUp: boolean
-  /** partitionName of the logs of which the operator has given up what only they hold. Absent: that step was not done. */
+  /**
+   * The names of the partitions for which the operator has given up the records that only this broker holds. Absent if
+   * that step was not done.
+   */
   readonly givenUp?: readonly string[]
   /** partitionName of the logs that were compared with their leaders. Absent unless the broker is `isUnread`. */
   readonly compared?: readonly string[]
-  /** They were read while no broker answered, so they are read again once all partitions and leaders are known. */
+  /**
+   * Set if the disks were read while no broker answered. They are read again once all partitions and leaders are known.
+   */
   readonly isProvisional?: true
   /** When its logs were last read, from a mount or an inspection. Absent: never, or the broker has run since. */
   readonly readAt?: Date
@@ -180,11 +191,11 @@ export interface HandledDisk {
   readonly inspectedAt?: Date
   /** The broker's epoch when its logs were read. Absent: the controllers were not read. */
   readonly brokerEpoch?: number
-  /** partitionName of the replicas that none of its remaining directories holds, beside one that is emptied. */
+  /** If a directory is emptied, the names of the partitions that none of the broker's other directories holds. */
   readonly absent?: readonly string[]
   /** The kind of stop that the controller will count at its next start. Absent: unknown. */
   readonly stop?: StopKind
-  /** Its last run ended in order, and lost no record. Absent: unknown. */
+  /** Set if the broker's last shutdown was orderly, and flushed all records. Absent: unknown. */
   readonly isFlushed?: true
 }
 
@@ -204,9 +215,12 @@ export interface CopyTarget {
   readonly dirs: readonly string[]
   /** partitionName of the logs. */
   readonly partitions: readonly string[]
-  /** The journal and the displaced logs of a run that has begun. Absent: none has. */
+  /** The folder with the copy's journal and the logs that it displaced. Absent until a copy has begun. */
   readonly folder?: string
-  /** named: they are still to be copied. tried: they were, or were refused. past: the broker has started since. */
+  /**
+   * `named` while the logs are still to be copied, `tried` once they were copied or refused, and `past` once the broker
+   * has started since.
+   */
   readonly phase: 'named' | 'tried' | 'past'
 }
 
@@ -215,7 +229,7 @@ export interface SeenLog {
   readonly log: ReplicaLog
   /** The partition's leader epoch at that time. */
   readonly leaderEpoch: number
-  /** broker: over the network, so it may have changed before the broker stopped. disk: from the stopped broker's disk. */
+  /** A log from a running `broker` may have changed before that stopped. `disk` is the stopped broker's disk. */
   readonly source: 'broker' | 'disk'
   /** A later reading or a save has shown that producers were writing to it. */
   readonly isGrowing?: true
@@ -225,7 +239,10 @@ export interface SeenLog {
   readonly isDamaged?: true
   /** Its broker was killed, and a part of the log was not checked for damage, at which a start would truncate it. */
   readonly isPartlyChecked?: true
-  /** What can be saved from its disk, where a starting broker loads less: a stray, or batches behind damage. */
+  /**
+   * What can be saved from the disk, if that is more than a starting broker loads: a stray log, or batches after
+   * damage.
+   */
   readonly salvageable?: ReplicaLog
   /** The end offset that a torn log had at least reached, as its indexes and checkpoints show. */
   readonly formerEnd?: number
@@ -268,21 +285,21 @@ export interface SavedRanges {
   readonly ranges: readonly LostRange[]
 }
 
-/** A partition whose records may be cut in this incident. */
+/** A partition whose records may be truncated in this incident. */
 export interface WatchedPartition extends TopicPartition {
-  /** As it was last seen. Null: only a salvage has named it so far. */
+  /** Its state as it was last seen. Null if only a salvage has named the partition so far. */
   readonly state: PartitionState | null
-  /** Empty once every replica is in sync. */
+  /** The replicas' logs as they were last read. Empty once every replica is in sync. */
   readonly logs: readonly SeenLog[]
   /** Every offset that any replica was seen with, by leader epoch. */
   readonly held: readonly LostRange[]
-  /** Of `held`, what the log of the last leader that was read lacks. */
+  /** The truncated offsets: the part of `held` that the leader's log lacked when it was last read. */
   readonly cut: readonly LostRange[]
   /** One entry for each salvage that holds records of it. */
   readonly saved: readonly SavedRanges[]
   /**
-   * The offsets that an earlier incident has truncated, and of those the ones that it has replayed or only saved. A disk
-   * that is still away may hold them, and they must not be counted or saved a second time. Absent: none.
+   * The offsets that an earlier incident has truncated, and which of them it has replayed or only saved. A disk that is
+   * still unavailable may hold them, and they must not be counted or saved a second time. Absent: none.
    */
   readonly earlier?: {
     readonly cut: readonly LostRange[]
@@ -300,26 +317,29 @@ export interface WatchedPartition extends TopicPartition {
   readonly writtenOff?: readonly LostRange[]
   /** Offsets that one replica had deleted while another log still held them. See deletions.ts. Absent: none. */
   readonly deleted?: readonly LostRange[]
-  /** Absent: none of `deleted` is known to be of the branch that the deletion covered. */
+  /** The part of `deleted` that is known to be on the deleting replica's branch. Absent: none. */
   readonly deletionEvidence?: DeletionEvidence
   /** Offsets that the leader has either deleted or never had (`rangesOfUnknownBranch`). Absent: none. */
   readonly ofUnknownBranch?: readonly LostRange[]
-  /** Offsets with the epochs of their batches, which the leader has dropped. `held` has them as the leader reports them. */
+  /**
+   * Offsets whose epochs the leader has dropped from its history, with the epochs that their batches show. `held` has
+   * the same offsets as the leader reports them.
+   */
   readonly ofDroppedEpochs?: readonly LostRange[]
   /** The deleted offsets that the leader serves again. Absent: none. */
   readonly servedAgain?: ServedAgain
-  /** Saved offsets that a finished run of produce has dealt with. */
+  /** Saved offsets that a finished replay has sent or skipped. */
   readonly produced: readonly LostRange[]
-  /** Of `produced`, the offsets that it has not sent for these reasons. Absent: none. */
+  /** The part of `produced` that the replay has skipped as deleted or expired. Absent: none. */
   readonly leftOut?: { readonly deleted: readonly LostRange[]; readonly expired: readonly LostRange[] }
   /** Offsets that no salvage at hand holds, and whose copies the leader has. Absent: none. */
   readonly replayedElsewhere?: readonly LostRange[]
-  /** The number of records that were produced again. */
+  /** The number of records that were replayed. */
   readonly producedRecords: number
   /**
-   * What the last replay has left wrong, in offsets. withheld: saved records that it left out although the topic may
-   * need them. overwritten: the application's records that have an older value on top. maybeOverwritten: offsets that
-   * Kafka cleaned before the replay could check them. Absent: nothing.
+   * The faults that the last replay has left, in offsets. `withheld` counts saved records that it skipped although the
+   * topic may need them. `overwritten` counts the application's records that now have an older value on top.
+   * `maybeOverwritten` counts offsets that Kafka cleaned before the replay could check them. Absent: none.
    */
   readonly leftWrong?: {
     readonly withheld: number
@@ -330,16 +350,16 @@ export interface WatchedPartition extends TopicPartition {
   }
   /** Why it may have lost more than `cut`, with at most one entry for each broker. See unknown-loss-list.ts. */
   readonly unknownLosses: readonly RecordedLoss[]
-  /** Set in the account of an earlier incident, which keeps no truncations. See `offsetsShownOnlyByCommits`. */
+  /** The result of `offsetsShownOnlyByCommits`, stored only for an earlier incident, which keeps no truncations. */
   readonly shownByCommits?: number
   /**
-   * No replica has a record from before `leaderEpoch`, or will bring one back. `at`: when that was first seen.
-   * `brokers`: those that had lost their data. Absent: some replica has one, or may.
+   * Set if the whole log is lost: no replica has a record from before `leaderEpoch`, or will bring one back. `at` is
+   * when that was first seen, and `brokers` are those that had lost their data.
    */
   readonly lost?: { readonly at: Date; readonly leaderEpoch: number; readonly brokers: readonly number[] }
   /** Its logs may have diverged below an epoch history, where Kafka truncates nothing. The replicas still look in sync. */
   readonly mayDiffer?: true
-  /** Absent: its replicas have not been compared. */
+  /** The last comparison of its replicas' batches, if there was one. */
   readonly check?: ReplicaCheck
   /** Only in files of earlier releases. Nothing reads it, since it rested on a clean stop, which proves too little. */
   readonly wasAcknowledgedRead?: true
@@ -375,7 +395,7 @@ export interface StepSummary {
   readonly partitions: readonly TopicPartition[]
 }
 
-/** begun: written before the step's first write, so that a killed run leaves a trace. */
+/** `begun` is stored before the step's first write, so that a killed run leaves a trace. */
 export const STEP_RESULTS = ['begun', 'done', 'failed', 'skipped'] as const
 export type StepResult = (typeof STEP_RESULTS)[number]
 
@@ -383,11 +403,14 @@ export interface TimelineEntry {
   readonly at: Date
   /** One sentence for the summary. */
   readonly text: string
-  /** Null: something that was observed, and no step. */
+  /** Null if the entry is an observation, not a step. */
   readonly step: (StepSummary & { readonly result: StepResult }) | null
 }
 
-/** What steps and salvages add to the record. What every reading notes is left out, or two consoles would never rest. */
+/**
+ * The part of the incident state that steps and salvages change. It omits what every reading updates, or two consoles
+ * would react to each other's readings forever.
+ */
 export function operatorFacts({ timeline, settings, disks, partitions }: Progress): unknown {
   return [
     timeline.filter(({ step }) => step !== null).length,

@@ -20,14 +20,14 @@ const line = z.object({
   path: z.string(),
   step: z.string(),
   startedAt: isoDate,
-  /** Null: its end was not seen. */
+  /** Null if the command was not seen to finish. */
   durationMs: z.number().min(0).nullable(),
   end,
   argv: z.array(z.string()),
 })
 export type RunRecord = ReadonlyDeep<z.output<typeof line>>
 
-/** One file of JSON lines for each cluster, for its owner alone. */
+/** Appends to the cluster's file of JSON lines, which only its owner can read. */
 async function append(folder: string, clusterId: string, runs: readonly RunRecord[]): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 })
   const text = runs.map((run) => `${JSON.stringify(run)}\n`).join('')
@@ -37,12 +37,12 @@ async function append(folder: string, clusterId: string, runs: readonly RunRecor
 /** The commands of all repairs of a cluster, oldest first, each once. What cannot be understood is left out. */
 export async function repairRunsOf(folder: string, clusterId: string): Promise<RunRecord[]> {
   const records = recordsIn((await readIfThere(recordsPath(folder, clusterId)))?.toString('utf8') ?? '')
-  // The last of each counts.
+  // If a run has several lines, the last one counts.
   const runs = [...new Map(records.map((run) => [runKey(run), run])).values()]
   return runs.sort((a, b) => a.startedAt.getTime() - b.startedAt.getTime())
 }
 
-/** Adds the runs that are not recorded yet, and the ends that were not seen here. @returns how many those were */
+/** Adds the runs that are not stored yet, or whose end was unknown. Returns how many it has added. */
 export async function addRepairRuns(folder: string, clusterId: string, runs: readonly RunRecord[]): Promise<number> {
   const known = new Map((await repairRunsOf(folder, clusterId)).map((run) => [runKey(run), run.end.kind]))
   const fresh = runs.filter((run) => {
@@ -53,7 +53,7 @@ export async function addRepairRuns(folder: string, clusterId: string, runs: rea
   return fresh.length
 }
 
-/** Null: this JSON value is not a record. */
+/** Returns null if the JSON value is not a valid run. */
 export function runRecordOf(value: unknown): RunRecord | null {
   return line.safeParse(value).data ?? null
 }

@@ -7,11 +7,13 @@ import {
 import { unionBy } from '../../lib/groups.js'
 
 /**
- * What was seen of log directories while they could be asked. A failed directory reports no replicas, and once its broker is stopped nothing shows which it had (measured on 4.4.0): so it is noted before. A hint from the past, never a proof of what is now.
+ * The remembered contents of log directories. A failed directory reports no replicas, and once its broker is stopped
+ * nothing shows which it had (measured on 4.4.0), so they are recorded in advance. They describe the past, and prove
+ * nothing about the present.
  */
 export interface SeenCluster {
   readonly brokers: readonly SeenBroker[]
-  /** By broker, then path. */
+  /** Sorted by broker, then path. */
   readonly directories: readonly SeenDirectory[]
 }
 
@@ -26,9 +28,9 @@ export interface SeenBroker {
 
 export interface SeenReplica extends TopicPartition {
   readonly topicId: string | null
-  /** Of this replica on this disk. Null: not reported. */
+  /** The replica's size on this disk. Null if it was not reported. */
   readonly sizeBytes: number | null
-  /** Only in files of earlier releases. Nothing reads it, since the origin of a log has one owner. */
+  /** Only in files of earlier releases. log-origin.ts now decides without it whether a log was emptied. */
   readonly logEndOffset: number | null
 }
 
@@ -37,11 +39,14 @@ export interface SeenDirectory {
   readonly path: string
   /** When its replicas were reported last. */
   readonly seenAt: Date
-  /** Null: too many to keep. */
+  /** Null if they are unknown, or too many to keep. */
   readonly replicas: readonly SeenReplica[] | null
-  /** What it held when it was first seen failed, or gone from its broker's answer; kept until all of that is in sync again. */
+  /**
+   * What it held when it was first seen failed, or missing from its broker's response. It is kept until all those
+   * replicas are in sync again.
+   */
   readonly lost: LostReplicas | null
-  /** Of the file system, when its replicas were reported last. Null or left out: not known. */
+  /** The file system's capacity when the replicas were last reported. Null or absent if it is unknown. */
   readonly room?: Room | null
 }
 
@@ -64,8 +69,8 @@ export function findSeen(seen: SeenCluster, broker: number, path: string): SeenD
 }
 
 /**
- * Replicas of an alive broker that are on none of the directories it reported of as good: those of its failed ones. The metadata calls them
- * offline, or does not yet; where placements were read that is found anyway.
+ * The replicas of a running broker that are in its failed log directories. The metadata may not list them as offline
+ * yet. So if the online directories' contents were read, a replica that none of them holds counts too.
  */
 export function replicasOffDisk(broker: number, snapshot: ClusterSnapshot): PartitionState[] {
   const dirs = (snapshot.logDirs ?? []).filter((dir) => dir.broker === broker)

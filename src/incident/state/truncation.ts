@@ -34,7 +34,7 @@ export interface Truncation {
   readonly leaderEpoch: number
   /** The first offset at which the logs differ. Null: the new leader's log has not been read. */
   readonly offset: number | null
-  /** The new leader may lack committed records. Consumers can have read no others. */
+  /** Whether the new leader may lack committed records, which are the only ones that consumers can have read. */
   readonly isUnclean: boolean
   /** All groups have been read since, so a group that appears later has only read the new log. */
   readonly isChecked: boolean
@@ -58,10 +58,12 @@ export function isProvenByCommit({ groups }: Truncation): boolean {
 }
 
 /**
- * The groups of a truncation, without those of which a lower or older one among `all` says the same. A disk that is read
- * late can show that the logs parted earlier, and a group that no one has moved is still beyond the log's end at the
- * next outage. Example: the log was truncated to 900, and a group rests at 950. If that log later goes offline and
- * returns with its 900 records, the group shows no second loss.
+ * The groups of a truncation, except those that a lower or older truncation in `all` already lists with the same commit
+ * and outcome.
+ *
+ * A group can be listed twice because a disk that is read late shows that the logs diverged earlier, or because the
+ * group is still beyond the log's end at the next outage. Example: the log was truncated to 900, and an idle group is
+ * at 950. If that log later goes offline and returns with its 900 records, the group shows no second loss.
  */
 export function groupsFirstAffectedBy(
   { offset, leaderEpoch, groups }: Truncation,
@@ -98,7 +100,7 @@ export function groupInOldLog(commit: Commit, offset: number): FollowedGroup {
   return { ...commit, committed: commit.offset, outcome: commit.offset > offset ? ifBeyond : 'unaffected' }
 }
 
-/** Unites what two machines know. Of one group, a final outcome counts first, and then a known offset in the old log. */
+/** Merges what two machines know. For each group it prefers a final outcome, and then a known offset in the old log. */
 export function mergeTruncations(ours: readonly Truncation[], theirs: readonly Truncation[]): Truncation[] {
   const knowledge = (group: FollowedGroup): number => 2 * Number(!isPending(group)) + Number(group.committed !== null)
   const united = new Map<string, Truncation>()

@@ -9,14 +9,14 @@ const lists = new SharedLists<UnknownLoss>(
   ({ broker, cause }) => broker * UNKNOWN_LOSS_CAUSES.length + UNKNOWN_LOSS_CAUSES.indexOf(cause),
 )
 
-/** The causes that a record can have, the gravest first. */
+/** The causes of an unknown loss that the incident state can hold, the gravest first. */
 export const RECORDED_CAUSES = [...UNKNOWN_LOSS_CAUSES, 'unseenElection'] as const
 
 export function isOfLog(loss: RecordedLoss): loss is UnknownLoss {
   return loss.broker !== null
 }
 
-/** The list in the order of its brokers. Equal lists are one object, since most partitions of an outage have the same. */
+/** Sorts the losses by broker. Equal lists share one object, since most partitions of an outage have the same. */
 export function lossListOf(losses: readonly RecordedLoss[]): readonly RecordedLoss[] {
   const sorted = losses.toSorted((a, b) => (a.broker ?? -1) - (b.broker ?? -1))
   return sorted.length > 0 && sorted.every(isOfLog) ? lists.of(sorted) : orNone(sorted)
@@ -51,7 +51,10 @@ export function withUnknownLossOn(
   return { ...watched, unknownLosses: lossListOf([...watched.unknownLosses, ...added]) }
 }
 
-/** The losses that stay unknown once the logs of some brokers are known. No log can show what an unseen election has cost. */
+/**
+ * The losses that stay unknown once the logs of some brokers are known. An unseen election always stays, because no log
+ * can show its cost.
+ */
 export function lossesLeftBy(
   { unknownLosses }: WithLosses,
   isKnown: (broker: number) => boolean,
@@ -60,7 +63,7 @@ export function lossesLeftBy(
   return unknownLosses.every(isLeft) ? unknownLosses : lossListOf(unknownLosses.filter(isLeft))
 }
 
-/** The list by broker, as the JSON of `incident show` has it. */
+/** The unknown losses as lists of brokers, which is their form in the JSON of `incident show`. */
 export interface UnknownLossKeys {
   /** Brokers that may have held more than is known. */
   readonly unknownOn: readonly number[]
@@ -74,7 +77,7 @@ export function keysOfLosses({ unknownLosses }: WithLosses): UnknownLossKeys {
   return { unknownOn: brokersOf(ofLogs), ...(lostOn.length > 0 && { lostOn }) }
 }
 
-/** The list of a file from before `unknownLosses` was stored. */
+/** Converts the keys of a file that was written before `unknownLosses` was stored. */
 export function lossesOfKeys({ unknownOn = NONE, lostOn = NONE }: Partial<UnknownLossKeys>): RecordedLoss[] {
   return unknownOn.map((broker) => ({ broker, cause: lostOn.includes(broker) ? 'diskLost' : 'unread' }))
 }

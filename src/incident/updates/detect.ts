@@ -20,10 +20,10 @@ import { disksStillUnread } from '../detectors/unread-disks.js'
 import { judgeReading } from '../origin/judge-reading.js'
 import type { Sighted } from '../state/event.js'
 
-/** Offline partitions between two points at which the caller may pause. */
+/** The number of offline partitions that are examined between two yields. */
 const STRIDE = 64
 
-/** Runs the detectors that need no record. It yields where a caller can pause. */
+/** Runs the detectors that do not need the incident state. It yields so that the caller can pause. */
 export function* examining(
   snapshot: ClusterSnapshot,
   offline: readonly PartitionEvidence[],
@@ -92,20 +92,20 @@ export function logsOf(
 }
 
 /**
- * Adds the emptied logs and wipes that these logs show, and forgets what is settled. The facts of a topic that may be
- * hidden are kept. Otherwise one `status` with fewer permissions would erase them for every later command.
+ * Adds the emptied logs and wipes that these logs show, and forgets what is settled. Facts about a topic that this user
+ * may not see are kept. Otherwise one `status` with fewer permissions would erase them for every later command.
  */
 export function sighted(before: RememberedFacts, { shown, snapshot, logs }: Sighted): RememberedFacts {
   const { seenEmpty, wiped: fresh } = updateSeenEmptyLogs(before.seenEmpty, shown, snapshot, logs, snapshot.readAt)
-  const wiped = stillThere([...before.wiped, ...fresh], snapshot)
+  const wiped = ofExistingTopics([...before.wiped, ...fresh], snapshot)
   const now = { ...before, seenEmpty, wiped, unreadDisks: disksStillUnread(before.unreadDisks, snapshot) }
   if (hasNothingToRemember(now)) return NOTHING_REMEMBERED
   const addresses = snapshot.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
   return { ...now, servers: [...new Set([...before.servers, ...addresses])].sort() }
 }
 
-/** Each partition once, and none whose topic was deleted or created again. */
-function stillThere(wiped: readonly WipedPartition[], snapshot: Sighted['snapshot']): WipedPartition[] {
+/** Removes duplicates, and the partitions whose topic was deleted or created again. */
+function ofExistingTopics(wiped: readonly WipedPartition[], snapshot: Sighted['snapshot']): WipedPartition[] {
   if (wiped.length === 0) return []
   const byName = new Map(wiped.map((one) => [partitionName(one), one]))
   const listed = snapshot.partitions.flatMap((state) => {

@@ -129,8 +129,9 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
 }
 
 /**
- * If the mounts of an emptied broker have all of its logs, it has run on the new disks, which must not be emptied again.
- * A look on its host proves no such run, because the operator may not have wiped the old disks yet.
+ * Updates the declarations if the mounted disks of a broker that is declared emptied hold all of its logs. It has then
+ * run on its new disks, which must not be emptied again. An inspection on its host proves no such run, because the
+ * operator may not have wiped the old disks yet.
  */
 function declarationsAfter(
   incident: Incident,

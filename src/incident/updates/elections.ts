@@ -36,11 +36,12 @@ export function withElectionFacts(
 }
 
 /**
- * Adds the elections of an incident that release 0.6 or earlier has begun, since those kept their cost only in a report.
- * Offsets that the record has too count once.
+ * Adds the elections of an incident that release 0.6 or earlier has begun, since those releases kept an election's cost
+ * only in its report. Offsets that the incident state already has are counted once.
  */
 export function withReportedElections(progress: Progress, elections: readonly ReportedElection[]): Progress {
-  // The record takes up each offline partition of a disk that it reads, and drops it only once nothing is lost or unknown.
+  // A broker whose disk was read needs no unknown loss from a report. That read has added each of its offline
+  // partitions to the incident state, which drops one only once nothing is lost or unknown.
   const readBrokers = new Set(
     progress.timeline.flatMap(({ step }) =>
       step?.kind === 'inspect' && step.result === 'done' ? (step.broker ?? []) : [],
@@ -51,7 +52,7 @@ export function withReportedElections(progress: Progress, elections: readonly Re
   const partitions = changed(progress, elections, (watched, election) => {
     const { state, readAt, at, unreadOn, salvage, isEmptied } = election
     const { leaderEpoch } = state
-    // A record that has seen the new leader knows more than the plan did, also if it no longer watches the partition.
+    // If the incident state has seen the new leader, it knows more than the plan, even if it has dropped the partition.
     const ledAt = ledAgainAt.get(partitionName(election))
     const isRecorded = (watched.state?.leaderEpoch ?? -1) > leaderEpoch || (ledAt !== undefined && ledAt > readAt)
     const unknownOn = isRecorded ? NONE : unreadOn.filter((broker) => !readBrokers.has(broker))

@@ -9,7 +9,10 @@ export interface LedAgain {
   readonly unwitnessedOn: number | undefined
 }
 
-/** Keeps only each partition's last time, so that a broker which comes and goes does not grow the incident state. */
+/**
+ * Records when these partitions got a leader again. Only each one's last time is kept, so that a broker which keeps
+ * restarting does not grow the incident state.
+ */
 export function withLedAgain(progress: Progress, partitions: readonly LedAgain[], { snapshot }: Reading): Progress {
   if (partitions.length === 0) return progress
   const isLedNow = new Set(partitions.map(({ watched }) => partitionName(watched)))

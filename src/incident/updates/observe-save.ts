@@ -13,7 +13,10 @@ export function observeSave(watched: WatchedPartition, folder: string, ranges: r
   }
 }
 
-/** Example: broker 1 was read with an empty log, and offsets 0-19 were copied during its stop. */
+/**
+ * Whether a save has found records beyond the end of a log as it was read. Example: broker 1 was read with an empty
+ * log, and offsets 0-19 were copied during its stop.
+ */
 function reachBeyond(ranges: readonly LostRange[], { source, leaderEpoch, log }: SeenLog): boolean {
   return source === 'broker' && ranges.some(({ epoch, to }) => epoch === leaderEpoch && to >= log.logEndOffset)
 }
