@@ -9,6 +9,7 @@ import { build } from 'rolldown'
 import { billOfMaterials, licencesText, packagesIn } from './contents.mjs'
 import { embedHostScripts } from './host-scripts.mjs'
 import { copyNativeModule } from './native.mjs'
+import { withSharedShapes } from './shared-shapes.mjs'
 import { versionOf } from './version.mjs'
 
 const dist = resolve(process.argv[2] ?? fileURLToPath(new URL('../dist', import.meta.url)))
@@ -67,6 +68,13 @@ const { output } = await build({
         if (short === undefined || code.search(short.what) === -1) return null
         unused.delete(short.file)
         return code.replace(short.what, short.instead)
+      },
+    },
+    {
+      name: 'shared-shapes',
+      // After everything else, because the bundler would remove a spread of null.
+      generateBundle(_options, files) {
+        for (const file of Object.values(files)) file.code = withSharedShapes(file.code)
       },
     },
   ],

@@ -20,11 +20,12 @@ const PER_TOPIC = 300
 const LAST_LEADER = 3
 const ROUND_TRIP_MS = 30
 const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk,unreadLog'
-const RECOVER = ['recover', '--yes', '--accept', RISKS, '--time-limit-ms', '3600000']
+// With --all, each step prints its title when it begins.
+const RECOVER = ['recover', '--yes', '--all', '--accept', RISKS, '--time-limit-ms', '3600000']
 const LONG_STEPS = {
-  'no-host': [/\] Save /, /\] Replay /, /To replay/],
-  host: [/\] Save /, /\] Look /],
-  dead: [/\] Save /],
+  'no-host': [/^Step: Save /, /^Step: Replay /, /To replay/],
+  host: [/^Step: Save /, /^Step: Look /],
+  dead: [/^Step: Save /],
 }
 const STOP_AFTER_MS = 1_000
 const EXIT_SIGTERM = 143
@@ -96,7 +97,12 @@ async function measure(way, folder) {
     const lines = await run(folder, recover)
     if (process.env.BENCH_STOPS) return console.log(lines.find(({ text }) => text.startsWith('Truncated')).text)
     const lineOf = (pattern) => lines.findLast(({ text }) => pattern.test(text))
-    const [saving, saved, replaying, replayed] = [/\] Save /, /Done: Saved/, /\] Replay /, /Done: Replayed/].map(lineOf)
+    const [saving, saved, replaying, replayed] = [
+      /^Step: Save /,
+      /Done: Saved/,
+      /^Step: Replay /,
+      /Done: Replayed/,
+    ].map(lineOf)
     const seconds = (from, to) => (Number.isNaN(to) ? '-' : ((to - from) / 1000).toFixed(1))
     const { processorSeconds, peakMb } = JSON.parse(readFileSync(join(folder, 'usage.json'), 'utf8'))
     const rounds = readdirSync(folder).filter((name) => name.startsWith('rounds'))
