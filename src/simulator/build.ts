@@ -10,13 +10,13 @@ import type { Scenario, ScenarioLog, ScenarioPartition, ScenarioTopic } from './
 
 const DEFAULT_CONTROLLER = 3000
 const METADATA_LOG_DIR = '/var/lib/kafka/metadata'
-/** As Kafka's brokers: controller request timeout. */
+/** How long a broker tries to reach a controller by default, as in Kafka. */
 const CONTROLLER_TIMEOUT_MS = 60_000
 
-/** One list for all: a copy of a large cluster has 200,000 partitions. */
+/** All partitions share this empty list to save memory: a captured cluster may have 200,000 of them. */
 const NONE: readonly number[] = Object.freeze([])
 
-/** Makes a scenario's cluster as it says, without electing or repairing anything. */
+/** Builds the cluster exactly as the scenario describes it, without electing or repairing anything. */
 export function buildCluster(scenario: Scenario, clock: Timers): SimulatedCluster {
   const personality = scenario.personality ?? 'stock'
   const elrEnabled = personality !== 'zookeeper' && (scenario.elr ?? true)
@@ -86,7 +86,10 @@ function controllerNode(id: number): SimulatedBroker {
   })
 }
 
-/** The broker has returned emptied before the scenario begins: each directory with an empty log is a new one. */
+/**
+ * Writes the metadata records of a broker that restarted with empty disks before the scenario began. Each directory
+ * that holds an empty log gets a new directory id.
+ */
 function recordEmptiedStart(cluster: SimulatedCluster, broker: SimulatedBroker): void {
   const { metadataLog } = cluster
   const hosted = cluster.partitionsOn(broker.id)
@@ -156,7 +159,10 @@ function buildPartition(cluster: SimulatedCluster, topic: SimulatedTopic, spec: 
   return new SimulatedPartition(topic, spec.partition, registration, contentsOf(logs, cluster.clock.now()))
 }
 
-/** For replicas that were not read: the best log that was; else one record, since an empty log would look like an emptied one. */
+/**
+ * The log to assume for a replica that the capture could not read: the best log that it did read. Failing that, a log
+ * of one record, because an empty log would look like a replaced disk.
+ */
 function assumedLog({ logs = {} }: ScenarioPartition): ReplicaLog {
   const [best] = Object.values(logs)
     .map(buildLog)

@@ -5,10 +5,10 @@ import { contentsOf, SimulatedPartition, type SimulatedTopic } from './model/par
 import { afterStop, emptyLog, withAppended } from './model/replica-log.js'
 import type { ScenarioEvent } from './scenario/scenario-schema.js'
 
-/** A broker that finds no quorum exits after this (initial.broker.registration.timeout.ms). */
+/** A starting broker that finds no quorum exits after this time (initial.broker.registration.timeout.ms). */
 const REGISTRATION_TIMEOUT_MS = 60_000
 
-/** What events do to the outside: the ports of brokers, and of `controllerNodes`. */
+/** Lets events open and close the ports of brokers and of `controllerNodes`. */
 export interface BrokerPorts {
   open(broker: SimulatedBroker): Promise<void>
   close(broker: SimulatedBroker): Promise<void>
@@ -16,12 +16,18 @@ export interface BrokerPorts {
 
 type UnknownDirectory = (partition: SimulatedPartition, broker: number) => boolean
 
-/** Makes events happen: first what the machines do, then what the controller makes of it, as real ones were measured. */
+/**
+ * Applies scenario events. Each first changes the processes and disks, and then lets the controller react as real
+ * controllers did in measurements.
+ */
 export class Events {
   readonly #controller: Controller
   readonly #ports: BrokerPorts
   readonly #generations = new Map<string, number>()
-  /** Replicas in a new directory of a broker that has not started since: the controller does not know where they are now. */
+  /**
+   * By broker id, the replicas that got a new directory while the broker was down. Until it has started, the controller
+   * does not know their directory.
+   */
   readonly #unknown = new Map<number, Set<SimulatedPartition>>()
 
   /** Replicas in a new directory that their broker has not reported to the controller yet. */
@@ -29,9 +35,9 @@ export class Events {
 
   /** Brokers whose process waits for a quorum, with its port closed. */
   readonly #booting = new Set<SimulatedBroker>()
-  /** How long each supervisor waits before it starts its broker. ms */
+  /** For each supervised broker, how many milliseconds its supervisor waits before a restart. */
   readonly #supervised = new Map<SimulatedBroker, number>()
-  /** Cancels what happens next to a broker's process by itself: its supervisor's start, or its exit without a quorum. */
+  /** Cancels each broker's pending timer: a restart by its supervisor, or its exit for lack of a quorum. */
   readonly #due = new Map<SimulatedBroker, () => void>()
   #last: Promise<void> = Promise.resolve()
   #isStopped = false
@@ -45,25 +51,28 @@ export class Events {
     return this.#controller.cluster
   }
 
-  /** @throws Error when a port cannot be opened; nothing for a broker that is there already */
+  /**
+   * Starting a broker that is already up does nothing.
+   * @throws Error if a port cannot be opened
+   */
   apply(event: ScenarioEvent): Promise<void> {
-    return this.#inTurn(() => this.#apply(event))
+    return this.#enqueue(() => this.#apply(event))
   }
 
-  /** Resolves once the events so far have happened, also those of timers. */
+  /** Resolves once all queued events have been applied, including those that timers queued. */
   settled(): Promise<void> {
     return this.#last
   }
 
-  /** No event happens after the one that is under way. */
+  /** Waits for the current event, and drops all later ones. */
   async stop(): Promise<void> {
     this.#isStopped = true
     await this.#last
     for (const cancel of this.#due.values()) cancel()
   }
 
-  /** One after the other: an event finds the cluster as the one before left it. */
-  #inTurn(task: () => Promise<void>): Promise<void> {
+  /** Runs tasks one at a time, so that each event sees the complete result of the previous one. */
+  #enqueue(task: () => Promise<void>): Promise<void> {
     const next = this.#last.then(async () => {
       if (this.#isStopped) return
       await task()
@@ -73,15 +82,15 @@ export class Events {
     return next
   }
 
-  /** Replaces what is due for the broker's process. `ms` undefined: nothing is. */
+  /** Replaces the broker's pending timer. Without `ms`, it only cancels the timer. */
   #schedule(broker: SimulatedBroker, ms?: number, task?: () => Promise<void>): void {
     this.#due.get(broker)?.()
     if (ms === undefined || task === undefined) return
-    const run = (): void => void this.#inTurn(task).catch(() => undefined)
+    const run = (): void => void this.#enqueue(task).catch(() => undefined)
     this.#due.set(broker, this.#cluster.clock.after(ms, run))
   }
 
-  /** Starts or stops the controller of a combined node, with which the quorum may come or go. */
+  /** Starts or stops the controller of a combined node. The quorum may gain or lose its majority as a result. */
   async #setVoter({ id }: SimulatedBroker, runs: boolean): Promise<void> {
     const { quorum, controllerNodes } = this.#cluster
     const node = controllerNodes.find((voter) => voter.id === id)
@@ -193,7 +202,7 @@ export class Events {
     return broker
   }
 
-  /** @param fencedAfterMs how much later the controller notices; a clean stop is announced */
+  /** @param fencedAfterMs the delay until the controller notices the stop. A controlled shutdown announces itself. */
   async #stop(broker: SimulatedBroker, cleanly: boolean, fencedAfterMs: number): Promise<void> {
     this.#booting.delete(broker)
     this.#restartLater(broker)
@@ -211,7 +220,7 @@ export class Events {
     broker.stoppedAt = { end: this.#cluster.metadataEnd.current, at: clock.now() }
     const fence = (): void =>
       this.#controller.whenLed(() => {
-        // It may have come back in the meantime.
+        // The broker may have restarted in the meantime.
         if (broker.stoppedAt === null || broker.state.current === 'down') return
         this.#cluster.setBrokerState(broker, 'down')
         if (state === 'up') this.#controller.brokerFenced(broker)
@@ -222,7 +231,7 @@ export class Events {
     else fence()
   }
 
-  /** Starts it if it is down, and unfences it. */
+  /** Starts the broker if it is down, and unfences it. */
   async #start(broker: SimulatedBroker): Promise<void> {
     broker.cutOffAt = null
     const isNewProcess = broker.state.current === 'down' || broker.stoppedAt !== null
@@ -281,7 +290,7 @@ export class Events {
     })
   }
 
-  /** It is fenced when its session runs out, and does not hear of it. */
+  /** Cuts the broker off from the controllers. They fence it when its session expires, but it never learns of that. */
   #cutOff(broker: SimulatedBroker, fencedAfterMs: number): void {
     if (broker.state.current === 'down' || broker.cutOffAt !== null) return
     const { clock } = this.#cluster
@@ -319,8 +328,11 @@ export class Events {
   }
 
   /**
-   * The directory's replicas starts again, empty: in the same place, or (removed) in another directory. A running broker is restarted
-   * for it. When the broker is unfenced again the controller does not know yet where its replicas are now; only at the next touch.
+   * Recreates the directory's replicas as empty logs: at the same path, or in the other directories if `removed`. A
+   * running broker is restarted.
+   *
+   * Unless `electedAtOnce`, the controller unfences the broker before it learns the new directories. It can then elect
+   * these replicas only when something next triggers an election.
    */
   async #renewLogDir(
     broker: SimulatedBroker,
@@ -331,7 +343,7 @@ export class Events {
     const state = broker.state.current
     if (state !== 'down') await this.#stop(broker, true, 0)
     broker.failedLogDirs.delete(path)
-    // A new directory has no clean shutdown file; one that is gone from log.dirs is not asked for it.
+    // A new directory has no clean shutdown file. Kafka does not look for one in a directory removed from log.dirs.
     if (removed) broker.stoppedCleanly = true
     else broker.stoppedCleanly = false
     if (removed) broker.logDirs = broker.logDirs.filter((dir) => dir !== path)
@@ -354,7 +366,7 @@ export class Events {
     const partition = this.#cluster.partition(topic, index)
     const leader = partition?.registration.current.leader ?? -1
     const log = partition?.log(leader) ?? null
-    // No one to write to: a producer would wait.
+    // Without a serving leader nothing is appended: a real producer would wait.
     if (partition === null || log === null || !this.#cluster.isReplicaServing(partition, leader)) return
     partition.written.append(log, records, this.#cluster.clock.now())
     partition.setLog(leader, withAppended(log, records))

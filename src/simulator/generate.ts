@@ -7,15 +7,17 @@ import { BYTES_PER_OFFSET, type EpochEntry, type ReplicaLog } from './model/repl
 import { WrittenRecords } from './model/written-records.js'
 
 /**
- * Topics given by their numbers, for tests of scale. All follows from `seed`, topic name and partition number:
- * - assignments go round the brokers; the preferred leader leads where it is alive;
- * - `offlineShare` of the partitions have no leader. Where brokers are down, such a partition has one of them as its last leader, in
- *   ELR and last known ELR, with the longest log: no one alive has a role, so the state stays as it is. Where none is down, no one
- *   is in ISR, ELR or last known ELR (what is left after an unclean return of all);
- * - logs of offline partitions part: followers lag by up to some hundred offsets, and every fifth has a longer tail on an older
- *   epoch; logs of others are equal;
- * - whatever partition has no broker alive is offline too, beyond the share.
- * Logs are worked out each time one is looked at, and equal lists are shared, so that 200,000 partitions start in two seconds.
+ * A topic described only by its size, for tests of scale. Everything derives from `seed`, the topic name and the
+ * partition number:
+ * - Replicas are assigned round-robin. The preferred leader leads if it is alive.
+ * - `offlineShare` of the partitions have no leader. If brokers are down, one of them is the last leader, and is in the
+ *   ELR and the last known ELR. No live broker is eligible, so the partition stays offline. If none is down, the ISR,
+ *   ELR and last known ELR are empty, as after an unclean restart of all brokers.
+ * - The logs of an offline partition differ. Followers lag by up to a few hundred offsets, and one in five has a longer
+ *   tail on an older epoch. The logs of an online partition are equal.
+ * - A partition with no live broker is offline too, in addition to that share.
+ *
+ * Logs are computed on each access and equal lists are shared, so that 200,000 partitions start in two seconds.
  */
 export interface GeneratedTopic {
   readonly name: string
@@ -28,7 +30,7 @@ export interface GeneratedTopic {
 interface Placement {
   readonly replicas: readonly number[]
   readonly offline: boolean
-  /** The one that led last, or leads. */
+  /** The current leader, or the last one if the partition is offline. */
   readonly lastLeader: number
 }
 
@@ -48,7 +50,7 @@ export function generatePartitions(
     const place = places.of(index)
     return host === undefined || !place.replicas.includes(broker) ? null : generateLog(salt, index, place, host)
   }
-  // Worked out when a record is looked at: from the logs as they were generated, whatever has become of them.
+  // Computed on first access to a record, from the logs as generated, even if they have changed since.
   const written = (index: number) => {
     const logs = places.of(index).replicas.map((broker) => source(index, broker))
     return new WrittenRecords(
@@ -81,7 +83,7 @@ class Placements {
     this.#salt = salt
     this.#brokers = brokers
     this.#all = [...brokers.keys()]
-    // As the scenario begins: later events do not move what was generated.
+    // Copy the initial state, so that later events do not change what is generated.
     this.#alive = [...brokers.values()].filter((broker) => broker.isUp).map(({ id }) => id)
     this.#failed = new Set(
       [...brokers.values()].flatMap(({ id, failedLogDirs }) => [...failedLogDirs].map((dir) => `${id} ${dir}`)),
@@ -101,14 +103,14 @@ class Placements {
     return { replicas, offline: true, lastLeader: gone ?? replicas[0] ?? 0 }
   }
 
-  /** Broker up and log directory good, as the scenario begins. */
+  /** Whether the replica's broker was up and its log directory online when the scenario began. */
   isUsable(index: number, id: number): boolean {
     const host = this.#brokers.get(id)
     if (host === undefined || !this.#alive.includes(id)) return false
     return this.#failed.size === 0 || !this.#failed.has(`${id} ${directoryOf(this.#salt, index, host)}`)
   }
 
-  /** As Kafka spreads replicas: the first goes round, the others follow at a growing distance. */
+  /** Spreads replicas as Kafka does: the first round-robin, and the others at a growing distance from it. */
   #roundRobin(index: number): number[] {
     const count = this.#all.length
     const first = (index + this.#salt) % count
@@ -184,7 +186,7 @@ function generateLog(salt: number, index: number, place: Placement, host: Simula
   if (place.offline && host.id !== place.lastLeader) {
     const kind = hash(salt, index, host.id, 7) % 5
     if (kind === 0) {
-      // Led by itself once, or missed the last epoch: a longer tail on an older one.
+      // This replica once led, or missed the last epoch, so it has a longer tail on an older epoch.
       epochs = history.slice(0, -1)
       end = length + (hash(salt, index, host.id, 8) % 300)
     } else {
@@ -209,7 +211,7 @@ function generateLog(salt: number, index: number, place: Placement, host: Simula
   }
 }
 
-/** From the directories as the scenario names them: one that is taken out later still held what it held. */
+/** Uses the scenario's initial log.dirs, so that removing a directory later does not move other replicas. */
 function directoryOf(salt: number, index: number, host: SimulatedBroker): string {
   const dirs = host.configuredLogDirs
   return dirs[hash(salt, index, host.id, 11) % dirs.length] ?? ''

@@ -7,25 +7,24 @@ export interface InspectedPartition extends Registration {
   readonly topic: string
   readonly topicId: string
   readonly partition: number
-  /** By broker id; brokers that are down included. */
+  /** The logs by broker id, including those of brokers that are down. */
   readonly logs: ReadonlyMap<number, ReplicaLog>
 }
 
-/** The whole truth about a simulated cluster, for tests. Read-only; a copy of the moment. */
+/** A read-only view of a simulated cluster's true state, for tests. */
 export interface Inspection {
   readonly brokers: ReadonlyMap<number, BrokerState>
-  /** -1: no controller leads. */
+  /** The active controller's id, or -1 if there is none. */
   readonly controller: number
   /** The voters whose process runs. */
   readonly runningVoters: ReadonlySet<number>
-  /** Null: no such partition. */
+  /** Returns null if the partition does not exist. */
   partition(topic: string, partition: number): InspectedPartition | null
-  /** All, one after the other. */
   partitions(): Iterable<InspectedPartition>
 }
 
 export function inspect(cluster: SimulatedCluster): Inspection {
-  const look = (topic: string, index: number): InspectedPartition | null => {
+  const inspectPartition = (topic: string, index: number): InspectedPartition | null => {
     const partition = cluster.partition(topic, index)
     if (partition === null) return null
     const { current } = partition.registration
@@ -40,10 +39,10 @@ export function inspect(cluster: SimulatedCluster): Inspection {
     brokers: new Map([...cluster.brokers.values()].map(({ id, state }) => [id, state.current])),
     controller: cluster.quorum.leader,
     runningVoters: new Set(cluster.quorum.running),
-    partition: look,
+    partition: inspectPartition,
     *partitions() {
       for (const partition of cluster.partitions()) {
-        const found = look(partition.topic.name, partition.index)
+        const found = inspectPartition(partition.topic.name, partition.index)
         if (found !== null) yield found
       }
     },

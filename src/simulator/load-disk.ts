@@ -6,8 +6,9 @@ import type { EpochEntry } from './model/replica-log.js'
 import { startFaultsIn } from './model/start-faults.js'
 
 /**
- * Gives a stopped broker the logs and the faults that a folder of writeDisk holds now, as a broker loads them when it starts.
- * @throws the system's error
+ * Loads a stopped broker's logs and start faults from a folder that `writeDisk` wrote and that may have been changed
+ * since, as a real broker does at startup.
+ * @throws the file system's error
  */
 export async function loadDisk(cluster: SimulatedCluster, id: number, logDir: string, from: string): Promise<void> {
   const broker = cluster.brokers.get(id)
@@ -35,7 +36,7 @@ export async function loadDisk(cluster: SimulatedCluster, id: number, logDir: st
   }
 }
 
-/** A checkpoint's lines after its version and count, as words. */
+/** The entries of a checkpoint file, split into fields. The first two lines are its version and its count. */
 async function entriesOf(path: string): Promise<string[][]> {
   const lines = (await readFile(path, 'utf8')).trim().split('\n')
   return lines.slice(2).map((line) => line.split(' '))

@@ -19,31 +19,34 @@ export function parseScenario(bytes: Uint8Array, fileName: string): Scenario {
 
 /** Checks a scenario that was made by a program rather than read from a file. */
 export function checkScenario(value: unknown, fileName: string): Scenario {
-  const scenario = checkForm(value, fileName)
-  checkSense(scenario, fileName)
+  const scenario = checkSchema(value, fileName)
+  checkConsistency(scenario, fileName)
   return scenario
 }
 
 /**
- * The same for one that has the right type and may be large: topic by topic, so that no second copy of it is made, in slices.
+ * Checks a typed scenario that may be large. It goes topic by topic, so that no second copy is made, and yields to the
+ * event loop in between.
  * @throws InputFileError
  */
 export async function checkMadeScenario(scenario: Scenario, name: string): Promise<void> {
   const { clusterId, brokers, topics } = scenario
-  checkForm({ ...scenario, topics: [] }, name)
+  checkSchema({ ...scenario, topics: [] }, name)
   await eachInSlices(topics, sharedSlices, 1, (topic) => {
-    checkForm({ clusterId, brokers, topics: [topic] }, `${name}, topic ${topic.name}`)
+    checkSchema({ clusterId, brokers, topics: [topic] }, `${name}, topic ${topic.name}`)
   })
-  checkSense(scenario, name)
+  checkConsistency(scenario, name)
 }
 
-function checkForm(value: unknown, name: string): Scenario {
+function checkSchema(value: unknown, name: string): Scenario {
   const parsed = scenarioSchema.safeParse(value)
   if (!parsed.success) throw new InputFileError(`${name}: ${describeIssue(parsed.error)}`)
   return parsed.data
 }
 
-/** A topic whose partitions are made again each time they are asked for: of a large cluster those of all topics would take a GB. */
+/**
+ * Returns a topic that rebuilds its partitions on each access. Keeping all those of a large cluster would take 1 GB.
+ */
 export function withPartitions(
   topic: Omit<ScenarioTopic, 'partitions'>,
   make: () => NonNullable<ScenarioTopic['partitions']>,
@@ -51,8 +54,8 @@ export function withPartitions(
   return Object.defineProperty({ ...topic }, 'partitions', { enumerable: true, get: make })
 }
 
-/** What no schema sees: parts that contradict each other. */
-function checkSense(scenario: Scenario, name: string): void {
+/** Checks for contradictions between parts of the scenario, which the schema cannot detect. */
+function checkConsistency(scenario: Scenario, name: string): void {
   const mistake = firstMistake(scenario, SERVED_API_NAMES)
   if (mistake !== null) throw new InputFileError(`${name}: ${mistake.path}: ${mistake.problem}`)
 }
@@ -68,7 +71,7 @@ export function describeIssue(error: z.ZodError, whole = 'the file'): string {
   return `${pathOr(whole, issue.path)}: ${issue.message}`
 }
 
-/** Of a choice between forms, the issue of the form that came nearest. */
+/** Returns the first issue. For a union, that is the issue of the alternative that matched best. */
 function innermost(issues: readonly z.core.$ZodIssue[]): z.core.$ZodIssue | undefined {
   const [issue] = issues
   if (issue?.code !== 'invalid_union') return issue

@@ -17,7 +17,7 @@ import { writeDisk, writeMetadataLog } from './write-disk.js'
 const UNCLEAN_ELECTION_INTERVAL_MS = 300_000
 
 export interface SimulatorOptions {
-  /** Port of the first broker by id, the next ones follow; absent: free ports. */
+  /** The port of the broker with the lowest id. The others get the following ports. By default, free ports are used. */
   readonly port?: number
   /** One JSON line is appended for each request. */
   readonly requestLogFile?: string
@@ -31,39 +31,44 @@ export interface RunningSimulator {
   readonly clusterId: string
   /** `127.0.0.1:P,...`: the brokers that were up when it started. */
   readonly bootstrapServers: string
-  /** `127.0.0.1:P,...`: every controller, on free ports. One that is no broker answers with all brokers down. Null: ZooKeeper mode. */
+  /**
+   * `127.0.0.1:P,...` of every controller, or null in ZooKeeper mode. A dedicated controller answers even if all
+   * brokers are down.
+   */
   readonly bootstrapControllers: string | null
-  /** The key to configure for GetReplicaLogInfo (`unstable.getReplicaLogInfoApiKey`); null: its brokers do not have it. */
+  /** The value for `unstable.getReplicaLogInfoApiKey`, or null if the brokers do not serve GetReplicaLogInfo. */
   readonly replicaLogInfoApiKey: number | null
-  /** The port of each broker by id, also of those that are down. */
+  /** The port of each broker by id, including those that are down. */
   readonly ports: ReadonlyMap<number, number>
-  /** Makes something happen now; resolved once ports and metadata are so. */
+  /** Applies an event now, and resolves once the ports and the metadata show it. */
   apply(event: ScenarioEvent): Promise<void>
   /**
    * Writes a log directory, failed or not, into an empty or new folder, as Kafka stores it.
    * @throws Error for an unknown broker or directory, or a folder with contents; the system's error
    */
   writeDisk(broker: number, logDir: string, into: string): Promise<void>
-  /** Adds the controllers' metadata log to such a folder. @throws the system's error */
+  /** Adds the controllers' metadata log to a folder from `writeDisk`. @throws the system's error */
   writeMetadataLog(into: string): Promise<void>
-  /** Gives a stopped broker the logs that such a folder holds now. @throws the system's error */
+  /** Loads a stopped broker's logs back from a folder from `writeDisk`. @throws the system's error */
   loadDisk(broker: number, logDir: string, from: string): Promise<void>
-  /** One more fault from now on. */
+  /** Injects a fault into the brokers' requests from now on. */
   addFault(fault: ScenarioFault): void
-  /** The same for the controllers, which no other fault reaches. Its `broker` is a controller's id. */
+  /**
+   * Injects a fault into the controllers' requests, which `addFault` does not affect. Its `broker` is a controller id.
+   */
   addControllerFault(fault: ScenarioFault): void
   clearFaults(): void
   /** The controllers replace their metadata log with a snapshot of the present. */
   trimMetadataLog(): void
-  /** What the cluster really is, whatever its brokers say. */
+  /** The cluster's true state, regardless of what its brokers report. */
   inspect(): Inspection
   /** Closes every port and connection; nothing is left behind. */
   stop(): Promise<void>
 }
 
 /**
- * Starts a simulated cluster in this process, on loopback. Its events begin to count when it is up.
- * @throws Error of the system when a port is taken or the request log cannot be opened; everything is closed again then
+ * Starts a simulated cluster in this process, on loopback. The scenario's events are timed from when it is up.
+ * @throws the system's error, after closing everything, if a port is in use or the request log cannot be opened
  */
 export async function startSimulator(scenario: Scenario, options: SimulatorOptions = {}): Promise<RunningSimulator> {
   const clock = options.clock ?? epochTimers
@@ -104,7 +109,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
     for (const broker of cluster.brokers.values()) {
       broker.port = port
       if (port > 0) port += 1
-      // Brokers that are down take their port too, for when they return.
+      // Brokers that are down get a port too, which they use when they return.
       await servers.get(broker)?.listen()
     }
     for (const node of cluster.controllerNodes) await servers.get(node)?.listen()

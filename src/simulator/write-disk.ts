@@ -75,7 +75,7 @@ async function writeReplica({ partition, log }: Replica, into: string): Promise<
   await mkdir(folder)
   await writeFile(join(folder, 'partition.metadata'), `version: 0\ntopic_id: ${partition.topic.id}`)
   await writeFile(join(folder, 'leader-epoch-checkpoint'), checkpoint(log.epochs))
-  // A batch that the log start lies in is stored whole, so the segment may begin below the log start.
+  // The batch that contains the log start offset is stored whole, so the segment may begin below that offset.
   const [first] = storedBatches(partition, log, log.logStartOffset, log.logEndOffset)
   const baseOffset = first === undefined ? log.logStartOffset : first.readBigInt64BE(0)
   await writeFile(

@@ -1,4 +1,7 @@
-/** What can be asked of a running simulator, as words; each but mount-dir is an event of a scenario file. Data alone: the help is made from it at every start. */
+/**
+ * The commands that a running simulator accepts. All but mount-dir are also events of a scenario file. This module
+ * holds only data, because every start of the program loads it to build the help.
+ */
 export const CONTROL_ACTIONS = [
   { name: 'fail-dir', takes: ['BROKER', 'PATH'], does: 'fail the log directory while its broker runs' },
   {

@@ -3,17 +3,17 @@ import { parseJson } from '../../lib/json.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type ControlAnswer, controlAnswer, MAX_LINE_BYTES } from './control-protocol.js'
 
-/** No one listens there, or what listens is no simulator's control port. */
+/** Nothing listens at the address, or the listener is not a simulator's control port. */
 export class ControlUnreachableError extends Error {
   override readonly name = 'ControlUnreachableError'
 }
 
-/** A simulator answers at once; a restart of a broker takes some ms. */
+/** A generous limit: even a broker's restart takes the simulator only milliseconds. */
 const DEADLINE_MS = 30_000
 
 /**
- * Tells a running simulator what shall happen, and waits until it has.
- * @throws ControlUnreachableError with one line
+ * Sends a command to a running simulator, and waits until it has been applied.
+ * @throws ControlUnreachableError with a one-line message
  */
 export async function sendControl(
   { host, port }: { readonly host: string; readonly port: number },

@@ -14,9 +14,9 @@ export interface ControlServer {
 }
 
 /**
- * Listens on loopback for what shall happen to a simulator.
- * @param port 0: a free one
- * @throws Error of the system when the port is taken
+ * Opens the simulator's control port on loopback.
+ * @param port 0 picks a free port
+ * @throws the system's error if the port is in use
  */
 export async function startControl(simulator: RunningSimulator, port: number): Promise<ControlServer> {
   const sockets = new Set<Socket>()
@@ -40,9 +40,9 @@ export async function startControl(simulator: RunningSimulator, port: number): P
 
 function serve(socket: Socket, simulator: RunningSimulator): void {
   let pending = ''
-  // One after the other: answers come in the order of their requests.
+  // Requests are chained, so that the answers come in request order.
   let last: Promise<void> = Promise.resolve()
-  const tell = (answer: ControlAnswer): void => {
+  const send = (answer: ControlAnswer): void => {
     if (!socket.destroyed) socket.write(`${JSON.stringify(answer)}\n`)
   }
   socket.setEncoding('utf8')
@@ -52,7 +52,7 @@ function serve(socket: Socket, simulator: RunningSimulator): void {
     pending = lines.pop() ?? ''
     for (const line of lines) {
       if (line.trim() === '') continue
-      last = last.then(async () => tell(await happen(simulator, line)))
+      last = last.then(async () => send(await applyLine(simulator, line)))
     }
     if (pending.length <= MAX_LINE_BYTES) return
     pending = ''
@@ -62,7 +62,7 @@ function serve(socket: Socket, simulator: RunningSimulator): void {
   })
 }
 
-async function happen(simulator: RunningSimulator, line: string): Promise<ControlAnswer> {
+async function applyLine(simulator: RunningSimulator, line: string): Promise<ControlAnswer> {
   try {
     const request = controlRequest.safeParse(parseJson(line))
     if (!request.success) return { error: 'a request is a JSON list of words, as in ["fail-dir","1","/data/a"]' }

@@ -5,7 +5,7 @@ import { eventSchema, type ScenarioEvent } from '../scenario/scenario-schema.js'
 import { describeIssue } from '../scenario.js'
 import { CONTROL_ACTIONS, type ControlActionName } from './control-actions.js'
 
-/** A line that asks for nothing that could happen; the message is one line. */
+/** The words are not a valid control command. The message is one line. */
 export class ControlWordsError extends Error {
   override readonly name = 'ControlWordsError'
 }
@@ -21,7 +21,7 @@ type Unchecked = Readonly<Record<string, unknown>>
 const broker = (text = '') => number(text, 'a broker id')
 const directory = ([id, path]: Values) => ({ broker: broker(id), path })
 
-/** Unchecked: the schema of events does that. */
+/** Builds each action's event without validating it: `eventSchema` does that afterwards. */
 const EVENTS: Readonly<Record<Exclude<ControlActionName, 'mount-dir'>, (values: Values) => Unchecked>> = {
   'fail-dir': (values) => ({ failLogDir: directory(values) }),
   'repair-dir': (values) => ({ repairLogDir: directory(values) }),
@@ -42,8 +42,7 @@ const EVENTS: Readonly<Record<Exclude<ControlActionName, 'mount-dir'>, (values: 
 }
 
 /**
- * The event that these words ask for: the name of an action and what it takes. Whether the cluster has such a broker, directory or topic is not
- * looked at.
+ * Parses an action's name and arguments into an event. It does not check that the broker, directory or topic exists.
  * @throws ControlWordsError
  */
 export function eventOfWords([name = '', ...values]: Values): ScenarioEvent | Mount {

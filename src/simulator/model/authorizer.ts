@@ -1,4 +1,4 @@
-/** Kafka's AclOperation codes; in an authorized-operations field (KIP-430) the bit of that number. */
+/** Kafka's AclOperation codes. Each is also the operation's bit in an authorized-operations field (KIP-430). */
 const CODES = {
   READ: 3,
   WRITE: 4,
@@ -12,7 +12,7 @@ const CODES = {
   IDEMPOTENT_WRITE: 12,
 } as const
 
-/** What there is to be allowed on each resource (AclEntry.supportedOperations, 4.4.0). */
+/** The operations that each resource type supports (AclEntry.supportedOperations, 4.4.0). */
 export const TOPIC_OPERATIONS = [
   'READ',
   'WRITE',
@@ -37,10 +37,10 @@ export type ClusterOperation = (typeof CLUSTER_OPERATIONS)[number]
 
 export type Refusal =
   | { readonly resource: 'CLUSTER'; readonly operation: ClusterOperation }
-  /** Without a name: on every topic. */
+  /** Without a name, the refusal applies to every topic. */
   | { readonly resource: 'TOPIC'; readonly operation: TopicOperation; readonly name?: string | undefined }
 
-/** What the one user that a simulated cluster has may do: everything that is not refused, as without an authorizer. */
+/** The ACLs of the simulated cluster's only user: everything is allowed unless the scenario refuses it. */
 export class Authorizer {
   readonly #refusals: readonly Refusal[]
 
@@ -59,13 +59,13 @@ export class Authorizer {
     )
   }
 
-  /** As bits (KIP-430). Without DESCRIBE on the cluster none are reported. */
+  /** The allowed cluster operations as a bit field (KIP-430). Without DESCRIBE on the cluster, none are reported. */
   clusterOperations(): number {
     if (!this.allowsOnCluster('DESCRIBE')) return 0
     return bitsOf(CLUSTER_OPERATIONS.filter((operation) => this.allowsOnCluster(operation)))
   }
 
-  /** As bits. */
+  /** The allowed operations on the topic as a bit field. */
   topicOperations(topic: string): number {
     return bitsOf(TOPIC_OPERATIONS.filter((operation) => this.allowsOnTopic(operation, topic)))
   }

@@ -5,7 +5,10 @@ import type { StartFault } from './start-faults.js'
 /** Where every simulated node listens. */
 export const HOST = '127.0.0.1'
 
-/** up: unfenced. fenced: its port answers, but it is in no Metadata answer. down: its port is closed. */
+/**
+ * `up` means unfenced. A `fenced` broker answers on its port, but is in no Metadata response. The port of a broker that
+ * is `down` is closed.
+ */
 export type BrokerState = 'up' | 'fenced' | 'down'
 
 export class SimulatedBroker {
@@ -22,27 +25,28 @@ export class SimulatedBroker {
   /** How long this broker's view of the metadata lags behind the controller, ms. */
   readonly metadataDelayMs: number
   readonly state: History<BrokerState>
-  /** Where it listens; 0 before it ever did. Kept over restarts. */
+  /** The listening port, which stays the same across restarts. It is 0 until the first start. */
   port = 0
   /**
    * Whether its last stop left a clean shutdown file in every directory that it will start with. If not, the controller takes it
    * out of every ISR and ELR when it registers again (KIP-966).
    */
   stoppedCleanly: boolean
-  /** How far it had read the metadata log when it stopped, and when (ms); null: not while this cluster runs. */
+  /** The broker's metadata offset and the time (ms) when it stopped. Null unless it stopped during this simulation. */
   stoppedAt: { readonly end: number; readonly at: number } | null = null
   /**
-   * Since when no request of it reaches a controller, nor the controllers' log it (ms): it answers, with the view of that moment. Null: not cut off.
+   * The time (ms) when the broker was cut off from the controllers, or null if it is connected. It still answers
+   * clients, with its metadata of that moment.
    */
   cutOffAt: number | null = null
-  /** It serves, but has no address on the listener that clients use: it is in no list, and its port is closed to them. */
+  /** The broker serves, but has no address on the clients' listener. Clients cannot list it or connect to it. */
   readonly notOnListener: boolean
-  /** Its registration's epoch, a metadata offset. */
+  /** The metadata offset of the broker's registration. */
   brokerEpoch: number
-  /** What its first log directory has, and keeps it from starting. */
+  /** Faults in the first log directory that keep the broker from starting. */
   startFaults: readonly StartFault[]
   readonly strayLogs: readonly { readonly topic: string; readonly partition: number; readonly sizeBytes: number }[]
-  /** By path. */
+  /** Directory ids by path. */
   readonly #directoryIds = new Map<string, string>()
 
   constructor(init: {
@@ -90,13 +94,13 @@ export class SimulatedBroker {
     return id
   }
 
-  /** Formats an empty disk at this path: it gets another id. */
+  /** Formats an empty disk at this path, which gives the directory a new id. */
   formatLogDir(logDir: string): void {
     if (logDir === this.configuredLogDirs[0]) this.startFaults = []
     this.#directoryIds.set(logDir, idFrom(this.directoryId(logDir)))
   }
 
-  /** Without any good log directory, or without the one of its metadata, a broker exits (4.4.0: LogManager, ReplicaManager). */
+  /** A broker exits if its metadata directory or all its log directories fail (4.4.0: LogManager, ReplicaManager). */
   get canRun(): boolean {
     return this.isOnline(this.metadataLogDir) && this.logDirs.some((dir) => this.isOnline(dir))
   }

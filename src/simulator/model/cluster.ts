@@ -11,8 +11,11 @@ import type { Registration } from './registration.js'
 
 export const PERSONALITIES = ['stock', 'kip1275', 'kip1275Moved', 'zookeeper'] as const
 /**
- * `stock`: the newest released broker. `kip1275`: with ElectLeaders 3 and GetReplicaLogInfo at the draft's key, 93. `kip1275Moved`: ElectLeaders 3,
- * but GetReplicaLogInfo at key 95, since 93 is what 4.4.0 made of it. `zookeeper`: 3.9 in ZooKeeper mode, where a broker is the controller.
+ * The kind of Kafka that is simulated.
+ * - `stock`: the newest released broker.
+ * - `kip1275`: adds ElectLeaders version 3, and GetReplicaLogInfo at the draft's API key, 93.
+ * - `kip1275Moved`: the same with GetReplicaLogInfo at key 95, because 4.4.0 uses 93 for another request.
+ * - `zookeeper`: 3.9 in ZooKeeper mode, where a broker is the controller.
  */
 export type Personality = (typeof PERSONALITIES)[number]
 
@@ -20,7 +23,9 @@ export interface SimulatedQuorum {
   readonly voters: readonly number[]
   /** The voters whose process runs. One with a broker's id is a combined node, and stops with that broker. */
   readonly running: Set<number>
-  /** -1: no controller leads; what needs it waits for `requestTimeoutMs` and answers 7. */
+  /**
+   * The active controller, or -1. Without one, forwarded requests fail with REQUEST_TIMED_OUT after `requestTimeoutMs`.
+   */
   leader: number
   leaderEpoch: number
   readonly requestTimeoutMs: number
@@ -28,13 +33,13 @@ export interface SimulatedQuorum {
   readonly uncleanElection: boolean
 }
 
-/** The voter that leads: the wanted one if it runs, else the first that does. -1: no majority runs. */
+/** Picks the quorum leader: `wanted` if it runs, or else the first running voter. Returns -1 without a majority. */
 export function quorumLeader({ voters, running }: Pick<SimulatedQuorum, 'voters' | 'running'>, wanted: number): number {
   if (running.size * 2 <= voters.length) return -1
   return running.has(wanted) ? wanted : (voters.find((id) => running.has(id)) ?? -1)
 }
 
-/** Everything that a cluster is at one moment. Only the controller, the replicas and the events change it. */
+/** The whole state of a simulated cluster. Only the controller, the replicas and the events change it. */
 export class SimulatedCluster {
   readonly clusterId: string
   readonly personality: Personality
@@ -42,24 +47,24 @@ export class SimulatedCluster {
   readonly authorizer: Authorizer
   readonly clock: Timers
   readonly brokers: ReadonlyMap<number, SimulatedBroker>
-  /** By id. */
+  /** Consumer groups by group id. */
   readonly groups: Map<string, SimulatedGroup>
   transactions: readonly SimulatedTransaction[]
   readonly topics = new Map<string, SimulatedTopic>()
-  /** Dynamic settings of brokers, by broker id; '' holds those of all brokers. */
+  /** Dynamic broker configs by broker id. The key '' holds the cluster-wide defaults. */
   readonly brokerConfigs = new Map<string, Map<string, string>>()
   readonly quorum: SimulatedQuorum
   /** The listener of each voter. It answers while the voter runs. Empty in ZooKeeper mode. */
   readonly controllerNodes: readonly SimulatedBroker[]
   readonly metadataLog: MetadataLog
-  /** In ZooKeeper mode the broker that is the controller; null: KRaft, or no broker is up. */
+  /** The broker that is the controller in ZooKeeper mode. Null in KRaft mode, or if no broker is up. */
   controllerBroker: number | null = null
   /** End of the metadata log; every change of a registration is one record. */
   readonly metadataEnd: History<number>
   readonly #keepMs: number
   #producerIds = 0n
   #sortedNames: readonly string[] | null = null
-  /** By broker; null: to be worked out again. */
+  /** The cache of `partitionsOn`, or null when it must be rebuilt. */
   #hosted: ReadonlyMap<number, readonly SimulatedPartition[]> | null = null
 
   constructor(init: {
@@ -93,13 +98,12 @@ export class SimulatedCluster {
     return this.personality === 'zookeeper'
   }
 
-  /** Never given twice. */
   newProducerId(): bigint {
     this.#producerIds += 1n
     return this.#producerIds
   }
 
-  /** Names in Kafka's order (code units). */
+  /** The topic names in Kafka's order, which compares UTF-16 code units. */
   topicNames(): readonly string[] {
     this.#sortedNames ??= [...this.topics.keys()].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0))
     return this.#sortedNames
@@ -123,7 +127,7 @@ export class SimulatedCluster {
     for (const topic of this.topics.values()) yield* topic.partitions
   }
 
-  /** The partitions that have a replica on this broker; kept, since asking all of 200,000 for each broker takes a second. */
+  /** The partitions with a replica on this broker. Cached, because scanning 200,000 for each broker takes a second. */
   partitionsOn(broker: number): readonly SimulatedPartition[] {
     if (this.#hosted === null) {
       const hosted = new Map<number, SimulatedPartition[]>([...this.brokers.keys()].map((id) => [id, []]))
@@ -144,7 +148,7 @@ export class SimulatedCluster {
     return null
   }
 
-  /** Records a change of what the controller knows; lagging views see it later. */
+  /** Changes a partition's registration. Brokers whose metadata lags see the change later. */
   register(partition: SimulatedPartition, next: Registration): void {
     if (next.replicas !== partition.registration.current.replicas) this.#hosted = null
     this.metadataLog.partitionChanging(partition, next)
@@ -156,27 +160,32 @@ export class SimulatedCluster {
     this.metadataLog.fencingChanged(broker)
   }
 
-  /** The controllers' log without a socket, up to date also with settings that were changed in place. Null: ZooKeeper mode. */
+  /**
+   * The metadata log for callers in this process, or null in ZooKeeper mode. It first records any configs that were
+   * changed in place.
+   */
   decodedMetadataLog(): DecodedMetadataLog | null {
     this.metadataLog.settingsChanged()
     return this.usesZookeeper ? null : this.metadataLog.read()
   }
 
-  /** The time of which that broker's view of the metadata is. */
+  /** The point in time that this broker's metadata reflects. */
   viewTime(broker: SimulatedBroker): number {
-    // What changed in the very millisecond has not reached it.
+    // Subtract 1, because a change in the millisecond of the cut-off did not reach the broker.
     if (broker.cutOffAt !== null) return broker.cutOffAt - broker.metadataDelayMs - 1
     return this.clock.now() - broker.metadataDelayMs
   }
 
-  /** A view that stands still needs all that was since. */
+  /** How long old values must be kept. A broker that is cut off serves its old metadata indefinitely. */
   get #keptMs(): number {
     return [...this.brokers.values()].some(({ cutOffAt }) => cutOffAt !== null)
       ? Number.POSITIVE_INFINITY
       : this.#keepMs
   }
 
-  /** Whether the controller takes a replica for online: its broker is unfenced, and its log directory has not failed. */
+  /**
+   * Whether the controller considers a replica online: its broker is unfenced, and its log directory has not failed.
+   */
   isReplicaOnline(partition: SimulatedPartition, broker: number): boolean {
     const host = this.brokers.get(broker)
     if (host === undefined || !host.isUp) return false
@@ -185,8 +194,9 @@ export class SimulatedCluster {
   }
 
   /**
-   * Whether it can really serve: a broker that has ended is unfenced until its session has run out, and may even be elected meanwhile (measured: 12
-   * of 12 touches of a partition whose last known leader had been killed), but no one can copy from it, and no one cuts a log to its own.
+   * Whether the replica can really serve. A killed broker stays unfenced until its session expires, and may even be
+   * elected meanwhile: in measurements, 12 of 12 elections chose a last known leader that had been killed. But no
+   * follower can fetch from it, so none truncates its log to match.
    */
   isReplicaServing(partition: SimulatedPartition, broker: number): boolean {
     return this.isReplicaOnline(partition, broker) && this.brokers.get(broker)?.stoppedAt === null
@@ -207,7 +217,7 @@ export class SimulatedCluster {
     return set === null ? this.quorum.uncleanElection : set === 'true'
   }
 
-  /** A topic's own setting, else that of all brokers; null: Kafka's default. */
+  /** The topic's override, or else the cluster-wide default. Null means that Kafka's built-in default applies. */
   topicConfig(topic: SimulatedTopic, name: string): string | null {
     return topic.config.get(name) ?? this.brokerConfigs.get('')?.get(name) ?? null
   }

@@ -20,7 +20,10 @@ export interface SimulatedTransaction {
   readonly transactionalId: string
   readonly producerId: number
   readonly state: string
-  /** Offsets of the first record, and of the marker that ends it. `isAborted`: an administrator has ended it. */
+  /**
+   * `start` is the offset of the transaction's first record, and `endMarker` that of its commit or abort marker.
+   * `isAborted` is set once an administrator has aborted it.
+   */
   readonly partitions: readonly (Place & {
     readonly start: number
     readonly endMarker?: number | undefined

@@ -1,12 +1,12 @@
 import { ErrorCode, errorName } from '../../kafka/protocol/error-codes.js'
 
 /**
- * KIP-1275 names this error and gives no number; no release has it (4.4.0's table ends at 136). The simulator's own number, for
- * personality kip1275 and the fault `requestLimit` alone.
+ * KIP-1275 names this error but gives it no code, and no release has it (4.4.0's codes end at 136). This code is the
+ * simulator's own, used only for the personality kip1275 and the fault `requestLimit`.
  */
 export const REQUEST_LIMIT_REACHED = 140
 
-/** Texts that brokers send along, where tools show them (kafka-clients 4.4.0). */
+/** The error messages that brokers send, for the errors whose message tools show (kafka-clients 4.4.0). */
 const MESSAGES: ReadonlyMap<number, string> = new Map([
   [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.'],
   [ErrorCode.REQUEST_TIMED_OUT, 'The request timed out.'],
@@ -33,7 +33,7 @@ export interface ApiError {
 
 export const SUCCESS: ApiError = { code: ErrorCode.NONE, message: null }
 
-/** @param message what the broker sends along; left out: Kafka's text for that code */
+/** @param message defaults to Kafka's message for the code */
 export function apiError(code: number, message: string | null = messageOf(code)): ApiError {
   return { code, message }
 }

@@ -1,4 +1,4 @@
-/** A well mixed 32 bit number from some numbers (murmur-style finalizer): not for secrets, only for spread. */
+/** Mixes numbers into a well-distributed 32-bit hash with a murmur-style finalizer. It is not cryptographic. */
 export function hash(...parts: readonly number[]): number {
   let state = 0x9e3779b9
   for (const part of parts) {

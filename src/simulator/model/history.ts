@@ -1,4 +1,4 @@
-/** A value with what it was before, for views that lag behind. */
+/** A value that remembers its recent past, for brokers whose metadata lags. */
 export class History<T> {
   #current: T
   #past: { readonly value: T; readonly until: number }[] | null = null
@@ -11,7 +11,7 @@ export class History<T> {
     return this.#current
   }
 
-  /** @param keepMs how far back a view may lie; 0 keeps nothing */
+  /** @param keepMs how long old values stay available to `at`. With 0, none are kept. */
   set(value: T, now: number, keepMs: number): void {
     if (keepMs > 0) {
       this.#past = (this.#past ?? []).filter((entry) => entry.until > now - keepMs)

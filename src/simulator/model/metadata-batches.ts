@@ -8,7 +8,7 @@ import type { MetadataLog } from './metadata-log.js'
 export const EPOCH = 1
 const RECORDS_PER_BATCH = 1_000
 
-/** Records of one moment share a batch, as a batch has one time of appending. */
+/** Encodes metadata records as batches. A batch has one append time, so a new timestamp starts a new batch. */
 export function* batchesOf(
   entries: Iterable<{ at: number; record: MetadataRecord }>,
   firstOffset: number,
@@ -28,7 +28,7 @@ export function* batchesOf(
 
 const encoded = new WeakMap<MetadataLog, { readonly endOffset: number; readonly bytes: Buffer }>()
 
-/** The newest snapshot without its footer, which a reader of the wire does not need. */
+/** Encodes the newest snapshot. The footer is omitted, because a client that fetches the snapshot does not need it. */
 export function snapshotBytes(log: MetadataLog): Buffer {
   const known = encoded.get(log)
   if (known?.endOffset === log.start) return known.bytes

@@ -10,7 +10,7 @@ const FIRST_OFFSET = 1000
 /** A longer log is replaced by a snapshot, so that a cluster that changes for hours keeps its size. */
 const MAX_ENTRIES = 200_000
 
-/** What the log reads of its cluster. */
+/** The part of the cluster that the metadata log reads. */
 interface LoggedCluster {
   readonly elrEnabled: boolean
   readonly clock: { now(): number }
@@ -26,9 +26,9 @@ interface Snapshot {
   readonly at: number
   readonly endOffset: number
   readonly topics: readonly SimulatedTopic[]
-  /** Brokers and settings. */
+  /** The records for features, brokers and configs. */
   readonly rest: readonly LazyRecord[]
-  /** Partitions that have changed since, as they were. The others are read from the cluster. */
+  /** The original state of partitions that changed after the snapshot. The others are read from the cluster. */
   readonly before: Map<SimulatedPartition, records.Placed>
 }
 
@@ -38,9 +38,9 @@ export class MetadataLog {
   readonly #onAppend: (end: number) => void
   #snapshot: Snapshot = { at: 0, endOffset: FIRST_OFFSET, topics: [], rest: [], before: new Map() }
   #entries: { readonly at: number; readonly record: LazyRecord }[] = []
-  /** The directory ids on record, for partitions that have changed. For the others they are those of their logs. */
+  /** The logged directory ids of partitions that have changed. For the others, the ids derive from their logs. */
   readonly #directories = new WeakMap<SimulatedPartition, readonly string[]>()
-  /** The settings on record, by the cluster's own map of them. */
+  /** The configs as last logged, keyed by the cluster's live map of them. */
   readonly #settings = new WeakMap<ReadonlyMap<string, string>, ReadonlyMap<string, string>>()
   /** The last registration of each broker, with the failures since. */
   readonly #registered = new Map<number, records.Registered>()
@@ -88,7 +88,7 @@ export class MetadataLog {
 
   fencingChanged({ id, brokerEpoch, isUp }: SimulatedBroker): void {
     this.#append(() => records.registrationChange(id, brokerEpoch, { fenced: isUp ? -1 : 1 }))
-    // Only here: the state and the log agree, which they do not while a partition is being changed.
+    // Snapshot only here, where the state and the log agree. They do not while a partition is being changed.
     if (this.#entries.length > MAX_ENTRIES) this.takeSnapshot()
   }
 
@@ -139,7 +139,7 @@ export class MetadataLog {
     this.#change(partition, before, { registration: before.registration, directories })
   }
 
-  /** Keeps what is on record for the partition. To be called before one of its logs gets another directory. */
+  /** Saves the partition's logged state. Call it before one of the partition's logs moves to another directory. */
   remember(partition: SimulatedPartition): records.Placed {
     const placed = this.#placed(partition)
     this.#directories.set(partition, placed.directories)

@@ -5,7 +5,7 @@ import { type GivenLog, WrittenRecords } from './written-records.js'
 
 export interface SimulatedTopic {
   readonly name: string
-  /** In Kafka's text form. */
+  /** The topic id in Kafka's base64 form. */
   id: string
   /** Overrides of the topic; changed by IncrementalAlterConfigs. */
   readonly config: Map<string, string>
@@ -13,14 +13,14 @@ export interface SimulatedTopic {
   partitions: SimulatedPartition[]
 }
 
-/** Makes a generated partition's logs when one is looked at: 200,000 partitions hold none in memory. */
+/** Computes a generated partition's log on demand, so that 200,000 partitions need no logs in memory. */
 export type LogSource = (partition: number, broker: number) => ReplicaLog | null
 
 export interface PartitionContents {
-  /** By broker; null: all come from the source. */
+  /** The logs by broker id, or null if they all come from `source`. */
   readonly logs: Map<number, ReplicaLog> | null
   readonly source: LogSource | null
-  /** Called once, when a record is looked at or written. @param partition its index */
+  /** Called once with the partition's index, when a record is first read or written. */
   readonly written: (partition: number) => WrittenRecords
 }
 
@@ -57,20 +57,20 @@ export class SimulatedPartition {
     this.#makeWritten = written
   }
 
-  /** What its records are, whichever replica holds them. */
+  /** Every record that was written to the partition, whichever replicas hold it. */
   get written(): WrittenRecords {
     this.#written ??= this.#makeWritten(this.index)
     return this.#written
   }
 
-  /** The log on that broker's disk, also when the broker is down; null: it has no replica of this partition. */
+  /** The log on that broker's disk, even if the broker is down. Null if the broker has no replica of the partition. */
   log(broker: number): ReplicaLog | null {
     const known = this.#logs?.get(broker)
     if (known !== undefined) return known
     return this.#source === null ? null : this.#source(this.index, broker)
   }
 
-  /** False: every log comes from the source, as it was generated. */
+  /** False while every log is still as it was generated. */
   get hasOwnLogs(): boolean {
     return this.#logs !== null
   }
@@ -80,7 +80,7 @@ export class SimulatedPartition {
     this.#logs.set(broker, log)
   }
 
-  /** The log, made again and empty in `logDir` where there is none. */
+  /** The broker's log, or a new empty one in `logDir` if it has none. */
   logOrEmpty(broker: number, logDir: string): ReplicaLog {
     return this.log(broker) ?? emptyLog(logDir)
   }

@@ -1,7 +1,10 @@
 import type { KafkaRecord } from '../../kafka/records/batch.js'
 import { hash } from './hash.js'
 
-/** A record that no one produced: worked out of where it is. Two logs that part have different records at the same offset, since their epochs differ. */
+/**
+ * Makes up a record that no client produced, deterministically from its position. Diverged logs have different records
+ * at the same offset, because their epochs differ.
+ */
 export function workedOutRecord(
   topic: string,
   partition: number,

@@ -1,16 +1,19 @@
-/** What the controller has on record for one partition. Never changed in place: each change is a new object. */
+/** The controller's metadata for one partition. It is immutable: each change makes a new object. */
 export interface Registration {
   /** The assignment, in order; during a reassignment the target followed by what is being removed. */
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
   readonly elr: readonly number[]
   readonly lastKnownElr: readonly number[]
-  /** -1: none. */
+  /** The leader's broker id, or NO_LEADER. */
   readonly leader: number
   readonly leaderEpoch: number
   readonly removing: readonly number[]
   readonly adding: readonly number[]
-  /** A captured reassignment: in progress, and what it adds and removes is unknown. Gone with the next change. */
+  /**
+   * Marks a reassignment in a captured cluster, whose added and removed replicas are unknown. The next change clears
+   * it.
+   */
   readonly reassigning?: true
 }
 

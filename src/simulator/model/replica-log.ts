@@ -9,23 +9,25 @@ export interface ReplicaLog {
   readonly logDir: string
   readonly logStartOffset: number
   readonly logEndOffset: number
-  /** Checkpointed high watermark; it may lie below the log start, and is then answered as the log start is not: as it is. */
+  /** The checkpointed high watermark. It may be below the log start offset, and is then reported unchanged. */
   readonly highWatermark: number
-  /** Ascending. The last may start at the log end: a leader that wrote nothing. */
+  /** The leader epoch cache, ascending. The last entry starts at the log end if that leader wrote nothing. */
   readonly epochs: readonly EpochEntry[]
-  /** Bytes on disk. */
   readonly sizeBytes: number
-  /** What DeleteRecords took away at `at` (ms), while only the shortened epochs are on disk, not the log start. */
+  /**
+   * The log start and epochs from before a DeleteRecords at time `at` (ms). They are kept until the new log start is
+   * checkpointed, because a kill before then brings the records back.
+   */
   readonly notCheckpointed?: {
     readonly logStartOffset: number
     readonly epochs: readonly EpochEntry[]
     readonly at: number
   }
-  /** Epochs of the records below the first entry, which the broker does not know any more; copies of the records carry them. */
+  /** The epochs of records before the first entry of `epochs`. The cache has lost them, but the batches carry them. */
   readonly forgottenEpochs?: readonly EpochEntry[]
 }
 
-/** What an offset takes on disk where a scenario does not say. */
+/** The size of one record, unless the scenario gives the log's size. */
 export const BYTES_PER_OFFSET = 100
 
 export function emptyLog(logDir: string): ReplicaLog {
@@ -50,10 +52,12 @@ export interface EpochEnd {
 }
 
 /**
- * Where `epoch` ends in this log: the largest epoch <= `epoch` that the log has, and the start of the next one (the log end for
- * the newest). Null for an epoch above the newest one, and for a log without epochs. For an epoch below the first entry the
- * answer is that epoch itself, ending where the first entry starts: epochs that never were (measured on 4.4.0, docs/contributing/kafka.md;
- * Kafka's LeaderEpochFileCache).
+ * Finds where `epoch` ends in this log, as Kafka's LeaderEpochFileCache does. The result is the log's largest epoch up
+ * to `epoch`, with the start of the next epoch, or the log end for the newest. It is null if `epoch` is above the
+ * newest epoch or the log has none.
+ *
+ * An epoch below the first entry is returned as it is, even if it never existed. For example, if the cache starts
+ * with epoch 5 at offset 100, epoch 3 ends at offset 100 (measured on 4.4.0, docs/contributing/kafka.md).
  */
 export function endOfEpoch(log: ReplicaLog, epoch: number): EpochEnd | null {
   let floor: EpochEntry | null = null
@@ -65,13 +69,13 @@ export function endOfEpoch(log: ReplicaLog, epoch: number): EpochEnd | null {
   return { epoch, endOffset: log.logEndOffset }
 }
 
-/** The epoch of the record at the log start, where the history reaches back to it; else null. */
+/** The epoch of the record at the log start, or null if the epoch cache does not reach back that far. */
 export function epochOfLogStart(log: ReplicaLog): number | null {
   const first = log.epochs[0]
   return first !== undefined && first[1] <= log.logStartOffset ? first[0] : null
 }
 
-/** A new leader notes its epoch at its log end; an entry that would start there too, or has no lower epoch, goes. */
+/** Starts a new leader's epoch at its log end. Entries that also start there, or have a higher epoch, are dropped. */
 export function withLeaderEpoch(log: ReplicaLog, epoch: number): ReplicaLog {
   if (lastEpoch(log) === epoch) return log
   const kept = log.epochs.filter(([known, start]) => known < epoch && start < log.logEndOffset)
@@ -103,10 +107,13 @@ export function withLogStart(log: ReplicaLog, logStartOffset: number): ReplicaLo
   return resized(log, { ...log, logStartOffset, highWatermark: Math.max(log.highWatermark, logStartOffset), epochs })
 }
 
-/** The log start is checkpointed once a minute (log.flush.start.offset.checkpoint.interval.ms). ms */
+/** The log start is checkpointed once a minute (log.flush.start.offset.checkpoint.interval.ms). */
 const START_CHECKPOINT_MS = 60_000
 
-/** DeleteRecords: the shortened epochs are on disk at once, the log start with the next checkpoint (measured on 4.4.0). */
+/**
+ * Applies DeleteRecords. Kafka writes the shortened epoch cache at once, but the new log start only with the next
+ * checkpoint (measured on 4.4.0).
+ */
 export function withRecordsDeleted(log: ReplicaLog, offset: number, at: number): ReplicaLog {
   const deleted = withLogStart(log, Math.min(offset, log.logEndOffset))
   if (deleted === log) return log
@@ -114,7 +121,10 @@ export function withRecordsDeleted(log: ReplicaLog, offset: number, at: number):
   return { ...deleted, notCheckpointed: log.notCheckpointed ?? { logStartOffset, epochs: epochsOfRecords(log), at } }
 }
 
-/** What is on disk when its broker ends, at `at`: killed before the checkpoint it has its old records back, not their epochs. */
+/**
+ * The log that remains on disk when its broker stops at time `at`. A kill before the next checkpoint brings deleted
+ * records back, but not their entries in the epoch cache.
+ */
 export function afterStop(log: ReplicaLog, killed: boolean, at: number): ReplicaLog {
   const { notCheckpointed: before, ...rest } = log
   if (before === undefined) return log
@@ -122,7 +132,7 @@ export function afterStop(log: ReplicaLog, killed: boolean, at: number): Replica
   return resized(log, { ...rest, logStartOffset: before.logStartOffset, forgottenEpochs: before.epochs })
 }
 
-/** The epochs of the records, whether the broker knows them or not: each batch carries its own. */
+/** The epochs that the record batches carry, including those that the epoch cache has lost. */
 export function epochsOfRecords({ epochs, forgottenEpochs = [] }: ReplicaLog): readonly EpochEntry[] {
   const [first] = epochs
   if (first === undefined || forgottenEpochs.length === 0) return epochs
@@ -130,7 +140,7 @@ export function epochsOfRecords({ epochs, forgottenEpochs = [] }: ReplicaLog): r
   return older.at(-1)?.[0] === first[0] ? [...older, ...epochs.slice(1)] : [...older, ...epochs]
 }
 
-/** Records of one epoch that follow each other. */
+/** A range of consecutive records with the same leader epoch. */
 export interface EpochSpan {
   readonly epoch: number
   readonly start: number
@@ -138,7 +148,7 @@ export interface EpochSpan {
   readonly end: number
 }
 
-/** All records of a log by the epochs that their batches carry. Where the history does not reach back to the log start, the epoch before it. */
+/** Splits a log into ranges by batch epoch. Records before the first known epoch get the epoch just below it. */
 export function epochSpans(log: ReplicaLog): EpochSpan[] {
   const known = epochsOfRecords(log)
   const [first] = known
@@ -151,7 +161,7 @@ export function epochSpans(log: ReplicaLog): EpochSpan[] {
     .filter(({ start, end }) => end > start)
 }
 
-/** Bytes follow the number of offsets left. */
+/** Scales the log's size to its new number of offsets. */
 function resized(before: ReplicaLog, after: ReplicaLog): ReplicaLog {
   const had = before.logEndOffset - before.logStartOffset
   const has = after.logEndOffset - after.logStartOffset
@@ -159,7 +169,7 @@ function resized(before: ReplicaLog, after: ReplicaLog): ReplicaLog {
   return { ...after, sizeBytes: had <= 0 ? has * BYTES_PER_OFFSET : Math.round((before.sizeBytes * has) / had) }
 }
 
-/** Records at the end, all of the newest epoch. */
+/** Appends records in the log's newest epoch. */
 export function withAppended(log: ReplicaLog, records: number, bytes = records * BYTES_PER_OFFSET): ReplicaLog {
   return {
     ...log,

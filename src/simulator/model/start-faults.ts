@@ -4,7 +4,7 @@ import { join } from 'node:path'
 export type StartFault = 'lostAndFound' | 'zeroedCheckpoint'
 
 interface InFiles {
-  /** In the log directory. */
+  /** The name of the file or folder in the log directory. */
   readonly name: string
   make(path: string): void
   isThere(path: string): boolean

@@ -5,12 +5,12 @@ import type { SimulatedPartition } from './partition.js'
 import { workedOutRecord } from './record-content.js'
 import { type EpochSpan, epochSpans, type ReplicaLog } from './replica-log.js'
 
-/** Of a batch that is worked out, at most. */
+/** The maximum size of a generated batch. */
 const RECORDS_PER_BATCH = 100
 
 /**
- * The batches of one replica from the one that holds `from` on, up to `end` (exclusive), as they would lie on its disk. Made while they are fetched, and
- * the same each time; those that were produced come as they were sent.
+ * Yields a replica's batches as they would be on disk, from the one that contains `from` up to `end` (exclusive).
+ * Batches that a client produced are returned as sent. The others are generated on demand, the same each time.
  */
 export function* storedBatches(
   partition: SimulatedPartition,
@@ -52,7 +52,7 @@ function batchAt(
   return { bytes: encodeBatch({ records, leaderEpoch: epoch, compression }), next: last + 1 }
 }
 
-/** A follower that copies at a limited rate has the beginning of a batch; real ones copy whole ones. */
+/** Shortens a batch. A rate-limited simulated follower may hold part of one, although real ones copy whole batches. */
 function cutAt(batch: RecordBatch, end: number): Buffer {
   const records = [...recordsOf(batch)].filter(({ offset }) => offset < end)
   return encodeBatch({ ...batch, records, lastOffset: end - 1 })

@@ -2,39 +2,40 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import { countBefore } from '../../lib/groups.js'
 import { epochSpans, type ReplicaLog } from './replica-log.js'
 
-/** Where nothing says when records were written: so far are two of one epoch apart. ms */
+/** The time between two records of one epoch, unless the scenario gives timestamps. */
 const RECORD_AGE_MS = 250
-/** The same for the last records of two epochs. ms */
+/** The time between the last records of two consecutive epochs, unless the scenario gives timestamps. */
 const EPOCH_AGE_MS = 600_000
 
 /** Records of one epoch that were written together: no batch reaches across its end. */
 export interface Run {
   /** Exclusive. */
   readonly end: number
-  /** Of its last record, ms. */
+  /** The timestamp of the run's last record. */
   readonly time: number
-  /** What a producer sent, as the leader stored it; null: records that are worked out when someone fetches them. */
+  /** The batch that a producer sent, as the leader stored it. Null if the records are generated when fetched. */
   readonly produced: RecordBatch | null
 }
 
 export interface GivenLog {
   readonly broker: number
   readonly log: ReplicaLog
-  /** ms; undefined: a plausible one */
+  /** The timestamp of the log's last record. A plausible one is chosen if it is absent. */
   readonly lastTimestamp?: number | undefined
 }
 
 /**
- * What was ever written to a partition, by epoch and offset: that names one record, whichever replicas have it, since a leader writes with an epoch of its
- * own. Nothing is taken away here when a log is cut; a log's epochs say what it holds.
+ * Everything ever written to a partition, by leader epoch and offset. That pair identifies a record on every replica,
+ * because each leader writes with its own epoch. Truncation removes nothing here: a log's epochs say which of these
+ * records it holds.
  */
 export class WrittenRecords {
-  /** By epoch; ascending. */
+  /** The runs of each epoch, in offset order. */
   readonly #runs = new Map<number, Run[]>()
 
-  /** Works out when the records of these logs were written. @param now ms */
+  /** Assigns timestamps to the records of these logs, counting back from `now`. */
   constructor(logs: readonly Omit<GivenLog, 'broker'>[], now: number) {
-    /** By epoch: ends of logs, with the time of the last record where it is given. */
+    /** For each epoch, the offsets at which it ends in some log, with the last record's timestamp if it is given. */
     const ends = new Map<number, Map<number, number | undefined>>()
     let newest = 0
     for (const { log, lastTimestamp } of logs) {
@@ -61,7 +62,7 @@ export class WrittenRecords {
     }
   }
 
-  /** The run that holds this record, and where it begins at the earliest. */
+  /** The run that holds this record. `after` is the end of the epoch's previous run, or 0. */
   runAt(epoch: number, offset: number): { readonly run: Run; readonly after: number } | null {
     const runs = this.#runs.get(epoch) ?? []
     const index = countBefore(runs, ({ end }) => end <= offset)
@@ -75,7 +76,7 @@ export class WrittenRecords {
     return span !== undefined && this.runAt(span.epoch, offset)?.run.produced != null
   }
 
-  /** When a record was written, ms: not before those in front of it. */
+  /** The record's timestamp, which is never earlier than those of the records before it. */
   timeOf(epoch: number, offset: number): number {
     const found = this.runAt(epoch, offset)
     if (found === null) return 0
@@ -91,12 +92,12 @@ export class WrittenRecords {
     return time
   }
 
-  /** Records that are worked out, at the end of the leader's log as it is. @param now ms */
+  /** Adds generated records. `leader` is the leader's log before the append. */
   append(leader: ReplicaLog, records: number, now: number): void {
     this.#add(leader, { end: leader.logEndOffset + records, time: now, produced: null })
   }
 
-  /** One batch, with its offsets and epoch, at the end of the leader's log as it is. */
+  /** Adds a produced batch that already has its offsets and epoch. `leader` is the leader's log before the append. */
   produce(leader: ReplicaLog, batch: RecordBatch, now: number): void {
     this.#add(leader, { end: batch.lastOffset + 1, time: batch.maxTimestamp ?? now, produced: batch })
   }

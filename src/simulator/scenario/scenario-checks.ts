@@ -9,10 +9,10 @@ import type {
 } from './scenario-schema.js'
 import { EVENT_KINDS } from './scenario-schema.js'
 
-/** Every id and name of a simulated cluster begins so: it is never mistaken for a real one. */
+/** The prefix of every simulated cluster's id, so that it is never mistaken for a real cluster. */
 export const SIMULATED_PREFIX = 'SIMULATED'
 
-/** A scenario of the right form that says something impossible. `path` is a JSON path. */
+/** Something impossible in a scenario that matches the schema. `path` is a JSON path. */
 export interface ScenarioMistake {
   readonly path: string
   readonly problem: string
@@ -20,7 +20,7 @@ export interface ScenarioMistake {
 
 type Report = (path: string, problem: string) => void
 
-/** What a form alone cannot tell: references, order, and what no cluster can be. The first mistake; null: none. */
+/** Checks what the schema cannot: references, ordering and impossible states. Returns the first mistake, or null. */
 export function firstMistake(scenario: Scenario, apiNames: ReadonlySet<string>): ScenarioMistake | null {
   const mistakes: ScenarioMistake[] = []
   const report: Report = (path, problem) => mistakes.push({ path, problem })
@@ -43,7 +43,8 @@ export function firstMistake(scenario: Scenario, apiNames: ReadonlySet<string>):
     const { afterMs: _, ...happening } = event
     checkEvent(happening, `events[${index}]`, brokers, topics, voters ?? [], report)
   })
-  // A failed directory is looked at under the path that its broker reports, which would be one of this machine.
+  // Start faults exclude failed directories: those are inspected at the path that the broker reports, which here would
+  // be a real path on this machine.
   const hasFailure =
     scenario.brokers.some(({ failedLogDirs = [] }) => failedLogDirs.length > 0) ||
     scenario.events?.some(({ failLogDir }) => failLogDir !== undefined) === true
@@ -224,7 +225,7 @@ function checkPlace(
   }
 }
 
-/** Groups and transactions: a coordinator for each, and partitions that exist. */
+/** Checks that groups and transactions have their coordinator's topic, and name partitions that exist. */
 function checkCoordinated(
   { groups = [], transactions = [] }: Scenario,
   topics: ReadonlyMap<string, ScenarioTopic>,

@@ -20,7 +20,7 @@ const log = z.strictObject({
   epochs: z.array(z.tuple([id, offset])),
   highWatermark: offset.optional(),
   sizeBytes: offset.optional(),
-  /** Time of the last record, ms since 1970; else a plausible one. */
+  /** The last record's timestamp, in ms since 1970. A plausible one is chosen by default. */
   lastTimestamp: z.int().min(0).optional(),
 })
 
@@ -28,16 +28,16 @@ const partition = z.strictObject({
   partition: id,
   assignment: idList.min(1),
   leader: z.int().min(-1).max(MAX_ID),
-  /** Else the highest epoch in the logs. */
+  /** Defaults to the highest epoch in the logs. */
   leaderEpoch: id.optional(),
   isr: idList.optional(),
   elr: idList.optional(),
   lastKnownElr: idList.optional(),
-  /** By broker id; a member without a log has an empty one in its first directory. */
+  /** The logs by broker id. A replica without an entry has an empty log in its first directory. */
   logs: z.record(z.string(), log).optional(),
   /**
-   * Replicas whose logs no one could read when the cluster was captured: by broker id the log directory. What they hold is unknown; if their
-   * broker starts, they hold what the best log does that was read.
+   * The log directory, by broker id, of each replica that could not be read when the cluster was captured. Its contents
+   * are unknown, so the simulator gives it the best log that was read.
    */
   notRead: z.record(z.string(), path).optional(),
   /** A reassignment is in progress; which replicas it adds and removes is unknown. */
@@ -46,7 +46,7 @@ const partition = z.strictObject({
 
 const topic = z.strictObject({
   name,
-  /** In Kafka's text form; else made from the name. */
+  /** The topic id in Kafka's base64 form. By default it derives from the name. */
   id: z
     .string()
     .regex(/^[A-Za-z0-9_-]{22}$/, 'a topic id has 22 characters of A-Z a-z 0-9 _ -')
@@ -66,20 +66,20 @@ const broker = z.strictObject({
   logDirs: z.array(path).min(1),
   failedLogDirs: z.array(path).optional(),
   /**
-   * metadata.log.dir: a broker exits when this one fails. Kafka's default is the first of log.dirs; absent here, it is a
-   * directory apart, which never fails.
+   * metadata.log.dir. The broker exits if it fails. Kafka defaults to the first of log.dirs, but the simulator defaults
+   * to a separate directory that never fails.
    */
   metadataLogDir: path.optional(),
   responseDelayMs: milliseconds.optional(),
-  /** How long this broker's view of the metadata lags behind the controller (real ones: some 100 ms after an election). */
+  /** How far this broker's metadata lags behind the controller. Real brokers lag about 100 ms after an election. */
   metadataDelayMs: milliseconds.optional(),
-  /** How a broker that is down was stopped: decides, when it returns, whether it stays in the ELR. Default clean. */
+  /** How a down broker was stopped, which decides whether it stays in the ELR when it returns. Defaults to clean. */
   stopped: z.enum(['clean', 'kill']).optional(),
   /** A voter whose broker is down runs with process.roles=controller. */
   controllerOnly: z.boolean().optional(),
   /**
-   * It serves, but has no address on the listener that clients use: it is in no list of brokers, its port is closed, and what it leads is
-   * answered with error 72 (LISTENER_NOT_FOUND).
+   * The broker serves, but has no address on the clients' listener. It is in no broker list, its port is closed, and
+   * the partitions that it leads are reported with LISTENER_NOT_FOUND (72).
    */
   notOnListener: z.boolean().optional(),
   /**
@@ -89,7 +89,10 @@ const broker = z.strictObject({
   disks: z.enum(['intact', 'emptied', 'readable', 'gone']).optional(),
   /** The operator of `demo` can write its directories, and so accepts a copy to it. The simulator ignores it. */
   takesCopy: z.boolean().optional(),
-  /** It does not start while its first log directory has these. With this key on any broker, `demo` reaches the hosts. */
+  /**
+   * Faults in the first log directory that keep the broker from starting. If any broker has this key, `demo` has access
+   * to the hosts.
+   */
   startFaults: z.array(z.enum(['lostAndFound', 'zeroedCheckpoint'])).optional(),
   /** Logs in its first directory that are not assigned to it. Only DescribeLogDirs shows them, as in ZooKeeper mode. */
   strayLogs: z.array(z.strictObject({ topic: name, partition: id, sizeBytes: offset })).optional(),
@@ -100,9 +103,9 @@ const brokerDown = z.union([
   id,
   z.strictObject({
     broker: id,
-    /** Killed: no clean shutdown file is left. */
+    /** A killed broker leaves no clean shutdown file. */
     kill: z.boolean().optional(),
-    /** The controller notices only so much later (session timeout; real ones up to 9 s). */
+    /** The delay until the controller notices the stop. With a real session timeout it is up to 9 s. */
     fencedAfterMs: milliseconds.optional(),
   }),
 ])
@@ -112,40 +115,46 @@ const brokerUp = z.union([
 ])
 const directory = z.strictObject({ broker: id, path })
 
-/** One thing that happens. Exactly one of the keys beside `afterMs`. */
+/** One event. It has exactly one of these keys, besides `afterMs`. */
 export const eventSchema = z.strictObject({
   brokerUp: brokerUp.optional(),
   brokerDown: brokerDown.optional(),
   brokerFenced: brokerOnly.optional(),
   /**
-   * No request of it reaches a controller any more, and nothing of theirs reaches it: it answers with the view of that moment, and is fenced
-   * (`fencedAfterMs` later). brokerUp ends it.
+   * Cuts the broker off from the controllers in both directions, until `brokerUp`. It keeps answering clients with its
+   * metadata of that moment, and is fenced after `fencedAfterMs`.
    */
   brokerCutOff: z.union([id, z.strictObject({ broker: id, fencedAfterMs: milliseconds.optional() })]).optional(),
   /** Stops (cleanly, or by kill) and starts at once. */
   brokerRestart: brokerUp.optional(),
   /** A combined node starts, or restarts cleanly, with process.roles=controller. brokerUp restarts it with both roles. */
   controllerOnly: brokerOnly.optional(),
-  /** From now on a supervisor starts the broker so long after each stop. Without `restartAfterMs` it does so no more. */
+  /** Makes a supervisor restart the broker `restartAfterMs` after each stop. Without that key, supervision stops. */
   supervise: z.strictObject({ broker: id, restartAfterMs: milliseconds.optional() }).optional(),
   failLogDir: directory.optional(),
   /** The cause of the failure is fixed and the data kept. It is online after the next start; a running broker restarts. */
   repairLogDir: directory.optional(),
   /**
-   * An empty disk in its place; a broker that runs is restarted for it. If it was a partition's last leader, that partition is,
-   * once the broker is up again, in an emptied leader; with `electedAtOnce` the controller had learned of the broker's new directory before it was unfenced, and leads at
-   * once (both were seen, in about half of the runs each).
+   * Replaces the disk with an empty one, and restarts the broker if it runs. Where the broker was the last leader, it
+   * returns as an emptied leader of a partition that is still offline. With `electedAtOnce`, the controller learns of
+   * the new directory before it unfences the broker, and elects it immediately. Real clusters did each in about half of
+   * the runs.
    */
   replaceLogDir: directory.extend({ electedAtOnce: z.boolean().optional() }).optional(),
-  /** Taken out of log.dirs; replicas are made again elsewhere. A broker that runs is restarted for it. */
+  /** Removes the directory from log.dirs, and recreates its replicas in the others. A running broker is restarted. */
   removeLogDir: directory.optional(),
-  /** So many records to the leader's log. */
+  /** Appends this many records to the leader's log. */
   appendRecords: z.strictObject({ topic: name, partition: id, records: z.int().min(1) }).optional(),
-  /** DeleteRecords up to this offset, on the leader and on who is in sync. A kill within a minute brings the records back, not their epochs. */
+  /**
+   * Deletes the records below this offset on the leader and the in-sync replicas. A kill within a minute brings the
+   * records back, but not their epochs.
+   */
   deleteRecords: z.strictObject({ topic: name, partition: id, offset: z.int().min(0) }).optional(),
-  /** No controller leads: requests that need one time out; true: until controllerUp. */
+  /** Leaves the quorum without a leader until `controllerUp`. Requests that need a controller time out. */
   controllerDown: z.literal(true).optional(),
-  /** A voter leads, if a majority runs (by default the first; another one: a controller change). */
+  /**
+   * Makes a voter the active controller, if a majority runs. `true` picks the first voter, and an id picks that one.
+   */
   controllerUp: z.union([z.literal(true), id]).optional(),
   deleteTopic: name.optional(),
   /** Deleted and created again: same name, same assignments, another topic id, empty logs. */
@@ -156,7 +165,7 @@ export const EVENT_KINDS = Object.keys(eventSchema.shape)
 
 const fault = z.strictObject({
   broker: id.optional(),
-  /** The name of an RPC; '*' or absent: any. */
+  /** The name of the RPC. The fault matches every RPC if this is '*' or absent. */
   api: z.string().optional(),
   error: z.int().min(-1).max(32767).optional(),
   closeConnection: z.boolean().optional(),
@@ -165,20 +174,23 @@ const fault = z.strictObject({
   times: z.int().min(1).optional(),
   topic: name.optional(),
   partition: id.optional(),
-  /** Never answers; the request takes effect, and later ones on the connection wait. */
+  /** The broker never answers. The request takes effect, and later ones on the connection wait. */
   silent: z.boolean().optional(),
   /** With closeConnection: the request takes effect before the connection closes. */
   takesEffect: z.boolean().optional(),
-  /** The answer says so, and the connection's next request waits so long. A fetch is answered without partitions, as by real brokers. */
+  /**
+   * The response reports this throttle time, and the connection's next request waits that long. As on real brokers, a
+   * throttled Fetch returns no partitions.
+   */
   throttleMs: milliseconds.optional(),
-  /** At most so many partitions of a request are served; the rest get REQUEST_LIMIT_REACHED (140 here). */
+  /** The maximum partitions served per request. The rest get REQUEST_LIMIT_REACHED (140 in the simulator). */
   requestLimit: z.int().min(0).optional(),
-  /** What is sent in place of the answer: half of it and then nothing, a length of 2 GB, or bytes that are no answer. */
+  /** Corrupts the response: only its first half is sent, its length field says 2 GB, or its body is garbage. */
   malformed: z.enum(['truncated', 'oversized', 'garbage']).optional(),
-  /** Answers for fewer partitions than asked (every second one), for each twice, or for a partition and a topic besides that no one asked for. */
+  /** The response omits every second partition, lists each twice, or adds a partition and a topic not requested. */
   answered: z.enum(['fewer', 'twice', 'strangers']).optional(),
   /**
-   * What a fetch brings in place of the records: their first batch cut off, with a changed byte (its checksum is wrong then), or left out; or all of
+   * Corrupts the fetched records. The first batch is cut short, fails its checksum or is omitted, or all batches carry
    * another leader epoch.
    */
   records: z.enum(['cutOff', 'damaged', 'missing', 'otherEpoch']).optional(),
@@ -186,7 +198,7 @@ const fault = z.strictObject({
 
 const refusal = z.discriminatedUnion('resource', [
   z.strictObject({ resource: z.literal('CLUSTER'), operation: z.enum(CLUSTER_OPERATIONS) }),
-  /** Without a name: on every topic. */
+  /** Without a name, the refusal applies to every topic. */
   z.strictObject({ resource: z.literal('TOPIC'), operation: z.enum(TOPIC_OPERATIONS), name: name.optional() }),
 ])
 
@@ -196,15 +208,18 @@ const place = { topic: name, partition: id }
 const group = z.strictObject({
   id: z.string(),
   type: z.enum(['classic', 'consumer', 'share', 'streams']).optional(),
-  /** Its user may not see it (error 30). */
+  /** The user may not access the group (GROUP_AUTHORIZATION_FAILED). */
   refused: z.boolean().optional(),
-  /** It has members, so no one else can set its offsets. */
+  /** The group has members, so an administrator cannot set its offsets. */
   active: z.boolean().optional(),
-  /** Without leaderEpoch: as clients commit that do not know it. startOffset: of a share group, if below `offset`. */
+  /** Omit `leaderEpoch` for clients that commit without it. `startOffset` is a share group's, if below `offset`. */
   offsets: z.array(z.strictObject({ ...place, offset, leaderEpoch: id.optional(), startOffset: offset.optional() })),
 })
 
-/** A transaction. Replicas whose log ends at or before `endMarker` have it open; so has its coordinator where there is none. */
+/**
+ * A transaction. It is open on each replica whose log ends at or before `endMarker`. The coordinator lists it as open
+ * in the partitions that have no `endMarker`.
+ */
 const transaction = z.strictObject({
   transactionalId: z.string(),
   producerId: z.int().min(0),
@@ -232,24 +247,24 @@ export const scenarioSchema = z.strictObject({
   groups: z.array(group).optional(),
   transactions: z.array(transaction).optional(),
   faults: z.array(fault).optional(),
-  /** What the user may not do, as an authorizer would have it (errors 29 and 31). Absent: everything is allowed. */
+  /** The operations that the authorizer denies (errors 29 and 31). By default everything is allowed. */
   refuse: z.array(refusal).optional(),
   events: z.array(eventSchema.extend({ afterMs: milliseconds })).optional(),
-  /** Eligible leader replicas, as 4.1 and later have them by default. */
+  /** Whether eligible leader replicas (ELR) are enabled. The default is true, as in Kafka 4.1 and later. */
   elr: z.boolean().optional(),
-  /** The controller's timer (auto.leader.rebalance.enable); absent: off. */
+  /** The interval of preferred leader elections (auto.leader.rebalance.enable). They are off by default. */
   leaderImbalanceCheckMs: z.number().min(1).optional(),
-  /** The controller's timer for topics with unclean.leader.election.enable (unclean.leader.election.interval.ms). Default 300000, as real ones. */
+  /** unclean.leader.election.interval.ms, for topics that enable unclean elections. Defaults to Kafka's 300000. */
   uncleanElectionIntervalMs: z.number().min(1).optional(),
-  /** How fast each follower catches up; absent: at once. */
+  /** How fast each follower catches up. By default it does so immediately. */
   catchUpOffsetsPerSecond: z.number().min(1).optional(),
   quorum: z
     .strictObject({
-      /** Default [3000]: a controller apart from the brokers. A voter with a broker's id stops with that broker. */
+      /** Defaults to [3000], a dedicated controller. A voter with a broker's id stops with that broker. */
       voters: idList.min(1).optional(),
-      /** -1: none leads. Default: the first voter. */
+      /** The active controller, or -1 for none. Defaults to the first voter. */
       leader: z.int().min(-1).optional(),
-      /** How long a broker tries to reach a controller before it answers 7. Default 60000, as real ones. */
+      /** How long a broker tries to reach a controller before REQUEST_TIMED_OUT. Defaults to Kafka's 60000. */
       requestTimeoutMs: milliseconds.optional(),
       /** unclean.leader.election.enable in the controllers' own files. They elect by it, and no broker reports it. */
       uncleanElection: z.boolean().optional(),

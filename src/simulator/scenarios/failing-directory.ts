@@ -1,6 +1,6 @@
 import { broker, healthy, log, type NamedScenario } from './parts.js'
 
-/** Epoch 3 began here in every log: the copies of a partition differ in how far they go, and in nothing else. */
+/** All logs share this epoch history, so the replicas of a partition differ only in length. */
 const EPOCHS: [epoch: number, startOffset: number][] = [
   [0, 0],
   [3, 500],
@@ -10,8 +10,9 @@ const onB = (end: number) => log(0, end, EPOCHS, { logDir: '/data/b' })
 const onA = (end: number) => log(0, end, EPOCHS)
 
 /**
- * All is well at first. Then /data/b of broker 1 fails: it holds the last leader of clicks-0, which others have nearly whole, a follower
- * of clicks-1, and the leader of pages-0, which broker 2 takes over. Its good directory holds audit-0, which no one else has.
+ * The cluster starts healthy, and then /data/b of broker 1 fails. That directory holds the only in-sync replica of
+ * clicks-0, which the followers have almost completely, a follower of clicks-1, and the leader of pages-0, which moves
+ * to broker 2. The broker's other directory holds the only replica of audit-0.
  */
 export const failingDirectory: NamedScenario = {
   clusterId: 'SIMULATED-failing-directory',

@@ -1,6 +1,6 @@
 import { broker, EMPTY, healthy, log, type NamedScenario, offline } from './parts.js'
 
-/** One situation each. */
+/** Small scenarios that each teach one situation. */
 
 export const longestIsNotBest: NamedScenario = {
   clusterId: 'SIMULATED-longest-is-not-best',
@@ -38,7 +38,7 @@ export const longestIsNotBest: NamedScenario = {
   ],
 }
 
-/** Two leaders wrote without each other: whichever is elected, the other's records are cut. */
+/** Two leaders wrote independently. Whichever is elected, the other's records are truncated. */
 export const saveFirst: NamedScenario = {
   clusterId: 'SIMULATED-save-first',
   teaches: 'when logs have diverged, save the records that the election truncates, and replay them afterwards',
@@ -228,7 +228,7 @@ export const nobodyCanServe: NamedScenario = {
       name: 'audit',
       partitions: [
         offline(0, [2, 3], 3, { 2: log(0, 900, [[0, 0]]), 3: log(0, 880, [[0, 0]]) }, { elr: [2], lastKnownElr: [2] }),
-        // The one that answers was emptied; electing it would throw away the others' records.
+        // The only reachable replica is empty. Electing it would discard the others' records.
         offline(
           1,
           [3, 1, 2],
@@ -239,7 +239,7 @@ export const nobodyCanServe: NamedScenario = {
             lastKnownElr: [3],
           },
         ),
-        // Fenced: it answers, but may not lead.
+        // Broker 4 is fenced: it answers, but cannot lead.
         offline(2, [4, 2], 2, { 4: log(0, 300, [[0, 0]]), 2: log(0, 310, [[0, 0]]) }, { elr: [2], lastKnownElr: [2] }),
       ],
     },

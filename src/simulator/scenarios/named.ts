@@ -19,7 +19,7 @@ import { nightShift } from './night-shift.js'
 import type { NamedScenario } from './parts.js'
 import { willNotStart } from './will-not-start.js'
 
-/** The first is the demo's. A name is the cluster id without SIMULATED-. */
+/** The first is the demo's default. A scenario's name is its cluster id without SIMULATED-. */
 const NAMED: readonly NamedScenario[] = [
   nightShift,
   longestIsNotBest,
@@ -39,7 +39,6 @@ const NAMED: readonly NamedScenario[] = [
 
 export interface ScenarioListing {
   readonly name: string
-  /** One line. */
   readonly teaches: string
 }
 
@@ -53,7 +52,7 @@ export function listNamedScenarios(): readonly ScenarioListing[] {
   return NAMED.map((scenario) => ({ name: nameOf(scenario), teaches: scenario.teaches }))
 }
 
-/** @throws InputFileError that lists the names there are */
+/** @throws InputFileError that lists the known names */
 export function loadNamedScenario(name: string): Scenario {
   const found = NAMED.find((scenario) => nameOf(scenario) === name)
   if (found === undefined) {

@@ -110,7 +110,7 @@ export const nightShift: NamedScenario = {
       name: 'orders',
       config: { 'min.insync.replicas': '2' },
       partitions: [
-        // Two led for a while without each other: the longer log is on the older epoch.
+        // The logs have diverged, and the longest one is on the older epoch.
         offline(
           0,
           [1, 3, 4],
@@ -207,7 +207,8 @@ export const nightShift: NamedScenario = {
     },
     { name: 'clickstream', partitionCount: 60, replicationFactor: 3, offlineShare: 0.15, seed: 11 },
   ],
-  // Some belong to partitions 1 and 3 of __consumer_offsets, which have no leader: they show up once these have one.
+  // Some groups are stored in the offline partitions 1 and 3 of __consumer_offsets, and appear once those have a
+  // leader.
   groups: [
     {
       id: 'invoicing',

@@ -1,6 +1,6 @@
 import type { Scenario, ScenarioBroker, ScenarioLog, ScenarioPartition } from '../scenario/scenario-schema.js'
 
-/** Shorthand for the named scenarios: what they have in common. */
+/** Helpers for writing the named scenarios. */
 
 /** A broker with two log directories, /data/a and /data/b. */
 export function broker(id: number, more: Partial<Omit<ScenarioBroker, 'id'>> = {}): ScenarioBroker {
@@ -19,7 +19,7 @@ export function log(
 
 export const EMPTY: ScenarioLog = log(0, 0, [], { highWatermark: 0 })
 
-/** A partition that is well: all replicas in sync, the first one leads. */
+/** An online partition. By default all replicas are in sync, and the first one leads. */
 export function healthy(
   partition: number,
   assignment: number[],
@@ -43,7 +43,7 @@ export function healthy(
   }
 }
 
-/** A partition without a leader; roles are empty unless given. */
+/** A partition without a leader. Its ISR, ELR and last known ELR are empty unless given. */
 export function offline(
   partition: number,
   assignment: number[],

@@ -20,8 +20,8 @@ import { alterPartitionReassignments, electLeaders, listPartitionReassignments }
 const FIRST_KIP_1275_VERSION = 3
 
 /**
- * What 4.4.0 has at these keys, and the simulator does not serve: StreamsGroupTopologyDescriptionUpdate where the development
- * branch once had GetReplicaLogInfo, and UnregisterController. A broker closes the connection on a body that is not theirs.
+ * API keys that 4.4.0 advertises and the simulator does not serve. Kafka's development branch once had
+ * GetReplicaLogInfo at key 93. A broker closes the connection if the body does not match the key's request.
  */
 const ADVERTISED_ONLY: ReadonlyMap<number, string> = new Map([
   [93, 'StreamsGroupTopologyDescriptionUpdate'],
@@ -35,7 +35,7 @@ const CONTROL_REQUESTS: ReadonlyMap<number, string> = new Map([
   [6, 'UpdateMetadata'],
 ])
 
-/** The first key that no release has. */
+/** The first API key that no release uses. */
 const MOVED_LOG_INFO_KEY = 95
 
 const SHARED: readonly Api[] = [
@@ -129,12 +129,12 @@ export function replicaLogInfoKey(personality: Personality): number | null {
   return [...served].find(([, { rpc }]) => rpc.name === getReplicaLogInfo.rpc.name)?.[0] ?? null
 }
 
-/** The name in the request log; brokers are asked for anything. */
+/** The API's name for the request log. Clients may send any key, including unknown ones. */
 export function apiName({ served, unserved }: ApiTable, apiKey: number): string {
   return served.get(apiKey)?.rpc.name ?? unserved.get(apiKey) ?? `api key ${apiKey}`
 }
 
-/** What a fault can name. */
+/** The API names that a scenario's fault may use. */
 export const SERVED_API_NAMES: ReadonlySet<string> = new Set(
   [...TABLES.kip1275.served.values()].map(({ rpc }) => rpc.name).sort(),
 )

@@ -40,8 +40,8 @@ export class BrokerServer {
   }
 
   /**
-   * Opens the port, the same as before where it has one.
-   * @throws Error of the system, EADDRINUSE for instance
+   * Opens the port. After a restart it is the same port as before.
+   * @throws the system's error, such as EADDRINUSE
    */
   async listen(): Promise<void> {
     if (this.#server !== null || this.#options.broker.notOnListener) return
@@ -86,7 +86,7 @@ export class BrokerServer {
 
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
-      // Never: what is still waiting when the connection closes is simply dropped.
+      // An infinite pause never resolves. The request is dropped when the connection closes.
       if (Number.isFinite(ms)) this.#options.controller.cluster.clock.after(ms, resolve)
     })
   }
@@ -136,7 +136,7 @@ export class BrokerServer {
     return this.#act(one, header, request, effect)
   }
 
-  /** GetReplicaLogInfo names topics by id. */
+  /** Resolves a topic id to its name, because GetReplicaLogInfo identifies topics by id. */
   #byName(named: { readonly topic: string; readonly partition: number }) {
     const { cluster } = this.#options.controller
     if (cluster.topics.has(named.topic)) return named
@@ -168,7 +168,7 @@ export class BrokerServer {
     } else if (one.needs.cluster !== null && !cluster.authorizer.allowsOnCluster(one.needs.cluster)) {
       response = one.refuse(request, apiError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED))
     } else if (one.forwarded && (cluster.quorum.leader < 0 || broker.cutOffAt !== null)) {
-      // The broker tries to reach a controller for so long, whatever the request's own timeout says (measured: 60 s).
+      // The broker tries to reach a controller for this long, whatever the request's own timeout is (measured: 60 s).
       context.holdMs = cluster.quorum.requestTimeoutMs
       response = one.refuse(request, apiError(ErrorCode.REQUEST_TIMED_OUT))
     } else if (
@@ -177,7 +177,7 @@ export class BrokerServer {
       !isSetByBrokers(one) &&
       broker.id !== cluster.controllerBroker
     ) {
-      // Brokers forward to no one there: the client has to find the controller (measured on 3.9.2).
+      // In ZooKeeper mode brokers do not forward, so the client has to find the controller (measured on 3.9.2).
       response = one.refuse(request, apiError(ErrorCode.NOT_CONTROLLER))
     } else {
       response = one.handle(request, context)
@@ -214,7 +214,7 @@ function namedTopics(request: unknown): 'all' | ReadonlySet<string> {
   const { topics, topicPartitions, resources } = request as Record<string, unknown>
   const lists = [topics, topicPartitions, resources].filter((list) => list !== undefined)
   const entries = lists.flatMap((list) => (Array.isArray(list) ? list : []))
-  // Null, and for some the empty list, asks for everything.
+  // A null list asks for all topics. In some RPCs an empty list does too.
   if (lists.length > 0 && entries.length === 0) return 'all'
   return new Set(
     entries.flatMap((entry) => {

@@ -4,14 +4,14 @@ import { FrameSplitter } from '../../kafka/protocol/transport/frames.js'
 /** Kafka's default socket.request.max.bytes: a broker closes the connection on a longer request. */
 const MAX_REQUEST_BYTES = 104_857_600
 
-/** What becomes of one request. */
+/** The outcome of one request. */
 export type Reply =
-  /** Bytes for the socket, and how long the connection's next request has to wait, ms. */
+  /** The response bytes, and how long the connection's next request must wait. */
   { readonly kind: 'answer'; readonly bytes: Buffer; readonly throttleMs: number } | { readonly kind: 'close' }
 
 /**
- * One client's connection. As on a real broker the next request is looked at once the one before was answered: answers come in
- * the order of the requests, and a slow one holds up those behind it.
+ * One client's connection. As on a real broker, a request is processed only after the previous one was answered.
+ * Responses therefore keep their order, and a slow one delays those behind it.
  */
 export class Connection {
   readonly #socket: Socket
@@ -46,7 +46,7 @@ export class Connection {
     try {
       this.#frames.push(piece, (frame) => this.#waiting.push(frame))
     } catch {
-      // A length that no broker takes: it closes the connection.
+      // The frame's length is invalid. A real broker closes the connection too.
       this.close()
       return
     }

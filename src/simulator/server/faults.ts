@@ -2,23 +2,23 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js'
 import type { ScenarioFault } from '../scenario/scenario-schema.js'
 import type { NamedPartition } from './handlers/api.js'
 
-/** A request as faults see it. */
+/** The parts of a request that faults are matched against. */
 export interface FaultTarget {
   readonly broker: number
   readonly api: string
-  /** Null: it names no partitions, or all. */
+  /** Null if the request names no partitions, or asks for all. */
   readonly partitions: readonly NamedPartition[] | null
-  /** Topics that it names without partitions. */
+  /** The topics that the request names without partitions. */
   readonly topics: 'all' | ReadonlySet<string>
 }
 
-/** What the faults that match one request make of it. */
+/** The combined effect of all faults that match one request. */
 export interface FaultEffect {
-  /** Takes the place of acting on the whole request; 0: none. */
+  /** The error code that fails the whole request without executing it, or 0. */
   readonly error: number
-  /** For one partition, or with partition -1 for the topic as a whole; 0: none. */
+  /** The error code for one partition, or 0. Partition -1 stands for the whole topic. */
   errorFor(topic: string, partition: number): number
-  /** Infinity: never. */
+  /** Infinity means that the broker never answers. */
   readonly delayMs: number
   readonly close: boolean
   /** Whether the request is acted on before the connection closes. */
@@ -27,7 +27,7 @@ export interface FaultEffect {
   readonly requestLimit: number | null
   readonly malformed: NonNullable<ScenarioFault['malformed']> | null
   readonly answered: NonNullable<ScenarioFault['answered']> | null
-  /** For the records of one partition. */
+  /** How to corrupt the fetched records of one partition, or null. */
   recordsOf(topic: string, partition: number): NonNullable<ScenarioFault['records']> | null
 }
 
@@ -37,8 +37,8 @@ interface ArmedFault {
 }
 
 /**
- * Faults on demand (docs/reference/scenarios.md). A fault counts down its `times` at each request that it matches: broker, api and, if it has a
- * topic, a request that names that topic and partition. Several may match; errors of the first one win, delays add up.
+ * Injects faults into requests (docs/reference/scenarios.md). A fault matches by broker, API, topic and partition, and
+ * each match uses up one of its `times`. If several match, the first error wins and the delays add up.
  */
 export class Faults {
   readonly #armed: ArmedFault[]
@@ -50,7 +50,7 @@ export class Faults {
     this.#now = now
   }
 
-  /** One more, from now on; its `afterMs` counts from the start of the simulation as in a file. */
+  /** Adds a fault. As in a scenario file, its `afterMs` counts from the start of the simulation. */
   add(fault: ScenarioFault): void {
     this.#armed.push(arm(fault))
   }
@@ -59,7 +59,7 @@ export class Faults {
     this.#armed.length = 0
   }
 
-  /** Matches one request, and counts it. */
+  /** Returns the effect of the faults that match the request, and uses up one of the `times` of each. */
   take(target: FaultTarget): FaultEffect | null {
     if (this.#armed.length === 0) return null
     const now = this.#now()

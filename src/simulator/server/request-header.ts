@@ -5,7 +5,6 @@ export interface RequestHeader {
   readonly version: number
   readonly correlationId: number
   readonly clientId: string | null
-  /** What follows the header. */
   readonly body: Buffer
 }
 
@@ -28,7 +27,7 @@ export function readRequestHeader(
   return { apiKey, version, correlationId, clientId, body: reader.view(reader.remaining) }
 }
 
-/** A whole answer: length, correlation id, the tag buffer of response header 1 where it has one, body. */
+/** Frames a response: the length, the correlation id, the tag buffer if the header has version 1, and the body. */
 export function frameResponse(correlationId: number, hasTagBuffer: boolean, body: Buffer): Buffer {
   const head = Buffer.alloc(hasTagBuffer ? 9 : 8)
   head.writeInt32BE(head.length - 4 + body.length, 0)

@@ -2,28 +2,28 @@ import { closeSync, openSync, writeSync } from 'node:fs'
 
 /** One request that a broker received, before it was answered. */
 export interface LoggedRequest {
-  /** ISO time. */
+  /** The arrival time in ISO 8601 format. */
   readonly at: string
   readonly broker: number
   readonly apiKey: number
   readonly api: string
   readonly version: number
   readonly clientId: string | null
-  /** How many partitions it names; null where it names none, or means all. */
+  /** The number of partitions that the request names. Null if it names none, or asks for all. */
   readonly partitions: number | null
 }
 
-/** `named`: the partitions that the request names, where the log only counts them; null as there. */
+/** Observes a request. `named` lists the partitions that `request.partitions` only counts, and is null if that is. */
 export type OnRequest = (
   request: LoggedRequest,
   named: readonly { readonly topic: string; readonly partition: number }[] | null,
 ) => unknown
 
-/** Appends one JSON line for each request, before the answer leaves: a test reads what was and was not sent. */
+/** Appends a JSON line for each request before it is answered, so that a test can check what was sent. */
 export class RequestLog {
   readonly #file: number
 
-  /** @throws Error of the file system when the file cannot be opened for appending */
+  /** @throws the file system's error if the file cannot be opened for appending */
   constructor(path: string) {
     this.#file = openSync(path, 'a', 0o600)
   }

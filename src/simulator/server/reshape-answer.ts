@@ -12,8 +12,8 @@ const STRANGE_TOPIC = 'never-asked-for'
 type Struct = Readonly<Record<string, unknown>>
 
 /**
- * The answer with other partitions than were asked for, whatever RPC it is: a list of partitions is known by the field that holds
- * their number, a topic by such a list in it.
+ * Changes which partitions a response lists, for any RPC. A list of partitions is recognized by its index field, and a
+ * topic by containing such a list.
  */
 export function reshapeAnswer(response: AnyResponse, how: AnsweredFault): AnyResponse {
   return mapLists(response as Struct, how) as AnyResponse

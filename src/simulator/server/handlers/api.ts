@@ -19,21 +19,21 @@ export interface RequestContext {
   readonly broker: SimulatedBroker
   readonly version: number
   /**
-   * The error that a fault demands for this partition (or, -1, for the topic as a whole), or 29 where the topic operation that the
-   * request needs is refused; 0: none.
+   * The error code to return for this partition, or 0. It comes from an injected fault, or is
+   * TOPIC_AUTHORIZATION_FAILED if the request's topic operation is denied. Partition -1 stands for the whole topic.
    */
   faultFor(topic: string, partition: number): number
-  /** What a fault makes of the records of this partition; null: nothing. */
+  /** How an injected fault corrupts this partition's records, or null. */
   recordsFault(topic: string, partition: number): NonNullable<ScenarioFault['records']> | null
-  /** At most so many partitions are served; null: no such fault. */
+  /** The maximum partitions to serve, if an injected fault sets one. */
   readonly requestLimit: number | null
-  /** Set by handlers that wait for more data, as a fetch does: the answer is held back so long, ms. */
+  /** How long to delay the response. Handlers that wait for more data, such as Fetch, set it. */
   holdMs: number
-  /** Set where a broker sends nothing back: for Produce without acknowledgements. */
+  /** Set by the Produce handler for acks=0, where a broker sends no response. */
   isUnanswered: boolean
 }
 
-/** An answer of whatever RPC: only its own handler makes it, and only its own codec takes it. */
+/** The response of any RPC. Erasing the type is safe, because only the same RPC's codec receives it. */
 export type AnyResponse = ResponseInput<AnyRpc>
 
 /** One RPC as a simulated broker serves it. */
@@ -41,20 +41,20 @@ export interface Api {
   readonly rpc: AnyRpc
   /** Versions served and advertised. */
   readonly versions: readonly [min: number, max: number]
-  /** Forwarded to the controller: without one it times out. */
+  /** Whether brokers forward the request to the controller. It then times out if there is no active controller. */
   readonly forwarded: boolean
-  /** Needed for the request as a whole (31), and for each topic that it names (29); null: none. */
+  /** The ACL operations that the request needs: on the cluster (else error 31), and on each topic (else error 29). */
   readonly needs: { readonly cluster: ClusterOperation | null; readonly topic: TopicOperation | null }
   handle(request: unknown, context: RequestContext): AnyResponse
   /** The answer that refuses the request as a whole, in the form that this RPC has for it. */
   refuse(request: unknown, error: ApiError): AnyResponse
   /** What a client over its quota gets in place of this answer. */
   throttled(response: AnyResponse): AnyResponse
-  /** The partitions that the request names; null: it names none, or all. */
+  /** The partitions that the request names. Null if it names none, or asks for all. */
   named(request: unknown): readonly NamedPartition[] | null
 }
 
-/** Types one RPC's handler; the erased form goes into the table. */
+/** Type-checks a handler against its RPC, and erases the types so that all handlers fit in one table. */
 export function api<R extends Rpc>(definition: {
   readonly rpc: R
   readonly versions?: readonly [min: number, max: number]

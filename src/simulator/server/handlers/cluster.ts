@@ -13,12 +13,12 @@ import { aliveBrokers, controllerId } from './metadata.js'
 
 export const CONTROLLER_ENDPOINTS = 2
 const MISMATCHED_ENDPOINT_TYPE = 114
-/** The leader forgets an observer that has not fetched for so long (Kafka: LeaderState). */
+/** The quorum leader forgets an observer that has not fetched for this long (Kafka: LeaderState). */
 const OBSERVER_SESSION_MS = 300_000
 
 export type AdvertisedVersion = ResponseInput<typeof ApiVersions>['apiKeys'][number]
 
-/** @param advertised what the answer lists: the table is made after the handlers */
+/** @param advertised returns the API versions. It is a function because the API table is built after the handlers. */
 export function apiVersions(advertised: (cluster: SimulatedCluster) => readonly AdvertisedVersion[]) {
   return api({
     rpc: ApiVersions,
@@ -49,7 +49,7 @@ export const describeCluster = api({
     const { cluster } = context
     if (request.endpointType === CONTROLLER_ENDPOINTS) return wrongEndpoint()
     const alive = new Set(aliveBrokers(context))
-    // With fenced ones: every registered broker, stopped ones included (measured on 4.4.0).
+    // With includeFencedBrokers, Kafka lists every registered broker, even stopped ones (measured on 4.4.0).
     const listed = request.includeFencedBrokers
       ? [...cluster.brokers.values()].filter((broker) => !broker.notOnListener)
       : [...alive]

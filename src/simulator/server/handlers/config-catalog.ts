@@ -7,7 +7,7 @@ export interface KnownConfig {
   readonly type: ConfigType
 }
 
-/** Numbers on the wire (ConfigType in DescribeConfigs 3). */
+/** The wire codes of ConfigType in DescribeConfigs version 3. */
 export const CONFIG_TYPE_IDS: Readonly<Record<ConfigType, number>> = {
   BOOLEAN: 1,
   STRING: 2,

@@ -72,7 +72,7 @@ function brokerEntries(cluster: SimulatedCluster, broker: SimulatedBroker): Conf
   ]
 }
 
-/** A controller's dynamic settings, and the one of its own file that decides elections. */
+/** A controller's dynamic configs, plus unclean.leader.election.enable if its properties file sets that. */
 function controllerEntries(cluster: SimulatedCluster, node: SimulatedBroker): ConfigEntry[] {
   return brokerEntries(cluster, node)
     .filter(({ readOnly }) => !readOnly)
@@ -83,7 +83,7 @@ function controllerEntries(cluster: SimulatedCluster, node: SimulatedBroker): Co
     )
 }
 
-/** The entries of a resource, or why there are none. A broker answers for itself alone. */
+/** The configs of a resource, or the error. A broker describes only its own broker configs. */
 function entriesOf({ cluster, broker }: RequestContext, resourceType: number, name: string): ConfigEntry[] | ApiError {
   if (resourceType === TOPIC_RESOURCE) {
     const topic = cluster.topics.get(name)
@@ -104,7 +104,7 @@ function entriesOf({ cluster, broker }: RequestContext, resourceType: number, na
   if (!/^-?\d+$/.test(name)) {
     return apiError(ErrorCode.INVALID_REQUEST, `Broker id must be an integer, but it is: ${name}`)
   }
-  // How a client learns who is at the other end (measured).
+  // Clients use this message to learn which broker they have reached (measured).
   if (Number(name) !== broker.id) {
     return apiError(
       ErrorCode.INVALID_REQUEST,
@@ -133,7 +133,7 @@ export const describeConfigs = api({
       ...resource,
       fault: faultOf(context, resource.resourceType, resource.resourceName),
     }))
-    // What is not allowed comes behind the rest (measured on 4.4.0).
+    // Kafka lists unauthorized resources last (measured on 4.4.0).
     const refused = judged.filter(({ fault }) => AUTHORIZATION_FAILED.has(fault))
     const ordered = [...judged.filter((resource) => !refused.includes(resource)), ...refused]
     const results = ordered.map(({ resourceType, resourceName, configurationKeys, fault }) => {
@@ -217,7 +217,8 @@ export const incrementalAlterConfigs = api({
       if (!request.validateOnly) {
         for (const { name, configOperation, value } of configs) applyOperation(target, name, configOperation, value)
         cluster.metadataLog.settingsChanged()
-        // KRaft waits for its timer, or for a broker to start (measured on 3.9.2, test/real-brokers/twin/zookeeper.test.ts).
+        // In ZooKeeper mode, enabling unclean elections takes effect at once. KRaft waits for its timer or for a broker
+        // to start (measured on 3.9.2, test/real-brokers/twin/zookeeper.test.ts).
         if (cluster.usesZookeeper) controller.electUncleanly()
       }
       return result({ code: ErrorCode.NONE, message: null })

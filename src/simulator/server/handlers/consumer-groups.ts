@@ -7,7 +7,7 @@ import { groupBy } from '../../../lib/groups.js'
 import { api, type RequestContext } from './api.js'
 import { coordinates } from './coordinator.js'
 
-/** Groups whose partition of __consumer_offsets this broker leads. With DESCRIBE on the cluster all of them are listed, whatever is refused on the group. */
+/** Lists the groups that this broker coordinates. DESCRIBE on the cluster reveals even the refused ones. */
 export const listGroups = api({
   rpc: ListGroups,
   handle(_request, context) {

@@ -1,8 +1,9 @@
 import type { RequestContext } from './api.js'
 
 /**
- * Whether the asked broker coordinates this group or transactional id: it leads the partition of the internal topic that Java's hash of the id
- * names (Kafka's GroupMetadataManager.partitionFor and TransactionStateManager.partitionFor).
+ * Whether this broker is the coordinator of the group or transactional id. The coordinator leads the partition of the
+ * internal topic that the id's Java hash selects (GroupMetadataManager.partitionFor and
+ * TransactionStateManager.partitionFor).
  */
 export function coordinates(
   { cluster, broker }: RequestContext,
@@ -14,7 +15,7 @@ export function coordinates(
   return partitions[javaHash(id) % partitions.length]?.registration.current.leader === broker.id
 }
 
-/** String.hashCode, without its sign as Utils.abs has it. */
+/** Java's String.hashCode, made non-negative as Kafka's Utils.abs does. */
 function javaHash(text: string): number {
   let hash = 0
   for (let index = 0; index < text.length; index += 1) hash = (Math.imul(hash, 31) + text.charCodeAt(index)) | 0

@@ -33,10 +33,10 @@ function fetchError(partitionIndex: number, errorCode: number): FetchedPartition
   }
 }
 
-/** What is left of the answer's size. */
-interface Room {
+/** The bytes that the response may still take. */
+interface ByteBudget {
   bytes: number
-  /** No partition has brought a record yet: the first batch comes whole, whatever its size. */
+  /** True until a partition has returned records. The first batch is sent whole, even if it exceeds the limit. */
   isUnused: boolean
 }
 
@@ -52,7 +52,7 @@ function fetchPartition(
     readonly lastFetchedEpoch: number
     readonly partitionMaxBytes: number
   },
-  room: Room,
+  budget: ByteBudget,
 ): FetchedPartition {
   const found = localReplica(context, context.cluster.partition(topic, asked.partition))
   if (typeof found === 'number') return fetchError(asked.partition, found)
@@ -85,56 +85,59 @@ function fetchPartition(
     abortedTransactions: null,
     records:
       divergingEpoch === NOT_DIVERGING
-        ? fetchedRecords(context, found, replicaId, Number(asked.fetchOffset), asked.partitionMaxBytes, room)
+        ? fetchedRecords(context, found, replicaId, Number(asked.fetchOffset), asked.partitionMaxBytes, budget)
         : NO_RECORDS,
   }
 }
 
-/** Followers, and who asks for a broker's own log, see up to the log end, all others up to the high watermark (measured on 3.3.2 to 4.4.0). */
+/**
+ * Followers and LOCAL_LOG_REPLICA_ID read up to the log end. All other clients read up to the high watermark (measured
+ * on 3.3.2 to 4.4.0).
+ */
 function fetchedRecords(
   context: RequestContext,
   { partition, log }: LocalReplica,
   replicaId: number,
   offset: number,
   maxBytes: number,
-  room: Room,
+  budget: ByteBudget,
 ): Buffer {
   const toLogEnd = replicaId >= 0 || replicaId === LOCAL_LOG_REPLICA_ID
   const end = toLogEnd ? log.logEndOffset : Math.min(log.highWatermark, log.logEndOffset)
-  const limit = Math.min(maxBytes, room.bytes)
+  const limit = Math.min(maxBytes, budget.bytes)
   const batches: Buffer[] = []
   let size = 0
   for (const batch of storedBatches(partition, log, offset, end)) {
-    if (size === 0 && batch.length > limit && !room.isUnused) break
+    if (size === 0 && batch.length > limit && !budget.isUnused) break
     batches.push(batch)
     size += batch.length
     if (size >= limit) break
   }
   const [first] = batches
   if (first === undefined) return NO_RECORDS
-  // The last one is cut where the limit is, the first never.
+  // The size limit may cut the last batch short, but never the first.
   const answered = Math.min(size, Math.max(limit, first.length))
-  room.isUnused = false
-  room.bytes = Math.max(0, room.bytes - answered)
+  budget.isUnused = false
+  budget.bytes = Math.max(0, budget.bytes - answered)
   const fault = context.recordsFault(partition.topic.name, partition.index)
   return (fault === null ? Buffer.concat(batches) : spoiltBatches(batches, fault)).subarray(0, answered)
 }
 
 export const fetch = api({
   rpc: FetchRecords,
-  // As a consumer fetches; what followers need is not asked for: no one but the simulator has any.
+  // Only a consumer's permission is checked, because no real follower fetches from the simulator.
   needs: { topic: 'READ' },
   handle(request, context) {
     if (request.sessionId !== 0) {
       return { throttleTimeMs: 0, errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessionId: 0, responses: [] }
     }
-    const room: Room = { bytes: request.maxBytes, isUnused: true }
+    const budget: ByteBudget = { bytes: request.maxBytes, isUnused: true }
     const responses = request.topics.map(({ topic, partitions }) => ({
       topic,
       partitions: partitions.map((asked) => {
         const fault = context.faultFor(topic, asked.partition)
         return fault === ErrorCode.NONE
-          ? fetchPartition(context, request.replicaId, topic, asked, room)
+          ? fetchPartition(context, request.replicaId, topic, asked, budget)
           : fetchError(asked.partition, fault)
       }),
     }))
@@ -144,7 +147,7 @@ export const fetch = api({
           errorCode !== ErrorCode.NONE || divergingEpoch.epoch !== -1 || records.length > 0,
       ),
     )
-    // Nothing to answer: a broker waits for records, as long as it was asked to.
+    // With nothing to return, a broker waits for records until the request's maxWaitMs.
     if (!settled && request.minBytes > 0) context.holdMs = request.maxWaitMs
     return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, sessionId: 0, responses }
   },

@@ -4,7 +4,7 @@ import { type EpochSpan, epochOfLogStart, epochSpans } from '../../model/replica
 import { api, type RequestContext } from './api.js'
 import { epochError, type LocalReplica, localReplica } from './local-replica.js'
 
-/** Special timestamps with the first version that knows them. */
+/** The special timestamps of ListOffsets. SPECIAL_SINCE has the first version that supports each. */
 const LATEST = -1n
 const EARLIEST = -2n
 const MAX_TIMESTAMP = -3n
@@ -43,7 +43,8 @@ function lookUp({ partition, log }: LocalReplica, timestamp: bigint, end: number
   const spans = epochSpans(log)
   const timeAt = (offset: number) => partition.written.timeOf(epochAt(spans, offset), offset)
   if (spans.length === 0) return NOT_FOUND
-  // The first that is not older; for the greatest timestamp that is the last one: times ascend with the offsets.
+  // Timestamps ascend with offsets, so a binary search finds the first record at or after the timestamp, and
+  // MAX_TIMESTAMP is the last record.
   let offset = log.logStartOffset
   let behind = log.logEndOffset - 1
   if (timestamp === MAX_TIMESTAMP) offset = behind
@@ -77,7 +78,7 @@ function listOffset(
   const debugging = replicaId === DEBUGGING_REPLICA_ID
   if (!debugging && found.partition.registration.current.leader !== context.broker.id)
     return ErrorCode.NOT_LEADER_OR_FOLLOWER
-  // A consumer sees up to the high watermark; the debugging one, and followers, the log end.
+  // A consumer sees up to the high watermark. Followers and the debugging replica id see the log end.
   const end = replicaId === -1 ? found.log.highWatermark : found.log.logEndOffset
   return lookUp(found, timestamp, end)
 }

@@ -19,7 +19,7 @@ export function localReplica(context: RequestContext, partition: SimulatedPartit
   return { partition, log }
 }
 
-/** What a client's stale or future idea of the leader epoch is answered; -1 claims nothing. */
+/** The error code for a request's stale or future leader epoch. An epoch of -1 skips the check. */
 export function epochError(partition: SimulatedPartition, claimed: number): number {
   if (claimed === -1) return ErrorCode.NONE
   const { leaderEpoch } = partition.registration.current

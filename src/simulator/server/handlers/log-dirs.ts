@@ -4,7 +4,10 @@ import type { ResponseInput } from '../../../kafka/protocol/schema/rpc.js'
 import { addTo, countUp } from '../../../lib/groups.js'
 import { api } from './api.js'
 
-/** Bytes. A scenario gives its disks no size, so those of a broker get the power of two that leaves the fullest at least half free. */
+/**
+ * A disk size in bytes, since scenarios give none: the power of two that leaves the broker's fullest disk at least half
+ * free.
+ */
 function diskSize(used: Iterable<number>): number {
   return 2 ** Math.ceil(Math.log2(2 * Math.max(LEAST_USED, ...used)))
 }

@@ -16,18 +16,21 @@ export function isInternal(topic: string): boolean {
   return INTERNAL.has(topic)
 }
 
-/** Asked for all, a broker leaves out what the user may not see. */
+/** When asked for all topics, a broker omits those that the user may not describe. */
 export function visibleTopics(cluster: SimulatedCluster): readonly string[] {
   return cluster.topicNames().filter((name) => cluster.authorizer.allowsOnTopic('DESCRIBE', name))
 }
 
-/** Brokers that the asked one believes alive: unfenced. */
+/** The brokers that are unfenced according to the answering broker's metadata. */
 export function aliveBrokers({ cluster, broker }: RequestContext) {
   const time = cluster.viewTime(broker)
   return [...cluster.brokers.values()].filter((one) => one.state.at(time) === 'up' && !one.notOnListener)
 }
 
-/** In KRaft a broker names any live broker as controller; the simulator the first, so that runs repeat. In ZooKeeper mode it is the controller. */
+/**
+ * The controller id for responses. In KRaft mode a broker names any live broker, and the simulator picks the first so
+ * that runs are repeatable. In ZooKeeper mode it is the real controller.
+ */
 export function controllerId(context: RequestContext): number {
   if (context.cluster.usesZookeeper) return context.cluster.controllerBroker ?? -1
   return aliveBrokers(context)[0]?.id ?? -1
@@ -40,7 +43,8 @@ export function describePartition(context: RequestContext, partition: SimulatedP
   const registration = partition.registration.at(time)
   const isAlive = (id: number): boolean => cluster.brokers.get(id)?.state.at(time) === 'up'
   const hasAddress = (id: number): boolean => cluster.brokers.get(id)?.notOnListener === false
-  // A leader that is not alive (yet to be noticed) is reported as none; so is one without an address on this listener, with another error (72, measured).
+  // A leader whose broker is not alive is reported as -1. So is a leader without an address on this listener, but with
+  // LISTENER_NOT_FOUND (measured).
   const isLed = registration.leader >= 0 && isAlive(registration.leader)
   const leader = isLed && hasAddress(registration.leader) ? registration.leader : -1
   return {
@@ -96,7 +100,10 @@ function missingTopic(
   }
 }
 
-/** What auto.create.topics.enable (on by default) does to anyone who asks with allowAutoTopicCreation: one partition, one replica. */
+/**
+ * Creates a topic with one partition and one replica, as auto.create.topics.enable does by default for a request with
+ * allowAutoTopicCreation.
+ */
 function autoCreate({ cluster, ...context }: RequestContext, name: string): void {
   const leader = controllerId({ cluster, ...context })
   const logDir = cluster.brokers.get(leader)?.logDirs[0]
@@ -147,7 +154,7 @@ export const metadata = api({
         return missingTopic(ErrorCode.INVALID_TOPIC_EXCEPTION, name, ZERO_UUID)
       }
       if (request.allowAutoTopicCreation) autoCreate(context, name)
-      // What would be allowed on it is reported anyway (measured on 4.4.0); of one that may not be seen, nothing is.
+      // Kafka reports authorized operations even for an unknown topic, if the user may describe it (measured on 4.4.0).
       const operations = withOperations ? cluster.authorizer.topicOperations(name) : NO_OPERATIONS_REPORTED
       return missingTopic(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, name, ZERO_UUID, operations)
     })

@@ -12,13 +12,13 @@ import { localReplica } from './local-replica.js'
 
 /** Kafka's default of max.message.bytes. */
 const MAX_BATCH_BYTES = 1_048_588
-/** A broker recognises so many of a producer's last batches (ProducerStateEntry). */
-const BATCHES_RECOGNISED = 5
+/** How many of a producer's latest batches a broker remembers, to detect duplicates (ProducerStateEntry). */
+const BATCHES_REMEMBERED = 5
 
-/** The base offset, with the timestamp of a batch that the log had already, or the error. */
+/** The result of an append: its base offset or its error. A duplicate also has the original batch's timestamp. */
 type Appended = { readonly baseOffset: number; readonly timestamp?: number | null } | { readonly errorCode: number }
 
-/** Behaviour of ReplicaManager.appendRecords and ProducerAppendInfo, 4.4.0. Followers have copied it when it is answered. */
+/** Follows ReplicaManager.appendRecords and ProducerAppendInfo of 4.4.0. Followers replicate before the response. */
 function append(context: RequestContext, topic: string, index: number, acks: number, records: Buffer | null): Appended {
   const { cluster, controller, broker } = context
   const found = localReplica(context, cluster.partition(topic, index))
@@ -33,7 +33,7 @@ function append(context: RequestContext, topic: string, index: number, acks: num
   if (batch.bytes.length > Number(partition.topic.config.get('max.message.bytes') ?? MAX_BATCH_BYTES)) {
     return { errorCode: ErrorCode.MESSAGE_TOO_LARGE }
   }
-  const known = recognised(partition, log, batch)
+  const known = checkSequence(partition, log, batch)
   if (known !== null) return known
   const now = cluster.clock.now()
   partition.written.produce(log, stored(partition, log, batch, now), now)
@@ -56,14 +56,17 @@ function onlyBatch(records: Buffer | null): RecordBatch | number {
   }
 }
 
-/** What a producer's own number says: this batch again, or not the next one; null: to be appended. */
-function recognised(
+/**
+ * Checks an idempotent producer's epoch and sequence. Returns the response for a duplicate or an invalid batch, or null
+ * if the batch should be appended.
+ */
+function checkSequence(
   partition: SimulatedPartition,
   log: ReplicaLog,
   { producer, records }: RecordBatch,
 ): Appended | null {
   if (producer === null) return null
-  const known = partition.written.lastOf(producer.id, log, BATCHES_RECOGNISED)
+  const known = partition.written.lastOf(producer.id, log, BATCHES_REMEMBERED)
   const [last] = known
   if (last?.producer == null) return null
   if (producer.epoch < last.producer.epoch) return { errorCode: ErrorCode.INVALID_PRODUCER_EPOCH }
@@ -76,7 +79,7 @@ function recognised(
   return producer.baseSequence === next ? null : { errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }
 }
 
-/** As the leader writes it: with its offsets and epoch, and, where the topic wants that, the time of now. */
+/** The batch as the leader stores it: with its offsets, the leader epoch and, for LogAppendTime, the current time. */
 function stored({ topic }: SimulatedPartition, log: ReplicaLog, batch: RecordBatch, now: number): RecordBatch {
   const bytes = Buffer.from(batch.bytes)
   bytes.writeBigInt64BE(BigInt(log.logEndOffset), AT.baseOffset)

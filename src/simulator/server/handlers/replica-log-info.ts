@@ -4,7 +4,7 @@ import { KIP_1275_REQUEST_LIMIT } from '../../controller/elections.js'
 import { api } from './api.js'
 import { localReplica } from './local-replica.js'
 
-/** KIP-1275, as it was in the development branch: personality kip1275 alone. */
+/** GetReplicaLogInfo of KIP-1275, as Kafka's development branch had it. Only the kip1275 personalities serve it. */
 export const getReplicaLogInfo = api({
   rpc: GetReplicaLogInfo,
   needs: { cluster: 'CLUSTER_ACTION' },
@@ -47,7 +47,7 @@ export const getReplicaLogInfo = api({
       partitionLogInfo: partitions.map((index) => unknownLogInfo(index, code)),
     })),
   }),
-  // Topics by id: the table of names is the cluster's, so faults by topic are looked up in the handler.
+  // These are topic ids. Only the cluster knows their names, so the handler looks up the faults for each topic.
   named: (request) =>
     request.topicPartitions?.flatMap(({ topicId, partitions }) =>
       partitions.map((partition) => ({ topic: topicId, partition })),

@@ -1,7 +1,7 @@
 import { AT } from '../../../kafka/records/layout.js'
 import type { ScenarioFault } from '../../scenario/scenario-schema.js'
 
-/** The batches of one answer as a fault demands them. */
+/** Corrupts the batches of one Fetch response as the fault specifies. */
 export function spoiltBatches(batches: readonly Buffer[], fault: NonNullable<ScenarioFault['records']>): Buffer {
   const [first = Buffer.alloc(0), ...others] = batches
   switch (fault) {
@@ -15,7 +15,7 @@ export function spoiltBatches(batches: readonly Buffer[], fault: NonNullable<Sce
     case 'missing':
       return Buffer.concat(others)
     case 'otherEpoch':
-      // Outside of what the checksum covers.
+      // The checksum does not cover the leader epoch, so it stays valid.
       return Buffer.concat(
         batches.map((batch) => {
           const other = Buffer.from(batch)

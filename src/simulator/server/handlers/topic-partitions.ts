@@ -43,7 +43,8 @@ export const describeTopicPartitions = api({
         name,
         topicId: topic.id,
         isInternal: isInternal(name),
-        // Error 0 also where there is no leader, or one without an address on this listener: only Metadata tells these apart (measured on 4.4.0).
+        // The error is NONE even if the leader is missing or has no address on this listener. Only Metadata
+        // distinguishes these cases (measured on 4.4.0).
         partitions: page.map((partition) => ({ ...describePartition(context, partition), errorCode: ErrorCode.NONE })),
         topicAuthorizedOperations: cluster.authorizer.topicOperations(name),
       })

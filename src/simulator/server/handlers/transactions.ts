@@ -141,7 +141,7 @@ export const describeTransactions = api({
       }
       const found = context.cluster.transactions.find((one) => one.transactionalId === transactionalId)
       if (found === undefined) return refusedTransaction(transactionalId, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND)
-      // Those that have their end marker are not listed any more.
+      // The coordinator no longer lists partitions that have their end marker.
       const open = found.partitions.filter(({ endMarker }) => endMarker === undefined)
       return {
         ...refusedTransaction(transactionalId, ErrorCode.NONE),

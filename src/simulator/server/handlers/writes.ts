@@ -18,7 +18,10 @@ interface ElectionAsked {
   readonly designatedLeaders: readonly number[] | null
 }
 
-/** A timeout of zero has passed before the controller comes to the request (measured: 7, and nothing done). */
+/**
+ * A timeout of zero expires before the controller gets to the request. Kafka then does nothing, and returns
+ * REQUEST_TIMED_OUT (measured).
+ */
 function timedOut(timeoutMs: number): ApiError | null {
   return timeoutMs > 0 ? null : apiError(ErrorCode.REQUEST_TIMED_OUT, null)
 }
@@ -80,7 +83,7 @@ function runElection(
                 designatedLeader: designatedLeaders?.[index] ?? null,
               })
       left -= 1
-      // Asked for everything, a broker leaves out what needs no election.
+      // When asked for all partitions, a broker omits those that need no election.
       if (everything && error.code === ErrorCode.ELECTION_NOT_NEEDED) return []
       return [{ partitionId: partition, errorCode: error.code, errorMessage: error.message }]
     }),
@@ -199,7 +202,7 @@ export const listPartitionReassignments = api({
     ) ?? null,
 })
 
-/** Anyone who is refused gets the names back that were asked for, with nothing in progress (measured on 4.4.0). */
+/** A refused request still gets back the partitions that it named, with empty replica lists (measured on 4.4.0). */
 function refusedList(
   asked: readonly { readonly name: string; readonly partitionIndexes: readonly number[] }[] | null,
   { code, message }: ApiError,
