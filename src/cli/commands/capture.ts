@@ -14,12 +14,11 @@ import { withCluster } from '../tasks/connected.js'
 import { startProgress } from '../tasks/progress.js'
 
 export interface CaptureCommandOptions extends ConnectionOptions, JsonOption {
-  /** ms */
   readonly recoveryDurationMs: number
   readonly anonymize?: boolean
 }
 
-/** Saves the present state of a cluster as a scenario file: without records, without hosts. */
+/** Saves the cluster's current state as a scenario file, which contains no records and no host names. */
 export const capture: CommandHandler<CaptureCommandOptions> = async (context, options, [file = '']) => {
   const { output, interruption } = context
   await checkNewFile(file)
@@ -50,7 +49,7 @@ export const capture: CommandHandler<CaptureCommandOptions> = async (context, op
   })
 }
 
-/** docs/reference/json.md, "capture". */
+/** The JSON output of `capture` (docs/reference/json.md). */
 function summaryOf({ clusterId, brokers, topics }: Scenario) {
   const logsNotRead: Record<string, number> = {}
   let count = 0

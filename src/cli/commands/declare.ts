@@ -54,7 +54,7 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
   })
 }
 
-/** Null: nothing that was seen speaks against the statement. */
+/** Explains how earlier observations contradict the declaration. Null if they do not. */
 function disputeText({ broker, disks }: DiskStatement, { incident }: Assessment): string | null {
   const empty = disks === 'intact' ? surelyEmptiedLogsOfBroker(broker, incident.remembered.seenEmpty) : []
   if (empty.length === 0) return null

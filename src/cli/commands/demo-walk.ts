@@ -20,7 +20,7 @@ import { withOperator } from '../tasks/operator.js'
 import { DEMO_PORTS, liveAssessmentOf, type Session, withSession } from '../tasks/session.js'
 import { say } from '../tasks/step-printer.js'
 
-/** `recover` on a simulated cluster, with an operator who plays the part. */
+/** Runs `recover` on a simulated cluster, with a scripted operator. */
 export function playRecovery(context: CommandContext, connection: ConnectionOptions, stage: Stage): Promise<number> {
   const played = (session: Session): Promise<number> =>
     withOperator(context, { yes: true, isCompact: true }, (printing) =>

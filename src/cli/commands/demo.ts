@@ -22,7 +22,7 @@ export interface DemoOptions extends JsonOption, ScreenOptions {
   readonly list?: boolean
 }
 
-/** In place of the default 10 s, which every reading would wait for a broker that never answers. ms */
+/** Replaces the default request timeout of 10 s, which every reading would spend on a broker that never answers. */
 const SILENT_TIMEOUT_MS = 5_000
 
 export const demo: CommandHandler<DemoOptions> = async (context, options, [named = options.scenario]) => {
@@ -30,9 +30,9 @@ export const demo: CommandHandler<DemoOptions> = async (context, options, [named
   if (named !== (options.scenario ?? named)) throw new CliError(EXIT.usage, 'two scenarios are named: give only one')
   const scenario = await scenarioNamed(named ?? DEFAULT_SCENARIO_NAME)
   const isPlayed = process.stdin.isTTY !== true || process.stdout.isTTY !== true || context.output.json
-  // The played recovery applies the failures itself, and no timer may act behind its steps.
+  // The scripted recovery injects the failures itself, so timed events must not change the cluster between its steps.
   const simulator = await startSimulator(isPlayed ? { ...scenario, events: [] } : scenario)
-  // A cluster of which nothing runs is found on its hosts, by the addresses that do not answer.
+  // If no broker is up, pass the dead addresses anyway: the program then finds the cluster on their hosts.
   const all = [...simulator.ports.values()].map((port) => `127.0.0.1:${port}`)
   const bootstrapServers =
     simulator.bootstrapServers || (reachesHosts(scenario) && scenario.quorum !== undefined ? all.join() : '')
@@ -41,7 +41,7 @@ export const demo: CommandHandler<DemoOptions> = async (context, options, [named
     await simulator.stop()
     throw new CliError(EXIT.usage, 'no broker of this scenario is up')
   }
-  // Of its own: a demo that was killed must not stop the next one, nor a real recovery.
+  // The demo has its own state folder, so that a killed demo blocks neither the next one nor a real recovery.
   const folder = await mkdtemp(join(tmpdir(), 'kafka-recovery-demo-'))
   try {
     const stage = { simulator, scenario, folder }
@@ -72,7 +72,7 @@ export const demo: CommandHandler<DemoOptions> = async (context, options, [named
   }
 }
 
-/** Where the simulated brokers speak KIP-1275, its key has to be named, as for real ones. */
+/** Configures the API key of GetReplicaLogInfo if the simulated brokers support KIP-1275, as for real ones. */
 async function kip1275Config(
   { replicaLogInfoApiKey }: RunningSimulator,
   folder: string,

@@ -63,7 +63,7 @@ export const elect: CommandHandler<ElectOptions> = async (context, options) => {
   })
 }
 
-/** From a file, or named one by one: exactly one of the two. */
+/** The leaders to elect, from either --plan or --leader. */
 async function leadersGiven(context: CommandContext, { plan, leader = [] }: ElectOptions): Promise<ElectFile> {
   if ((plan === undefined) === (leader.length === 0)) {
     throw new CliError(EXIT.usage, 'give exactly one of --plan FILE and --leader TOPIC-PARTITION=BROKER (repeatable)')
@@ -97,7 +97,7 @@ async function plannedOf(
   return planFor(context, connected, { kind: 'named', partitions: file.partitions }, options, { choices })
 }
 
-/** Shows what would be elected, and what of a saved plan does not hold any more. Exit as `plan`. */
+/** Shows what would be elected, and which parts of a saved plan are stale. The exit codes are those of `plan`. */
 async function dryRun(
   context: CommandContext,
   connected: Connected,
@@ -142,7 +142,7 @@ async function dryRun(
   return unchanged && terms.refused.length === 0 ? exitOfPlan(plan) : EXIT.failed
 }
 
-/** How old a saved plan is, and which brokers came and went since: its numbers are as of then. */
+/** Says how old a saved plan is and which brokers have started or stopped since, because its numbers are that old. */
 function ageLines(file: ElectFile, { plan, snapshot }: Planned): string[] {
   return file.kind === 'plan' ? [ageText(plan, snapshot.readAt, brokersChangedSince(plan, snapshot))] : []
 }

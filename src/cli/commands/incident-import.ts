@@ -34,7 +34,9 @@ interface Parts {
   readonly runs: readonly RunRecord[]
 }
 
-/** A line at the top of the text that `inspect` prints. No line of a JSON file begins so. */
+/**
+ * Matches the summary that `inspect` prints, which may be given by mistake. No line of a JSON file begins like this.
+ */
 const INSPECT_SUMMARY = /^\s*Cluster \S+, read on /m
 
 export const incidentImport: CommandHandler<IncidentOptions> = async (context, options, [path = '']) => {
@@ -53,7 +55,7 @@ export const incidentImport: CommandHandler<IncidentOptions> = async (context, o
   const candidates = await candidateClusters(context, options)
   checkCluster(file, clusterId, parts, candidates)
   const { changed, remembered } = await merge(exported, parts, candidates.servers)
-  // The export of an earlier release takes in its reports when it is loaded.
+  // Load the state again, because loading migrates the reports of an export from an earlier release into it.
   const progress = await localStores().progress.load(clusterId)
   const folders = salvageFoldersIn(progress)
   const missingFolders = await missingAmong(folders, hasSalvageOnDisk)
@@ -77,7 +79,7 @@ export const incidentImport: CommandHandler<IncidentOptions> = async (context, o
   return EXIT.done
 }
 
-/** The checksum has matched, so a part that does not fit was written by a newer version. */
+/** The checksum has matched, so a part that cannot be parsed was written by a newer version. */
 function partsOf({ clusterId, seenEmpty, incident, placements, repairRuns }: IncidentExport, file: string): Parts {
   const bytesOf = (part: unknown): Uint8Array => Buffer.from(JSON.stringify(part))
   const facts = parseRememberedFacts(bytesOf(seenEmpty), file)
@@ -105,7 +107,7 @@ function checkCluster(file: string, clusterId: string, parts: Parts, { clusterId
   }
 }
 
-/** An import that was interrupted can be repeated. */
+/** Merges the export into the local incident state. An interrupted import can safely be repeated. */
 async function merge(
   { clusterId, reports, by }: IncidentExport,
   parts: Parts,
@@ -136,7 +138,10 @@ async function merge(
   return { ...after, changed: changed || addedRuns > 0 || !isDeepStrictEqual(before, after) }
 }
 
-/** Reports are named by their local copies. Mounts of another host are dropped, so that they are asked for again. */
+/**
+ * Points the facts at the local copies of their reports. Mount paths from another host are dropped, so that the program
+ * asks for them again.
+ */
 function onThisMachine(
   remembered: RememberedFacts,
   reports: ReadonlyMap<string, string>,

@@ -36,7 +36,7 @@ interface InspectOptions extends JsonOption, ConnectionOptions {
 const WHAT_TO_READ =
   "give --broker ID with --host-prefix, which is env on the broker's own host; or --log-dir DIR for each directory"
 
-/** Damage and faults are findings and no failure: with exit 0 the inspection is complete. */
+/** Damage and faults are findings, not failures: exit 0 means that the inspection is complete. */
 export const inspect: CommandHandler<InspectOptions> = async (context, options) => {
   const { output, interruption } = context
   const { logDir } = options
@@ -48,13 +48,13 @@ export const inspect: CommandHandler<InspectOptions> = async (context, options) 
       `the cluster has nodes ${nodes.map((node) => node.broker).join(', ')}: give --broker ID`,
     )
   const paths = logDir ?? (broker === undefined ? [] : [hostPath(broker)])
-  // A prefix with a placeholder leads to no one host.
+  // Without a broker id, an empty prefix or one with a placeholder does not identify a host.
   if (paths.length === 0 && /\{(host|broker)\}|^$/.test(options.hostPrefix ?? ''))
     throw new CliError(EXIT.usage, WHAT_TO_READ)
   const isPiped = options.output === STANDARD_STREAM
   const file = isPiped ? null : (options.output ?? null)
   if (file !== null) await checkNewFile(file)
-  // The log of directories on this machine is here too.
+  // For local directories the server log is local too, so its options must not reach the host settings.
   const { serverLog: _, serverLogCommand: __, ...withoutLog } = options
   const isLocal = paths.length > 0 && paths.every((path) => parseHostPath(path) === null)
   const progress = startProgress(output)
@@ -106,7 +106,7 @@ async function inspected(
   const owner = broker === undefined ? {} : { broker }
   const ifRunning = 'stop the broker first, or read it over the network with replicas'
   const named = await pathsOf(disks, paths)
-  // A directory that the operator has named may be mistyped, and is refused.
+  // Skip unusable directories only if they were detected. One that the operator named may be mistyped, and is refused.
   const { usable, unusable } =
     remote?.path === '' ? await sortOutUnusable(disks, named) : { usable: paths, unusable: [] }
   const dirs = await openLogDirs(usable, { disks, ifRunning, ...owner }).catch((error: unknown) => {

@@ -40,7 +40,7 @@ export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption>
     return exitOf(directories)
   })
 
-/** A live broker did not report its directories, or may not be asked: a warning names it, and the list is incomplete. */
+/** Fails if a live broker did not report its directories or denied the request, because the list is then incomplete. */
 function exitOf(directories: readonly Directory[]): number {
   return directories.some(({ standing }) => standing.kind === 'notTold' || standing.kind === 'notAllowed')
     ? EXIT.failed

@@ -61,7 +61,7 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
     if (asJson)
       output.document({
         ...planToJson(plan),
-        // Only where it is: else stdout is what stands in the file.
+        // Added only if the metadata may be stale, so that stdout otherwise equals the plan file.
         ...(old === null ? {} : { viewIsOld: old }),
         ...(requests === null ? {} : { requests }),
         ...(consumers === null ? {} : { consumers: consumers.impact }),

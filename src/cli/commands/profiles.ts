@@ -69,7 +69,7 @@ export const showProfile: CommandHandler<JsonOption> = async ({ output }, _optio
   return EXIT.done
 }
 
-/** Commands word for word: no shell joins or splits them. */
+/** Prints commands as JSON lists, because they run without a shell and their word boundaries matter. */
 function profileLines({ repair, ...profile }: Profile): string[] {
   return [
     ...Object.entries(profile).map(
@@ -138,7 +138,7 @@ function hasSetting(profile: Profile, setting: ProfileSetting): boolean {
   return key in profile || key in (profile.repair?.commands ?? {})
 }
 
-/** No repair command has the name of a field, so one key is removed from both. */
+/** Removes a setting from both the fields and the repair commands. That is safe, because they share no key. */
 function withoutSetting({ name, repair, ...fields }: Profile, setting: ProfileSetting): Profile {
   const without = (values: object) =>
     Object.fromEntries(Object.entries(values).filter(([key]) => key !== PROFILE_SETTINGS[setting]))
@@ -189,7 +189,7 @@ function profileOf(name: string, options: AddProfileOptions): Profile {
   }
 }
 
-/** A profile is used from any folder. */
+/** A profile stores absolute paths, because it is used from any working directory. */
 function absolute(path: string): string {
   return isAbsolute(path) ? path : resolve(path)
 }

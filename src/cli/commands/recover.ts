@@ -46,10 +46,9 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   readonly rewindConsumers?: boolean
   readonly salvage?: string
   readonly skipReplay?: readonly string[]
-  /** For each broker; 0: no limit. */
+  /** The read limit for each broker. 0 means no limit. */
   readonly maxBytesPerSecond: number
   readonly replayRate?: number
-  /** ms */
   readonly timeLimitMs?: number
 }
 
@@ -114,7 +113,7 @@ async function drive(
     if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options)
     return operator.takesTimeToAnswer ? driver.runAuto(first) : driver.runStepByStep(first)
   }
-  const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
+  const ended = await driving().catch((error: unknown) => Promise.reject(errorDuringRun(context, driver, error)))
   operator.progress({ type: 'ended' })
   const { assessment } = ended.lastAssessed
   const [step] = assessment.steps
@@ -140,8 +139,8 @@ async function drive(
   return recoverExit(run, options)
 }
 
-/** "Nothing was sent", as other commands end, would be untrue of the steps before. */
-function midway({ interruption }: CommandContext, { performed }: Driver<SessionRead>, error: unknown): unknown {
+/** Rewords an error in the middle of a run. The usual "nothing was sent" would be untrue of the earlier steps. */
+function errorDuringRun({ interruption }: CommandContext, { performed }: Driver<SessionRead>, error: unknown): unknown {
   if (interruption.exit !== null) {
     return new CliError(interruption.exit, `${messageOf(interruption.signal.reason)}; run recover again to go on`)
   }
@@ -215,7 +214,7 @@ async function oneStep(
   { skip = false, accept = [] }: RecoverOptions,
 ): Promise<Ended> {
   const { steps, done } = first.assessment
-  // The summary names a closing step by its kind, which may be needed a second time.
+  // The summary refers to a closing step by its kind, not its id, because the step may be needed a second time.
   const id = steps.find((step) => isClosingStep(step) && step.kind === wanted)?.id ?? wanted
   if (done.some((step) => step.id === id)) {
     say(output, `Step ${id} is done already.`)

@@ -41,18 +41,17 @@ export interface RepairOptions extends ConnectionOptions, JsonOption, AllOption 
   readonly writeOff?: readonly string[]
   readonly accept?: readonly StepRiskCode[]
   readonly salvage?: string
-  /** For each broker; 0: no limit. */
+  /** The read limit for each broker. 0 means no limit. */
   readonly maxBytesPerSecond: number
   readonly dryRun?: boolean
   readonly watch?: boolean
   readonly yes?: boolean
-  /** ms */
   readonly timeLimitMs?: number
 }
 
-/** The steps of the recovery, as far as one broker needs them. */
+/** Shows or runs the recovery steps that one broker needs. */
 export const repair: CommandHandler<RepairOptions> = (context, given) => {
-  // Brokers name their directories as Java does: without a slash at the end, nor two in a row.
+  // Brokers report paths as Java normalizes them, without trailing or doubled slashes.
   const logDir = given.logDir && posix.normalize(given.logDir).replace(/(?<=.)\/$/, '')
   const options = { ...given, ...(logDir && { logDir }) }
   const { broker, method, run } = options
@@ -62,7 +61,7 @@ export const repair: CommandHandler<RepairOptions> = (context, given) => {
   const use = async (session: Session): Promise<number> => {
     const first = await session.read({ directories: { broker } })
     const { snapshot, directories: found } = first.assessment.reading
-    // A broker that is down is part of a repair, and no warning.
+    // A broker that is down is expected during a repair, so it causes no warning.
     noteProblems(
       context.output,
       snapshot.problems.filter(({ code }) => code !== 'brokerDown'),
@@ -136,7 +135,7 @@ function stepsOf(assessment: Assessment, broker: number) {
   return stepsToJson({ ...assessment, steps: stepsUpTo(assessment, broker) })
 }
 
-/** Has the driver take the named step and those that prepare it. Any other step that comes first refuses it. */
+/** Runs the named step and those that prepare it. The run stops if an unrelated step has to come first. */
 function runStep(
   context: CommandContext,
   session: Session,
@@ -169,7 +168,7 @@ function runStep(
   })
 }
 
-/** Null if the cluster shows what the named step was to bring about. */
+/** Explains why the named step has not taken effect. Null if the cluster shows that it has. */
 function whyNotDone(assessment: Assessment, broker: number, kind: RepairStepKind): string | null {
   const state = assessment.reading.planning.brokers.get(broker)
   if (kind === 'stop' && state === 'down') return null
@@ -179,7 +178,7 @@ function whyNotDone(assessment: Assessment, broker: number, kind: RepairStepKind
   return `Stopped: broker ${broker} is ${state}, and no step ${kind}s it.`
 }
 
-/** Text whenever it says something new, or one JSON document for each reading. Ends once the broker has caught up. */
+/** Follows a broker until it has caught up. Prints text when it changes, or a JSON document for each reading. */
 function watchReturn(
   context: CommandContext,
   session: Session,
@@ -192,7 +191,7 @@ function watchReturn(
   let progress: ReturnProgress | null = null
   let shown = ''
   return watch(context, async () => {
-    // A watch outlives a cluster that is unavailable for a while.
+    // After the first reading, the watch continues even if the cluster is unavailable for a while.
     const reading = progress === null ? Promise.resolve(first) : session.read({ directories: { broker } })
     const assessment = await reading.then(liveAssessmentOf).catch((error: unknown) => {
       if (progress === null || interruption.exit !== null) throw error
@@ -209,7 +208,7 @@ function watchReturn(
     else if (JSON.stringify(lines) !== shown) output.text(lines)
     shown = JSON.stringify(lines)
     if (!progress.done && !output.closed) return null
-    // After a wipe, every replica is in sync with an empty leader.
+    // Being in sync is not enough: after a wipe, every replica is in sync with an empty leader.
     return progress.behind.length + assessment.reading.alarms.length === 0 ? EXIT.done : EXIT.failed
   })
 }

@@ -27,9 +27,9 @@ import { noteDanger } from '../tasks/steps-around.js'
 
 export interface ReplicasOptions extends ConnectionOptions, JsonOption, AllOption, SelectionOptions {
   readonly recoveryDurationMs: number
-  /** First and last records of each replica beyond the point where the logs part. */
+  /** How many of each replica's first and last records to show after the point where the logs diverge. */
   readonly records?: number
-  /** When the last record of each replica was written. */
+  /** Whether to show the timestamp of each replica's last record. */
   readonly times?: boolean
 }
 
@@ -78,7 +78,7 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
         ? await context.interruption.whileReading(
             lastRecordTimes(
               cluster,
-              // Only of what is listed: brokers read their disks for it.
+              // Ask only for the listed partitions, because this makes the brokers read their disks.
               listedPartitions(known, all).map(({ state }) => ({
                 state,
                 brokers: state.replicas,

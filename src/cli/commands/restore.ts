@@ -68,8 +68,11 @@ export const restore: CommandHandler<RestoreCommandOptions> = (context, options)
     return report.left.length + report.unknown.length === 0 && report.complete ? EXIT.done : EXIT.failed
   })
 
-/** Restoring may have to wait for more than a minute for what an interrupted run sent last: no one is to think that it hangs. ms */
-const SAY_EACH_MS = 5_000
+/**
+ * The interval of progress lines. A restore may wait over a minute for the last request of an interrupted run, and must
+ * not appear to hang.
+ */
+const PROGRESS_INTERVAL_MS = 5_000
 
 function startProgress(output: Output): { readonly waits: (wait: RestoreWait) => void; readonly end: () => void } {
   const started = performance.now()
@@ -77,7 +80,7 @@ function startProgress(output: Output): { readonly waits: (wait: RestoreWait) =>
   const waiting = () => (wait === null ? null : restoreWaitText(wait, new Date()))
   const timer = setInterval(() => {
     output.note(waiting() ?? `Still restoring: ${Math.round((performance.now() - started) / 1000)} s so far.`)
-  }, SAY_EACH_MS)
+  }, PROGRESS_INTERVAL_MS)
   return {
     waits(next) {
       wait = next
@@ -88,7 +91,7 @@ function startProgress(output: Output): { readonly waits: (wait: RestoreWait) =>
   }
 }
 
-/** An interrupted run has kept no report that would name them. */
+/** Points to the salvage folders in these journals, because an interrupted run leaves no report that names them. */
 function salvagesOf(journals: readonly FoundJournal[], width: number | null): string[] {
   return journals.flatMap(({ contents }) =>
     contents?.salvage == null
@@ -104,7 +107,7 @@ function salvagesOf(journals: readonly FoundJournal[], width: number | null): st
   )
 }
 
-/** docs/reference/json.md, "restore"; what is not known where it stands is among what is left. */
+/** The JSON output of `restore` (docs/reference/json.md). Partitions in an unknown state are listed under `left`. */
 function reportToJson({ restored, inPlace, left, gone, unknown, notes }: RestoreReport) {
   return { restored, inPlace, left: [...left, ...unknown], gone, notes }
 }

@@ -58,7 +58,7 @@ const produce: CommandHandler<SalvageProduceOptions> = (context, options, folder
         return NO_PROGRESS
       })
     const startedAt = performance.now()
-    const plan = await saying(
+    const plan = await withProgressLines(
       output,
       () => `Still checking what was saved: ${Math.round((performance.now() - startedAt) / 1000)} s so far.`,
       interruption.whileReading(
@@ -104,13 +104,16 @@ const produce: CommandHandler<SalvageProduceOptions> = (context, options, folder
     return showProduced(context, plan, report, options)
   })
 
-/** Where an election has cut the end of a transaction, some consumers get nothing of what was produced behind it. */
+/**
+ * Warns of open transactions. If an election truncated a transaction's end marker, read_committed consumers get none of
+ * the records after it.
+ */
 async function unreadableText(
   { cluster, tools }: Connected,
   { routes, finished }: ProducePlan,
   all: boolean,
 ): Promise<string[]> {
-  // What was produced is there, whatever comes of this question.
+  // This check is only advice, so its failure must not fail the replay.
   const { hanging } = await unendedTransactions(
     cluster,
     [...routes, ...finished].map(({ to }) => to),
@@ -122,11 +125,11 @@ async function unreadableText(
   ]
 }
 
-/** A line in so many ms: no one is to think that it hangs. */
-const SAY_EACH_MS = 5_000
+/** The interval of progress lines, so that a long check does not appear to hang. */
+const PROGRESS_INTERVAL_MS = 5_000
 
-function saying<T>(output: Output, line: () => string, work: Promise<T>): Promise<T> {
-  const timer = setInterval(() => output.note(line()), SAY_EACH_MS)
+function withProgressLines<T>(output: Output, line: () => string, work: Promise<T>): Promise<T> {
+  const timer = setInterval(() => output.note(line()), PROGRESS_INTERVAL_MS)
   return work.finally(() => clearInterval(timer))
 }
 

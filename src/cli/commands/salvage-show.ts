@@ -25,15 +25,15 @@ export interface SalvageShowOptions extends JsonOption {
   readonly topic?: readonly string[]
   readonly partition?: readonly number[]
   readonly broker?: number
-  /** Offsets, both inclusive. */
+  /** The range of offsets to show. Both ends are inclusive. */
   readonly from?: number
   readonly to?: number
   readonly limit?: number
 }
 
-/** Records that are shown as text unless --limit names another number: some screens. */
+/** The default of --limit for text output, which fills a few screens. */
 const LIMIT = 100
-/** Rows of one table: further ones have a width of their own. */
+/** Maximum rows per table. Further rows start a new table, with its own column widths. */
 const TABLE_ROWS = 1000
 
 export const salvageShow: CommandHandler<SalvageShowOptions> = async (context, given, [folder = '']) => {
@@ -51,13 +51,13 @@ export const salvageShow: CommandHandler<SalvageShowOptions> = async (context, g
   return EXIT.done
 }
 
-/** A file of what is shown; its partition was checked. */
+/** A file to show, whose partition has been checked. */
 interface ShownFile {
   readonly file: SalvagedFile
   readonly transactions: Transactions
 }
 
-/** Each partition is checked whole before anything of it is shown. */
+/** Yields the files to show. Each partition is checked completely before any of its records are shown. */
 async function* shownFiles(
   { interruption }: CommandContext,
   salvage: OpenedSalvage,

@@ -26,7 +26,10 @@ export interface SalvageTakeOptions extends ConnectionOptions, JsonOption, AllOp
   readonly output: string
 }
 
-/** Saves what an election cuts: before it from the brokers, or afterwards from the disk of one that was down. Or whole disks. */
+/**
+ * Saves the records that an election truncates: beforehand from the brokers, or afterwards from the disk of a broker
+ * that was down. It can also save whole disks.
+ */
 export const salvageTake: CommandHandler<SalvageTakeOptions> = (context, options) => {
   const { plan, logDir, report } = options
   if (plan === undefined && logDir !== undefined && report === undefined)
@@ -49,7 +52,7 @@ async function fromBrokers(context: CommandContext, path: string, options: Salva
     )
   }
   return withCluster(context, options, async (connected) => {
-    // Worked out again, so that no number matters that someone changed in the file.
+    // The plan is recomputed, so that numbers edited in the file have no effect.
     const { plan } = await savedPlanFor(context, connected, file.plan, planningOptions(RECOVERY_DEFAULTS))
     const taken = await saveWithProgress(context, drivePortsOf(connected, options), plan, options.output, options)
     const { output } = context

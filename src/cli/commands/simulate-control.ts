@@ -9,10 +9,10 @@ export interface SimulateControlOptions extends JsonOption {
   readonly control: string
 }
 
-/** A simulator listens on this machine alone. */
+/** A simulator listens only on loopback. */
 const LOOPBACK = new Set(['127.0.0.1', 'localhost', '::1'])
 
-/** Makes something happen to a simulated cluster that runs in another shell; ends when it has. */
+/** Applies an event to a simulated cluster that runs in another shell, and waits until it has taken effect. */
 export const simulateControl: CommandHandler<SimulateControlOptions> = async (
   { output, interruption },
   options,
@@ -24,7 +24,7 @@ export const simulateControl: CommandHandler<SimulateControlOptions> = async (
     throw new CliError(EXIT.usage, `--control: ${options.control}: a simulator listens on 127.0.0.1 alone`)
   }
   try {
-    // Said here already, so that a mistake in the words is a usage error.
+    // Parse the words here too, so that a mistake in them is a usage error.
     eventOfWords(words)
     const answer = await interruption.whileReading(sendControl(endpoint, words))
     if ('error' in answer) throw new CliError(EXIT.failed, `${words.join(' ')}: ${answer.error}; nothing happened`)

@@ -34,16 +34,16 @@ export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption 
 export const status: CommandHandler<StatusOptions> = (context, options) =>
   withSession(context, options, async (session) => {
     const watching = options.watch === true || options.untilHealthy === true
-    // Once: no one has seen yet what comes later.
+    // Acknowledge only once, before the watch: the operator has not seen losses that happen later.
     if (options.acknowledgeWiped === true) await acknowledge(context, session)
     for (const broker of new Set(options.acknowledgeUnsaved)) await giveUp(context, session, broker)
     let shown: string | null = null
     return watch(context, async () => {
-      // A watch outlives a cluster that is unavailable for a while, but not one that never answered.
+      // A watch tolerates a cluster that is unavailable for a while, but not one that never answered.
       const current = await readOnce(context, session, watching && shown !== null)
       const isFirst = shown === null
       if (current !== null) shown = show(context, session, current, shown, options)
-      // After the output, which waits for no host.
+      // This comes after the output, so that a slow host does not delay it.
       if (isFirst && current?.status != null)
         await learnHosts(context, session.target.hosts, current.reading.assessment)
       const healthy = current?.status?.healthy === true
@@ -54,7 +54,7 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
     })
   })
 
-/** What is wiped by now is read first, so that no partition is acknowledged that was never reported. */
+/** Acknowledges wiped partitions. It reads the cluster first, so that none is acknowledged that was never reported. */
 async function acknowledge({ output }: CommandContext, session: Session): Promise<void> {
   const { reading } = liveAssessmentOf(await session.read())
   const known = await acknowledgeWiped(session.ports.memory, reading.snapshot.clusterId)
@@ -65,7 +65,7 @@ async function acknowledge({ output }: CommandContext, session: Session): Promis
   )
 }
 
-/** Its start is no longer held up by what only its disk holds. */
+/** Gives up the records that only this broker's disk holds, so that they no longer block its start. */
 async function giveUp({ output }: CommandContext, session: Session, broker: number): Promise<void> {
   const { reading, incident, steps } = (await session.read()).assessment
   const asked = steps.filter(
@@ -91,13 +91,13 @@ async function giveUp({ output }: CommandContext, session: Session, broker: numb
 
 interface Current {
   readonly reading: SessionRead
-  /** Null: no broker answers. */
+  /** Null if no broker answers. */
   readonly status: ClusterStatus | null
-  /** What is remembered of directories whose broker is down. */
+  /** The remembered directory failures of brokers that are down. */
   readonly seen: readonly SeenFailure[]
 }
 
-/** Null: not read this time, which `tolerant` allows. */
+/** Reads the cluster. If `tolerant`, a failed read is noted and returns null instead of throwing. */
 async function readOnce(context: CommandContext, session: Session, tolerant: boolean): Promise<Current | null> {
   try {
     const fresh = await session.read()
@@ -115,7 +115,7 @@ async function readOnce(context: CommandContext, session: Session, tolerant: boo
   }
 }
 
-/** JSON each time, text when it says something new. Returns what now stands there. */
+/** Prints JSON on every call, and text only if it differs from `shown`. Returns the text that is now on screen. */
 function show(
   { output, program }: CommandContext,
   { target }: Session,
@@ -162,7 +162,7 @@ function show(
       : statusScreen(current, assessment, { name, readOnly, connection, columns: width, above })
   const block = lines.map(plainText).join('\n')
   if (block !== shown) {
-    // Before the text, whose last lines are the next step.
+    // Warnings come first, so that the output ends with the next step.
     for (const line of above) output.note(line)
     output.text(shown === null ? [heading, ...lines] : ['', heading, ...lines])
   }

@@ -42,7 +42,7 @@ export interface UncleanRecoveryOptions
   readonly automatedRecovery?: boolean
 }
 
-/** The tool of KIP-1275. */
+/** The handler of kafka-unclean-recovery, the tool that KIP-1275 specifies. */
 export const uncleanRecovery: CommandHandler<UncleanRecoveryOptions> = async (context, options, args) => {
   const { showReplicaInfo, manualRecoveryOutputFile: file, automatedRecovery } = options
   if (args.length > 0) throw new CliError(EXIT.usage, `'${args[0]}': no arguments are expected, only options`)
@@ -67,7 +67,8 @@ export const uncleanRecovery: CommandHandler<UncleanRecoveryOptions> = async (co
     if (selection.kind === 'allOffline' && isEmpty(planned.plan)) {
       context.output.note('no offline partition: nothing to do')
     }
-    // By KIP-1275 it wants no acknowledgement; but no leader that an alarm is about, in whichever form it would be handed out.
+    // Under KIP-1275 this tool asks for no confirmation. A leader that has an alarm is still excluded, both from the
+    // election and from the output file.
     const terms = termsOf(planned, options, { tool: 'kafka-unclean-recovery' })
     const plan = admittedPlan(planned.plan, terms, terms.isAccepted)
     return finish(context, connected, { ...planned, plan }, options)
@@ -119,7 +120,7 @@ async function finish(
     return exitOfPlanned(planned)
   }
   if (options.automatedRecovery === true) {
-    // An election shows the danger with its plan, unless that is empty.
+    // An election prints these warnings with its plan, but an empty plan is not printed.
     if (plan.partitions.length === 0)
       for (const line of beforeElectionLines(assessment, output.stderrColumns)) output.note(line)
     const extras = { terms: termsOf(planned, options, { tool: 'kafka-unclean-recovery' }), beside: replicas }
@@ -135,7 +136,7 @@ async function finish(
     const rest = file === undefined ? replicas : { plan: planToJson(plan), ...replicas }
     output.document({ ...reportToJson(withoutElection(plan, file)), ...rest })
   } else if (file !== undefined) output.text(planText(plan, texts, 'kip'))
-  // Showing is done when the cluster could be read; what it does not have is still named, and a failure.
+  // Showing succeeds if the cluster could be read, unless a requested topic or partition does not exist.
   return file === undefined ? exitOfShowing(plan) : exitOfPlan(plan)
 }
 
@@ -160,7 +161,7 @@ async function writeManualFile(
   for (const line of formatCommand(connection, words, output.stderrColumns)) output.note(line)
 }
 
-/** A report of a run that elects nothing: one outcome for each partition anyway. */
+/** The report of a run that elects nothing. It still has an outcome for each partition. */
 function withoutElection(plan: Plan, file: string | undefined): RecoveryReport {
   const why =
     file === undefined

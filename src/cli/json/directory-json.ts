@@ -2,7 +2,7 @@ import type { Directory } from '../../incident/state/directories.js'
 import type { LogDir } from '../../kafka/cluster/snapshot.js'
 import { logDirToJson } from './status-json.js'
 
-/** A directory that is not reported now, but was before, is in it too: as unknown. */
+/** A directory that was reported earlier but is not now is included, with the state `unknown`. */
 export function directoryToJson({ broker, path, dir, standing, seenGoodAt, madeAnew, ledFromFailed, held }: Directory) {
   if (path === null) return []
   const unreported: LogDir = {

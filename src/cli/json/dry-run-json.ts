@@ -8,21 +8,21 @@ import type { DryRunPreview } from '../../recovery/drive/ports/operator.js'
 export function pathToJson({ dryRun, ifKilled, offline, preflight }: DryRunPreview) {
   return {
     ...dryRunToJson(dryRun),
-    // An estimate. Absent: the steps bring no partition online.
+    // An estimate, absent if the steps bring no partition online.
     ...(offline && { offline }),
-    // The path if the brokers whose kind of stop is unknown were killed. Absent: no step depends on that.
+    // The alternative steps if brokers whose shutdown is unknown were killed. Absent if no step depends on that.
     ...(ifKilled && { ifKilled: dryRunToJson(ifKilled) }),
-    // Absent: no step saves anything.
+    // Absent if no step saves anything.
     ...(preflight?.room && { saves: preflight.room }),
-    // Absent: no consumer group is affected, and none is unknown.
+    // Absent if no consumer group is affected or unknown.
     ...consumersField(consumersOf({ dryRun, ifKilled, preflight })),
     obstacles: preflight?.obstacles ?? [],
     replays: dryRun.topicsToReplay.map(({ topic, offsets, isSelected }) => ({
       topic,
-      // Null: not known until more logs are read.
+      // Null if it is not known until more logs are read.
       offsets,
       selected: isSelected,
-      // Whether a running replica knows a transactional producer. Null: none was read.
+      // Whether a running replica knows a transactional producer. Null if no replica was read.
       transactional: preflight?.transactional.get(topic) ?? null,
     })),
   }
@@ -35,7 +35,7 @@ function dryRunToJson({ totals, steps }: DryRun) {
       id: step.id,
       ...(step.action.kind === 'stop' && { outage: outageToJson(step.action.outage) }),
       ...totalsToJson(own),
-      // `leader` null: the best replica is known only once it has been read.
+      // `leader` is null if the best replica is known only once it has been read.
       leaders: effects.flatMap(({ topic, partition, leader, recovers }) =>
         recovers ? { topic, partition, leader } : [],
       ),
@@ -52,7 +52,7 @@ function outageToJson({ offline, unwritable, minIsrUnknown }: StopOutage) {
   }
 }
 
-/** Offsets, apart from the lists. Each is a lower bound where `unknown`, `unread` or `lostEntirely` has a partition. */
+/** The numbers count offsets. They are lower bounds if `unknown`, `unread` or `lostEntirely` lists a partition. */
 function totalsToJson({ truncated, committed, saved, lost, lostEntirely, unknown, unread }: Totals) {
   return {
     truncated,

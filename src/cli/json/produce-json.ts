@@ -2,7 +2,7 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 
-/** docs/reference/json.md: what `salvage produce --dry-run` prints. */
+/** The JSON output of `salvage produce --dry-run` (docs/reference/json.md). */
 export function producePlanToJson(plan: ProducePlan) {
   return {
     ...headOf(plan),
@@ -20,7 +20,7 @@ export function producePlanToJson(plan: ProducePlan) {
   }
 }
 
-/** docs/reference/json.md: what `salvage produce` prints. `failure`: null where all was produced. */
+/** The JSON output of `salvage produce` (docs/reference/json.md). `failure` is null if everything was replayed. */
 export function produceReportToJson(plan: ProducePlan, report: ProduceReport) {
   const { partitions, ...totals } = report
   return {

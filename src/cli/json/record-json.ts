@@ -1,13 +1,13 @@
 import { isUtf8 } from 'node:buffer'
 import type { ShownEntry } from '../../salvage/show/shown-record.js'
 
-/** `text` where the bytes are UTF-8, else `base64`. Null: there is none. */
+/** A key or value: `text` if the bytes are UTF-8, or else `base64`. Null stands for Kafka's null. */
 export type ContentJson = { readonly text: string } | { readonly base64: string } | null
 
-/** One record, marker of a transaction or unreadable rest of a batch, as `salvage show --json` and `replicas --records --json` have it. */
+/** One record, transaction marker or unreadable rest of a batch, for `salvage show` and `replicas --records`. */
 export function recordToJson(entry: ShownEntry) {
   const { kind, offset, epoch, timestamp } = entry
-  // ms since 1970, as Kafka has it: a producer may send any number, also what is no date.
+  // The timestamp stays in ms since 1970, because a producer may send a number that is not a valid date.
   const head = { kind, offset, epoch, timestamp }
   switch (entry.kind) {
     case 'record':

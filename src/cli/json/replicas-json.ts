@@ -16,8 +16,9 @@ interface Compared {
 }
 
 /**
- * docs/reference/json.md, "replicas". `seen`: with --records, for each partition what stands beyond the point where its logs part. `times`: with --times, by
- * `recordTimeKey`.
+ * The JSON output of `replicas` (docs/reference/json.md).
+ * @param seen with --records, each partition's records after the point where its logs diverge
+ * @param times with --times, the last records' timestamps, keyed by `recordTimeKey`
  */
 export function replicasToJson(
   partitions: readonly Compared[],
@@ -51,7 +52,7 @@ function historyToJson({ lastLeader, replicas }: PartitionHistory) {
       broker,
       directoryId: directory,
       leftIsrAt: leftIsrAt?.toISOString() ?? null,
-      // Null: the metadata shows no start of the broker without the directory that held this log.
+      // Null unless the metadata shows that the broker started without the directory that held this log.
       diskReplaced: emptied && { at: emptied.at?.toISOString() ?? null, leaderEpoch: emptied.leaderEpoch },
     })),
   }
@@ -75,7 +76,7 @@ function seenToJson({ from, replicas }: SeenPartition) {
   }
 }
 
-/** Whatever a plan has evidence of, planned or needing a decision. */
+/** The partitions whose replicas the plan has compared, whether it elects or skips them. */
 export function comparedIn(plan: Plan, snapshot: Pick<ClusterSnapshot, 'controllers'> = {}): Compared[] {
   return [...plan.partitions, ...plan.skipped]
     .flatMap(({ evidence, ranking }) =>

@@ -2,7 +2,7 @@ import type { Command, Option } from 'commander'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { integer, option, repeatable } from './values.js'
 
-/** Whether the options say where some cluster is. */
+/** Whether the options identify a cluster. */
 export function namesCluster(options: ConnectionOptions): boolean {
   const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile } = options
   const deployment = options.docker ?? options.kubernetes
@@ -15,7 +15,7 @@ export interface JsonOption {
   readonly json?: boolean
 }
 
-/** Where a large cluster would fill many screens. */
+/** --all, for commands that shorten their output on a large cluster. */
 export interface AllOption {
   readonly all?: boolean
 }

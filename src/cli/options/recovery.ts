@@ -7,17 +7,16 @@ import { codesAmong, integer, milliseconds, option, partitionNumbers, repeatable
 export type ElectionMethodOption = 'auto' | 'designated' | 'reorder' | 'unclean'
 
 export interface AcceptOption {
-  /** Codes that are acknowledged for every partition. */
+  /** The risks that are accepted for every partition. */
   readonly accept?: readonly AcknowledgedCode[]
 }
 
 export interface RecoveryOptions extends AcceptOption {
-  /** ms */
   readonly recoveryDurationMs: number
   readonly recoveryElectionAttempts?: number
   readonly electionMethod: ElectionMethodOption
   readonly strategy: Strategy
-  /** ms; no new batch is begun after it. */
+  /** No new batch of elections starts after this time. */
   readonly timeLimitMs?: number
   readonly dryRun?: boolean
 }
@@ -26,7 +25,7 @@ export interface ConsumersOption {
   readonly consumers?: boolean
 }
 
-/** Which leaders suit best among equal logs. */
+/** Preferences for the leader among replicas with equal logs. */
 export interface PlacementOptions {
   readonly preferBroker?: readonly number[]
   readonly avoidBroker?: readonly number[]
@@ -38,7 +37,7 @@ export function placementOf({ preferBroker, avoidBroker, preferRack }: Placement
   return { preferBrokers: preferBroker ?? [], avoidBrokers: avoidBroker ?? [], preferRacks: preferRack ?? [] }
 }
 
-/** For commands that choose leaders: `elect` applies a plan that was made with them. */
+/** Adds the placement options to a command that chooses leaders. `elect` only applies such a choice. */
 export function withPlacement(command: Command): Command {
   return command
     .addOption(
@@ -52,7 +51,6 @@ export function withPlacement(command: Command): Command {
     )
 }
 
-/** What holds where no option says otherwise. */
 export const RECOVERY_DEFAULTS = {
   recoveryDurationMs: 30_000,
   recoveryElectionAttempts: 3,
@@ -61,7 +59,7 @@ export const RECOVERY_DEFAULTS = {
 } as const satisfies RecoveryOptions
 
 export interface TopicOptions {
-  /** As typed: each may be a list, and may name partitions. */
+  /** The --topic values as typed. Each may be a comma list, and may name partitions. */
   readonly topic?: readonly string[]
   readonly partition?: readonly number[]
 }
@@ -116,12 +114,10 @@ export function withElectionLimits(command: Command): Command {
     )
 }
 
-/** --consumers, for plan and elect. */
 export function consumersOption() {
   return option('--consumers', 'show the effect on consumer groups and open transactions')
 }
 
-/** --accept, for every command that elects or plans. */
 function acceptOption() {
   return option('--accept <code,...>', `accept these risks: ${ACKNOWLEDGED_CODES.join(', ')}`).argParser(
     codesAmong(ACKNOWLEDGED_CODES),

@@ -4,14 +4,14 @@ import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/steps/save-rate.j
 import { integer, option } from './values.js'
 
 export interface SalvageOptions {
-  /** For each broker; 0: no limit. */
+  /** The read limit for each broker. 0 means no limit. */
   readonly maxBytesPerSecond: number
   readonly readFailingBroker?: readonly number[]
 }
 
 /** The options of each command that elects. It saves the records that it truncates first, unless `noSalvage` is set. */
 export interface SalvageBeforeOption extends SalvageOptions {
-  /** Absent: a folder of the plan's own, where `recover` saves. */
+  /** The folder to save in. The default is a folder named after the plan, in the place where `recover` saves. */
   readonly salvage?: string
   readonly noSalvage?: boolean
 }
@@ -44,7 +44,7 @@ export function replayRateOption(): Option {
   ).argParser(byteRate)
 }
 
-/** How much a salvage may ask of the brokers. */
+/** Adds the options that limit the load of a salvage on the brokers. */
 export function withSalvageLimits(command: Command): Command {
   return command
     .addOption(maxBytesOption())
@@ -60,11 +60,11 @@ export function withSalvageBefore(command: Command): Command {
   const folder = option(
     '--salvage <dir>',
     'save the records that the election truncates in this new folder (default: where recover saves them)',
-    // Absolute, since the report names it, and is read from other folders.
+    // The path is made absolute, because the report names it and may be read from another working directory.
     (dir) => resolve(dir),
   )
   const optOut = option('--no-salvage', 'elect without saving; the truncated records are lost for good')
-  // As Commander's negation of --salvage, it would silently overrule a folder that was given before it.
+  // If Commander treated this as the negation of --salvage, it would silently override a folder given before it.
   optOut.negate = false
   return withSalvageLimits(
     command.addOption(folder).addOption(optOut.conflicts(['salvage', 'maxBytesPerSecond', 'readFailingBroker'])),

@@ -12,7 +12,7 @@ export function integer(min: number, max: number): (text: string) => number {
   }
 }
 
-/** Milliseconds; timers of Node end at 2^31-1. */
+/** Parses milliseconds, up to the 2^31-1 that Node's timers support. */
 export const milliseconds = integer(1, 2_147_483_647)
 
 /** --accept: codes separated by commas; may be given again. */
@@ -38,7 +38,7 @@ export function repeatable(text: string, before: readonly string[] | undefined):
   return [...(before ?? []), text]
 }
 
-/** The id of a broker. */
+/** Parses a repeatable broker id. */
 export function repeatableBroker(text: string, before: readonly number[] | undefined): number[] {
   return [...(before ?? []), integer(0, 2_147_483_647)(text)]
 }

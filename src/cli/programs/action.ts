@@ -5,8 +5,8 @@ import { pinDeployment } from './deployment-options.js'
 import { onlyReads } from './reading-commands.js'
 
 /**
- * A commander action that loads its handler when it runs. Commander's values are what the program definition beside it says:
- * Options has to follow that definition.
+ * A Commander action that loads its handler only when it runs. Commander's values are untyped, so `Options` must be
+ * kept in line with the command's definition.
  */
 export function handledBy<Options>(
   context: CommandContext,

@@ -81,7 +81,7 @@ export function allCommands(program: Command): Command[] {
   return [program, ...program.commands.flatMap(allCommands)]
 }
 
-/** For example `kafka-recovery salvage take`. */
+/** The command with its parents, such as `kafka-recovery salvage take`. */
 export function fullName(command: Command): string {
   return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`
 }

@@ -23,8 +23,8 @@ import { diskCommands, guideCommands, incidentCommands, salvageBelowOption, step
 import { salvageCommands } from './salvage.js'
 
 /**
- * kafka-recovery's commands: the one place that names them and their options. What a command does is loaded when it runs;
- * shell completions, man pages and the help are made from this.
+ * Defines kafka-recovery's commands and their options. The help, the man pages and the shell completions derive from
+ * this definition. A command's handler is loaded only when it runs.
  */
 export const kafkaRecovery: BuildProgram = (context, finish) => {
   const program = new Command('kafka-recovery')
@@ -34,7 +34,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     .version(packageVersion())
     .argument('[command]')
     .usage('[COMMAND] [options]')
-    // The console's options are the program's own. Before a command they count for that command.
+    // The console's options belong to the program itself. If they precede a command, they apply to that command.
     .enablePositionalOptions()
   const run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) =>
     command.action(handledBy(context, load, finish))
@@ -238,13 +238,14 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addArgument(new Argument('<shell>', 'the shell that will load the script').choices(['bash', 'zsh', 'fish'])),
     async () => (await import('../commands/completion.js')).completion,
   )
-  // Last, for commands inherit it: a word that is no command is reported as such, whatever follows it.
+  // allowExcessArguments comes last, or the commands would inherit it. It lets an unknown command be reported as such,
+  // whatever follows it.
   return withHelp(
     program.helpCommand('help [command]', 'show the options and examples of a command').allowExcessArguments(),
   )
 }
 
-/** How the console reads and looks. */
+/** Adds the console's refresh and display options. */
 function withScreen(command: Command): Command {
   return command
     .addOption(

@@ -15,7 +15,7 @@ that one it names the --accept that elects it anyway.`
 
 const OF_AN_ELECTION = ['salvage', 'noSalvage', 'maxBytesPerSecond', 'readFailingBroker', 'timeLimitMs']
 
-/** The tool that KIP-1275 describes, flag for flag, with what is beyond the KIP from options/recovery.ts. */
+/** The tool that KIP-1275 describes, flag for flag. The options beyond the KIP come from options/recovery.ts. */
 export const kafkaUncleanRecovery: BuildProgram = (context, finish) =>
   withHelp(
     withSalvageBefore(

@@ -12,7 +12,7 @@ import {
 } from './given-options.js'
 import { examplesOf } from './help.js'
 
-/** Parses and runs. Usage errors come out as a CliError with exit 2, in one line; help has been printed and is 0. */
+/** Parses and runs a command line. A usage error is thrown as a one-line CliError with exit 2. Help returns 0. */
 export async function runProgram(
   build: BuildProgram,
   context: CommandContext,
@@ -31,7 +31,7 @@ export async function runProgram(
     keepEveryValue(command)
     command.exitOverride().configureOutput({
       writeOut: (text) => context.output.text(text.replace(/\n$/, '').split('\n')),
-      // Reported by the exit point, as every other error.
+      // main.ts reports usage errors, like all others.
       writeErr: () => {},
     })
   }
@@ -45,7 +45,7 @@ export async function runProgram(
   return exit
 }
 
-/** Words that operators try as commands, and what does that job. */
+/** Words that operators try as commands, each with advice on the real command. */
 const GUESSES: readonly (readonly [words: RegExp, advice: string])[] = [
   [/^(replay|produce)$/, 'to replay saved records, run "kafka-recovery salvage produce FOLDER"'],
   [/^(save|take|backup)$/, 'to save records, run "kafka-recovery salvage take"'],
@@ -60,7 +60,7 @@ const GUESSES: readonly (readonly [words: RegExp, advice: string])[] = [
   [/^(console|ui|tui)$/, 'to open the console, run kafka-recovery with the connection options and no command'],
 ]
 
-/** The usage error for a word that is no command of `group`. Without a word, the console was wanted and has no terminal. */
+/** The usage error for an unknown command of `group`. Without a word, it says that the console needs a terminal. */
 export function noCommand(word: string | undefined, group: Command): string {
   const names = group.commands.map((command) => command.name())
   const commands = names.join(', ')
@@ -79,7 +79,7 @@ function usageMessage({ code, message: text }: CommanderError, program: Command)
   const command = commandOf(program)
   const [word] = command.args.filter((one) => one !== 'help')
   if (command.commands.length > 0 && word?.startsWith('-') === false) return noCommand(word, command)
-  // A group of commands without one of them: commander would print its help.
+  // A command group was given without a subcommand. Commander would print the whole help.
   if (code === 'commander.help') {
     return `give a command: ${command.commands.map((one) => `${command.name()} ${one.name()}`).join(', ')}`
   }
@@ -108,7 +108,7 @@ function isUnsavedOption(flag: string, command: Command, program: Command): bool
   return savesProfile && flag !== '--profile' && option?.helpGroupHeading === CONNECTION_GROUP
 }
 
-/** The command at which parsing has ended. */
+/** The innermost command that the parser reached. */
 function commandOf(group: Command): Command {
   const named = group.commands.find((one) => one.name() === group.args[0])
   return named === undefined ? group : commandOf(named)
@@ -121,7 +121,7 @@ function optionNames(command: Command): string[] {
     .flatMap(({ long }) => long ?? [])
 }
 
-/** Commander compares whole names; an abbreviation (--bootstrap) is far from its option that way. */
+/** The option with the longest common prefix. Commander compares whole names, and misses `--bootstrap`. */
 function nearestByBeginning(given: string, names: readonly string[]): string | null {
   let nearest: string | null = null
   let most = '--x'.length

@@ -43,7 +43,7 @@ from there. A log is not restored if its replica has been a leader or a follower
 since the copy. If the copy went to a broker's host, give the connection options
 that reach that host.`
 
-/** A script joins a step's `accept` with commas, and most steps have none. */
+/** Accepts an empty value, because a script joins a step's `accept` list with commas, and most lists are empty. */
 function parseStepRiskCodes(text: string, before: readonly StepRiskCode[] | undefined): readonly StepRiskCode[] {
   return text === '' ? (before ?? []) : codesAmong(STEP_RISK_CODES)(text, before)
 }

@@ -30,12 +30,11 @@ import { ask, confirm, confirmPart, mismatch } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import type { Connected } from './connected.js'
 
-/** What electing a plan wants, and what of it the command line has given already. */
+/** The conditions for electing a plan, and which risks the command line has accepted already. */
 export interface Terms extends ElectionTerms {
   readonly isAccepted: IsAccepted
 }
 
-/** What electing wants. */
 export function termsOf(
   { plan, assessment }: Pick<Planned, 'plan' | 'assessment'>,
   { accept = [] }: AcceptOption,
@@ -53,7 +52,7 @@ export function termsOf(
 interface DialogOptions {
   readonly yes?: boolean
   readonly all?: boolean
-  /** Lines for above the plan. */
+  /** Lines to print above the plan. */
   readonly opening: readonly string[]
   readonly assessment: Assessment
 }
@@ -121,7 +120,9 @@ export function electionDialog(
   }
 }
 
-/** Asks each broker that would be read whether a log directory of it has failed. */
+/**
+ * Describes the save before an election. It first asks each broker to be read whether it has a failed log directory.
+ */
 async function savingOf(
   { interruption }: CommandContext,
   { cluster }: Connected,

@@ -31,15 +31,18 @@ import {
 } from './journals.js'
 import { TargetGuard } from './target-guard.js'
 
-/** docs/reference/scripts.md, --request-timeout-ms: a whole read by status and check takes at most so many of them. */
+/** A whole read by status or check takes at most this many request timeouts (docs/reference/scripts.md). */
 const WHOLE_READ_TIMEOUTS = 3
 
 /** A cluster that a command works on. */
 export interface Connected {
   readonly cluster: ConnectedCluster
-  /** The cluster for one whole read by status or check, which takes at most three request timeouts; so does connecting with the first. */
+  /**
+   * Returns the cluster with a deadline of three request timeouts, for one whole read by status or check. The time
+   * spent connecting counts towards the first read.
+   */
   readonly forWholeRead: () => Cluster
-  /** Label or name of the saved profile; null: connected without one. */
+  /** The label or name of the saved profile, or null without a profile. */
   readonly name: string | null
   /** What --docker or --kubernetes has found. */
   readonly deployment: Deployment | null
@@ -48,9 +51,9 @@ export interface Connected {
   readonly journals: Journals
   /** Brokers that were seen with empty logs, from run to run. */
   readonly memory: RememberedFactsStore
-  /** The folder of the incident record. */
+  /** The folder of the incident state. */
   readonly recordFolder: string
-  /** `host:port` of the bootstrap servers and controllers: the record is found by them while nothing answers. */
+  /** `host:port` of the bootstrap servers and controllers. They locate the incident state while nothing answers. */
   readonly servers: readonly string[]
   /** The operator's commands for a broker's host, from the options or the profile. Null if there are none. */
   readonly repairCommands: RepairCommands | null
@@ -62,13 +65,13 @@ export interface Connected {
    * outlast the advised stops. Servers from a profile or a properties file stay there.
    */
   readonly connection: ConnectionOptions
-  /** What reports call the cluster: the profile's name, else the servers as given. Null: neither was given. */
+  /** The cluster's name in reports: that of the profile or deployment, or else the servers as given, or null. */
   readonly reportName: string | null
   /** Whether the last snapshot came from the controllers, because no broker answered. */
   isFromControllers(): boolean
 }
 
-/** Runs a command on the cluster. One that saw only the controllers' state exits as it would without them. */
+/** Runs a command on the cluster. If only the controllers answered, it exits as unreachable. */
 export function withCluster(
   context: CommandContext,
   options: ConnectionOptions,
@@ -80,7 +83,7 @@ export function withCluster(
   })
 }
 
-/** Connects as the options say, hands the cluster over, and disconnects whatever happens. */
+/** Connects as the options say, calls `use`, and always disconnects. */
 export async function whileConnected<T>(
   context: CommandContext,
   options: ConnectionOptions,
@@ -90,7 +93,7 @@ export async function whileConnected<T>(
   const target = await resolveTarget(context, options, journalFolder)
   const connected = await target.connect().catch(async (error: unknown) => {
     if (!(error instanceof NoBrokerReachableError)) throw error
-    // The broker that an alarm says to stop may be the last one up: what is remembered still says what to start.
+    // The operator may have stopped the last broker because of an alarm. The remembered facts still say what to start.
     await noteRemembered(context, target.servers, journalFolder)
     if (target.deployment) await (await import('./unreached-nodes.js')).noteUnreachedNodes(context, target.hosts)
     throw error
@@ -119,7 +122,7 @@ export interface RememberedBrokers {
   readonly addresses: readonly Endpoint[]
 }
 
-/** What the options, the profile and the properties say together. Connects to no broker. */
+/** Merges the options, the profile and the properties file. It connects to no broker. */
 export async function resolveOptions(context: CommandContext, options: ConnectionOptions): Promise<ResolvedConnection> {
   const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile, requestTimeoutMs } = options
   return resolveConnection({
@@ -135,7 +138,10 @@ export async function resolveOptions(context: CommandContext, options: Connectio
   })
 }
 
-/** As `Connected.servers` has them. Inside Kubernetes, staging and production often have the same addresses. */
+/**
+ * Builds `Connected.servers`. Tunnelled addresses get their network as a prefix, because staging and production often
+ * have the same addresses inside Kubernetes.
+ */
 export function serversOf(
   { bootstrapServers, controllers, tunnel }: ConnectionSettings,
   deployment: Deployment | null,
@@ -146,7 +152,7 @@ export function serversOf(
   )
 }
 
-/** Reads the profile and the properties, and says what is wrong with them. */
+/** Resolves the options to a cluster without connecting, and prints warnings about the configuration. */
 export async function resolveTarget(
   context: CommandContext,
   options: ConnectionOptions,

@@ -35,7 +35,7 @@ export function demoOperator(stage: Stage, { stop, progress, confirm: print }: O
   return { isPresent: true, takesTimeToAnswer: false, stop, ask, confirm, progress, onHost }
 }
 
-/** What only a person at the brokers' hosts could know and do, done on the simulated ones. */
+/** Does on the simulated hosts what an operator would check or do by hand on real ones. */
 export function demoHands(stage: Stage): DemoHands {
   return {
     stateOf: (question) => trueState(brokerOf(stage, question.action.broker), question),
@@ -106,7 +106,10 @@ async function writeProperties(stage: Stage, id: number, roles: string): Promise
   await writeFile(hostFile(stage, id, 'properties'), settings)
 }
 
-/** On its host, a controller is a process that has the lock file open. This one ends with the demo. */
+/**
+ * Imitates a running controller, which the host checks recognize as a process with the lock file open. The process
+ * exits with the demo.
+ */
 async function runAsController(stage: Stage, id: number): Promise<void> {
   await writeProperties(stage, id, 'controller')
   const lock = await open(join(hostDisk(stage, id, brokerOf(stage, id).logDirs[0] ?? ''), '.lock'), 'w')
@@ -119,7 +122,7 @@ function hostFile({ folder }: Stage, broker: number | string, kind: 'properties'
   return join(folder, `server-${broker}.${kind}`)
 }
 
-/** Where the demo has a directory of a broker that takes a copy, or whose host is reached. */
+/** The local path that stands in for a simulated broker's log directory. */
 function hostDisk({ folder }: Stage, broker: number, path: string): string {
   return join(folder, String(broker), path)
 }
@@ -134,7 +137,10 @@ async function writeHostDisks(stage: Stage, broker: number): Promise<string[]> {
   return logDirs.map((path) => hostDisk(stage, broker, path))
 }
 
-/** Starts from what a copy or a remedy has really written. A start that exits leaves its error, and the files. */
+/**
+ * Loads the files that a copy or a remedy has written into the broker. If a fault remains, the files are kept and
+ * Kafka's error is appended to the server log.
+ */
 async function loadHostDisks(stage: Stage, broker: number): Promise<void> {
   if (!existsSync(hostDisk(stage, broker, ''))) return
   const { logDirs } = brokerOf(stage, broker)

@@ -60,6 +60,6 @@ export async function withDiskAnswers(
   if (dryRun) return withIncident(read, events.reduce(update, assessment.incident))
   const incident = await record(session.ports, clusterId, ...events)
   say(output, ...texts)
-  // A reading assumes that disks are intact, so that answer changes nothing that it has found.
+  // A reading assumes intact disks, so that answer needs no new reading.
   return answers.every(({ disks }) => disks === 'intact') ? withIncident(read, incident) : session.read()
 }

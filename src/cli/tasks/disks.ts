@@ -11,8 +11,8 @@ import { seenFolder } from './journals.js'
 import { withSession } from './session.js'
 
 /**
- * The disks for a command that needs no cluster. One that the options name gives the addresses of the hosts.
- * `assessment` null: none is named, or nothing is known of it.
+ * Gives disk access to a command that also works without a cluster. If the options name a cluster, it supplies the
+ * hosts' addresses. `assessment` is null if they name none, or nothing is known about it.
  */
 export async function withDisks<T>(
   context: CommandContext,
@@ -34,7 +34,7 @@ export async function withDisks<T>(
   return use(hosts.disks(), null).finally(() => hosts.close())
 }
 
-/** The same for these paths. The cluster is not asked if all of them are on this machine. */
+/** Like `withDisks`, but does not contact the cluster if all paths are on this machine. */
 export function withDisksOf<T>(
   context: CommandContext,
   options: ConnectionOptions,

@@ -14,14 +14,14 @@ import type { Connected } from './connected.js'
 import { type OperatorOptions, withOperator } from './operator.js'
 import { recordPortsOf, type Session, type SessionRead } from './session.js'
 
-/** This user's folders. `salvages`: the one that an option names instead. */
+/** This user's state folders. An option may override `salvages`. */
 export function ownFolders(salvages = inStateFolder('salvages')): DrivePorts['folders'] {
   return { salvages, salvageIndex: inStateFolder('salvage-index'), reports: stateFolders().reports }
 }
 
 export interface DriveOptions extends Pick<DriveSession<SessionRead>, 'timeLimitMs' | 'pollMs'> {
   readonly folders: DrivePorts['folders']
-  /** For each broker; 0: no limit. */
+  /** The read limit for each broker. 0 means no limit. */
   readonly maxBytesPerSecond: number
   readonly replayRate?: DrivePorts['replayRate']
 }
@@ -77,11 +77,13 @@ export function takeStep<Result>(
 }
 
 export interface SalvageLimits extends SalvageOptions {
-  /** ms */
   readonly timeLimitMs?: number
 }
 
-/** Saves what a plan loses without electing it, with progress on stderr. A signal ends it at once, and it then rejects. */
+/**
+ * Saves the records that a plan would truncate, without electing. Progress goes to stderr. A signal stops the save at
+ * once, and the promise then rejects.
+ */
 export async function saveWithProgress(
   context: CommandContext,
   ports: SavePorts,

@@ -30,9 +30,9 @@ export type ElectionOptions = RecoveryOptions & SalvageBeforeOption & Pick<Opera
 
 /** What a command adds to the election of its plan. */
 export interface ElectionExtras extends Pick<ElectionJob, 'terms'> {
-  /** Lines for above the questions. */
+  /** Lines to print above the questions. */
   readonly opening?: readonly string[]
-  /** What else belongs in the JSON document. */
+  /** Extra keys for the JSON document. */
   readonly beside?: object
   /** What was read of the partitions' consumers before the election. */
   readonly consumers?: ConsumersRead | undefined
@@ -107,7 +107,7 @@ export async function electPlan(
   return { exit: exitCodeOf(report), report }
 }
 
-/** A signal that ends work before the first write is reported with what matters most then. */
+/** If a signal interrupts the work before the first write, the error says that nothing was elected. */
 function beforeElection<T>(work: Promise<T>): Promise<T> {
   return work.catch((error: unknown) => {
     if (!(error instanceof InterruptedError)) throw error

@@ -7,7 +7,10 @@ import { screenWidth } from '../../views/steps-text.js'
 import { ask } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 
-/** Lists the questions once, and takes a line for each. "all intact" answers the rest too. Null: an empty state. */
+/**
+ * Lists the questions, and reads one line for each. "all intact" answers the remaining ones too. Returns null if the
+ * operator leaves a state empty.
+ */
 export async function askForm(
   context: CommandContext,
   questions: readonly StepQuestion[],

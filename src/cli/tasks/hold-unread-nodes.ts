@@ -44,7 +44,7 @@ interface Hold {
 interface EarlyHolds {
   readonly deployment: Deployment
   readonly holds: readonly Hold[]
-  /** The errors of those that have failed. */
+  /** The errors of the holds that failed. */
   readonly failures: readonly unknown[]
 }
 
@@ -112,7 +112,7 @@ export async function makeEarlyHolds(
   const { interruption } = context
   const possible = await interruption.whileReading(possibleHolds(deployment))
   if (possible.length === 0) return null
-  // This refuses a login that fits no listener, and a cluster that is only a guess, as it does for every command.
+  // As for every command, this refuses credentials that fit no listener, and a cluster that was only guessed.
   const target = await resolveTarget(context, options)
   const needed = async (holds: readonly Hold[]): Promise<readonly Hold[]> => {
     const unnamed = holds.filter(({ broker }) => broker === null)

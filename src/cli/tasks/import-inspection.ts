@@ -13,7 +13,7 @@ import { CliError, EXIT } from '../process/exit.js'
 import type { IncidentOptions } from './incident-cluster.js'
 import { type Session, type SessionRead, withSession } from './session.js'
 
-/** What an inspection is joined with: this reading's cluster, if a broker answers. */
+/** The ports for importing an inspection. They include this reading's cluster if a broker answers. */
 export function joinPortsOf({ ports }: Session, { connected }: SessionRead): InspectionImportPorts {
   const { memory, progress } = ports
   const requestTimeoutMs = connected?.requestTimeoutMs ?? 0

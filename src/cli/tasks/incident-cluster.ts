@@ -17,11 +17,14 @@ export interface IncidentOptions extends ConnectionOptions, JsonOption {
 export interface Candidates {
   /** The clusters that the options may mean. */
   readonly clusterIds: readonly string[]
-  /** `host:port` of the connection options. Empty: none was given. */
+  /** `host:port` of the servers in the connection options, if any. */
   readonly servers: readonly string[]
 }
 
-/** The cluster that answers; else that of --cluster; else those recorded at the given servers; else all recorded. */
+/**
+ * The clusters that the options may mean, in order of preference: the one that answers, that of --cluster, those
+ * recorded at the given servers, or all recorded ones.
+ */
 export async function candidateClusters(context: CommandContext, options: IncidentOptions): Promise<Candidates> {
   const named = options.cluster
   if (!namesCluster(options)) {

@@ -22,12 +22,12 @@ export function journalsIn(folder: string = stateFolders().journal): Journals {
   return { storage: nodeJournalStorage(folder), processes: systemProcesses }
 }
 
-/** What is remembered of clusters from run to run lies beside the journals, or in the folder given for them. */
+/** The store of facts that are remembered about clusters between runs. `journals` overrides its folder. */
 export function seenEmptyIn(servers: readonly string[], journals?: string): RememberedFactsStore {
   return rememberedFactsFileStore(journals ?? seenFolder(), servers)
 }
 
-/** This user's incident records, for commands that ask no cluster. */
+/** This user's incident state, for commands that contact no cluster. */
 export function localStores(): Required<Omit<IncidentStores, 'runs'>> {
   const folder = seenFolder()
   return {
@@ -37,7 +37,7 @@ export function localStores(): Required<Omit<IncidentStores, 'runs'>> {
   }
 }
 
-/** What is remembered about clusters at these servers, while no broker of them answers. */
+/** Prints the remembered warnings about clusters at these servers, for when no broker answers. */
 export async function noteRemembered(
   { output }: CommandContext,
   servers: readonly string[],
@@ -57,12 +57,12 @@ export function seenFolder(): string {
   return inStateFolder('seen')
 }
 
-/** What `restore` has to look at, of all clusters. */
+/** The journals that `restore` has to check, for all clusters. */
 function restorableJournals({ storage, processes }: Journals): Promise<FoundJournal[]> {
   return findRestorable(storage, processes)
 }
 
-/** The same for `restore`, which can do nothing without them. */
+/** The restorable journals. An unreadable folder is a refusal here, because `restore` can do nothing without them. */
 export function journalsToRestore(journals: Journals): Promise<readonly FoundJournal[]> {
   return restorableJournals(journals).catch(cannotLook('make their folder readable'))
 }
@@ -76,7 +76,10 @@ const cannotLook =
     )
   }
 
-/** The assignments that earlier runs have left re-ordered on this cluster. None where the journals cannot be read: that was said at the start. */
+/**
+ * The partitions whose replicas earlier runs have left reordered on this cluster. Empty if the journals cannot be read,
+ * which `noteUnfinishedJournals` has already reported.
+ */
 export async function ordersLeftOn(journals: Journals, clusterId: string): Promise<readonly TopicPartition[]> {
   const found = await restorableJournals(journals).catch(() => [])
   return unfinishedOn(found, clusterId).flatMap(({ contents }) =>
@@ -84,7 +87,9 @@ export async function ordersLeftOn(journals: Journals, clusterId: string): Promi
   )
 }
 
-/** After a crash, and while an order of an earlier run stands, every start says so; what only reads goes on. */
+/**
+ * Warns at the start of a command if an earlier run crashed or left replicas reordered. It does not stop the command.
+ */
 export async function noteUnfinishedJournals(
   { output }: CommandContext,
   journals: Journals,

@@ -6,10 +6,13 @@ import { groupBy } from '../../lib/groups.js'
 import { brokerDiskAccess } from '../../recovery/drive/ports/performing.js'
 import type { CommandContext } from '../process/context.js'
 
-/** For a host that does not answer. ms */
+/** How long to wait for a host that does not answer. */
 const PATIENCE_MS = 2_000
 
-/** Has the running brokers' settings found, so that they are remembered. Brokers that are alike share one note. */
+/**
+ * Detects the running brokers' settings on their hosts, so that they are remembered. Brokers with the same assumptions
+ * share one note.
+ */
 export async function learnHosts({ output, interruption }: CommandContext, hosts: Hosts, assessment: Assessment) {
   // With --host-log-dirs the prefix often leads to a helper that exists only beside a stopped broker.
   if (hosts.settings === null || hosts.settings.hostLogDirs !== undefined) return

@@ -10,7 +10,7 @@ function namesIn(words: readonly string[], option: string | null): PartitionName
   return words.flatMap((word) => {
     const names = parseNames(word, option === '--topic' ? 'topics' : 'partitions')
     if (!Array.isArray(names)) throw usage(option, `'${names.item}' ${names.problem}`)
-    // Mostly a variable of the shell that is not set.
+    // The usual cause is an unset shell variable.
     if (names.length === 0) throw usage(option, `'${word}' names no partition or topic`)
     return names
   })
@@ -47,7 +47,9 @@ export function savedSelectionOf({ topic, partition }: TopicOptions): TopicOptio
   return { topic: topics, partition: partitions.map((name) => name.partition) }
 }
 
-/** For an option that gives something up: it takes no whole topic. Returns names as partitionName writes them. */
+/**
+ * Parses partitions for an option that gives up records, and so rejects a whole topic. Returns `partitionName` strings.
+ */
 export function partitionsNamed(words: readonly string[], option: string): string[] {
   return namesIn(words, option).map((name) => {
     if (isPartition(name)) return partitionName(name)

@@ -26,8 +26,8 @@ export interface OperatorOptions {
 }
 
 /**
- * Runs work with the operator of a command. That is the person at the terminal. With --yes or without a terminal it is
- * the options, which decide nothing that they do not name.
+ * Runs `work` with the command's operator, who is the person at the terminal. With --yes or without a terminal, the
+ * options answer instead, and accept only what they name.
  */
 export async function withOperator<T>(
   context: CommandContext,
@@ -55,7 +55,7 @@ export async function withOperator<T>(
   }
 }
 
-/** The table with every row, and its risks. `details`: where `all` puts the partitions and the reasons. */
+/** The dry run's full table and its risks. With `all`, `details` says whether the details come first or last. */
 export function dryRunLines(view: DryRunView, output: Output, all: boolean, details: 'first' | 'last'): TextLine[] {
   const width = screenWidth(output.columns)
   const summary = documentText([{ sentence: `DRY RUN: ${view.title}.` }, ...view.summary], { width, all: true })
@@ -125,7 +125,7 @@ function keyOf(block: Block): string {
 
 const OTHER_ANSWERS = { skip: ', or "skip"', steps: ', or "steps"' }
 
-/** `phrase` null: there is no risk, and "y" is enough. */
+/** Asks the operator to type `phrase`. If it is null, there is no risk and "y" is enough. */
 async function typed(
   context: CommandContext,
   phrase: string | null,

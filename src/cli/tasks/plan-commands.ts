@@ -9,16 +9,16 @@ import { readAnywayWords } from '../../views/taken-text.js'
 import { RECOVERY_DEFAULTS, type RecoveryOptions, type SelectionOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 
-/** The commands that go on with a plan, with the options that it was made with. */
+/** Builds the follow-up commands for a plan, with the options that it was made with. */
 
 type Steps = Pick<RecoveryAdvice, 'steps'>
 
-/** What `plan --output` takes here: it never overwrites. */
+/** An unused file name, because `plan --output` never overwrites. */
 function newPlanFile(): string {
   return freeName('plan', '.json')
 }
 
-/** Whether the steps elect some of this plan, and none has to come before that. `elect` saves by itself. */
+/** Whether the next required step elects a partition of this plan. Saves that `elect` does itself are ignored. */
 function isDue({ partitions }: Plan, { steps }: Steps): boolean {
   const planned = new Set(partitions.map(partitionName))
   const decides = ({ action, isOptional, isUrgent, partitions: named }: Step): boolean => {
@@ -29,7 +29,7 @@ function isDue({ partitions }: Plan, { steps }: Steps): boolean {
   return steps.find(decides)?.kind === 'elect'
 }
 
-/** After a plan was shown; `file`: where it was written, null: nowhere. */
+/** The command to suggest after a plan was shown. `file` is where the plan was written, or null. */
 export function afterPlan(
   plan: Plan,
   advice: Steps,
@@ -55,7 +55,7 @@ export function afterPlan(
   ]
 }
 
-/** `outdated`: the cluster is not as it was when the plan was made. */
+/** The command to suggest after `elect --dry-run`. `outdated` means that the cluster has changed since the plan. */
 export function afterDryRun(
   plan: Plan,
   advice: Steps,
@@ -74,7 +74,6 @@ function electing(file: string, options: ElectingOptions): NextStep {
   return { why: 'or elect this plan (it asks first)', words: electWords(file, options) }
 }
 
-/** What was given to a command that planned, or elected. */
 type ElectingOptions = RecoveryOptions & Partial<SalvageBeforeOption>
 
 /** The command that elects this file's leaders, with the options that were given. */
@@ -115,7 +114,7 @@ function placementWords({ placement }: Pick<Plan, 'placement'>): string[] {
   ]
 }
 
-/** Options that decide what a plan says, where they are not the default. */
+/** The options that affect a plan and differ from their defaults. */
 function planningWords(options: RecoveryOptions): string[] {
   const { strategy, accept = [], recoveryDurationMs, electionMethod } = options
   return [

@@ -31,7 +31,7 @@ export function planningOptions(options: RecoveryOptions): PlanningOptions {
   }
 }
 
-/** Plans with the command line's options, its progress on stderr; a signal ends it. */
+/** Makes a plan with the command line's options. Progress goes to stderr, and a signal aborts it. */
 export async function planFor(
   context: CommandContext,
   connected: Connected,
@@ -59,12 +59,12 @@ export function savedPlanFor(
   return interruption.whileReading(readSavedPlan(connected.cluster, recordPortsOf(connected), saved, options))
 }
 
-/** As exitOfPlan; and 1 where the metadata may be old: what is not in the plan may still be offline. */
+/** Like `exitOfPlan`, but also fails if the metadata may be stale, because other partitions may then be offline. */
 export function exitOfPlanned({ plan, snapshot }: Pick<Planned, 'plan' | 'snapshot'>): number {
   return viewIsOld(snapshot) === null ? exitOfPlan(plan) : EXIT.failed
 }
 
-/** 0 if every partition asked for is planned or has a leader: the one that was chosen by hand, where one was. */
+/** 0 if every requested partition is planned or has a leader. If a leader was named, it must be that one. */
 export function exitOfPlan({ skipped }: Plan): number {
   return skipped.every(isLedAsWanted) ? EXIT.done : EXIT.failed
 }
@@ -80,7 +80,10 @@ export function placementGiven(options: PlacementOptions): Placement {
   )
 }
 
-/** One warning for each preference that nothing in the cluster matches. No refusal: a broker that is down for long is in no list, and its rack neither. */
+/**
+ * Warns of each preference that matches nothing in the cluster. It is not an error, because a broker that has been down
+ * for long is not listed, and neither is its rack.
+ */
 export function notePlacement(
   { output }: CommandContext,
   { preferBrokers, avoidBrokers, preferRacks }: Placement,
@@ -97,8 +100,8 @@ export function notePlacement(
 }
 
 /**
- * Every writing request that carrying this plan out would send once all that it wants is acknowledged, to which broker and in which version; reading that sends
- * none. What is refused is in none.
+ * Previews every write request that the plan would send with all risks accepted, with its broker and version. It writes
+ * nothing, and omits refused partitions.
  */
 export async function requestsFor(
   { cluster, requestTimeoutMs }: Pick<Connected, 'cluster' | 'requestTimeoutMs'>,
@@ -119,7 +122,7 @@ export interface ConsumersOfPlan {
   readonly impact: ConsumerImpact
 }
 
-/** Null: --consumers does not ask for it, or there is nothing to elect. */
+/** Reads the plan's effect on consumers. Null without --consumers, or if there is nothing to elect. */
 export async function consumersOf(
   { interruption }: CommandContext,
   { cluster, tools }: Connected,

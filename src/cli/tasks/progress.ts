@@ -31,16 +31,16 @@ export function startProgress(output: Output): Progress {
   return output.stderrColumns !== null ? bar(output, output.stderrColumns) : lines(output)
 }
 
-/** Without its bar a line has this much: phase, numbers, times. */
+/** The columns that a progress line needs besides its bar, for the phase, numbers and times. */
 const WORDS_WIDTH = 68
 
 interface Shown {
   readonly phase: string
-  /** How much of how much. */
+  /** The amount done out of the total, as text. */
   readonly amount: string
   /** Share of the whole that is done, 0 to 1. */
   readonly share: number
-  /** ms; null: too early to say. Absent: `amount` gives the times. */
+  /** Null if it is too early for an estimate. Absent if `amount` already includes the times. */
   readonly remainingMs?: number | null
 }
 
@@ -54,10 +54,10 @@ function bar(output: Output, width: number): Progress {
   let begun = performance.now()
   const size = Math.max(4, Math.min(40, width - WORDS_WIDTH))
 
-  /** What the result will say, in its words; how long it may take only once some of it is done. */
+  /** The status line. It uses the same words as the result, and estimates the time only once some work is done. */
   const line = () => {
     const { phase, amount, share, remainingMs: left } = shown
-    // Full only when all is done.
+    // The bar is full only when all is done.
     const filled = share >= 1 ? size : Math.min(size - 1, Math.floor(share * size))
     const seconds = (performance.now() - begun) / 1000
     const toGo = left == null ? null : Math.ceil(left / 1000)
@@ -159,7 +159,7 @@ function bar(output: Output, width: number): Progress {
   }
 }
 
-/** Where no bar can be drawn, a line in so many ms says how far the work is: it may take hours. */
+/** The interval of progress lines where no bar can be drawn. The work may take hours. */
 const LINE_EVERY_MS = 10_000
 
 function lines(output: Output): Progress {

@@ -3,8 +3,8 @@ import { storedClusterIds } from '../../lib/files/node-cluster-store.js'
 import { localStores, seenFolder } from './journals.js'
 
 /**
- * Notes the log directories in the records of all clusters: a broker that is down reports none. A missing state folder
- * or a damaged record is left to the commands that need it.
+ * Registers the log directories in every cluster's incident state as places not to write to, because a broker that is
+ * down reports none. A missing state folder or a damaged file is reported by the commands that need it.
  */
 export async function noteRecordedLogDirs(): Promise<void> {
   try {

@@ -23,7 +23,7 @@ interface ExitOptions {
 /** The exit code of `recover`. Every stop before the last step is 1, also one that needs a decision. */
 export function recoverExit(run: FinishedRun, options: ExitOptions): number {
   if (failsForOutcome(run, options)) return EXIT.failed
-  // An election that another broker has won is failed, and no longer a step.
+  // An election that another broker won has failed, although it is no longer listed as a step.
   if (run.turn === 'next' && options.step !== undefined) return run.hasFailedStep ? EXIT.failed : EXIT.done
   if (!run.hasBroker) return EXIT.unreachable
   // A loss fails only one run, so the other shortfalls count through `failsForOutcome`.

@@ -8,7 +8,7 @@ import { runAtOnce } from '../../lib/slices.js'
 import { declarationOf } from '../../recovery/drive/declarations/declare.js'
 import { type SessionRead, withIncident } from './session.js'
 
-/** keep: the cause is fixed, and the data stays. replace: an empty disk takes its place. remove: it leaves log.dirs. */
+/** `keep` fixes the cause and keeps the data, `replace` uses an empty disk, and `remove` shortens log.dirs. */
 export type RepairMethod = 'keep' | 'replace' | 'remove'
 
 /** What a method declares about a log directory. Nothing is recorded yet. */

@@ -6,14 +6,14 @@ import { count } from '../../lib/text/wording.js'
 import { parseScenario, type Scenario } from '../../simulator/scenario.js'
 import { listNamedScenarios, loadNamedScenario } from '../../simulator/scenarios/named.js'
 
-/** A scenario file, checked before anything starts. Throws InputFileError: one line with the place. */
+/** Reads and checks a scenario file. @throws InputFileError with one line that names the place of the mistake */
 async function readScenarioFile(file: string): Promise<Scenario> {
   const scenario = parseScenario(await readInputFile(file), file)
   refuseTooLarge(scenario, file)
   return scenario
 }
 
-/** A few lines can ask for a cluster that takes minutes to generate, and all memory. */
+/** A scenario of a few lines can describe a cluster that takes minutes and all memory to generate. */
 function refuseTooLarge({ brokers, topics }: Scenario, file: string): void {
   let partitions = 0
   let replicas = 0
@@ -34,7 +34,7 @@ function refuseTooLarge({ brokers, topics }: Scenario, file: string): void {
   }
 }
 
-/** A name that comes with the program (`demo --list`); else a file. Throws as readScenarioFile, or names the scenarios there are. */
+/** Loads a built-in scenario (`demo --list`), or else a file. The error for an unknown name lists the built-in ones. */
 export async function scenarioNamed(given: string): Promise<Scenario> {
   if (listNamedScenarios().some(({ name }) => name === given)) return loadNamedScenario(given)
   const isThere = await stat(given).then(

@@ -18,8 +18,8 @@ import { namedOnCommandLine } from './named-partitions.js'
 export type GivenSelection = 'allOffline' | readonly PartitionName[]
 
 /**
- * Takes exactly one of --all-offline-partitions, a file, and names (arguments and --topic). Reads the file, so nothing
- * is sent when that is malformed. The argument `-` is the file stdin.
+ * Takes exactly one of --all-offline-partitions, a file, and names (arguments and --topic). It reads the file now, so
+ * that nothing is sent if it is malformed. The argument `-` stands for stdin.
  */
 export async function givenSelection(
   context: CommandContext,
@@ -71,8 +71,8 @@ async function namedInFile(
 }
 
 /**
- * Replaces each whole topic by its partitions. That takes a read of the metadata, which other selections do without.
- * @throws CliError (exit 1) if the cluster has no such topic: the rest alone is not what was asked for
+ * Expands each whole topic to its partitions. Only that needs a read of the metadata.
+ * @throws CliError (exit 1) for an unknown topic, because the remaining ones are not what was asked for
  */
 export async function selectionIn(
   { interruption }: CommandContext,

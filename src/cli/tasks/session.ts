@@ -27,19 +27,19 @@ import { noteRemembered } from './journals.js'
 import { AddressTakenError } from './target-guard.js'
 import { noteUnreachedNodes } from './unreached-nodes.js'
 
-/** The steps of a cluster that answers, or those that the incident record gives while no broker does. */
+/** One assessment: of the live cluster, or from the incident state if no broker answers. */
 export type SessionRead = { readonly connection: ConnectionOptions } & (
   | { readonly assessment: Assessment; readonly connected: Connected }
   | { readonly assessment: Assessment; readonly connected: null; readonly error: NoBrokerReachableError }
 )
 
-/** @throws NoBrokerReachableError if the steps come from the record alone */
+/** @throws NoBrokerReachableError if the assessment comes from the incident state alone */
 export function liveAssessmentOf(reading: SessionRead): Assessment {
   if (reading.connected === null) throw reading.error
   return reading.assessment
 }
 
-/** False: the steps come from the controllers or from the record, since no broker answers. */
+/** False if no broker answers, so that the assessment comes from the controllers or the incident state. */
 export function hasBroker({ connected, assessment }: SessionRead): boolean {
   return connected !== null && fromControllersText(assessment.reading.snapshot) === null
 }
@@ -56,7 +56,7 @@ type SessionReadOptions = Pick<ReadOptions, 'directories'>
 export interface Session {
   readonly target: Target
   readonly ports: RecordPorts & DiskDeclarationPorts
-  /** The folder of the incident record. */
+  /** The folder of the incident state. */
   readonly folder: string
   /** @throws NoBrokerReachableError if no broker answers and no incident is open */
   read(options?: SessionReadOptions): Promise<SessionRead>
@@ -90,7 +90,10 @@ export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & Di
 
 export type OwnPorts = Partial<RecordPorts> & { readonly hostPatienceMs?: number }
 
-/** `stateFolder`: for journals and the record, instead of this user's. `own` replaces the ports of this machine. */
+/**
+ * Runs `use` with a session. `stateFolder` replaces this user's folder for journals and the incident state, and `own`
+ * overrides the default ports.
+ */
 export async function withSession<T>(
   context: CommandContext,
   options: ConnectionOptions,
@@ -152,7 +155,10 @@ export async function withSession<T>(
   }
 }
 
-/** Printed commands then reach whichever broker starts first, also from a machine without the record. */
+/**
+ * Adds remembered brokers to --bootstrap-server. Printed commands then reach whichever starts first, even from a
+ * machine without the incident state.
+ */
 function withServers(options: ConnectionOptions, others: readonly Endpoint[]): ConnectionOptions {
   if (options.bootstrapServer === undefined || (options.brokerEndpoint ?? []).length > 0) return options
   const added = others.slice(0, MAX_ADDED).map(endpointText)
@@ -165,7 +171,7 @@ function addressesOf({ brokers }: Progress, tried: readonly string[]): Endpoint[
   )
 }
 
-/** Null: the profile has none that can be filled in, or no command of it may run. */
+/** The profile's inspect command for this broker. Null if none can be filled in, or with --read-only. */
 export function inspectCommandOf(
   { repairCommands, readOnly }: Pick<Target, 'repairCommands' | 'readOnly'>,
   { id, host }: Pick<Broker, 'id' | 'host'>,

@@ -49,7 +49,7 @@ const USUAL_START_MS = 20_000
 /** The present step, and how much of it is printed. */
 interface Shown {
   readonly step: Step
-  /** Null: there is none, or it is printed or outdated. */
+  /** The preview that is still to be printed, or null. */
   preview: StepPreview | null
   hasTitle: boolean
   hasReason: boolean
@@ -75,7 +75,7 @@ export class StepPrinter {
   #lastResult = ''
   /** Whether the last lines stand below a title. */
   #isIndented = false
-  /** The step that is being performed. Null: none is, or the work belongs to no step. */
+  /** The step that is being performed. Null between steps, and for work that belongs to no step. */
   #performing: Step | null = null
   #bar: Progress | null = null
   #removeStatus = (): void => {}
@@ -139,7 +139,7 @@ export class StepPrinter {
         interruption.deferTo(() => output.note('Stopping cleanly, please wait.'))
         return
       case 'electing':
-        // The signal's own line speaks of batches and assignments, which only an election has.
+        // Print the signal's default message only now: it mentions batches and assignments, which only an election has.
         interruption.deferTo(output.note)
         return
       case 'running':
@@ -300,7 +300,7 @@ export class StepPrinter {
     if (this.#shown?.hasReason !== false) return
     this.#shown.hasReason = true
     const { kind, reason } = this.#shown.step
-    // The look before a remedy has just named the same faults.
+    // The inspection before a remedy has just named the same faults.
     if (kind === 'remedy' && this.#lastResult.includes(reason)) this.#title()
     else this.#tell(reason)
   }
@@ -327,20 +327,20 @@ export class StepPrinter {
     say(this.context.output, ...commandLinesOf(preview.command).flatMap((argv) => commandLines(argv, this.#width)))
   }
 
-  /** Nothing that follows belongs to the present step. */
+  /** Ends the present step, so that later output is not printed under its title. */
   leaveStep(): void {
     this.#shown = null
   }
 
   #previewed(preview: StepPreview): void {
-    // The driver does not announce a step again that it repeats.
+    // When the driver repeats a step, it does not announce it again.
     const shown = this.#shown ?? this.#begin(preview.step)
     Object.assign(shown, { preview, runsCommand: preview.command !== null })
     if (this.options.all === true) this.preview()
     else if (preview.command !== null) this.#title()
   }
 
-  /** The step is confirmed. If that took no preview, this prints what the approved dry run could not show. */
+  /** Marks the step as confirmed. If its preview was not printed, prints what the approved dry run could not show. */
   #underWay(): void {
     if (this.#shown === null) return
     const { preview } = this.#shown

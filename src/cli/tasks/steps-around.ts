@@ -8,9 +8,9 @@ import type { Output } from '../process/output.js'
 import type { Connected } from './connected.js'
 import { assessmentFor } from './session.js'
 
-/** The steps for commands that do one part of a recovery by themselves. */
+/** Prints the surrounding recovery steps for commands that do only one part of a recovery. */
 
-/** Where stdout is not for people: a danger or an alarm goes to stderr, with the next step. */
+/** Prints any danger or alarm on stderr with the next step, for when stdout is machine-readable. */
 export function noteDanger(
   output: Output,
   { connection }: Pick<Connected, 'connection'>,
@@ -21,9 +21,10 @@ export function noteDanger(
 }
 
 /**
- * Reads the cluster after an election, and prints the step that is next now. Never rejects: the election's result stands.
- * @param before its danger was shown before the election
- * @param rest the command that goes on with the same plan; null: nothing of it is left
+ * Reads the cluster after an election, and prints the next step. It never rejects, so that it cannot hide the
+ * election's result.
+ * @param before the assessment before the election, whose warnings were shown already
+ * @param rest the command that continues the same plan, or null if nothing of it is left
  */
 export async function printStepAfterElection(
   { output, interruption }: CommandContext,

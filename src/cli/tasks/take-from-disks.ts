@@ -39,7 +39,7 @@ export interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits
   readonly output: string
 }
 
-/** Saves what the election of a report has cut from mounted log directories. @returns the exit code */
+/** Saves from mounted log directories the records that a report's election truncates. @returns the exit code */
 export async function takeFromDisks(
   context: CommandContext,
   disks: Disks,
@@ -56,7 +56,7 @@ export async function takeFromDisks(
   const reading = { ...options, clock: systemClock, stop: interruption.signal, notice: output.note }
   const { lost, taken } = await saveInPasses(disks, dirs, reading, async (resuming, timeLimitMs) => {
     const lost = await interruption.whileReading(compareDisks(context, resuming, report, earlier.saved, all))
-    // No broker is asked: nothing is to be spared, and no request times out.
+    // The source is a disk, not a broker, so it needs no rate limit and no request timeout.
     const source = { cluster: lost.disk, requestTimeoutMs: 0, maxBytesPerSecond: null }
     const ports = { ...stores, ...source, journals: journalsIn(), clock: systemClock }
     const limits = timeLimitMs === undefined ? {} : { timeLimitMs }
@@ -105,7 +105,7 @@ async function compareDisks(
   const lost = await findRecordsOnlyOnDisk(dirs, report, before)
   const { replicas, warnings } = lost
   const paths = dirs.map(({ path }) => path).join(',')
-  // A script starts the broker after a success: another disk may hold what was to be saved.
+  // This must fail: a script starts the broker after a success, and another disk may hold the records to save.
   if (replicas.length === 0) {
     throw new CliError(
       EXIT.failed,
@@ -126,7 +126,9 @@ export function noteWarnings(output: CommandContext['output'], warnings: readonl
     output.note(`--all shows ${counted(warnings.length - shown.length, 'more warning')}`)
 }
 
-/** What the salvage of that election has, and the disks need not supply; with its folder, if that is intact. */
+/**
+ * The offsets that the election's own salvage holds, and the disks need not supply. Its folder is returned if intact.
+ */
 async function alreadySaved(
   { output }: CommandContext,
   dirs: readonly MountedLogDir[],
@@ -190,13 +192,13 @@ function unknownResult({ topic, partition, possibleLeaders }: ElectedPartition):
 interface SavedDisk {
   readonly clusterId: string
   readonly broker: number
-  /** Absolute, of the report that it was compared with. */
+  /** The absolute path of the report that the disk was compared with. */
   readonly path: string
 }
 
 /**
- * Notes in this machine's memory what was saved, and warns of what the broker still holds unsaved.
- * @returns those of `saved`, and those of `empty`, that still count as unsaved
+ * Records what was saved in the incident state, and warns of what the broker still holds unsaved.
+ * @returns a remark for each partition of `saved` or `empty` that still counts as unsaved
  */
 async function noteSaved(
   { output }: CommandContext,
@@ -238,7 +240,7 @@ async function noteSaved(
   return [...outdated, ...emptied]
 }
 
-/** How to go on with each broker that is not wholly saved, by this take or an earlier one into the same folder. */
+/** What to do about each broker that is not completely saved, after this run and earlier ones into the same folder. */
 function unsavedAdvice(
   { replicas }: RecordsOnlyOnDisk,
   { folder }: SalvageReport,
@@ -265,14 +267,14 @@ function notFoundLines(notFound: readonly TopicPartition[], { elected }: Electio
   ]
 }
 
-/** In another directory of the broker, or after another election. */
+/** Warns of unsaved records that are in another directory of the broker, or that another election affects. */
 function stillUnsavedText({ broker, report, partitions }: UnreadDisk): string {
   const how =
     report === null ? 'copy its log directories' : `save each of its log directories with --report ${shellWord(report)}`
   return `broker ${broker} may hold unsaved records of ${someNames(partitions)}. Before it starts, ${how}`
 }
 
-/** No cluster was asked, and the next command needs one. */
+/** Adds a placeholder server if the options name no cluster, because the printed next command needs one. */
 export function withServers(options: ConnectionOptions): ConnectionOptions {
   return namesCluster(options) ? options : { ...options, bootstrapServer: 'HOST:PORT' }
 }

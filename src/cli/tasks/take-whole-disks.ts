@@ -68,7 +68,7 @@ async function saveBestLogs(
     throw new CliError(EXIT.failed, `${paths}: holds no records, nothing was saved: name the old log directories`)
   }
   noteWarnings(output, whole.warnings, all)
-  // The take itself reports a folder that it cannot use.
+  // Errors are ignored here, because the save itself reports a folder that it cannot use.
   const mixed = fileOfOtherHistory(whole, (await readManifest(options.output).catch(() => null))?.files ?? [])
   if (mixed !== undefined) {
     const what = `${options.output}: ${mixed.path} is no part of the best log on these disks`
@@ -82,7 +82,10 @@ async function saveBestLogs(
   return { topics, whole, taken }
 }
 
-/** A new cluster has internal topics of its own, and none of them is ever replayed. */
+/**
+ * Reports unsaved logs of other topics with the same name. Internal topics are exempt: a new cluster has its own, and
+ * they are never replayed.
+ */
 function namesakeRemarks({ topic, topicId: saved, namesakes }: DiskTopic): Remark[] {
   return (INTERNAL_TOPICS.has(topic) ? [] : namesakes).map(({ dir, folder, partition, topicId }) => ({
     topic,

@@ -34,9 +34,12 @@ const confirmed = new WeakSet<Deployment>()
  * staging. The steps for production would stop the pods of staging. --yes approves steps, and never settles a guess.
  */
 export class TargetGuard {
-  /** What the containers' published ports show of the bootstrap servers. */
+  /** The state of the containers whose published ports are the bootstrap servers. */
   #ports: 'running' | 'stopped' | 'unknown' = 'unknown'
-  /** The clusters that have passed. A recovery connects again after its own stops, when less evidence is left. */
+  /**
+   * The clusters that have passed the check. They are not checked again, because a recovery reconnects after its own
+   * stops, when less evidence is left.
+   */
   readonly #passed = new Set<string | null>()
   readonly #writes: boolean
 
@@ -55,7 +58,8 @@ export class TargetGuard {
     const { bootstrapServers, hasPublishedPorts } = this.settings
     const owners = await Promise.all(bootstrapServers.flatMap((server) => deployment.ownerOf?.(server) ?? []))
     const other = owners.find((owner) => owner.kind === 'other')
-    if (other !== undefined) this.#object(this.#twoClustersText(`The bootstrap servers are those of ${other.name}`))
+    if (other !== undefined)
+      this.#refuseOrWarn(this.#twoClustersText(`The bootstrap servers are those of ${other.name}`))
     const own = owners.filter((owner) => owner.kind === 'own')
     if (own.length > 0) this.#ports = own.some(({ isRunning }) => isRunning) ? 'running' : 'stopped'
 
@@ -75,7 +79,7 @@ export class TargetGuard {
     else if (found === null || found.source === 'disks') await this.#checkSilentServers(found)
     else if (this.#ports !== 'running') {
       const foreign = await this.#foreignCluster([found.id])
-      if (foreign !== null) this.#object(this.#twoClustersText(`Cluster ${found.id} answers`, foreign))
+      if (foreign !== null) this.#refuseOrWarn(this.#twoClustersText(`Cluster ${found.id} answers`, foreign))
     }
     this.#passed.add(found?.id ?? null)
   }
@@ -126,7 +130,7 @@ export class TargetGuard {
       hostPrefix.some((word) => word.includes('{broker}')) ||
       bootstrapServers.some(({ port }) => found.otherPorts?.includes(port))
     if (isNamed) return
-    this.#object(
+    this.#refuseOrWarn(
       `The cluster ${found.id} on the hosts is only a guess, because no broker of it has the port of a bootstrap server. If you mean it, add the address of one of its brokers to --bootstrap-server, or give --server-properties`,
     )
   }
@@ -140,8 +144,8 @@ export class TargetGuard {
     return `${fact}, but the nodes of ${words} belong to ${foreign === null ? 'another cluster' : `cluster ${foreign}`}. ${advice}`
   }
 
-  #object(text: string): void {
-    object(this.context, text, this.#writes)
+  #refuseOrWarn(text: string): void {
+    refuseOrWarn(this.context, text, this.#writes)
   }
 }
 
@@ -152,12 +156,12 @@ async function settleDoubt(context: CommandContext, deployment: Deployment, writ
   if (writes && context.output.canAsk) {
     context.output.note(guess)
     await confirm(context, deployment.name, false)
-  } else object(context, `${guess} If you mean it, give ${connectionWords(deployment.options).join(' ')}`, writes)
+  } else refuseOrWarn(context, `${guess} If you mean it, give ${connectionWords(deployment.options).join(' ')}`, writes)
   confirmed.add(deployment)
 }
 
-/** Refuses a run that may write, and warns any other. */
-function object({ output }: CommandContext, text: string, writes: boolean): void {
+/** Refuses a run that may write, and only warns a run that reads. */
+function refuseOrWarn({ output }: CommandContext, text: string, writes: boolean): void {
   if (writes) throw new RefusedError('otherCluster', text)
   output.note(`warning: ${text}`)
 }

@@ -20,7 +20,7 @@ const AFTER_SIGNAL_MS = 5_000
 
 type DescribedNode = Partial<SupervisedNode> & { readonly broker: number }
 
-/** Says why each node is down, where neither a broker nor a disk gives an assessment, as when every pod is in a crash loop. */
+/** Prints why each node is down if no broker or disk gives an assessment, as when every pod is in a crash loop. */
 export async function noteUnreachedNodes({ output, interruption }: CommandContext, hosts: Hosts): Promise<void> {
   const described = (await hosts.supervisor.findNodes()).map(({ broker, host }) => {
     const disks = hosts.disks(() => host)
