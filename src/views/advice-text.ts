@@ -9,7 +9,7 @@ export function isAlarming({ steps, reading }: Assessment): boolean {
   return reading.alarms.length > 0 || steps.some(({ isUrgent }) => isUrgent)
 }
 
-/** The end of a command's text: the danger, and the step that `status` gives first. */
+/** The last lines of a command's output: alarms, any danger to records, and the next step that `status` would give. */
 export function closingLines(
   assessment: Assessment,
   connection: ConnectionOptions,
@@ -18,7 +18,7 @@ export function closingLines(
   return [...otherAlarms(assessment), ...nextStepLines(assessment, connection, columns)]
 }
 
-/** Above an election: the danger, and the step that would come before it. The election goes on regardless. */
+/** The warnings above an election: any danger, and the step that should come first. They do not stop the election. */
 export function beforeElectionLines(assessment: Assessment, columns: number | null): TextLine[] {
   const width = screenWidth(columns)
   const [first] = assessment.steps

@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from '../kafka/cluster/snapshot.js'
 import { counted } from '../lib/text/wording.js'
 
-/** What every text about a cluster begins with: which one it is, whether it is real, who is up, when it was read. */
+/** The first line about a cluster: its id, whether it is simulated, the broker states and the time of reading. */
 export function clusterHeading(snapshot: ClusterSnapshot, name: string | null, readOnly: boolean): string {
   const states = (['up', 'unreachable', 'fenced', 'down'] as const).flatMap((state) => {
     const brokers = snapshot.brokers.filter((broker) => broker.state === state)

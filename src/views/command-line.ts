@@ -7,11 +7,14 @@ import {
 } from '../kafka/config/host-settings.js'
 import { commandLines } from '../lib/text/command-text.js'
 
-/** Commands that can be copied as they stand: started as this program was, and connected as it is. Never a secret: none is in an option. */
+/**
+ * Builds commands that the operator can paste: they start the program and connect the same way as this run. They
+ * contain no secret, because no option does.
+ */
 
 /**
- * The words by which this process was started, for the program of that name beside it. From `argv[1]`: a link in a folder of
- * $PATH goes by its name, a script of a checkout by `node` and its path.
+ * The words that start `program` the same way as this process, derived from `argv[1]`. An executable on $PATH is called
+ * by its name, and a script in a checkout by `node` and its path.
  */
 export function startedAs(
   program: string,
@@ -35,9 +38,9 @@ function shortPath(path: string, cwd: string): string {
 }
 
 /**
- * The flag of each connection option, in the order in which suggested commands repeat them. Null: it is not repeated.
- * Under --read-only, for one, the next step may be refused.
- * @internal Exported for the test that holds it against the options of the commands.
+ * The flag of each connection option, in the order in which suggested commands repeat them. Null means that it is not
+ * repeated: with --read-only, for example, the next step might be refused.
+ * @internal Exported for the test that compares it with the commands' options.
  */
 export const CONNECTION_FLAGS = {
   profile: '--profile',
@@ -64,13 +67,13 @@ export function connectionWords(options: ConnectionOptions): string[] {
 /** What to do next: why, and the command that does it. */
 export interface NextStep {
   readonly why: string
-  /** Command and options; the connection is added. Empty: nothing to run. */
+  /** The command and its options, without the connection options. Empty if there is nothing to run. */
   readonly words: readonly string[]
-  /** False: it asks no cluster, and gets no options that connect. */
+  /** False for a command that contacts no cluster, and so needs no connection options. */
   readonly connects?: false
 }
 
-/** `next: why:` and below it the command as it stands. */
+/** Prints `next: <why>:`, followed by the command. */
 export function nextLines(
   connection: ConnectionOptions,
   { why, words, connects }: NextStep,
@@ -80,12 +83,12 @@ export function nextLines(
   return [`next: ${why}:`, ...formatCommand(connects === false ? {} : connection, words, width)]
 }
 
-/** A kafka-recovery command on this cluster, as it stands. */
+/** Formats a kafka-recovery command for this cluster, ready to paste. */
 export function formatCommand(connection: ConnectionOptions, words: readonly string[], width: number | null): string[] {
   return commandLines([...startedAs('kafka-recovery'), ...words, ...connectionWords(connection)], width)
 }
 
-/** As given on the command line; config/ makes a connection of them. */
+/** The connection options as given on the command line. kafka/config/ resolves them to a connection. */
 export interface ConnectionOptions extends HostOptions, SupervisorOptions {
   readonly bootstrapServer?: string
   readonly commandConfig?: string

@@ -20,7 +20,7 @@ import { BAR_COLUMNS, type BarRow, barLegend, barRows, spokenRow } from './log-b
 import { verdictSentences } from './partitions.js'
 import type { KeptNumbers } from './step-numbers.js'
 
-/** When last records were written, by `recordTimeKey`. */
+/** The timestamp of each replica's last record, keyed by `recordTimeKey`. */
 export type RecordTimes = ReadonlyMap<string, RecordTimeRead>
 
 /** "orders-0: no leader" */
@@ -28,7 +28,7 @@ export function comparisonTitle({ state }: Pick<Comparison, 'state'>): string {
   return `${partitionName(state)}: ${state.leader === null ? 'no leader' : `led by ${leaderText(state.leader)}`}`
 }
 
-/** The bars with their legend, in ASCII. `before`: columns that stand before them. */
+/** The table of log bars with its legend, in ASCII. `before` adds columns to their left. */
 export function barsView(rows: readonly BarRow[], isSpoken: boolean, before: readonly Column<BarRow>[] = []): Document {
   if (isSpoken) return sentences(rows.map(spokenRow))
   const legend = barLegend(rows, glyphsFor({ unicode: false }))
@@ -36,7 +36,7 @@ export function barsView(rows: readonly BarRow[], isSpoken: boolean, before: rea
   return [...table([...before, ...BAR_COLUMNS], rows), ...sentences([words.trimEnd().replaceAll('  ', '; ')], 'muted')]
 }
 
-/** All about one partition, for `replicas` and the clipboard. `notes`: as `comparisonNotes` makes them. */
+/** The full comparison of one partition, for `replicas` and the clipboard. `notes` comes from `comparisonNotes`. */
 export function comparisonView(
   comparison: Comparison,
   notes: Document,
@@ -54,7 +54,7 @@ export function comparisonView(
 }
 
 export interface NoteOptions {
-  /** The leader whose election is explained. Absent: the chosen one. */
+  /** The leader whose election is explained. Defaults to the chosen one. */
   readonly leader?: number | null
   readonly starts: readonly StartCheck[]
   /** The brokers that the steps do not start yet. */
@@ -62,7 +62,7 @@ export interface NoteOptions {
   readonly numbers?: KeptNumbers | null
 }
 
-/** What the bars do not show, the weightiest first. */
+/** The notes on what the bars do not show, most important first. */
 export function comparisonNotes(
   comparison: Comparison,
   assessment: Assessment,
@@ -76,7 +76,7 @@ export function comparisonNotes(
   if (state.leader !== null) return [...warnings, ...stateFacts(comparison)]
   const candidate = candidates.find(({ broker }) => broker === leader)
   const isAgreed = parting?.sameFrom != null && parting.compared.length > 1
-  // The bars show that another election truncates less, so the reason for the rank must not be far below them.
+  // If the bars show that another leader would truncate less, the reason for the ranking must come right below them.
   const truncates = (broker: number | null) => candidates.find((one) => one.broker === broker)?.loss.atLeast ?? 0
   const isSurprising = candidates.some(({ broker }) => truncates(broker) < truncates(comparison.chosen))
   return [
@@ -104,7 +104,7 @@ function seenEmptyTexts({ state }: Comparison, { incident, reading }: Assessment
     .map(({ broker, seenAt }) => `Broker ${broker} was up with an EMPTY log of this partition at ${utcText(seenAt)}.`)
 }
 
-/** Why a replica is no candidate where its row does not say it all, and what makes its log doubtful. */
+/** Explains why a replica is not a candidate, unless its row already does, and why its log is in doubt. */
 export function replicaWarnings({ broker, read, reason, log, onDisk, history }: ComparedReplica): string[] {
   const isDown = read.kind === 'notRead' && read.cause === 'down'
   return [
@@ -155,12 +155,15 @@ function electionSentences({ broker, loss, decided }: Candidate, { evidence }: C
   return [...sentences([text.flat().join(' ')], 'warning'), ...sentences([refusal], 'danger')]
 }
 
-/** "11,900-12,649 (750)". A log is truncated from one offset to its end, so its ranges are neighbours. */
+/** "11,900-12,649 (750)". A log is truncated from one offset to its end, so its ranges are adjacent. */
 function rangeText(ranges: readonly LostRange[]): string {
   return `${count(ranges[0]?.from ?? 0)}-${count(ranges.at(-1)?.to ?? 0)} (${count(distinctOffsets(ranges))})`
 }
 
-/** The old disk comes first. Both disks stand together, so that "do not start" stands only where no start is allowed. */
+/**
+ * Says whether a broker may start with its old disk or a new one. One sentence covers both, so that "Do NOT start"
+ * never appears while a start with the old disk is allowed. `checks` has the old disk first.
+ */
 function startSentence(
   broker: number,
   checks: readonly StartCheck[],
@@ -196,7 +199,7 @@ function stateFacts({ state, config }: Comparison): Document {
   return sentences([`${parts.join(', ')}.`], 'muted')
 }
 
-/** Of a long history, only the last ones are named. */
+/** How many of a log's latest leader epochs are shown. */
 const NAMED_EPOCHS = 4
 
 /** Each replica's host, roles, offsets, epochs, size and directory. */

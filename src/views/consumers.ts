@@ -12,7 +12,7 @@ import { type Document, type Fact, section, sentences, table } from './document.
 /** Maximum groups that the sentences name. The table has all of them. */
 const NAMED_GROUPS = 5
 
-/** The worst comes first. */
+/** The wording of each outcome. The order matters: `worstFirst` sorts by it. */
 const OUTCOME_WORDS: Readonly<Record<AffectedGroup['outcome'], string>> = {
   skips: 'skips',
   maySkip: 'may skip',
@@ -113,7 +113,7 @@ export function consumerFacts(report: ConsumerReport | undefined, isRewindPlanne
 
 const LOST_COMMITS = 'Groups may lose their newest commits, and then repeat or skip records.'
 
-/** The same for a dry run: without labels, and with only the gist of lost commits and unread groups. */
+/** `consumerFacts` for a dry run: sentences without labels, with lost commits and unread groups only summarized. */
 export function consumerSentences(report: ConsumerReport | undefined, isRewindPlanned = false): Document {
   const known = consumerFacts(report && { ...report, lostCommits: [], notRead: [] }, isRewindPlanned)
   return [

@@ -22,7 +22,10 @@ import { agreementFacts, differenceFacts, servedAgainFacts, transactionFacts } f
 
 export const LOST_ENTIRELY = 'LOST ENTIRELY'
 
-/** "audit-0 (began again at offset 0; the data of brokers 1 and 2 is lost)". Null: there is no total loss. */
+/**
+ * Lists the partitions that lost all records, or returns null. For example: "audit-0 (began again at offset 0; the data
+ * of brokers 1 and 2 is lost)".
+ */
 export function totalLossText(losses: readonly TotalLoss[]): string | null {
   const groups = [...groupBy(losses, ({ isOffline }) => isOffline)].map(([isOffline, some]) => {
     const brokers = [...new Set(some.flatMap((loss) => loss.brokers))].sort((a, b) => a - b)
@@ -34,13 +37,13 @@ export function totalLossText(losses: readonly TotalLoss[]): string | null {
   return groups.length === 0 ? null : groups.join('; ')
 }
 
-/** The sentence that stands above every summary. Null: there is no total loss. */
+/** The line about total losses above every summary, or null if there are none. */
 export function totalLossLine(losses: readonly TotalLoss[]): string | null {
   const text = totalLossText(losses)
   return text === null ? null : `${LOST_ENTIRELY}: ${text}.`
 }
 
-/** What an outcome leaves wrong or in doubt, one sentence each. While steps are left, it omits what they can still change. */
+/** One sentence for each loss or doubt of an outcome. While steps are left, it omits what they can still change. */
 export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
   const doubts = unknownFacts(
     unknownPartitionTexts(totals, finishedAt === null ? ['unseenElection'] : RECORDED_CAUSES),
@@ -87,7 +90,7 @@ function settlementText({ disksToRead }: IncidentTotals): string {
     : `. If the ${disksToRead.length === 1 ? 'disk' : 'disks'} of ${brokerList(disksToRead)} can still be read, run "declare --broker ${broker} --disks readable --log-dir PATH", and then recover`
 }
 
-/** The truncated records that are not in their topics again, and the values that a replay has replaced. */
+/** The truncated records that have not been replayed, and the values that a replay has overwritten. */
 function lossFacts(totals: IncidentTotals): Fact[] {
   const left = unreplayedText(totals)
   return [
@@ -139,7 +142,10 @@ function shownByCommitsFacts(totals: IncidentTotals): Fact[] {
   ])
 }
 
-/** DeleteRecords reaches only the replicas that run, so only a log that was not read may know of it. */
+/**
+ * Warns that deleted records may have returned. DeleteRecords reaches only running replicas, so an unread log may be
+ * the only one that shows the deletion.
+ */
 function unseenDeletionFacts(totals: IncidentTotals): Fact[] {
   const stale = uncertainOf(totals).filter(({ mayServeDeleted }) => mayServeDeleted)
   if (stale.length === 0 || totals.servedAgain !== undefined) return []
@@ -162,7 +168,7 @@ function unknownBranchFacts({ ofUnknownBranch }: IncidentTotals): Fact[] {
   ]
 }
 
-/** The fact with the sum of these offsets and their partitions before its text. Empty if there are none. */
+/** Prefixes a fact's text with the total of these offsets and their partitions. Empty if there are none. */
 function offsetsFact(
   among: readonly PartitionTotals[],
   offsetsOf: (entry: PartitionTotals) => number,
@@ -251,7 +257,7 @@ function whyUnreplayed({ withheldFor }: PartitionTotals): string {
   )
 }
 
-/** Null: no saved offset is still to be replayed. */
+/** Describes the saved offsets that have not been replayed, or returns null if there are none. */
 function unreplayedText({ partitions }: IncidentTotals): string | null {
   const left = partitions.filter(({ unreplayed = 0 }) => unreplayed > 0)
   const offsetsOf = (some: readonly PartitionTotals[]): number =>
@@ -274,7 +280,7 @@ export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): Parti
   return partitions.filter((entry) => entry.unknownLosses.length > 0 && !lost.has(partitionName(entry)))
 }
 
-/** Each partition that may have lost records, under the gravest of its causes. */
+/** Lists each partition that may have lost records, under its most serious cause. */
 function unknownPartitionTexts(
   totals: IncidentTotals,
   causes: readonly RecordedLoss['cause'][] = RECORDED_CAUSES,

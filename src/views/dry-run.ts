@@ -38,7 +38,10 @@ export interface Confirmable {
   readonly details: Document
 }
 
-/** The summary is the head, the table and the risks. `title`: "13 steps bring 25 partitions online". */
+/**
+ * A dry run for display. Its summary has the head, the table and the risks. A `title` is "13 steps bring 25 partitions
+ * online", for example.
+ */
 export interface DryRunView extends Confirmable, ExplainedTable {
   readonly title: string
   /** The end of the summary, after the losses and risks: commands and remarks, which a later dry run need not repeat. */
@@ -47,16 +50,16 @@ export interface DryRunView extends Confirmable, ExplainedTable {
   readonly gist: Document
 }
 
-/** One step, or saves that follow each other: they truncate nothing, and would crowd out the steps that do. */
+/** A table row: one step, or consecutive saves. Saves truncate nothing, and would crowd out the steps that do. */
 interface Row {
   readonly number: string
   readonly steps: readonly [ForecastStep, ...ForecastStep[]]
-  /** How many its steps are about. */
+  /** The number of distinct partitions that the row's steps affect. */
   readonly partitions: number
   readonly isByHand: boolean
 }
 
-/** The whole path as one table, with the reason of each step and the leader of each partition. */
+/** Shows all steps as one table, with the reason for each step and the leader of each partition. */
 export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null): DryRunView {
   const { dryRun, onHosts } = path
   const { steps, totals, assessment } = dryRun
@@ -124,7 +127,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   )
   const time = sentences([path.offline && offlineTimeText(path.offline)])
   const room = sentences([saveRoomText(path)])
-  // The time of a short recovery decides nothing.
+  // The offline time matters for the decision only if it is long. Otherwise it goes into the details.
   const isLong = (path.offline?.seconds ?? 0) >= LONG_SAVE_SECONDS
   const head = [
     ...figures,
@@ -235,7 +238,10 @@ function rowsOf(
   return rows
 }
 
-/** What else the approval covers: the steps if brokers were killed, with the risks and commands that only they have. */
+/**
+ * The alternative steps if brokers turn out to have been killed. The approval covers these too, so their extra risks
+ * and commands are shown.
+ */
 function otherOutcome(
   { dryRun, ifKilled, onHosts }: DryRunPreview,
   risksOf: (steps: readonly ForecastStep[]) => Document,
@@ -260,7 +266,7 @@ function otherOutcome(
     ...risksOf(ifKilled.steps.map((one) => ({ ...one, risks: one.risks.filter((code) => !shown.has(code)) }))),
     ...(commands.length === 0 ? [] : [{ sentence: 'For those steps, this program also runs:' }, ...commands]),
   ]
-  // These steps get their numbers only if they come.
+  // These steps are numbered only if they become the actual steps.
   const rows = rowsOf(
     ifKilled.steps,
     () => '',
@@ -321,7 +327,7 @@ function amountCell(offsets: number, { unknown, unread, lostEntirely }: Totals, 
   return span(token, `${count(offsets)}${isExact ? '' : ' + ?'}`)
 }
 
-/** Titles end with their broker or partitions, which a narrow column would cut off. It gets a shorter title instead. */
+/** A step's title, or a shorter form if it does not fit. Shortening the end would lose the broker or the partitions. */
 function titleCell({ steps, partitions, isByHand }: Row, room: CellRoom | null): Cell {
   const [{ step, replays }] = steps
   const { kind, broker, action } = step
@@ -347,7 +353,9 @@ function titleCell({ steps, partitions, isByHand }: Row, room: CellRoom | null):
   return span(step.isUrgent ? 'danger' : 'plain', (isWhole ? title : (short[kind] ?? title)) + who)
 }
 
-/** Why a path that truncates no known offset may still truncate many. Null: its leaders and their logs are known. */
+/**
+ * Explains why steps that truncate no known offset may still truncate many. Null if their leaders and logs are known.
+ */
 function undecidedText({ steps, totals, assessment }: DryRun): string | null {
   const actions = steps.map(({ step }) => step.action)
   const differing = actions.reduce((sum, action) => sum + (action.kind === 'save' ? action.offsets : 0), 0)

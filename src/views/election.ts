@@ -11,13 +11,13 @@ import { reasonLines } from './grouping.js'
 import { listed, notNowText, planTotals, risksView, type ShownSaving } from './plan.js'
 import { riskSentences, riskText } from './risks.js'
 
-/** The one confirmation of an election. */
+/** What the confirmation of an election shows. */
 export interface ShownElection {
-  /** Exactly what a yes elects. */
+  /** Exactly the partitions that are elected if the operator confirms. */
   readonly plan: Plan
   readonly terms: ElectionTerms
   readonly saving: ShownSaving
-  /** The saved name of the cluster, else its id. */
+  /** The cluster's profile name, or else its id. */
   readonly cluster: string
 }
 
@@ -52,7 +52,7 @@ function risksIn({ partitions }: Plan, { wanted }: ElectionTerms): ElectionTerms
     .filter((risk) => risk.partitions.length > 0)
 }
 
-/** What the phrase accepts: "these 3 risks". Null: there is none. */
+/** Names what the confirmation phrase accepts, such as "these 3 risks". Null if there is no risk. */
 export function risksText({ plan, terms }: Pick<ShownElection, 'plan' | 'terms'>): string | null {
   const { length } = risksIn(plan, terms)
   return length === 0 ? null : length === 1 ? 'this risk' : `these ${length} risks`

@@ -6,21 +6,24 @@ import type { Fact } from './document.js'
 /** What a recovery costs in records, as a forecast or as a result. The numbers count offsets. */
 export interface RecordFigures {
   readonly truncated: number
-  /** The number of truncated partitions. Absent: it is left out, to keep the figure short. */
+  /** The number of truncated partitions. Omit it to keep the figure short. */
   readonly truncatedIn?: number
-  /** Of `truncated`. What is neither saved nor lost can still be saved. */
+  /** How many of the truncated offsets are saved. Those that are neither saved nor lost can still be saved. */
   readonly saved: number
   readonly lost: number
-  /** Whether a group's commit shows offsets that no log was seen with. More may be gone than it has consumed. */
+  /** Whether a group has committed offsets that no known log contains. The loss may then exceed what it consumed. */
   readonly hasConsumedUnseen: boolean
   /** When more will be saved, such as "500 offsets will be saved in step 4". */
   readonly savedLater?: string
   readonly lostEntirely: readonly (TopicPartition & { readonly saved?: number })[]
-  /** The partitions of which no reading will show the loss. */
+  /** The partitions whose loss no reading can determine. */
   readonly unknown: readonly TopicPartition[]
-  /** `partitions`: 0 if they are not counted. `mayHoldMore`: something suggests that they have records which the leaders lack. */
+  /**
+   * The brokers whose logs were not read. `partitions` is 0 if they were not counted. `mayHoldMore` means that
+   * something suggests that they have records which the leaders lack.
+   */
   readonly unread: { readonly brokers: readonly number[]; readonly partitions: number; readonly mayHoldMore: boolean }
-  /** The brokers whose logs of the `unknown` partitions went with a disk. They were not read, and never will be. */
+  /** The brokers whose logs of the `unknown` partitions were lost with a disk before they could be read. */
   readonly lostOn: readonly number[]
   /** Whether the leaders are still to be chosen, so that no amount is known. */
   readonly isUndecided: boolean
@@ -88,7 +91,10 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
   }
 }
 
-/** What `rangesShownOnlyByCommits` means for partitions that are about to get a leader. Null: there are no such offsets. */
+/**
+ * Warns of offsets that a group has consumed but no known log has (`rangesShownOnlyByCommits`), before an election.
+ * Null if there are none.
+ */
 export function consumedUnseenText(
   partitions: readonly (TopicPartition & { readonly shownByCommits: number })[],
 ): string | null {

@@ -2,21 +2,21 @@ import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js
 import { groupBy } from '../lib/groups.js'
 import { count, counted } from '../lib/text/wording.js'
 
-/** Up to so many partitions are listed one by one; of more, groups are shown and some examples. */
+/** Up to this many partitions are listed one by one. Longer lists are grouped, with a few examples. */
 const LISTED = 20
 export const EXAMPLES = 10
-/** Different texts of one code among many partitions; beyond them one stands for the rest. */
+/** Maximum different texts per code in a long list. With more, one example stands for all. */
 const TEXTS = 3
 
-/** What is said about one partition. */
+/** A warning or reason about one partition. */
 export interface Remark extends TopicPartition {
   readonly code: string
   readonly text: string
-  /** The example is the one with the most of it (offsets lost); absent: the first. */
+  /** The remark with the highest weight, such as offsets lost, is its group's example. By default the first is. */
   readonly weight?: number
 }
 
-/** Whether to list each of so many, `all` being --all. */
+/** Whether a list of this length is shown in full. `all` is the option --all. */
 export function listsEach(number: number, all: boolean, limit = LISTED): boolean {
   return all || number <= limit
 }
@@ -28,13 +28,15 @@ export function namesText(partitions: readonly TopicPartition[], all = false, li
   return [...shown.map(partitionName), ...(rest === 0 ? [] : [`and ${counted(rest, 'more', 'more')}`])].join(' ')
 }
 
-/** Whether what is said is shown in groups: there are many partitions, or some of them have the same reason. With `all` (--all) never. */
+/** Remarks are grouped if there are many, or if some share a reason. With --all they never are. */
 export function isGrouped(reported: readonly Remark[], all: boolean): boolean {
   if (all) return false
-  return reported.length > LISTED || by(reported, (one) => `${one.code} ${generalText(one)}`).length < reported.length
+  return (
+    reported.length > LISTED || by(reported, (one) => `${one.code} ${textWithoutName(one)}`).length < reported.length
+  )
 }
 
-/** A line for each partition, or where that is better for each group of them. */
+/** One line for each partition, or for each group if `isGrouped`. */
 export function reasonLines(
   reported: readonly Remark[],
   all: boolean,
@@ -43,12 +45,15 @@ export function reasonLines(
   return isGrouped(reported, all) ? groupedLines(reported) : reported.map(lineOf)
 }
 
-/** By code, then by text: how many, and which for instance. Codes of `first` in their order, then the most frequent first. */
+/**
+ * Groups remarks by code and then by text, each with a count and examples. The codes in `first` lead, and the others
+ * follow by frequency.
+ */
 export function groupedLines(reported: readonly Remark[], first: readonly string[] = []): string[] {
   const rankOf = (code: string) => (first.includes(code) ? first.indexOf(code) : first.length)
   const codes = by(reported, ({ code }) => code).sort(([a], [b]) => rankOf(a) - rankOf(b))
   return codes.flatMap(([code, same]) => {
-    const texts = [...by(same, generalText)]
+    const texts = [...by(same, textWithoutName)]
     if (texts.length <= TEXTS || reported.length <= LISTED) {
       return texts.map(([text, some]) => {
         const [only] = some
@@ -67,12 +72,12 @@ export function codesText(reported: readonly Pick<Remark, 'code'>[]): string {
   return [...by(reported, ({ code }) => code)].map(([code, same]) => `${code} ${count(same.length)}`).join(', ')
 }
 
-/** By topic, the one with the most first. */
+/** Groups partitions by topic, the largest group first. */
 export function byTopic<T extends TopicPartition>(partitions: readonly T[]): [topic: string, partitions: T[]][] {
   return by(partitions, ({ topic }) => topic)
 }
 
-/** Some of many, from every topic in turn, in their order. */
+/** Picks examples from each topic in turn, and returns them in their original order. */
 export function examplesOf<T extends TopicPartition>(partitions: readonly T[], limit = EXAMPLES): T[] {
   const topics = byTopic(partitions)
   const chosen = new Set<T>()
@@ -85,8 +90,8 @@ export function examplesOf<T extends TopicPartition>(partitions: readonly T[], l
   return partitions.filter((one) => chosen.has(one))
 }
 
-/** Its own name in a text must not make two of what is one. */
-function generalText({ text, topic, partition }: Remark): string {
+/** Replaces the partition's own name, so that otherwise equal texts fall into one group. */
+function textWithoutName({ text, topic, partition }: Remark): string {
   return text.replaceAll(partitionName({ topic, partition }), 'TOPIC-PARTITION')
 }
 

@@ -20,7 +20,7 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
   skipped: '',
 }
 
-/** The figures with which a summary begins. They are those of the dry run, as they have come true. */
+/** The figures with which a summary begins: the same as in the dry run, with their actual values. */
 function figuresOf({ totals, cameOnline, stillOffline, finishedAt, knownSince, folders }: IncidentSummary): Fact[] {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
   const unknown = uncertainOf(totals)
@@ -68,8 +68,8 @@ export function lossSummary(summary: IncidentSummary): Document {
 }
 
 /**
- * The same for the end of a recovery, with the place of the saved records. The lines above it name the total losses and
- * what is offline, and it leaves out what has not happened.
+ * The loss summary at the end of a recovery, with the folder of the saved records. It omits what did not happen, and
+ * the total losses, which the lines above it name.
  */
 export function closingSummary(summary: IncidentSummary): Document {
   const { totals, folders, cameOnline, stillOffline } = summary
@@ -87,7 +87,7 @@ export function closingSummary(summary: IncidentSummary): Document {
   return [...facts(...figuresOf(summary).filter(isNews)), ...sentences([...costs, ...saved])]
 }
 
-/** Null: nothing was saved, or some of it was truncated or still may be. */
+/** Says that the saves were only a precaution. Null if nothing was saved, or some of it was or may be truncated. */
 function precautionText({ totals, folders, finishedAt }: IncidentSummary): string | null {
   const isUnused =
     folders.length > 0 && finishedAt !== null && totals.partitions.length === 0 && totals.ofUnknownBranch === undefined

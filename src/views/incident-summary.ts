@@ -10,39 +10,41 @@ import type { KeptReport } from '../recovery/history/list-runs.js'
 
 export interface TimelineRow {
   readonly at: Date
-  /** observed: a change in the cluster. step: of the guided recovery. election: a kept report. repair: a command. */
+  /** The entry's origin: a change seen in the cluster, a recovery step, an election's report, or a repair command. */
   readonly source: 'observed' | 'step' | 'election' | 'repair'
   readonly text: string
-  /** Of a step. begun: no result was recorded, so it still runs or was interrupted. */
+  /** A step's result. `begun` means that none was recorded, so the step still runs or was interrupted. */
   readonly result: StepResult | null
   /** The path of an election's report. */
   readonly report: string | null
-  /** Follows the text where people read it. The JSON keeps its released text. */
+  /** Appended to the text for people, but not in JSON, whose released text must not change. */
   readonly remark?: string
 }
 
 /** What happened in one incident, and what it cost. */
 export interface IncidentSummary extends Outcome {
-  /** Null: no incident is recorded. */
+  /** Null if no incident is recorded. */
   readonly startedAt: Date | null
   /**
-   * The time from which the figures hold, which is the first reading of the last outage. No reading vouches for the
-   * time before it: a power loss can take the newest acknowledged records from every replica without a trace, and a
-   * later clean stop does not rule that out. Null: no incident is recorded.
+   * The figures are valid from this time, the first reading of the last outage. Earlier losses cannot be ruled out: a
+   * power loss can remove the newest acknowledged records from every replica without a trace, even if a clean stop
+   * follows. Null if no incident is recorded.
    */
   readonly knownSince: Date | null
-  /** The number of partitions that were seen offline: those that have a leader again, and those that had none at the last reading. */
+  /**
+   * Of the partitions that were seen offline, how many have a leader again, and how many had none at the last reading.
+   */
   readonly cameOnline: number
   readonly stillOffline: number
   /** Oldest first. */
   readonly timeline: readonly TimelineRow[]
   /** The incidents before it that are still reported, oldest first. */
   readonly earlier: readonly Outcome[]
-  /** The salvage folders, ascending. Those that are missing are among them. */
+  /** The salvage folders in ascending order, including those that are missing. */
   readonly folders: readonly string[]
 }
 
-/** What other commands and the console have kept of the same cluster, for the timeline. What lies outside the incident is ignored. */
+/** Election reports and repair runs of the same cluster, for the timeline. Those outside the incident are ignored. */
 export interface KeptElsewhere {
   readonly reports?: readonly KeptReport[]
   readonly repairs?: readonly { readonly at: Date; readonly text: string }[]
@@ -76,7 +78,7 @@ export function incidentSummaryOf(
   }
 }
 
-/** The beginning of a step is shown only if its next entry is not its result. */
+/** Converts the recorded timeline to rows. A step's `begun` entry is dropped if its result follows. */
 function recordedEntries(timeline: readonly TimelineEntry[]): TimelineRow[] {
   const nextResult = new Map<string, StepResult>()
   const entries: TimelineRow[] = []
@@ -84,7 +86,7 @@ function recordedEntries(timeline: readonly TimelineEntry[]): TimelineRow[] {
     const hasEnded = step?.result === 'begun' && (nextResult.get(step.id) ?? 'begun') !== 'begun'
     if (step !== null) nextResult.set(step.id, step.result)
     if (hasEnded) continue
-    // A stop or a start is recorded by its title, which is an order.
+    // A stop or start is recorded by its imperative title, so it needs the remark "done" to read as a past event.
     const isOrder = step?.result === 'done' && (step.kind === 'stop' || step.kind === 'start')
     const source = step === null ? 'observed' : 'step'
     entries.push({ at, source, text, result: step?.result ?? null, report: null, ...(isOrder && { remark: 'done' }) })

@@ -2,8 +2,8 @@ import { displayWidth } from '../lib/text/display-width.js'
 import { colourSequences, wantsColour } from '../lib/text/terminal-colours.js'
 
 /**
- * A line for people. An alarm is set off on a terminal that shows colours or bold text; the words say the same without it. A command is for a shell:
- * where it is broken, a backslash continues it.
+ * A line of text output. An `alarm` is highlighted where the terminal allows, but its words must suffice without that.
+ * A `command` is meant for a shell, so it is wrapped with backslashes.
  */
 export type TextLine = string | { readonly text: string; readonly look: 'alarm' | 'command' }
 
@@ -31,9 +31,9 @@ export function lookOf(line: TextLine, env: Readonly<Record<string, string | und
 }
 
 /**
- * A line in lines of at most `width` columns, broken at spaces; what follows is indented by two more than the line. A word
- * that is longer (a name, a path) stays whole: the terminal breaks it, and it can still be copied.
- * @param broken what ends a line that goes on; within `width`
+ * Wraps a line at spaces to `width` columns, and indents the continuation lines by two more. A longer word, such as a
+ * path, stays whole so that it can be copied: the terminal wraps it.
+ * @param broken the suffix of each line that is continued. It counts towards `width`.
  */
 export function wrapLine(line: string, width: number, broken = ''): string[] {
   if (displayWidth(line) <= width) return [line]

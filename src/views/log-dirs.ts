@@ -10,11 +10,11 @@ import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span, type Token } from './layout/line.js'
 
 export interface DirectoryRow extends ListedDirectory {
-  /** The partitions whose replicas are offline because of it. Null: unknown. */
+  /** The partitions whose replicas are offline because of this directory, or null if they are unknown. */
   readonly offline: readonly PartitionState[] | null
 }
 
-/** The reported and the recorded directories, without reading their contents. The gravest come first. */
+/** The reported and the recorded directories, without reading their contents. The most serious states come first. */
 export function directoryRows(snapshot: ClusterSnapshot, seen: SeenCluster): DirectoryRow[] {
   const rows = snapshot.brokers.flatMap((broker) => {
     const listed = listDirectories(broker, snapshot, seen)
@@ -30,7 +30,7 @@ export function directoryRows(snapshot: ClusterSnapshot, seen: SeenCluster): Dir
   return rows.sort((a, b) => stateOf(a).rank - stateOf(b).rank)
 }
 
-/** Also a directory that had failed before its broker went down: a stop repairs nothing. */
+/** Also true if the directory failed before its broker went down, because a stop repairs nothing. */
 export function isFailed({ standing: { kind }, recorded }: ListedDirectory): boolean {
   return kind === 'failed' || (kind === 'brokerDown' && recorded?.lost != null)
 }
@@ -53,7 +53,7 @@ function stateOf(listed: ListedDirectory): { readonly word: string; readonly tok
   return { word: standing.cordoned ? 'cordoned' : 'online', token: 'ok', rank: 4 }
 }
 
-/** Shares of a disk from which its gauge is a warning, and a danger. */
+/** The used shares of a disk at which its gauge becomes a warning and a danger. */
 const NEARLY_FULL = 0.85
 const FULL = 0.95
 
@@ -115,7 +115,7 @@ export function standingText({ broker, path, standing }: Pick<Directory, 'broker
   }
 }
 
-/** "LABEL: orders-0 orders-1". Null: there are no such partitions. */
+/** "LABEL: orders-0 orders-1", or null if there are no partitions. */
 function naming(label: string, partitions: readonly TopicPartition[], all: boolean): string | null {
   return partitions.length === 0 ? null : `${label}: ${namesText(partitions, all)}`
 }
@@ -137,7 +137,7 @@ export function logDirsReport(directories: readonly Directory[], all: boolean): 
     const isOnline = one.standing.kind === 'online'
     return { ...one, offline: isOnline ? [] : one.dir !== null && one.held.exact ? one.held.partitions : null }
   })
-  // What is about a whole broker is said once.
+  // A state that applies to a whole broker is printed once, not for each directory.
   const states = directories.flatMap(({ standing, broker, path, dir }) => {
     const isAboutBroker = dir === null && standing.kind !== 'missing'
     return standing.kind === 'online' ? [] : standingText({ broker, path: isAboutBroker ? null : path, standing })

@@ -8,20 +8,23 @@ import { skippingGroupsText } from './consumers.js'
 import { earlierIncidentLine, outcomeLines } from './cost-facts.js'
 import { consumedUnseenText } from './figures.js'
 
-/** The losses and doubts of this incident and of earlier ones. They stand above the state of the cluster. */
+/** The losses and doubts of this incident and of earlier ones. They are printed above the state of the cluster. */
 export function shownOutcomeLines(assessment: Assessment): string[] {
   return [...currentOutcomeLines(assessment), ...shownOutcomes(assessment).earlier.map(earlierIncidentLine)]
 }
 
-/** Those of this incident alone. */
+/** The losses and doubts of the current incident only. */
 export function currentOutcomeLines(assessment: Assessment): string[] {
   return [...outcomeLines(shownOutcomes(assessment).current), ...comingLossLines(assessment)]
 }
 
-/** The console asks for each frame. */
+/** Caches `comingLossLines`, because the console calls it for every frame. */
 const comingLosses = new WeakMap<Assessment, readonly string[]>()
 
-/** What the commits of groups prove the elections to lose. A partition that waits for a broker may get those records back. */
+/**
+ * The losses that the coming elections are certain to have, as shown by committed group offsets. Partitions that wait
+ * for a broker are left out, because they may get those records back.
+ */
 function comingLossLines(assessment: Assessment): readonly string[] {
   const known = comingLosses.get(assessment)
   if (known !== undefined) return known
@@ -35,7 +38,7 @@ function comingLossLines(assessment: Assessment): readonly string[] {
   return lines
 }
 
-/** What "all is well" has to leave out, the gravest first. */
+/** The outcomes that qualify "all is well" with "apart from ...", the most serious first. */
 const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
   ['failed', 'that loss'],
   ['lost', 'that loss'],

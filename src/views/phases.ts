@@ -21,7 +21,7 @@ const NOUNS: Readonly<Record<string, readonly [one: string, many: string]>> = {
   produce: ['replay', 'replays'],
 }
 
-/** What is left of a phase, or else what was done in it: the title of one step, or "2 elections, 3 starts". */
+/** Summarizes a phase's remaining steps, or else its finished ones: one step's title, or "2 elections, 3 starts". */
 export function phaseSummary({ left, done }: PhaseSteps): string {
   const steps = (left.length > 0 ? left : done).filter(({ kind }, _, all) => kind !== 'wait' || all.length === 1)
   if (steps.length < 2) return steps[0]?.title.replace(/\.$/, '') ?? (left.length > 0 ? 'waiting' : 'nothing to do')

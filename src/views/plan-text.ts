@@ -10,19 +10,19 @@ import { kipPlanView, leftView, planView, type ShownTerms, termsView } from './p
 import { documentText } from './render.js'
 
 export interface PlanTextOptions {
-  /** Of the terminal; null: a pipe. */
+  /** The terminal's width, or null for a pipe. */
   readonly width: number | null
-  /** Every partition and warning, however many. */
+  /** Whether to list every partition and warning. */
   readonly all: boolean
 }
 
-/** A plan for stdout. A script gets the reasons of what is not planned on stderr alone. */
+/** A plan for stdout. In a pipe it omits why partitions are skipped, because scripts get that on stderr. */
 export function planText(plan: Plan, page: PlanTextOptions, terms?: ShownTerms | 'kip'): TextLine[] {
   const view = terms === 'kip' ? kipPlanView(plan, page.all) : planView(plan, terms, page.all)
   return [...documentText([...view, ...(page.width === null ? [] : leftView(plan, page.all))], page), '']
 }
 
-/** Nothing is left to acknowledge. */
+/** Whether every risk of the plan has been accepted. */
 export function isAcknowledged(terms: ShownTerms): boolean {
   return missingAcknowledgements(terms, terms.isAccepted).length === 0
 }
@@ -31,13 +31,15 @@ export function termsText(terms: ShownTerms): TextLine[] {
   return documentText(termsView(terms), { width: null, all: true })
 }
 
-/** `plan made 11 s ago; since then: broker 1 went down`. */
+/** Says when the plan was made, and which brokers have changed their state since. */
 export function ageText({ createdAt }: Plan, now: Date, changes: readonly BrokerChange[]): string {
   const since = changes.map(({ broker, is }) => `broker ${broker} ${is === 'up' ? 'came up' : `went ${is}`}`)
   return `This plan was made ${durationText(now.getTime() - createdAt.getTime())} ago (${createdAt.toISOString()}); the figures below are from that time.${since.length === 0 ? '' : ` Since then: ${since.join(', ')}.`}`
 }
 
-/** What of a saved plan must not be done any more, and on a terminal why: a script gets the reasons on stderr. */
+/**
+ * Counts the partitions of a saved plan that are stale. The reasons follow on a terminal. Scripts get them on stderr.
+ */
 export function staleText(stale: readonly Remark[], planned: number, { width, all }: PlanTextOptions): string[] {
   if (stale.length === 0) return []
   const lines = width === null ? [] : reasonLines(stale, all, (one) => `${partitionName(one)}: ${one.text}`)
@@ -47,7 +49,10 @@ export function staleText(stale: readonly Remark[], planned: number, { width, al
   ]
 }
 
-/** What would be sent, word for word; of many partitions only how many of each topic. `acknowledged`: nothing is left to acknowledge first. */
+/**
+ * Lists the requests that would be sent. A request with many partitions shows only a count for each topic.
+ * `acknowledged` means that every risk has been accepted.
+ */
 export function requestsText(
   requests: readonly PreviewedRequest[],
   { all, acknowledged = true }: Pick<PlanTextOptions, 'all'> & { readonly acknowledged?: boolean },

@@ -18,7 +18,7 @@ import { nextCommand, programOn } from './program.js'
 import { duplicateOutputText } from './recovery-costs.js'
 import { documentText } from './render.js'
 
-/** What follows "3 records". */
+/** Why records are left out of a replay. Each text follows a count, such as "3 records". */
 const LEFT_OUT: Readonly<Record<keyof LeftOut, string>> = {
   markers: 'of transactions',
   uncommitted: 'whose transaction was aborted, or has no known end (--include-uncommitted)',
@@ -181,7 +181,7 @@ function leftOutText(leftOut: Readonly<LeftOut>): string[] {
   })
 }
 
-/** What follows from the configuration of topics, each said once. */
+/** Notes on how the target topics' configuration affects the replay, once for each topic. */
 function topicNotes(routes: readonly PlannedRoute[]): string[] {
   const sending = routes.filter(({ records }) => records > 0)
   const topics = new Map(sending.map((route) => [route.to.topic, route]))

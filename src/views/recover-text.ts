@@ -62,14 +62,14 @@ export interface Rerun {
   readonly width: number
 }
 
-/** What is still wrong or held, why the driver has stopped at a step, and the commands that go on from there. */
+/** What is still wrong or held, why the driver stopped at this step, and the commands that continue from there. */
 export function stoppedLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {
   const causes = waitCauseTexts(step, assessment)
   const state = [...causes, ...heldSentences(assessment)].flatMap((text) => labelled('', text, 0, rerun.width))
-  return [...state, ...wayOnLines(step, stop, assessment, rerun)]
+  return [...state, ...continuationLines(step, stop, assessment, rerun)]
 }
 
-function wayOnLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {
+function continuationLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {
   const { connection, width, kept } = rerun
   const say = (text: string): string[] => labelled('', text, 0, width)
   const run = (...words: readonly string[]): string[] => formatCommand(connection, words, width)
@@ -93,13 +93,13 @@ function wayOnLines(step: Step, stop: DriverStopReason, assessment: Assessment, 
         ...skipping,
       ]
     case 'failed': {
-      // No look reports a disk that is declared emptied, so only this says that it has to be formatted.
+      // Inspections do not report a disk that is declared emptied, so only this advice says that it must be formatted.
       const hasNewDisk = startsOnEmptiedDisk(step.action)
       const advice = hasNewDisk ? ` ${hostAdvice(step, assessment)}` : ''
       return [...say(`Stopped: this step has failed.${advice} Fix the cause, then run:`), ...again, ...skipping]
     }
     case 'decision':
-      // --step, so that these codes acknowledge nothing in a later step that no one has seen.
+      // The command uses --step, so that its --accept codes cannot approve a later step that no one has seen.
       return [
         ...(step.kind === 'start'
           ? say(`If broker ${step.broker} cannot return, declare its disks readable or gone instead (declare --help).`)
@@ -111,7 +111,7 @@ function wayOnLines(step: Step, stop: DriverStopReason, assessment: Assessment, 
   }
 }
 
-/** The work is said again in full, because a long preview may stand between the step's title and the end of the output. */
+/** Repeats the manual work in full, because a long preview may separate the step's title from the end of the output. */
 function workText(step: Step, assessment: Assessment): string {
   const advice = hostAdvice(step, assessment)
   const hasFaults = 'faults' in step.action && step.action.faults !== undefined

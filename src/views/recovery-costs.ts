@@ -9,7 +9,10 @@ import { transactionalTopicsToReplay } from '../recovery/drive/approval/prefligh
 import type { DryRunPreview, Preflight } from '../recovery/drive/ports/operator.js'
 import { type Document, type Fact, section, sentences, table } from './document.js'
 
-/** What the stops among these steps take from the clients, for a time. `outageSentences` names the partitions. Null: nothing. */
+/**
+ * How many partitions the stops among these steps take offline or may make unwritable, or null if none.
+ * `outageSentences` names them.
+ */
 export function outageFact(steps: readonly ForecastStep[]): Fact | null {
   const outages = steps.flatMap(({ step: { action } }) => (action.kind === 'stop' ? action.outage : []))
   const distinct = (partitions: readonly TopicPartition[]): number => new Set(partitions.map(partitionName)).size

@@ -24,7 +24,7 @@ export function remedySummary({ findings, changes, asides }: RemedyPlan, subject
   ]
 }
 
-/** The step's reason has the first causes. */
+/** The remedy's changes, and the causes beyond the first few, which the step's reason already names. */
 export function remedyDetails({ findings, changes }: RemedyPlan): Document {
   return [...sentences(faultCausesByUrgency(findings).slice(MAX_CAUSES_SHOWN)), ...changesTable(changes)]
 }

@@ -13,14 +13,14 @@ import { wrapSentence } from './layout/wrap.js'
 import type { TextLine } from './lines.js'
 
 export interface Page {
-  /** columns. Null: a pipe or a file, where nothing is wrapped or shortened. */
+  /** The width in columns. Null means a pipe or a file, where nothing is wrapped or shortened. */
   readonly width: number | null
   /** Whether long tables show every row. */
   readonly all: boolean
   readonly glyphs: Glyphs
 }
 
-/** The lines of a document, each made when it is shown. */
+/** The lines of a document as functions, so that a table row is rendered only when it is shown. */
 export function documentLines(document: Document, page: Page): (() => Line)[] {
   return document.flatMap((block, index): (() => Line)[] => {
     if ('table' in block) return tableLines(block.table, page)
@@ -55,7 +55,7 @@ function tableLines({ length, columns, summary }: Table, page: Page): (() => Lin
   return [() => layout.titles, ...indexes.map((index) => () => layout.row(index)), ...(isWhole ? [] : [rest])]
 }
 
-/** For stdout and stderr, in ASCII, since scripts and logs keep it. */
+/** Renders a document for stdout or stderr. It uses ASCII, because the text ends up in scripts and logs. */
 export function documentText(document: Document, page: Omit<Page, 'glyphs'>): TextLine[] {
   return documentLines(document, { ...page, glyphs: glyphsFor({ unicode: false }) }).map((make): TextLine => {
     const line = make()
@@ -100,8 +100,8 @@ function markdownTable(titles: readonly string[], rows: readonly (readonly strin
 }
 
 /**
- * Text that Markdown shows as it is, in a cell of a table: names and errors come from the cluster. No HTML, link, picture, entity or emphasis begins in it, and
- * no address in it becomes a link by itself.
+ * Escapes text for Markdown, including table cells, because names and errors come from the cluster. The result cannot
+ * form HTML, a link, an image, an entity or emphasis, and addresses are not autolinked.
  */
 export function markdownText(text: string): string {
   return terminalText(text)

@@ -23,23 +23,23 @@ import type { TextLine } from './lines.js'
 import { type BarRow, barRows } from './log-bars.js'
 import { documentText, type Page } from './render.js'
 
-/** Up to so many partitions, every replica is a row. */
+/** Up to this many partitions, every replica gets a row. */
 const LISTED_PARTITIONS = 50
 
-/** The partitions whose replicas are rows: all, or some of every topic. */
+/** The partitions whose replicas get rows: all of them, or examples from every topic. */
 export function listedPartitions(partitions: readonly PartitionEvidence[], all: boolean): readonly PartitionEvidence[] {
   if (listsEach(partitions.length, all, LISTED_PARTITIONS)) return partitions
   return examplesOf(partitions.map((evidence) => ({ ...evidence.state, evidence }))).map(({ evidence }) => evidence)
 }
 
 export interface ReplicasOptions extends Omit<Page, 'glyphs'> {
-  /** Absent: they were not asked for. */
+  /** The timestamps of the last records, if --times asked for them. */
   readonly times?: RecordTimes | undefined
   /** For a screen reader: words in place of bars. */
   readonly isSpoken?: boolean
 }
 
-/** One partition as Compare shows it. Several share one table. */
+/** Shows a single partition in full, as the console's Compare screen does. Several partitions share one table. */
 export function replicasText(
   assessment: Assessment,
   partitions: readonly PartitionEvidence[],

@@ -49,14 +49,17 @@ export const RISKS: Readonly<Record<StepRiskCode, string>> = {
 const PRESUMED_COMMITTED_LOSS =
   'This may truncate committed records: a high watermark is unknown. Saved ones return at new offsets.'
 
-/** `partitions`: those that it concerns. Null: they are not counted. */
+/** The text of a risk, with the number of affected partitions unless `partitions` is null. */
 export function riskText(code: StepRiskCode, partitions: readonly TopicPartition[] | null = null): string {
   return partitions === null
     ? RISKS[code]
     : withDetail(riskOf(code, partitions), counted(partitions.length, 'partition'))
 }
 
-/** A doubt about the leaders of these steps names its partitions, unless an earlier step has yet to make their logs readable. */
+/**
+ * The text of a risk of these steps. A risk in the choice of leaders names its partitions, unless an earlier step has
+ * yet to make their logs readable.
+ */
 export function stepRiskText(
   code: StepRiskCode,
   forecasts: readonly ForecastStep[],

@@ -29,23 +29,23 @@ import { allSupervisedSentences, exitSentences, supervisedSummary } from './supe
 import { voterLines, votersText } from './voters.js'
 
 export interface ScreenOptions {
-  /** Of the saved profile; null: connected without one. */
+  /** The saved profile's name, or null without a profile. */
   readonly name: string | null
   readonly readOnly: boolean
   readonly connection: ConnectionOptions
-  /** Of the terminal; null: a pipe. */
+  /** The terminal's width, or null for a pipe. */
   readonly columns: number | null
-  /** The lines that stand above it, on stderr. */
+  /** The lines that are printed on stderr above the screen, and take some of its rows. */
   readonly above: readonly string[]
 }
 
 const LABEL_WIDTH = 12
-/** The path keeps this many rows however long the rest is. */
+/** The list of steps gets at least this many rows, however long the rest is. */
 const LEAST_ROWS = 2
 /** Beyond this many, brokers are counted and not named. */
 const NAMED_BROKERS = 6
 
-/** What is wrong, the path and the next step on one screen. `status` null: no broker answers. */
+/** Fits the problems, the steps and the next command on one screen. `status` is null if no broker answers. */
 export function statusScreen(status: ClusterStatus | null, assessment: Assessment, options: ScreenOptions): TextLine[] {
   const width = screenWidth(options.columns)
   const facts =
@@ -74,7 +74,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows - shown.length)), ...shown, '', ...next]
 }
 
-/** A terminal breaks a warning at its words, and a long path anywhere. */
+/** Counts the rows that these lines take. A warning wraps at its words, and a long path anywhere. */
 function rowsOf(lines: readonly TextLine[], width: number): number {
   const broken = lines.flatMap((line) => wrapLine(plainText(line), width))
   return broken.reduce((sum, line) => sum + Math.max(1, Math.ceil(displayWidth(line) / width)), 0)
@@ -92,7 +92,7 @@ export function headingOf(
   return labelled('', [...(name === null ? [] : [name]), clusterId, ...marks, utcText(readAt)].join('  '), 0, width)
 }
 
-/** The losses, which stand above everything else. */
+/** The losses, which are printed above everything else. */
 function lossLines(assessment: Assessment, width: number): string[] {
   return shownOutcomeLines(assessment).flatMap((line) => labelled('', line, 0, width))
 }
@@ -180,7 +180,10 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
 }
 
-/** While there are steps, they deal with the restarts and marks, and need the room. No step quotes the cause of an exit. */
+/**
+ * The text of the Nodes row. While steps are left, restarts and marks are only summarized: the steps handle them, and
+ * need the room. Causes of exits are always given, because no step quotes them.
+ */
 function nodesText({ reading, steps }: Assessment, hint: string): string {
   if (steps.length === 0) return allSupervisedSentences(reading).join(' ')
   const summary = supervisedSummary(reading)
@@ -204,7 +207,7 @@ function offlineText(offline: readonly TopicPartition[], room: number, hint: str
   return offline.length === 0 ? '' : (texts.find((text) => displayWidth(text + hint) <= room) ?? inTopics(1)) + hint
 }
 
-/** One phrase however many there are, since --all lists them. */
+/** Summarizes all replaced disks in one phrase, since --all lists them. */
 function replacedText(snapshot: ClusterSnapshot): string[] {
   const disks = replacedDisks(snapshot) ?? []
   const [newest] = disks

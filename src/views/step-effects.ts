@@ -11,7 +11,7 @@ import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 
 interface TotalWords {
-  /** When the steps save what is not saved yet. Absent: the table shows it. */
+  /** When the steps save what is not saved yet. Omit it if the table shows that. */
   readonly savedLater?: string
   readonly isUndecided?: boolean
 }
@@ -87,7 +87,7 @@ export function doubtNotes(totals: Totals): Document {
   )
 }
 
-/** One row for what a step does to each partition. `before`: columns that stand before the others. */
+/** One row for what a step does to each partition. `before` adds columns on the left. */
 export function effectsTable(
   effects: readonly PartitionEffect[],
   before: readonly Column<PartitionEffect>[] = [],

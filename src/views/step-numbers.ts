@@ -2,7 +2,7 @@ import type { Assessment } from '../assessment/assessment.js'
 import type { StepSummary } from '../incident/state/record.js'
 import { byTopicPartition } from '../kafka/cluster/snapshot.js'
 
-/** The numbers that an operator has seen since a dry run was approved. `incident`: the id of its progress. */
+/** The step numbers that the operator has seen since approving a dry run. `incident` is the id of the incident. */
 export interface KeptNumbers {
   readonly incident: string | null
   readonly steps: readonly NumberedStep[]
@@ -13,7 +13,10 @@ export interface KeptNumbers {
 interface NumberedStep {
   readonly step: StepSummary
   readonly number: string
-  /** It was added after the approval and has not been next yet, so a step that runs before it takes its letter. */
+  /**
+   * Whether the step was added after the approval and has not been next yet. A step inserted before it then takes its
+   * letter.
+   */
   readonly isProvisional: boolean
 }
 
@@ -27,7 +30,7 @@ export type StepNumber = (step: StepSummary) => string
  */
 export function stepNumbers(assessment: Assessment, kept: KeptNumbers | null): StepNumber {
   const { steps } = keptNumbers(assessment, kept)
-  // A verdict keeps its step as the rules gave it, before a later request added to it.
+  // A verdict holds the step as the rules created it, and a later request may have extended it, so look it up by id.
   const ownOf = (step: StepSummary): StepSummary => assessment.steps.find(({ id }) => id === step.id) ?? step
   return (step) => {
     const own = ownOf(step)
@@ -49,7 +52,7 @@ export function keptNumbers(assessment: Assessment, from: KeptNumbers | null): K
   const previous = isKept ? from.current : undefined
   let before = '0'
   const steps = [...assessment.done, ...assessment.steps].map((step, index): NumberedStep => {
-    // A wait is never among the done steps, and what follows it still counts on from it.
+    // A finished wait is not listed among the done steps, but the following steps still count on from its number.
     if (index === next && previous?.step.kind === 'wait') before = previous.number
     const mayClaim = (one: NumberedStep): boolean =>
       index < next || !hasLetter(one.number) || (index === next && one === previous)
@@ -78,7 +81,7 @@ export function changedStepsText(before: readonly StepSummary[], now: readonly S
   return `A new reading has changed the number of steps from ${before.length} to ${now.length}.${listed('Added', added)}${listed('No longer needed', dropped)}`
 }
 
-/** Ids do not tell: once the step `elect` is dropped, `elect.2` takes its id. */
+/** Whether two readings mean the same step. Ids are not stable: once `elect` is dropped, `elect.2` takes its id. */
 function isSame(a: StepSummary, b: StepSummary): boolean {
   const hasFirstOf = ({ partitions }: StepSummary, { partitions: [first] }: StepSummary): boolean =>
     first === undefined || partitions.some((partition) => byTopicPartition(partition, first) === 0)

@@ -31,7 +31,7 @@ export interface StepView extends Confirmable {
   readonly news: Document
 }
 
-/** What a step changes, and each of its risks. `all`: lists of names are whole. */
+/** What a step changes, and each of its risks. With `all`, lists of names are not shortened. */
 export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers | null): StepView {
   const { step, assessment, forecast, replay, remedy, copying, command } = preview
   const { totals, effects } = forecast
@@ -64,7 +64,7 @@ export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers |
   }
 }
 
-/** A write that truncates records reads as their loss, unless the steps that save them are named. */
+/** Names the later steps that save the truncated records. Without that, the truncation would read as a loss. */
 function savedLaterText(step: Step, assessment: Assessment, kept: KeptNumbers | null): string {
   const later = assessment.steps.filter(
     (one) => one.kind === 'save' && one.broker !== null && overlap(step, one.partitions),
@@ -79,7 +79,7 @@ function overlap(step: Step, partitions: readonly TopicPartition[]): boolean {
   return partitions.some((partition) => names.has(partitionName(partition)))
 }
 
-/** How to keep what this step, or one that follows from it, gives up. Null: it gives up no disk. */
+/** How to keep the records that this step, or a later one that it causes, gives up. Null if no disk is given up. */
 function keepingText(step: Step, { steps, incident }: Assessment): string | null {
   const isMeant = (other: Step): boolean =>
     other.kind === 'giveUp' && (other.id === step.id || (step.kind === 'elect' && overlap(step, other.partitions)))

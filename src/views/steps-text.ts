@@ -22,14 +22,14 @@ export function screenWidth(columns: number | null): number {
   return Math.min(columns ?? SCREEN.columns, SCREEN.columns)
 }
 
-/** A text behind a label, with its further lines below its first word. */
+/** Wraps a text at `indent`, with the label in the margin of its first line. */
 export function labelled(label: string, text: string, indent: number, width: number): string[] {
   return wrapLine(text, width - indent).map(
     (line, index) => `${(index === 0 ? label : '').padEnd(indent)}${line.trimStart()}`,
   )
 }
 
-/** What a step brings, in a few words. */
+/** A step's effect in a few words, such as "recovers 3 partitions". */
 function gainText({ action, partitions }: Step): string {
   if (action.kind === 'start')
     return action.recovers === 0 ? '' : `recovers up to ${counted(action.recovers, 'partition')}`
@@ -44,7 +44,7 @@ interface Row {
   readonly steps: Step[]
 }
 
-/** The path, one row for each step and one for a run of questions, in at most `most` rows. */
+/** Lists the steps in at most `most` rows. Consecutive questions share a row. */
 export function pathLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, width: number, most: number): string[] {
   const rows: Row[] = []
   for (const [index, step] of steps.entries()) {
@@ -75,7 +75,7 @@ export function pathLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, w
   return hidden === 0 ? lines : [...lines, `  ${' '.repeat(numberWidth)}  and ${counted(hidden, 'more step')}`]
 }
 
-/** Every step with its reason, and the codes that it needs acknowledged. */
+/** Every step with its reason, and the --accept codes that it needs. */
 export function wholePathLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, width: number): string[] {
   const indent = String(done.length + steps.length).length + 2
   return [
@@ -95,14 +95,14 @@ export function wholePathLines({ done, steps }: Pick<Assessment, 'done' | 'steps
 const LABEL_WIDTH = 8
 const RECIPES = 'For Kubernetes, see docs/kubernetes.md in this package.'
 
-/** What can cost records at any moment; nothing if there is no such thing. */
+/** The DANGER lines of an urgent step, when records can be lost at any moment. Empty if no step is urgent. */
 export function dangerLines({ steps }: Pick<Assessment, 'steps'>, width: number): TextLine[] {
   const urgent = steps.find(({ isUrgent }) => isUrgent)
   if (urgent === undefined) return []
   return labelled('DANGER', urgent.reason, LABEL_WIDTH, width).map((text) => ({ text, look: 'alarm' }))
 }
 
-/** What the operator has to know beside the title to do a step on a broker's host; empty: nothing. */
+/** What the operator must know, besides the title, to do a step on a broker's host. May be empty. */
 export function hostAdvice(
   { action, accept }: Step,
   { reading, incident }: Pick<Assessment, 'reading' | 'incident'>,
@@ -178,7 +178,7 @@ export function nodeAdvice(
   ]
 }
 
-/** The danger, then the next step and the command that leads through it. It belongs at the end, next to the prompt. */
+/** Any danger, then the next step and its command. Print it last, next to the prompt. */
 export function nextStepLines(
   assessment: Assessment,
   connection: ConnectionOptions,

@@ -69,7 +69,7 @@ export function releaseRisks(nodes: readonly Partial<Pick<SupervisedNode, 'marks
   ]
 }
 
-/** The risk comes before the commands, so that a short screen shows it. */
+/** The offer to release held nodes. The risk comes before the commands, so that a short screen shows it. */
 export function releaseView({ cause, nodes }: ReleaseOffer): Document {
   return [
     { sentence: `This run cannot go on: ${cause.replace(/\.$/, '')}.` },

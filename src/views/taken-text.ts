@@ -8,8 +8,8 @@ import type { Remark } from './grouping.js'
 import { nextCommand, programOn } from './program.js'
 
 /**
- * What a take has saved, where, and how to look at it.
- * @param toReplay the folders to replay together; none: more has to be saved first
+ * What `salvage take` has saved, where, and how to view it.
+ * @param toReplay the folders to replay together. Empty if more has to be saved first.
  */
 export function takenReport(
   report: SalvageReport,
@@ -33,7 +33,7 @@ export function takenReport(
   ]
 }
 
-/** The same below an election's report. The preview and the report have named what was not read. */
+/** A short form of `takenReport`, for below an election's report, which has already named what was not read. */
 export function savedBefore(report: SalvageReport, connection: ConnectionOptions): Document {
   return [
     ...sentences([`${savedText(salvageTotals(report))} in ${report.folder}`, onDisksText(report)]),
@@ -56,7 +56,7 @@ function nextCommands(report: SalvageReport, connection: ConnectionOptions, toRe
   ]
 }
 
-/** How to read the brokers that were left out because of a failed log directory. Empty: none was. */
+/** How to read the brokers that were skipped because of a failed log directory, if any were. */
 function readAnywayLines({ failingBrokers }: Pick<SalvageReport, 'failingBrokers'>): string[] {
   if (failingBrokers.length === 0) return []
   return [
@@ -64,12 +64,12 @@ function readAnywayLines({ failingBrokers }: Pick<SalvageReport, 'failingBrokers
   ]
 }
 
-/** The options that have these brokers read although a log directory of theirs has failed. */
+/** The options that force a read of these brokers despite a failed log directory. */
 export function readAnywayWords(brokers: readonly number[]): string[] {
   return brokers.flatMap((broker) => ['--read-failing-broker', String(broker)])
 }
 
-/** Partitions of which something is missing, each with the reason. */
+/** The partitions that were not saved completely, each with the reason. */
 export function incompleteIn({ partitions }: SalvageReport): Remark[] {
   return partitions.flatMap(({ topic, partition, incomplete }) =>
     incomplete === null ? [] : { topic, partition, code: 'salvageIncomplete', text: incomplete },

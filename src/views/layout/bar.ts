@@ -1,6 +1,6 @@
 import type { Glyphs } from './glyphs.js'
 
-/** The cells of a bar: full only when all is done. `share`: 0 to 1; `least`: so many cells are done in any case. */
+/** The two parts of a progress bar, which is full only when `share` reaches 1. At least `least` cells are filled. */
 export function barParts(
   share: number,
   width: number,

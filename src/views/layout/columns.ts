@@ -4,42 +4,41 @@ import { type Align, pad, sized } from './cut.js'
 import type { Glyphs } from './glyphs.js'
 import { cutLine, type Line, lineWidth, type Span, spansOf } from './line.js'
 
-/** A column of a table. Widths are the screen's, not the content's: columns must not jump while a list of 100,000 rows scrolls. */
+/** A table column. Widths derive from the screen, not the content, so that they stay fixed while rows scroll. */
 export interface ColumnSpec {
   readonly title: string
   /** Narrowest useful width, in columns. */
   readonly min: number
-  /** What it takes where there is room; `rest`: everything that the others leave. */
+  /** The preferred width. `rest` takes whatever the other columns leave. */
   readonly want: number | 'rest'
   readonly align?: Align
-  /** `middle`: for names; they keep their end. */
+  /** Where a long cell is shortened. `middle` suits names, because it keeps their end. */
   readonly cut?: 'end' | 'middle'
-  /** Dropped first where the screen is too narrow: the highest number goes first; 0 (and none) stays always. */
+  /** On a narrow screen, the column with the highest number is dropped first. 0, the default, is never dropped. */
   readonly drop?: number
 }
 
-/** What a cell is drawn with. */
+/** The width and glyphs that are available to a cell. */
 export interface CellRoom {
-  /** Of its column. */
   readonly width: number
   readonly glyphs: Glyphs
 }
 
-/** A cell of one meaning, or of several, such as a bar. */
+/** One span, or several if the cell's parts have different styles, as in a bar. */
 export type Cell = Span | readonly Span[]
 
 /** A column, and what a row shows in it. Without `min` and `want`, its cells are measured. */
 export interface Column<Row> extends Omit<ColumnSpec, 'min' | 'want'>, Partial<Pick<ColumnSpec, 'min' | 'want'>> {
-  /** `room` null: the words alone are wanted, for a filter, a measurement or Markdown. */
+  /** `room` is null if only the text is needed: for a filter, a measurement or Markdown. */
   readonly cell: (row: Row, room: CellRoom | null) => Cell
 }
 
 /** Rows that are measured on a terminal. A longer table is sampled evenly, since a screen shows only a few rows of it. */
 const MEASURED_ROWS = 2_000
-/** A name or a text that may be shortened keeps at least so many columns. */
+/** The minimum width of a column whose cells may be shortened. */
 const LEAST_CUT = 16
 
-/** The titles and rows of a table in `width` columns. Null: a pipe or a file, where every cell is whole. */
+/** Lays out a table in `width` columns. A null width means a pipe or a file, where no cell is shortened. */
 export function tableLayout<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
@@ -76,17 +75,17 @@ export function tableLayout<Row>(
   }
 }
 
-/** Width of each column, in the order of the specs; null: dropped. */
+/** The width of each column in the order of the specs, or null for a dropped one. */
 type ColumnWidths = readonly (number | null)[]
 
 const GAP = 2
 
-/** Columns. A wider table tears a row's name from its numbers; names of up to 60 characters have room in it beside them. */
+/** In a wider table, a row's name is too far from its numbers. This width leaves room for names of 60 characters. */
 const WIDEST_TABLE = 132
 
 /**
- * Shares `width` out: first columns are dropped until the narrowest widths fit, then each gets what it wants from left to right, then the
- * `rest` columns share what is left, up to the widest that a table may be.
+ * Distributes `width` among the columns. First, columns are dropped until the minimum widths fit. Then each grows to
+ * its preferred width, from left to right. Finally the `rest` columns share what is left, up to WIDEST_TABLE.
  */
 export function columnWidths(specs: readonly ColumnSpec[], width: number): ColumnWidths {
   const kept = new Set(specs)
@@ -115,7 +114,9 @@ export function columnWidths(specs: readonly ColumnSpec[], width: number): Colum
   return specs.map((spec) => widths.get(spec) ?? null)
 }
 
-/** A row of cells in those widths; a cell keeps its meaning. Cells are in the order of the specs, dropped ones included. */
+/**
+ * Fits a row's cells to the widths, and keeps their styles. `cells` has one entry per spec, even for dropped columns.
+ */
 export function rowSpans(
   specs: readonly ColumnSpec[],
   widths: ColumnWidths,

@@ -3,7 +3,9 @@ import { terminalText } from '../../lib/text/terminal-text.js'
 
 export type Align = 'left' | 'right'
 
-/** Outside text cut at its end to `width` columns. Never longer than `width`; control characters are escaped before it is measured. */
+/**
+ * Shortens untrusted text at its end to at most `width` columns. Control characters are escaped before it is measured.
+ */
 export function cutEnd(text: string, width: number, ellipsis: string): string {
   const safe = terminalText(text)
   if (displayWidth(safe) <= width) return safe
@@ -11,7 +13,7 @@ export function cutEnd(text: string, width: number, ellipsis: string): string {
   return headWithin(safe, width - displayWidth(mark)) + mark
 }
 
-/** Exactly `width` columns: cut at the end or filled with blanks. */
+/** Shortens or pads the text to exactly `width` columns. */
 export function sized(text: string, width: number, align: Align, ellipsis: string): string {
   return pad(cutEnd(text, width, ellipsis), width, align)
 }

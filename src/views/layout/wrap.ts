@@ -1,12 +1,12 @@
 import { displayWidth, headWithin } from '../../lib/text/display-width.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 
-/** Columns. */
+/** The most terminal columns that one character takes. */
 const WIDEST_CHARACTER = 2
 
 /**
- * A sentence over as many lines as it needs, broken between words; a word that is wider than a line is broken itself. `indent` stands
- * before every line but the first. Always at least one line, none wider than `width` (of 1 or more).
+ * Wraps a sentence at spaces, and splits any word that is wider than a line. `indent` precedes every line but the
+ * first. The result has at least one line, and none is wider than `width`, which counts as at least 1.
  */
 export function wrapSentence(sentence: string, width: number, indent = ''): string[] {
   const columns = Math.max(1, width)
@@ -28,14 +28,16 @@ export function wrapSentence(sentence: string, width: number, indent = ''): stri
   return lines
 }
 
-/** Pushes whole lines of a word that is too wide for one; returns the line that is begun. */
+/**
+ * Splits a word that may be wider than a line. Full lines are pushed to `lines`, and the unfinished one is returned.
+ */
 function breakWord(word: string, columns: number, lines: string[], indent: string): string {
   let rest = word
   for (;;) {
     const prefix = lines.length === 0 ? '' : indent
     const room = columns - displayWidth(prefix)
     if (displayWidth(rest) <= room) return prefix + rest
-    // A single character may be wider than the line: it is left out then, nothing else helps.
+    // A single character that is wider than the line has to be dropped.
     const head = headWithin(rest, room) || (rest.at(0) ?? '')
     if (displayWidth(head) <= room) lines.push(prefix + head)
     rest = rest.slice(head.length)
