@@ -1,4 +1,4 @@
-import { onInternalError, uncaughtError } from '../lib/text/error-text.js'
+import { codeOf, onInternalError, uncaughtError } from '../lib/text/error-text.js'
 import type { BuildProgram, CommandContext } from './process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from './process/exit.js'
 import type { Interruption } from './process/interruption.js'
@@ -34,8 +34,15 @@ export async function main(
   ])
   keepMemoryLow(argv)
   optimiseLate()
-  // Not left to the event loop: a connection to a broker that never answers must not keep the command alive.
-  leaveProcess(await runCommandLine(program, argv, process, listenForSignals(), firstUncaught()))
+  const exit = await runCommandLine(program, argv, process, listenForSignals(), firstUncaught()).catch((error) => {
+    // The code that reports errors could not be loaded. `firstUncaught` would swallow this one, and Node.js would exit with 0.
+    process.stderr.write(
+      `${program}: its own files cannot be loaded, so install it again (${codeOf(error) ?? 'damaged'})\n`,
+    )
+    return EXIT.failed
+  })
+  // Exit at once, because a connection to a broker that never answers must not keep the command alive.
+  leaveProcess(exit)
 }
 
 /** Resolves to the first exception or rejection that no code catches. Node.js would print it with all its values. */

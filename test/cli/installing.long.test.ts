@@ -1,4 +1,4 @@
-import { chmod, cp, mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
+import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -67,6 +67,20 @@ describe('a package that was never built (npm ci --ignore-scripts, NODE_ENV=prod
       `kafka-recovery: needs Node.js ${engines.node.replace('>=', '')} or newer, this is 20.18.3`,
     ])
   })
+})
+
+test('an installation that lacks a file of its core says so in one line, and fails', async () => {
+  const folder = await copyOf(['bin', 'package.json', 'dist/bundle'], inject('packageRoot'))
+  const bundle = join(folder, 'dist/bundle')
+  for (const name of (await readdir(bundle)).filter((name) => /^(core|terminal|output|state-folder)\b/.test(name))) {
+    await rename(join(bundle, name), join(folder, name))
+    const { exitCode, stderr } = await execa('node', [join(folder, 'bin/kafka-recovery.js'), 'history'], {
+      reject: false,
+    })
+    expect([exitCode, stderr], name).toEqual([1, expect.stringMatching(/^kafka-recovery: [^\n]+$/)])
+    await rename(join(folder, name), join(bundle, name))
+  }
+  expect.hasAssertions()
 })
 
 describe('a user without a home directory', () => {
