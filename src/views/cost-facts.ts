@@ -16,7 +16,7 @@ import { brokerList, count, counted, offsetsText, utcText } from '../lib/text/wo
 import { consumerFacts } from './consumers.js'
 import type { Fact } from './document.js'
 import { factSentence } from './figures.js'
-import { agreementFacts, differenceFacts, servedAgainFacts, transactionFacts } from './replica-findings.js'
+import { differenceFacts, servedAgainFacts, transactionFacts } from './replica-findings.js'
 
 // The statements about an incident's cost, which the summary and the state of the cluster share.
 
@@ -100,18 +100,20 @@ function lossFacts(totals: IncidentTotals): Fact[] {
   ]
 }
 
-/** What follows the figures of a summary: the replay, and each loss and doubt with its partitions. */
+export function replayedFact(totals: IncidentTotals): Fact {
+  return ['Replayed', replayedText(totals)]
+}
+
+/** What follows the figures of a summary: each loss and doubt with its partitions. */
 export function costFacts(totals: IncidentTotals): Fact[] {
   const losing = [...totals.lostEntirely, ...totals.partitions.filter(({ cut }) => cut > 0), ...uncertainOf(totals)]
   return [
-    ['Replayed', replayedText(totals)],
     ...lossFacts(totals),
     ...differenceFacts(totals),
     ...transactionFacts(totals),
     ...servedAgainFacts(totals),
     ...leftOutFacts(totals),
     ...shownByCommitsFacts(totals),
-    ...agreementFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...unknownFacts([...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)], totals),
     ...unseenDeletionFacts(totals),

@@ -6,12 +6,20 @@ import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js
 import { brokersOf, canReadingSettle } from '../kafka/replication/unknown-losses.js'
 import { count, counted, durationText, utcText } from '../lib/text/wording.js'
 import { consumerSection } from './consumers.js'
-import { costFacts, earlierIncidentLine, LOST_ENTIRELY, totalLossText, uncertainOf } from './cost-facts.js'
+import {
+  costFacts,
+  earlierIncidentLine,
+  LOST_ENTIRELY,
+  replayedFact,
+  totalLossText,
+  uncertainOf,
+} from './cost-facts.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
 import { factSentence, recordFacts } from './figures.js'
 import type { IncidentSummary, TimelineRow } from './incident-summary.js'
 import type { Cell } from './layout/columns.js'
 import { span } from './layout/line.js'
+import { agreementFacts } from './replica-findings.js'
 
 const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
   begun: ' (begun; no result was recorded)',
@@ -20,8 +28,18 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
   skipped: '',
 }
 
-/** The figures with which a summary begins: the same as in the dry run, with their actual values. */
-function figuresOf({ totals, cameOnline, stillOffline, finishedAt, knownSince, folders }: IncidentSummary): Fact[] {
+function cameOnlineFact({ cameOnline }: IncidentSummary): Fact {
+  return ['Came online', cameOnline === 0 ? 'no partition that was seen offline' : counted(cameOnline, 'partition')]
+}
+
+function stillOfflineFact({ stillOffline }: IncidentSummary): Fact {
+  return stillOffline === 0
+    ? ['Still offline', 'no partition']
+    : ['Still offline', `${counted(stillOffline, 'partition')} at the last reading`, 'offline']
+}
+
+/** The figures about records: the same as in the dry run, with their actual values. */
+function figuresOf({ totals, finishedAt, knownSince, folders }: IncidentSummary): Fact[] {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
   const unknown = uncertainOf(totals)
   const shownByCommits = partitions.reduce((sum, entry) => sum + (entry.shownByCommits ?? 0), 0)
@@ -32,29 +50,23 @@ function figuresOf({ totals, cameOnline, stillOffline, finishedAt, knownSince, f
   ])
   const unread = unknown.flatMap(({ unknownLosses }) => unknownLosses.filter(isOfLog).filter(canReadingSettle))
   const brokers = ascending([...unreadBrokers.filter((id) => !lostOn.includes(id)), ...brokersOf(unread)])
-  return [
-    ['Came online', cameOnline === 0 ? 'no partition that was seen offline' : counted(cameOnline, 'partition')],
-    stillOffline === 0
-      ? ['Still offline', 'no partition']
-      : ['Still offline', `${counted(stillOffline, 'partition')} at the last reading`, 'offline'],
-    ...Object.values(
-      recordFacts({
-        truncated: cut,
-        truncatedIn: partitions.filter((entry) => entry.cut > 0).length,
-        saved,
-        lost: offsetsGoneIn(totals) + shownByCommits,
-        hasConsumedUnseen: shownByCommits > 0,
-        lostEntirely,
-        unknown,
-        unread: { brokers, partitions: 0, mayHoldMore: false },
-        lostOn,
-        isUndecided: false,
-        isOpen: finishedAt === null,
-        ...(knownSince !== null && { knownSince }),
-        ...(folders.length > 0 && { otherSaves: 'only as a precaution' }),
-      }),
-    ),
-  ]
+  return Object.values(
+    recordFacts({
+      truncated: cut,
+      truncatedIn: partitions.filter((entry) => entry.cut > 0).length,
+      saved,
+      lost: offsetsGoneIn(totals) + shownByCommits,
+      hasConsumedUnseen: shownByCommits > 0,
+      lostEntirely,
+      unknown,
+      unread: { brokers, partitions: 0, mayHoldMore: false },
+      lostOn,
+      isUndecided: false,
+      isOpen: finishedAt === null,
+      ...(knownSince !== null && { knownSince }),
+      ...(folders.length > 0 && { otherSaves: 'only as a precaution' }),
+    }),
+  )
 }
 
 /** What the incident has cost: a total loss, the figures, and then each other loss and doubt. */
@@ -62,8 +74,12 @@ export function lossSummary(summary: IncidentSummary): Document {
   const lost = totalLossText(summary.totals.lostEntirely)
   return facts(
     lost === null ? null : [LOST_ENTIRELY, lost, 'danger'],
+    cameOnlineFact(summary),
+    stillOfflineFact(summary),
     ...figuresOf(summary),
+    replayedFact(summary.totals),
     ...costFacts(summary.totals),
+    ...agreementFacts(summary.totals),
   )
 }
 
@@ -76,15 +92,16 @@ export function closingSummary(summary: IncidentSummary): Document {
   const [folder] = folders
   const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
   const saved = folder === undefined ? [] : [`Saved in ${where}`, precautionText(summary)]
-  const hasNoNews: Readonly<Record<string, boolean>> = {
-    'Came online': cameOnline === 0,
-    'Still offline': stillOffline === 0,
-    Replayed: folders.length + totals.cut + totals.produced === 0,
-    Checked: true,
-  }
-  const isNews = ([label]: Fact): boolean => hasNoNews[label] !== true
-  const costs = costFacts(totals).filter(isNews).map(factSentence)
-  return [...facts(...figuresOf(summary).filter(isNews)), ...sentences([...costs, ...saved])]
+  const hasRecordsToReplay = folders.length + totals.cut + totals.produced > 0
+  const costs = [...(hasRecordsToReplay ? [replayedFact(totals)] : []), ...costFacts(totals)].map(factSentence)
+  return [
+    ...facts(
+      cameOnline > 0 ? cameOnlineFact(summary) : null,
+      stillOffline > 0 ? stillOfflineFact(summary) : null,
+      ...figuresOf(summary),
+    ),
+    ...sentences([...costs, ...saved]),
+  ]
 }
 
 /** Says that the saves were only a precaution. Null if nothing was saved, or some of it was or may be truncated. */
