@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import type { z } from 'zod'
@@ -7,6 +6,7 @@ import { readRegularFile } from '../lib/files/input-file.js'
 import { makeFolder } from '../lib/files/make-folder.js'
 import { syncFolder } from '../lib/files/sync-folder.js'
 import { InputFileError } from '../lib/input-file-error.js'
+import { jsonChecksum } from '../lib/json-checksum.js'
 import { RefusedError } from '../lib/refused.js'
 import { parseOrThrow } from '../lib/schema-issue.js'
 import { isJsonObject, type JsonDocument, readStrictJson } from '../lib/strict-json.js'
@@ -17,7 +17,7 @@ import { errorText } from '../lib/text/error-text.js'
  * @param of the operation that wrote the file, such as "copy", for messages
  * @throws InputFileError
  */
-export function verifiedContents<T>(document: JsonDocument, schema: z.ZodType<T>, of: string, sumOf = checksumOf): T {
+export function verifiedContents<T>(document: JsonDocument, schema: z.ZodType<T>, of: string, sumOf = jsonChecksum): T {
   if (!isJsonObject(document.value)) throw document.errorAt([], `is not a file of a ${of}`)
   const { checksum, ...rest } = document.value
   const contents = parseOrThrow(schema, rest, document.errorAt)
@@ -31,7 +31,7 @@ export async function readJournal<T>(file: string, schema: z.ZodType<T>, of: str
 }
 
 export async function writeJournal(file: string, value: object): Promise<void> {
-  await replaceFile(file, `${JSON.stringify({ ...value, checksum: checksumOf(value) }, null, 2)}\n`)
+  await replaceFile(file, `${JSON.stringify({ ...value, checksum: jsonChecksum(value) }, null, 2)}\n`)
 }
 
 /** Writes the first journal of a folder that may be new. @throws RefusedError */
@@ -43,11 +43,4 @@ export async function startJournal(folder: string, name: string, value: object):
   } catch (error) {
     throw new RefusedError('journalUnavailable', `The journal cannot be written to ${folder}: ${errorText(error)}`)
   }
-}
-
-/** Keys are sorted, so that a tool that reformats the JSON does not invalidate it. */
-function checksumOf(value: object): string {
-  const sorted = (_key: string, part: unknown): unknown =>
-    isJsonObject(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part
-  return createHash('sha256').update(JSON.stringify(value, sorted)).digest('hex')
 }

@@ -55,7 +55,7 @@ export async function writeManifest(folder: string, written: SalvageManifest): P
   await replaceFile(join(folder, MANIFEST_NAME), manifestText(written))
 }
 
-function checksumOf(value: object): string {
+function checksumOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex')
 }
 

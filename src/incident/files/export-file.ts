@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { isoTime } from '../../lib/iso-time.js'
+import { jsonChecksum } from '../../lib/json-checksum.js'
 import { isJsonObject, readStrictJson } from '../../lib/strict-json.js'
 
 const KIND = 'kafka-recovery incident'
@@ -23,7 +23,7 @@ const contents = z.object({
 export type IncidentExport = z.output<typeof contents>
 
 export function exportText(exported: IncidentExport): string {
-  return `${JSON.stringify({ kind: KIND, format: EXPORT_FORMAT, sha256: digestOf(exported), ...exported })}\n`
+  return `${JSON.stringify({ kind: KIND, format: EXPORT_FORMAT, sha256: jsonChecksum(exported), ...exported })}\n`
 }
 
 /** @throws InputFileError if the file is no export, has a newer format, or was changed */
@@ -37,16 +37,8 @@ export function parseExport(bytes: Uint8Array, file: string): IncidentExport {
     throw new InputFileError(`${file}: has format ${format}, which needs a newer kafka-recovery`)
   }
   const parsed = contents.safeParse(rest)
-  if (format !== EXPORT_FORMAT || !parsed.success || sha256 !== digestOf(rest)) {
+  if (format !== EXPORT_FORMAT || !parsed.success || sha256 !== jsonChecksum(rest)) {
     throw new InputFileError(`${file}: is damaged or was edited; export it again`)
   }
   return parsed.data
-}
-
-/** Independent of white space and of the order of keys, so that a reformatted file still matches. */
-export function digestOf(value: unknown): string {
-  const text = JSON.stringify(value, (_key, inner: unknown) =>
-    isJsonObject(inner) ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1))) : inner,
-  )
-  return createHash('sha256').update(text).digest('hex')
 }

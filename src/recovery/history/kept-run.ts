@@ -7,7 +7,7 @@ import { type RecoveryReport, reportFromJson } from '../../election/apply/outcom
 import { planFilePieces, planToJson } from '../../election/files/plan-json.js'
 import { planInReport } from '../../election/files/report-file.js'
 import { reportToJson } from '../../election/files/report-json.js'
-import { digestOf, type IncidentExport } from '../../incident/files/export-file.js'
+import type { IncidentExport } from '../../incident/files/export-file.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { writingState } from '../../lib/files/folder-fault.js'
 import { readRegularFile } from '../../lib/files/input-file.js'
@@ -16,6 +16,7 @@ import { writeNewFile } from '../../lib/files/new-file.js'
 import { packageVersion } from '../../lib/files/package-version.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { isoTime } from '../../lib/iso-time.js'
+import { jsonChecksum } from '../../lib/json-checksum.js'
 import { parseOrThrow } from '../../lib/schema-issue.js'
 import { pathText } from '../../lib/strict-json.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -145,7 +146,7 @@ export async function importReport(
   folder: string,
   { path: original, contents }: ExportedReport,
 ): Promise<{ readonly path: string; readonly isNew: boolean }> {
-  const digest = digestOf(contents)
+  const digest = jsonChecksum(contents)
   const name = basename(original)
   const names = [...(/^report-[\w-]{1,100}\.json$/.test(name) ? [name] : []), `imported-${digest.slice(0, 16)}.json`]
   for (const path of names.map((candidate) => join(folder, candidate))) {
@@ -154,7 +155,7 @@ export async function importReport(
       await writeNewFile(path, `${JSON.stringify(contents)}\n`)
       return { path, isNew: true }
     }
-    if ((await reportContents(path).then(digestOf, () => null)) === digest) return { path, isNew: false }
+    if ((await reportContents(path).then(jsonChecksum, () => null)) === digest) return { path, isNew: false }
   }
   throw new Error(`${join(folder, names.at(-1) ?? '')} is damaged; move it away and import again`)
 }
