@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'rolldown'
 import { billOfMaterials, licencesText, packagesIn } from './contents.mjs'
 import { embedHostScripts } from './host-scripts.mjs'
+import { INK_FIXES } from './ink-fixes.mjs'
 import { copyNativeModule } from './native.mjs'
 import { withSharedShapes } from './shared-shapes.mjs'
 import { versionOf } from './version.mjs'
@@ -18,8 +19,6 @@ const version = versionOf(fileURLToPath(new URL('..', import.meta.url)))
 
 // What a program asks of its environment when it starts, and a bundle knows beforehand, by the file that asks.
 const SETTLED = new Map([
-  // React's fast build: NODE_ENV is replaced below, and only that build is in the bundle.
-  ['/console/app/react-mode.js', 'export {}'],
   // With DEV=true Ink would look for React's developer tools, and for a package.json beside itself.
   ['/ink/build/utils.js', 'export const isDev = () => false'],
   ['/ink/build/devtools.js', 'export {}'],
@@ -41,7 +40,8 @@ const SHORTENED = [
     instead: '{ segment(text) { return (this.made ??= new Intl.Segmenter()).segment(text) } }',
   },
 ]
-const unused = new Set([...SETTLED.keys(), ...SHORTENED.map(({ file }) => file)])
+const REPLACED = [...SHORTENED, ...INK_FIXES]
+const unused = new Set([...SETTLED.keys(), ...REPLACED.map(({ file }) => file)])
 
 embedHostScripts(dist)
 
@@ -64,7 +64,7 @@ const { output } = await build({
         return SETTLED.get(path)
       },
       transform(code, id) {
-        const short = SHORTENED.find(({ file }) => id.endsWith(file))
+        const short = REPLACED.find(({ file }) => id.endsWith(file))
         if (short === undefined || code.search(short.what) === -1) return null
         unused.delete(short.file)
         return code.replace(short.what, short.instead)

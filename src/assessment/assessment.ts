@@ -5,6 +5,7 @@ import { fromControllersText, partitionName, type TopicPartition } from '../kafk
 import { runAtOnce } from '../lib/slices.js'
 import { adviseSteps } from './steps/advise.js'
 import { NO_CHOICES, type OperatorChoices } from './steps/choices.js'
+import { adviseSelectedSteps } from './steps/selected-steps.js'
 import type { RecoveryAdvice } from './steps/step.js'
 import { Verdicts } from './steps/verdicts.js'
 import { lazyWorldOf } from './steps/world.js'
@@ -33,7 +34,8 @@ export function* assessing(
   incident: Incident,
   choices: OperatorChoices,
 ): Generator<void, Assessment> {
-  const advice = yield* adviseSteps(lazyWorldOf(reading, incident, choices))
+  const advise = (made: OperatorChoices) => adviseSteps(lazyWorldOf(reading, incident, made))
+  const advice = yield* adviseSelectedSteps(advise, reading.snapshot, choices)
   // A scene of their own, so that the findings of the forecast are not kept.
   const verdicts = new Verdicts(() => lazyWorldOf(reading, incident, choices), advice.steps)
   return { ...advice, reading, incident, choices, verdicts }

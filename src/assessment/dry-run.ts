@@ -5,13 +5,14 @@ import type { PartitionRanges } from '../incident/state/event.js'
 import { isLeftOutOfReplay } from '../incident/state/recovery-options.js'
 import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
 import type { UnknownLoss } from '../kafka/cluster/replica-log.js'
-import { INTERNAL_TOPICS, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { byTopicPartition, INTERNAL_TOPICS, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { committedIn, presumedCommittedIn } from '../kafka/replication/committed.js'
 import { distinctOffsets } from '../kafka/replication/loss.js'
 import { commonRanges, offsetsIn } from '../kafka/replication/ranges.js'
 import { canReadingSettle, mayYieldRecords } from '../kafka/replication/unknown-losses.js'
-import { countUp } from '../lib/groups.js'
+import { countBefore, countUp } from '../lib/groups.js'
 import { NONE } from '../lib/shared-lists.js'
+import type { ShownLoss } from '../lib/text/wording.js'
 import { type Assessment, assessing } from './assessment.js'
 import { offsetRangesToSave } from './steps/save-rules.js'
 import { STEP_RISK_CODES, type Step, type StepEffect, type StepRiskCode } from './steps/step.js'
@@ -113,6 +114,24 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
   const recovers = new Set(effects.filter((effect) => effect.recovers && effect.isOfflineNow).map(partitionName)).size
   const topicsToReplay = topicsToReplayOf(assessment, ledgers.replays(), effects)
   return { assessment, steps, totals: { ...totalsOf(steps), recovers }, topicsToReplay }
+}
+
+/**
+ * What all steps truncate of one partition. It costs little, however large the outage is, so a list can ask for each row.
+ * A step has its effects in the order of the partitions' names.
+ */
+export function truncationOf(assessment: Assessment, partition: TopicPartition): ShownLoss | null {
+  const { progress } = assessment.incident
+  const partitions = [findPartition(progress.partitions, partition) ?? []].flat()
+  const ledgers = new LedgerForecast({ ...progress, partitions }, assessment.reading.missingFolders, NONE)
+  const effects = assessment.steps.flatMap((step) => {
+    const change = step.effects[countBefore(step.effects, ({ state }) => byTopicPartition(state, partition) < 0)]
+    return change && byTopicPartition(change.state, partition) === 0 ? entered(step, change, ledgers, assessment) : []
+  })
+  if (effects.length === 0) return null
+  const atLeast = effects.reduce((sum, { truncated }) => sum + truncated, 0)
+  const isExact = effects.every(({ unknownOn, shownByCommits }) => unknownOn.length + shownByCommits === 0)
+  return { atLeast, known: isExact ? atLeast : null, ...(effects.some((one) => one.isLostEntirely) && { all: true }) }
 }
 
 function topicsToReplayOf(

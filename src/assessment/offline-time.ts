@@ -69,6 +69,6 @@ export function offlineTimeText({ seconds, savingSeconds, starts }: OfflineTime)
   const skipping =
     savingSeconds < LONG_SAVE_SECONDS
       ? ''
-      : ' To give up the records of a save instead, press S at that step in the console, or run "recover --step ID --skip --accept salvageIncomplete".'
+      : ' To give up the records of a save instead, press s at that step in the console, or run "recover --step ID --skip --accept salvageIncomplete".'
   return `The outage lasts about ${durationText(seconds * 1_000)} more${saving}${starting}.${skipping}`
 }

@@ -1,9 +1,6 @@
-import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { AcceptableCode, PlanningContext } from '../../kafka/replication/planning-context.js'
+import type { AcceptableCode } from '../../kafka/replication/planning-context.js'
 import type { PlannedPartition } from './plan.js'
-import { isPlanned } from './plan.js'
-import { planPartition } from './plan-partition.js'
 
 /** What a person decided of one partition. `planned`: the plan that was looked at, with its evidence; checked again later. */
 export type DraftChoice =
@@ -26,20 +23,12 @@ export function emptyDraft(clusterId: string): Draft {
   return { clusterId, entries: new Map() }
 }
 
-/** A draft, or one line why the choice is none: the broker cannot be elected, or Kafka would take another. */
-export type Chosen =
-  { readonly kind: 'draft'; readonly draft: Draft } | { readonly kind: 'refused'; readonly reason: string }
-
-/** Chooses a leader by hand. It overrules every AcceptableCode; noCandidate, blocked and reassigning never. */
-export function chooseLeader(
-  draft: Draft,
-  evidence: PartitionEvidence,
-  broker: number,
-  context: PlanningContext,
-): Chosen {
-  const planned = planPartition(evidence, context, { designatedLeader: broker, by: 'hand' })
-  if (!isPlanned(planned)) return { kind: 'refused', reason: planned.reason }
-  return { kind: 'draft', draft: withEntries(draft, [{ ...nameOf(planned), choice: { kind: 'leader', planned } }]) }
+/** Chooses the leaders of these plans by hand. `leaderOptions` makes the plans. */
+export function chooseLeaders(draft: Draft, plans: readonly PlannedPartition[]): Draft {
+  return withEntries(
+    draft,
+    plans.map((planned) => ({ ...nameOf(planned), choice: { kind: 'leader', planned } })),
+  )
 }
 
 /** These are not to be elected, whatever the plan says. */
@@ -48,37 +37,6 @@ export function takeOut(draft: Draft, partitions: Iterable<TopicPartition>): Dra
     draft,
     [...partitions].map((partition) => ({ ...nameOf(partition), choice: { kind: 'takenOut' } })),
   )
-}
-
-export interface AcceptedDraft {
-  readonly draft: Draft
-  /** Those of the listed ones that are planned now. */
-  readonly accepted: readonly TopicPartition[]
-  /** Still needing a decision, for another reason. */
-  readonly stillLeft: readonly (TopicPartition & { readonly reason: string })[]
-}
-
-/**
- * Overrules one code for a listed set of partitions, "accept contested 17". A partition left for several reasons wants each of them
- * accepted: what was accepted of it before is kept.
- */
-export function acceptCode(
-  draft: Draft,
-  code: AcceptableCode,
-  evidences: Iterable<PartitionEvidence>,
-  context: PlanningContext,
-): AcceptedDraft {
-  const entries: DraftEntry[] = []
-  const stillLeft: (TopicPartition & { readonly reason: string })[] = []
-  for (const evidence of evidences) {
-    const before = draft.entries.get(partitionName(evidence.state))?.choice
-    const codes = new Set<AcceptableCode>([...(before?.kind === 'accepted' ? before.codes : []), code])
-    const planned = planPartition(evidence, { ...context, accepted: new Set([...context.accepted, ...codes]) })
-    if (isPlanned(planned))
-      entries.push({ ...nameOf(planned), choice: { kind: 'accepted', codes: [...codes], planned } })
-    else stillLeft.push({ ...nameOf(planned), reason: planned.reason })
-  }
-  return { draft: withEntries(draft, entries), accepted: entries.map(nameOf), stillLeft }
 }
 
 /** Takes choices back: these are as planned by rank again. */

@@ -2,6 +2,7 @@ import type { Progress } from '../../incident/state/record.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { Draft, DraftChoice } from '../plan/draft.js'
+import type { Selection } from '../plan/select-partitions.js'
 import { changedSince } from '../plan/stale.js'
 
 /** The decisions that the operator has made by hand for single partitions, for example in the console. */
@@ -10,6 +11,8 @@ export interface OperatorChoices extends Pick<Draft, 'entries'> {
   readonly problem?: string
   /** When the choices were saved. Absent if the operator is making them in this session. */
   readonly savedAt?: Date
+  /** Limits the steps to those that bring these partitions online, and what has to precede them. It is never saved. */
+  readonly selection?: Selection
   /** Makes the forecast assume a kill wherever the kind of a stop is unknown. By default it assumes a clean stop. */
   readonly assumesKills?: true
 }

@@ -176,7 +176,7 @@ export function askToUnblockElection(world: World): ProposedStep | null {
 
 function whyStillOffline(world: World, partition: Partition): string {
   if (partition.choice?.kind === 'takenOut')
-    return `you took ${partitionName(partition.state)} out of the election: press = on it in the console, or use elect`
+    return `you took ${partitionName(partition.state)} out of the election: press l on it in the console, or use elect`
   if (partition.evidence?.replicas.some(isReadDenied))
     return missingPermissionText({
       resource: 'Topic',

@@ -1,13 +1,15 @@
 import { join } from 'node:path'
 import type { Place } from '../../console/model/console-data.js'
-import type { DemoHands, StepTools } from '../../console/model/services.js'
+import type { ConsoleServices, DemoHands } from '../../console/model/services.js'
 import { type Profile, Profiles } from '../../kafka/config/profiles.js'
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
-import { commandLines } from '../../lib/text/command-text.js'
+import { nodeDraftStorage } from '../../recovery/draft-store.js'
 import { GroupFollower } from '../../recovery/read/group-follower.js'
 import { ServiceReader } from '../../recovery/service/service-reader.js'
 import { SupervisionReader } from '../../recovery/supervision/supervision-reader.js'
 import { type ConnectionOptions, connectionWords, startedAs } from '../../views/command-line.js'
+import { isSpoken } from '../../views/lines.js'
+import { documentText } from '../../views/render.js'
 import { namesCluster } from '../options/connection.js'
 import { type ElectionMethodOption, RECOVERY_DEFAULTS } from '../options/recovery.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -79,38 +81,45 @@ export async function consoleOn(
   folders: ConsoleFolders = ownFolders(),
   demo: DemoHands | null = null,
 ): Promise<number> {
-  const { cluster, journals, requestTimeoutMs } = connected
-  requireWebAssembly()
-  const [terminal, { openConsole }] = await Promise.all([terminalOf(options), import('../../console/open-console.js')])
+  requireTerminal()
+  const { openConsole } = await import('../../console/open-console.js')
   // From here on signals are the console's: it gives the terminal back first.
   interruption.dispose()
-  const salvageIndex = place.filesKept ? inStateFolder('salvage-index') : join(folders.seen, 'salvage-index')
-  const end = await openConsole({
-    terminal,
+  const end = await openConsole(place, servicesOf(connected, options, folders, demo), options.ascii === true)
+  output.text(documentText(end.farewell, { width: null, all: true }))
+  if (end.kind === 'quit') return end.exit
+  throw end.error
+}
+
+/** What the console needs of the cluster and of this machine. */
+export function servicesOf(
+  connected: Connected,
+  options: ScreenOptions & Pick<ConsoleOptions, 'electionMethod' | 'replayRate'>,
+  { drafts, reports, salvages, seen }: ConsoleFolders,
+  demo: DemoHands | null,
+): ConsoleServices {
+  const { cluster, journals, requestTimeoutMs, hosts, recordFolder } = connected
+  const salvageIndex = demo === null ? inStateFolder('salvage-index') : join(seen, 'salvage-index')
+  return {
     cluster,
-    place,
     journals,
-    draftFolder: folders.drafts,
-    reportsFolder: folders.reports,
-    salvagesFolder: folders.salvages,
+    requestTimeoutMs,
+    demo,
+    drafts: nodeDraftStorage(drafts),
+    folders: { reports, salvages, salvageIndex },
     recordPorts: {
       ...recordPortsOf(connected),
-      supervision: new SupervisionReader(connected.hosts),
-      service: new ServiceReader(connected.hosts),
+      supervision: new SupervisionReader(hosts),
+      service: new ServiceReader(hosts),
       groups: new GroupFollower('background'),
       ...(demo === null ? {} : DEMO_PORTS),
     },
-    stepTools: { ...stepToolsFor(connected, { ...folders, salvageIndex }, demo), replayRate: options.replayRate },
+    replayRate: options.replayRate,
     method: options.electionMethod ?? RECOVERY_DEFAULTS.electionMethod,
     refreshMs: options.refreshMs ?? REFRESH_MS,
-    requestTimeoutMs,
     recoveryDurationMs: RECOVERY_DEFAULTS.recoveryDurationMs,
-  })
-  output.text(
-    end.farewell.flatMap((line) => (typeof line === 'string' ? [line] : commandLines(line.command, output.columns))),
-  )
-  if (end.kind === 'quit') return end.exit
-  throw end.error
+    summary: (clusterId, progress) => summaryIn({ reports, seen: recordFolder }, clusterId, progress),
+  }
 }
 
 /** How this program was started and connected, for lines that can be copied. */
@@ -142,16 +151,17 @@ function ownFolders(): ConsoleFolders {
   return { drafts: inStateFolder('drafts'), reports, salvages: inStateFolder('salvages'), seen: seenFolder() }
 }
 
-async function terminalOf({ ascii }: ScreenOptions) {
-  const { openTerminal } = await import('../../console/engine/terminal/terminal.js')
-  const opened = openTerminal({ ascii: ascii === true })
-  if (opened.kind === 'refused') throw new CliError(EXIT.usage, `${opened.reason}: the console needs one; see --help`)
-  return opened.terminal
+/** Fails before Ink is loaded if it could not run. */
+function requireTerminal(): void {
+  requireWebAssembly()
+  const stream = process.stdin.isTTY !== true ? 'stdin' : process.stdout.isTTY !== true ? 'stdout' : null
+  if (stream !== null) throw new CliError(EXIT.usage, `${stream} is not a terminal: the console needs one; see --help`)
+  if (process.env.TERM === 'dumb' && !isSpoken(process.env))
+    throw new CliError(EXIT.usage, 'TERM is dumb, and the console has to move the cursor: use status and recover')
 }
 
 /** The saved clusters on the screen; one that cannot be reached leads back to them, with the reason. */
 async function pick(context: CommandContext, options: ConsoleOptions): Promise<number> {
-  requireWebAssembly()
   const profiles = await new Profiles(stateFolders().profiles).list()
   if (profiles.length === 0) {
     throw new CliError(
@@ -159,16 +169,15 @@ async function pick(context: CommandContext, options: ConsoleOptions): Promise<n
       'no servers to connect to: give --bootstrap-server HOST:PORT, or save a cluster with "kafka-recovery profiles add". To practise on a simulated cluster, run "kafka-recovery demo"',
     )
   }
-  const [terminal, { pickCluster }] = await Promise.all([
-    terminalOf(options),
-    import('../../console/picker/pick-cluster.js'),
-  ])
+  requireTerminal()
+  const { pickCluster } = await import('../../console/pick-cluster.js')
   context.interruption.dispose()
   let chosen: Opening | null = null
-  const end = await pickCluster(terminal, profiles, async (profile) => {
+  const connect = (profile: Profile): Promise<string | null> => {
     chosen = startOpening(context, { ...options, profile: profile.name }, profile)
     return chosen.reached
-  })
+  }
+  const end = await pickCluster(profiles, connect, options.ascii === true)
   if (end.kind === 'failed') throw end.error
   if (end.kind === 'quit' || chosen === null) return end.kind === 'quit' ? end.exit : EXIT.done
   const { open, ended } = chosen as Opening
@@ -202,17 +211,4 @@ function startOpening(context: CommandContext, options: ConsoleOptions, profile:
   // Shown on the screen; after that only those who wait for `ended` hear of it.
   ended.catch((error: unknown) => tell(messageOf(error)))
   return { reached, open, ended }
-}
-
-/** What the console needs of this machine's folders, and of a demo. */
-export function stepToolsFor(
-  { recordFolder }: Connected,
-  folders: StepTools['folders'],
-  demo: DemoHands | null = null,
-): StepTools {
-  return {
-    folders,
-    demo,
-    summary: (clusterId, progress) => summaryIn({ reports: folders.reports, seen: recordFolder }, clusterId, progress),
-  }
 }

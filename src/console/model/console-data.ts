@@ -1,145 +1,91 @@
-import type { Draft } from '../../assessment/plan/draft.js'
-import { confirmedName } from '../../assessment/plan/election-policy.js'
-import type { PlannedPartition } from '../../assessment/plan/plan.js'
-import type { FoundJournal } from '../../election/journal/found.js'
-import type { RestorePreview } from '../../election/restore/plan-restore.js'
-import type { RestoreReport } from '../../election/restore/restore.js'
-import type { RestoreWait } from '../../election/restore/wait-text.js'
+import type { OperatorChoices } from '../../assessment/steps/choices.js'
+import type { Step } from '../../assessment/steps/step.js'
 import type { Supervisor } from '../../hosts/supervisor.js'
-import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { SeenCluster } from '../../incident/state/seen-placements.js'
 import type { WatchedCluster } from '../../kafka/cluster/watcher.js'
 import type { ProfileColour, RepairCommands } from '../../kafka/config/profile-schema.js'
-import type { Preflight } from '../../recovery/drive/ports/operator.js'
-import type { History } from '../../recovery/history/read-history.js'
-import type { RecordTimeRead } from '../../recovery/read/last-record-time.js'
-import type { Notice } from '../../recovery/watch/notices.js'
-import type { Outage } from '../../recovery/watch/outage.js'
-import type { AdvisedSteps } from '../../recovery/watch/watch.js'
-import type { SeenPartition } from '../../salvage/compare/diverging-records.js'
-import type { Program } from '../../views/program.js'
-import type { KeptNumbers } from '../../views/step-numbers.js'
-import type { OfflineSince } from './offline-history.js'
-import type { OpenedPlan } from './opened-plan.js'
-import type { FinishedRun, RunUnderWay } from './run-progress.js'
-import type { SavedState } from './saved-state.js'
-import type { SavingState } from './saving-state.js'
-import type { StepRun } from './steps-state.js'
+import type { DryRunPreview } from '../../recovery/drive/ports/operator.js'
+import type { Watched } from '../../recovery/watch/watch.js'
+import type { Document } from '../../views/document.js'
 
-/** Where this console is, as the header says it. */
+/** Which cluster the console shows, and what it may do there. */
 export interface Place {
-  /** The profile's label, else the first bootstrap server: for the header. */
+  /** The profile's label, or else the first bootstrap server. */
   readonly name: string
-  /** The name that the cluster is saved under; null: none. What a confirmation is typed with, else the cluster's id. */
+  /** The name of the profile, which confirmation phrases include. Null: there is none. */
   readonly savedAs: string | null
   readonly readOnly: boolean
-  /** Colour of the saved profile. */
   readonly colour: ProfileColour | null
-  /** The words by which this program was started, for commands to copy: `kafka-recovery`, or `node`, `/opt/.../kafka-recovery.js`. */
+  /** The words by which this program was started, and those that connect it. They make commands to copy, and hold no secret. */
   readonly program: readonly string[]
-  /** The words that connect a command to the same cluster, for commands to copy. Never a secret. */
   readonly connectionOptions: readonly string[]
-  /** Plans and reports that this console writes by itself outlive it; in a demo they do not. */
+  /** False in a demo, whose files are deleted at its end. */
   readonly filesKept: boolean
-  /** One line that says what to try, in a demo; null: no demo. */
+  /** What a demo teaches. Null: this is no demo. */
   readonly lesson: string | null
-  /** The profile's commands for a broker's host; null: it has none. */
   readonly repairCommands: RepairCommands | null
   readonly supervisor?: Supervisor
 }
 
-/** What the Restore screen shows. */
-export type RestoreState =
-  | { readonly kind: 'reading' }
-  | { readonly kind: 'failed'; readonly text: string }
-  | { readonly kind: 'preview'; readonly preview: RestorePreview; readonly journals: number }
-  | { readonly kind: 'running'; readonly waiting: RestoreWait | null }
-  | { readonly kind: 'done'; readonly report: RestoreReport }
-
-/** What the screen with earlier elections shows. */
-type EarlierState =
-  | { readonly kind: 'reading' }
-  | { readonly kind: 'failed'; readonly text: string }
-  | ({ readonly kind: 'read' } & History)
-
-/** All that the screens are a function of. Immutable: a new one for each change. */
-export interface ConsoleData {
-  readonly place: Place
-  /** For ages; goes on once a second. */
-  readonly now: Date
-  readonly watched: WatchedCluster
-  /** Null: nothing was read yet. */
-  readonly outage: Outage | null
-  /** Null: this console has approved no dry run, and the steps are numbered by their place. */
-  readonly numbers: KeptNumbers | null
-  /** Oldest first. */
-  readonly notices: readonly Notice[]
-  /** When the operator said that the loss of wiped partitions is known; null: not yet. */
-  readonly wipedKnownAt: Date | null
-  /** How many partitions were offline, since this console opened. */
-  readonly offlineHistory: readonly OfflineSince[]
-  /** Null until the cluster's id is known. */
-  readonly draft: Draft | null
-  /** What the Plan screen shows; null: nothing was planned yet. */
-  readonly plan: OpenedPlan | null
-  /** For every plan of this console. */
-  readonly saving: SavingState
-  /** A recovery in progress. */
-  readonly run: RunUnderWay | null
-  /** The last one that ended here. */
-  readonly finished: FinishedRun | null
-  /** Elections that were made on this machine; null: they were never asked for. */
-  readonly earlier: EarlierState | null
-  /** The one of them whose report was opened last. */
-  readonly openedRun: FinishedRun | null
-  /** What interrupted runs have left on this cluster, to be restored. */
-  readonly unfinished: readonly FoundJournal[]
-  /** What the Restore screen shows; null: it was never opened. */
-  readonly restore: RestoreState | null
-  /** When the first read was made: what was so then has been so "before" it. Null: nothing was read yet. */
-  readonly firstReadAt: Date | null
-  readonly steps: AdvisedSteps
-  /** The step that this console is doing, or did last. Null: none. */
-  readonly stepRun: StepRun | null
-  /** What was last read for the dry run's screens. Absent until one of them is opened. */
-  readonly preflight?: Preflight
-  /** What the Saved records and Account screens show. */
-  readonly saved: SavedState
-  /** The alarm from which the steps were last opened, with its partitions that are still offline. Null: none. */
-  readonly alarmOpened: Alarm | null
-  /** What this console sent to the cluster; oldest first. Empty: every screen may say that nothing was. */
-  readonly sent: readonly SentEntry[]
-  /** Steps that this console ran on this machine; oldest first. */
-  readonly ran: readonly SentEntry[]
-  /** What is remembered of log directories; null: it was not looked at yet. */
-  readonly noted: SeenCluster | null
-  /** Why that cannot be kept for later, one line; null: it can. */
-  readonly notingProblem: string | null
-  /** Times of last records that the operator asked for, by `recordTimeKey`. */
-  readonly recordTimes: ReadonlyMap<string, RecordTimeRead>
-  /** Lists of offline partitions show them, with the bytes of the log. */
-  readonly listsTimes: boolean
-  /** What electing these partitions means for consumers, as the operator asked for it last; null: never. `lines` null: it is being read. */
-  readonly consumers: { readonly of: readonly PlannedPartition[]; readonly lines: readonly string[] | null } | null
-  /** Records where the logs of one partition part, as the operator asked for them last; null: never. `seen` null: they are being read. */
-  readonly records: { readonly name: string; readonly seen: SeenPartition | null; readonly readAt: Date } | null
+/** A command line of this program for the console's cluster. */
+export function commandOn({ program, connectionOptions }: Place, ...words: readonly string[]): string[] {
+  return [...program, ...words, ...connectionOptions]
 }
 
-/** Something that this console sent and that changes the cluster, as the Activity view shows it. */
-interface SentEntry {
-  /** Replaces SENT or RAN on the Activity screen. */
-  readonly label?: 'NOT DONE' | 'STEPS'
-  readonly at: Date
-  /** One sentence: "Elected 37 of 40 (plan 1f3a...): 2 failed, 1 stale." Not escaped. */
+/** What the driver is doing. */
+export interface Work {
+  /** Null: the work belongs to no step, as the first reading does. */
+  readonly step: Step | null
+  /** What it reads or waits for. */
   readonly text: string
+  /** It waits until the operator has done the step on a host. */
+  readonly isByHand: boolean
+  /** The finished share from 0 to 1, with the amount and the time left. Null: nothing is measured. */
+  readonly progress: { readonly share: number | null; readonly text: string } | null
+  /** Notes about the step, and the last lines that its command has printed. */
+  readonly notes: readonly string[]
+  readonly commands: readonly (readonly string[])[]
 }
 
-/** What a confirmation calls the cluster; the same text as on the command line. */
-export function confirmedIn({ place, watched }: Pick<ConsoleData, 'place' | 'watched'>): string {
-  return confirmedName(place.savedAs, watched.snapshot?.clusterId ?? place.name)
+/** How a run has ended, unless the steps show that. paused: nothing has failed. */
+export interface RunEnd {
+  readonly kind: 'done' | 'paused' | 'failed'
+  readonly texts: readonly string[]
 }
 
-/** Makes a command line of this program for the cluster that the console shows. */
-export function programIn({ place }: ConsoleData): Program {
-  return (words) => [...place.program, ...words, ...place.connectionOptions]
+/** A question to the operator. Its answer is a text, or null if it was cancelled. */
+export type Question = { readonly title: string; readonly body: Document } & (
+  | { readonly kind: 'choice'; readonly choices: Readonly<Record<string, string>>; readonly initial: string | null }
+  | { readonly kind: 'text'; readonly label: string; readonly initial: string }
+  | {
+      readonly kind: 'confirmation'
+      /** The text that agrees. It counts only once all of `body` has been on the screen. */
+      readonly phrase: string
+      /** Other words that can be typed, each with its effect. */
+      readonly others?: Readonly<Record<string, string>>
+      /** Follows `body`, and need not be read. */
+      readonly details?: Document
+      /** The dry run that is to be approved. Its figures and steps come before `body`. */
+      readonly dryRun?: DryRunPreview
+    }
+)
+
+export type OpenQuestion = Question & { readonly id: number; answer(text: string | null): void }
+
+/** All that the components display. Each change makes a new object. */
+export interface ConsoleData extends Watched {
+  readonly place: Place
+  readonly watched: WatchedCluster
+  /** What is remembered of the log directories. Null: it has not been loaded. */
+  readonly directories: SeenCluster | null
+  readonly choices: OperatorChoices
+  /** Why the choices or the contents of directories cannot be read or kept. */
+  readonly choicesProblem: string | null
+  readonly directoriesProblem: string | null
+  /** Null: no recovery runs. */
+  readonly work: Work | null
+  readonly question: OpenQuestion | null
+  readonly runEnd: RunEnd | null
+  /** The results and notes of this console's steps, oldest first. */
+  readonly results: readonly { readonly at: Date; readonly text: string }[]
 }

@@ -104,9 +104,6 @@ export type Token =
   | 'ok'
   | 'unknown'
   | 'key'
-  | 'input'
-  | 'caret'
-  | 'simulated'
   | LabelToken
 
 /** The name of a saved cluster in the colour that its owner gave it: a help to the eye, the name itself says which it is. */

@@ -1,6 +1,6 @@
 import type { Assessment } from '../../../assessment/assessment.js'
 import { DISK_STATE_ANSWERS } from '../../../assessment/steps/declare-text.js'
-import type { DiskStateQuestion, Step } from '../../../assessment/steps/step.js'
+import type { DiskQuestion, DiskStateQuestion, Step } from '../../../assessment/steps/step.js'
 import { DISK_ANSWERS, type DiskAnswer } from '../../../incident/detectors/declarations.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { lookAt } from '../../../incident/disks/host-reads.js'
@@ -120,6 +120,13 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
   }
 }
 
+/** Whether paths go with this answer. `disks` null: the question asks only for paths. */
+export function takesPaths(question: DiskQuestion, disks: QuestionReply['disks']): boolean {
+  return (
+    disks === null || (question === 'down' && disks !== 'gone') || (question === 'directory' && disks !== 'emptied')
+  )
+}
+
 /** Turns a reply into a statement. @throws InputFileError if the reply has paths although its disk state takes none */
 export function statementFromReply(
   { action, assessment, subject }: StepQuestion,
@@ -128,9 +135,8 @@ export function statementFromReply(
   const { broker, question, logDir } = action
   const known = question === 'mount' ? brokerDisksLookup(assessment.incident)(broker).pending.at(-1)?.disks : undefined
   const disks = given ?? known ?? 'intact'
-  const takesPaths =
-    given === null || (question === 'down' && disks !== 'gone') || (question === 'directory' && disks !== 'emptied')
-  if (paths.length > 0 && !takesPaths) throw new InputFileError(`${subject}: "${disks}" takes no path; leave it out`)
+  if (paths.length > 0 && !takesPaths(question, given))
+    throw new InputFileError(`${subject}: "${disks}" takes no path; leave it out`)
   const failed = logDir === null || question === 'mount' ? [] : [logDir]
   return { broker, disks, logDirs: [...failed, ...paths], isOldDiskBack: false }
 }

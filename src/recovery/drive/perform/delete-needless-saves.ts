@@ -32,6 +32,8 @@ export async function deleteNeedlessSaves(
 ): Promise<boolean> {
   const { reading, incident } = assessment
   if (cluster === null || !reading.isLive || others.readOnly) return false
+  // The end of the steps for some partitions is not the end of the recovery.
+  if (assessment.choices.selection !== undefined) return false
   const ports = { ...others, cluster }
   const parents = [ports.folders.salvages, salvageFolderOf(assessment, ports)].map((parent) => resolve(parent))
   const precautions = incident.progress.partitions

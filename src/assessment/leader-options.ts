@@ -1,0 +1,65 @@
+import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { PlanningContext } from '../kafka/replication/planning-context.js'
+import type { ShownLoss } from '../lib/text/wording.js'
+import { type Assessment, assessing } from './assessment.js'
+import { truncationOf } from './dry-run.js'
+import { chooseLeaders, forget } from './plan/draft.js'
+import { summedLoss } from './plan/loss-summary.js'
+import { isPlanned, type PlannedPartition } from './plan/plan.js'
+import { planPartition } from './plan/plan-partition.js'
+import type { Verdict } from './steps/verdicts.js'
+
+/** A broker as the leader of some offline partitions. */
+export interface LeaderOption {
+  readonly broker: number
+  /** The partitions that it can lead. */
+  readonly plans: readonly PlannedPartition[]
+  /** What the steps then truncate of those. */
+  readonly loss: ShownLoss
+  readonly refused: readonly (TopicPartition & { readonly reason: string })[]
+}
+
+export interface LeaderOptions {
+  /** What the steps do without any choice by hand, and what that truncates. */
+  readonly recommended: { readonly verdicts: readonly Verdict[]; readonly loss: ShownLoss | null }
+  /** Each broker with a replica of one of the partitions, by id. */
+  readonly brokers: readonly LeaderOption[]
+}
+
+/** What each choice of a leader would cost, as the dry run would count it. Pure. Yields where the caller can pause. */
+export function* leaderOptions(
+  assessment: Assessment,
+  partitions: readonly TopicPartition[],
+  planning: PlanningContext,
+): Generator<void, LeaderOptions> {
+  const { reading, incident, choices } = assessment
+  const draft = forget({ clusterId: reading.snapshot.clusterId, entries: choices.entries }, partitions)
+  const isChosen = partitions.some((one) => choices.entries.has(partitionName(one)))
+  const unchosen = isChosen ? yield* assessing(reading, incident, draft) : assessment
+  const verdicts = partitions.flatMap((one) => unchosen.verdicts.of(one) ?? [])
+  const brokers: LeaderOption[] = []
+  for (const broker of [...new Set(verdicts.flatMap(({ state }) => state.replicas))].sort((a, b) => a - b)) {
+    const plans: PlannedPartition[] = []
+    const refused: LeaderOption['refused'][number][] = []
+    for (const { topic, partition, evidence } of verdicts) {
+      const plan = evidence && planPartition(evidence, planning, { designatedLeader: broker, by: 'hand' })
+      if (plan !== undefined && isPlanned(plan)) plans.push(plan)
+      else refused.push({ topic, partition, reason: plan?.reason ?? 'its logs have not been read' })
+      yield
+    }
+    const chosen = plans.length === 0 ? unchosen : yield* assessing(reading, incident, chooseLeaders(draft, plans))
+    brokers.push({ broker, plans, refused, loss: summedLoss(yield* lossesOf(chosen, plans)) })
+  }
+  const losses = yield* lossesOf(unchosen, verdicts)
+  const loss = losses.every((one) => one.loss === null) ? null : summedLoss(losses)
+  return { recommended: { verdicts, loss }, brokers }
+}
+
+function* lossesOf(assessment: Assessment, partitions: readonly TopicPartition[]) {
+  const losses: { readonly loss: ShownLoss | null }[] = []
+  for (const partition of partitions) {
+    losses.push({ loss: truncationOf(assessment, partition) })
+    yield
+  }
+  return losses
+}

@@ -1,0 +1,43 @@
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { type ClusterSnapshot, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { takeOut } from '../plan/draft.js'
+import { selectPartitions } from '../plan/select-partitions.js'
+import type { OperatorChoices } from './choices.js'
+import type { RecoveryAdvice, Step } from './step.js'
+
+/**
+ * The steps that bring the selected partitions online, with all that has to precede them. Without a selection, all steps.
+ *
+ * The other offline partitions are taken out of the elections, unless a selected one needs them. Example: orders-0 waits
+ * for broker 1, which has an empty log of audit-0 and would lead it. Broker 1 may start only after audit-0 has another
+ * leader, so that election stays.
+ */
+export function* adviseSelectedSteps(
+  advise: (choices: OperatorChoices) => Generator<void, RecoveryAdvice>,
+  snapshot: ClusterSnapshot,
+  choices: OperatorChoices,
+): Generator<void, RecoveryAdvice> {
+  if (choices.selection === undefined) return yield* advise(choices)
+  const selected = selectPartitions(choices.selection, snapshot).found.filter(({ leader }) => leader === null)
+  const others = snapshot.partitions.filter((state) => state.leader === null && !findPartition(selected, state))
+  const { entries } = takeOut({ clusterId: snapshot.clusterId, entries: choices.entries }, others)
+  const alone = yield* advise({ ...choices, entries })
+  return upToLastLeader(alone, selected) ?? orWhole(yield* advise(choices), selected)
+}
+
+/** If no step gives a selected partition its leader, all steps stay, because one of them says why. */
+function orWhole(advice: RecoveryAdvice, selected: readonly PartitionState[]): RecoveryAdvice {
+  return upToLastLeader(advice, selected) ?? advice
+}
+
+/** Null if the steps leave one of the partitions offline. */
+function upToLastLeader({ done, steps }: RecoveryAdvice, selected: readonly PartitionState[]): RecoveryAdvice | null {
+  const offline = new Set(selected.map(partitionName))
+  const needed: Step[] = []
+  for (const step of steps) {
+    if (offline.size === 0) break
+    needed.push(step)
+    for (const { recovers, state } of step.effects) if (recovers) offline.delete(partitionName(state))
+  }
+  return offline.size === 0 ? { done, steps: needed } : null
+}

@@ -1,0 +1,148 @@
+import { useStdout } from 'ink'
+import { useContext, useEffect, useMemo, useState } from 'react'
+import { isTyped } from '../../lib/text/wording.js'
+import type { Document } from '../../views/document.js'
+import type { Column } from '../../views/layout/columns.js'
+import { span } from '../../views/layout/line.js'
+import { type Hint, Hints } from '../components/hints.js'
+import { Lines, TextLine } from '../components/line.js'
+import { usePanelLines, useScroll } from '../components/pager.js'
+import { FRAME, Panel } from '../components/panel.js'
+import { Select } from '../components/select.js'
+import { edited, TextField } from '../components/text-field.js'
+import { HasKeyboard, useKeyPresses, useKeys } from '../hooks/use-keys.js'
+import type { OpenQuestion } from '../model/console-data.js'
+import { Redraws, Room } from '../terminal/screen.js'
+import { useDryRunDocument } from './dry-run.js'
+
+type Asking<Kind> = { readonly question: OpenQuestion & { readonly kind: Kind } }
+
+/** A question of the driver. Esc cancels it, which sends nothing. */
+export function QuestionDialog({ question }: { readonly question: OpenQuestion }) {
+  const redraws = useContext(Redraws)
+  if (question.kind === 'choice') return <Choice question={question} />
+  if (question.kind === 'text') return <FreeText question={question} />
+  // What was seen and typed on a screen of another size does not count.
+  return <Confirmation key={redraws} question={question} />
+}
+
+const CHOICE_COLUMNS: readonly Column<readonly [string, string]>[] = [
+  { title: 'ANSWER', cell: ([answer]) => answer },
+  { title: 'MEANING', min: 20, want: 'rest', cell: ([, meaning]) => meaning },
+]
+
+function Choice({ question: { title, body, choices, initial, answer } }: Asking<'choice'>) {
+  const options = useMemo(() => Object.entries(choices), [choices])
+  return (
+    <Select<readonly [string, string]>
+      title={title}
+      columns={CHOICE_COLUMNS}
+      options={options}
+      initial={options.findIndex(([choice]) => choice === initial)}
+      explain={(option) => (option ? [{ sentence: option.join(': '), token: 'title' }, ...body] : body)}
+      onSelect={([choice]) => answer(choice)}
+      onCancel={() => answer(null)}
+    />
+  )
+}
+
+/** The rows below a question's panel: the line of text, and the hints. */
+const PROMPT_ROWS = 2
+
+function FreeText({ question: { title, body, label, initial, answer } }: Asking<'text'>) {
+  const height = useContext(Room).height - PROMPT_ROWS
+  const lines = usePanelLines(body)
+  const { shown, more } = useScroll(lines, height - FRAME.height, Infinity, false)
+  const [text, setText] = useState(initial)
+  useKeyPresses((press) => setText(edited(text, press)))
+  useKeys({ enter: () => answer(text.trim()), esc: () => answer(null) })
+  return (
+    <>
+      <Panel title={title} footer={more} height={Math.min(height, lines.length + FRAME.height)}>
+        <Lines lines={shown} />
+      </Panel>
+      <TextField label={label} value={text} />
+      <Hints
+        hints={[
+          ['enter', text === '' ? 'go on without' : 'go on'],
+          ['esc', 'cancel'],
+        ]}
+      />
+    </>
+  )
+}
+
+const NO_DETAILS: Document = []
+
+/** Ink draws a frame up to 34 ms late. A prompt waits this long, and then until the terminal has taken that frame. */
+const DRAWN_MS = 150
+
+/**
+ * The phrase counts only if it is typed after every line of the question has been on the screen. Until then there is
+ * no prompt, and keys other than those that scroll or cancel do nothing. A paste never counts.
+ */
+function Confirmation({ question }: Asking<'confirmation'>) {
+  const { phrase, others = {}, answer } = question
+  const { stdout } = useStdout()
+  const isShown = useContext(HasKeyboard)
+  const height = useContext(Room).height - PROMPT_ROWS
+  const dryRun = useDryRunDocument(question.dryRun)
+  const required = usePanelLines(useMemo(() => [...question.body, ...(dryRun?.summary ?? [])], [question.body, dryRun]))
+  const optional = usePanelLines(dryRun?.remarks ?? question.details ?? NO_DETAILS)
+  const lines = useMemo(() => [...required, ...optional], [required, optional])
+
+  const rows = height - FRAME.height
+  const [seen, setSeen] = useState(0)
+  const isRead = seen >= required.length
+  // End moves by one page as long as lines are unread, so that it cannot jump over them.
+  const { shown, end, more } = useScroll(lines, rows, isRead ? Infinity : rows, false)
+  if (isShown && end > seen) setSeen(end)
+
+  const [promptedMs, setPromptedMs] = useState<number | null>(null)
+  useEffect(() => {
+    if (!isRead) return undefined
+    const timer = setTimeout(() => {
+      const prompt = () => setPromptedMs(performance.now())
+      if (stdout.writableLength > 0) stdout.write('', prompt)
+      else prompt()
+    }, DRAWN_MS)
+    return () => clearTimeout(timer)
+  }, [isRead, stdout])
+
+  const [text, setText] = useState('')
+  const [refusal, setRefusal] = useState<string | null>(null)
+  useKeyPresses((press) => {
+    if (press.name === 'esc') return answer(null)
+    if (promptedMs === null || press.atMs < promptedMs) return
+    if (press.name === 'paste') return setRefusal('Pasted text does not count. Type it.')
+    const typed = [phrase, ...Object.keys(others)].find((one) => isTyped(text, one))
+    if (press.name === 'enter' && typed !== undefined) return answer(typed)
+    setRefusal(press.name === 'enter' ? `Nothing was sent. Type "${phrase}" and Enter, or press Esc.` : null)
+    setText(press.name === 'enter' ? '' : edited(text, press))
+  })
+
+  const hints = Object.entries(others).map(([word, effect]): Hint => [`"${word}"`, effect])
+  return (
+    <>
+      <Panel
+        title={dryRun === null ? question.title : `${question.title}: ${dryRun.title}`}
+        footer={more}
+        height={Math.min(height, lines.length + FRAME.height)}
+      >
+        <Lines lines={shown} />
+      </Panel>
+      {promptedMs === null ? (
+        <TextLine line={isRead ? '' : [span('marked', ' Press PgDn to read the rest. Then you can confirm.')]} />
+      ) : (
+        <TextField label={`Type "${phrase}":`} value={text} />
+      )}
+      {refusal === null ? (
+        <Hints
+          hints={promptedMs === null ? [['esc', 'cancel']] : [...hints, ['enter', 'confirm'], ['esc', 'cancel']]}
+        />
+      ) : (
+        <TextLine line={[' ', span('warning', refusal)]} />
+      )}
+    </>
+  )
+}

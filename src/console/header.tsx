@@ -1,0 +1,70 @@
+import { useContext, useMemo } from 'react'
+import { isBlackout } from '../kafka/cluster/snapshot.js'
+import { count, counted } from '../lib/text/wording.js'
+import { type Line, type Span, span, withRight } from '../views/layout/line.js'
+import { isFailed, isUnreported } from '../views/log-dirs.js'
+import { Lines } from './components/line.js'
+import { progressBar } from './components/progress-bar.js'
+import { useConsole } from './hooks/use-console.js'
+import { useDirectories } from './hooks/use-directories.js'
+import { LookContext } from './terminal/look.js'
+import { Room } from './terminal/screen.js'
+
+export const TABS = ['Partitions', 'Steps', 'Disks', 'Nodes'] as const
+export type Tab = (typeof TABS)[number]
+
+export const HEADER_ROWS = 2
+
+/** The cluster's figures, and the tabs. */
+export function Header({ tab, marked }: { readonly tab: Tab; readonly marked: number }) {
+  const { place, watched } = useConsole().data
+  const look = useContext(LookContext)
+  const { width } = useContext(Room)
+  const { snapshot, failure } = watched
+  const directories = useDirectories()
+  const offline = useMemo(() => snapshot?.partitions.filter(({ leader }) => leader === null).length ?? 0, [snapshot])
+
+  const figures: Span[] = []
+  let online: Line = ''
+  // Without a connection, the last known figures would be taken for the present ones.
+  if (failure !== null) figures.push(span('danger', 'not connected'))
+  else if (snapshot === null) figures.push(span('muted', 'reading the cluster'))
+  else {
+    const { brokers, quorum, partitions } = snapshot
+    const up = brokers.filter(({ state }) => state === 'up').length
+    const voting = quorum?.voters.filter(({ caughtUp }) => caughtUp).length ?? 0
+    const failed = directories.filter(isFailed).length
+    figures.push(span(up < brokers.length ? 'warning' : 'plain', `${up}/${brokers.length} brokers`))
+    if (quorum?.leader === null || snapshot.controller === 'none') figures.push(span('danger', 'no controller'))
+    else if (quorum !== null && voting > 0)
+      figures.push(
+        span(voting < quorum.voters.length ? 'warning' : 'plain', `${voting}/${quorum.voters.length} voters`),
+      )
+    if (failed > 0) figures.push(span('offline', `${counted(failed, 'disk')} failed`))
+    else if (snapshot.logDirs !== null && directories.some(isUnreported)) figures.push(span('unknown', 'disks unknown'))
+    const led = isBlackout(snapshot) ? 0 : partitions.length - offline
+    if (led < partitions.length) figures.push(span('danger', `${count(partitions.length - led)} offline`))
+    const bar = progressBar(partitions.length === 0 ? 0 : led / partitions.length, width < 100 ? 8 : 20, look, 'ok')
+    online = [span('muted', 'Online '), ...bar, ` ${count(led)}/${count(partitions.length)}`]
+  }
+
+  const name = span(place.colour === null ? 'title' : `label.${place.colour}`, place.name)
+  const tabs = TABS.map((one, index) =>
+    one === tab ? span('active', `[${index + 1} ${one}]`) : ` ${index + 1} ${one} `,
+  )
+  const remarks = [
+    ...(marked > 0 ? [span('marked', `${count(marked)} marked`)] : []),
+    ...(place.readOnly ? [span('warning', 'READ-ONLY')] : []),
+    ...(snapshot?.simulated ? [span('key', 'SIMULATED')] : []),
+  ]
+  const spaced = (parts: readonly Span[]): Span[] => parts.flatMap((part) => ['  ', part])
+  const { ellipsis } = look.glyphs
+  return (
+    <Lines
+      lines={[
+        withRight([' ', name, ...spaced(figures)], online, width, ellipsis),
+        withRight([' ', ...tabs], spaced(remarks), width, ellipsis),
+      ]}
+    />
+  )
+}

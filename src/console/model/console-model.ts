@@ -1,0 +1,209 @@
+import { throttle } from 'es-toolkit'
+import { type Assessment, assessing } from '../../assessment/assessment.js'
+import type { Draft } from '../../assessment/plan/draft.js'
+import type { Selection } from '../../assessment/plan/select-partitions.js'
+import { areChoicesFromEarlierIncident, NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
+import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/steps/save-rate.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { type Watcher, watchCluster } from '../../kafka/cluster/watcher.js'
+import { monotonicTimers, systemClock } from '../../lib/clock.js'
+import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { buildDryRunPreviewInSlices, previewDryRun } from '../../recovery/drive/approval/ceremony.js'
+import { type AssessedCluster, type DriveSession, POLL_MS } from '../../recovery/drive/drive-session.js'
+import type { DryRunPreview } from '../../recovery/drive/ports/operator.js'
+import { Watch } from '../../recovery/watch/watch.js'
+import { DirectoryWatch } from '../../recovery/watch/watch-directories.js'
+import { type ConsoleData, commandOn, type Place } from './console-data.js'
+import { RecoveryRun } from './recovery-run.js'
+import type { ConsoleServices } from './services.js'
+
+/** The whole cluster and all logs are read again after this time. */
+const FULL_READ_MS = 30_000
+
+/** The pause between two looks for changes that nothing announces, such as another program's steps. */
+const LOOK_MS = 1_000
+
+/** Watches the cluster, keeps the operator's choices, and runs one recovery at a time. It knows nothing of the screen. */
+export class ConsoleModel {
+  #data: ConsoleData
+  readonly #listeners = new Set<() => void>()
+  readonly #notifySoon: () => void
+  readonly #watcher: Watcher
+  readonly #watch: Watch
+  readonly #directories: DirectoryWatch
+  readonly #timer: NodeJS.Timeout
+  #run: RecoveryRun | null = null
+  /** Loads the saved choices once, and then saves each change in turn. Null: the cluster's id is not known yet. */
+  #draftWork: Promise<void> | null = null
+
+  /** @param quietMs what changes by itself is reported at most once in this time */
+  constructor(
+    place: Place,
+    readonly services: ConsoleServices,
+    quietMs = 100,
+  ) {
+    const { cluster, recordPorts: ports, method, refreshMs, requestTimeoutMs } = services
+    const watcher = watchCluster(cluster, { refreshMs, fullReadMs: FULL_READ_MS, clock: monotonicTimers })
+    const sources = { cluster, watcher, ports, timers: monotonicTimers }
+    this.#watcher = watcher
+    this.#watch = new Watch({
+      ...sources,
+      method,
+      requestTimeoutMs,
+      durationMs: services.recoveryDurationMs,
+      rereadMs: FULL_READ_MS,
+      isBusy: () => this.#data.work !== null && this.#data.question === null,
+    })
+    this.#data = {
+      place,
+      watched: watcher.current(),
+      outage: null,
+      steps: { assessment: null, isCurrent: false, problem: null },
+      notices: [],
+      directories: null,
+      choices: NO_CHOICES,
+      choicesProblem: null,
+      directoriesProblem: null,
+      work: null,
+      question: null,
+      runEnd: null,
+      results: [],
+    }
+    this.#notifySoon = throttle(() => this.#notify(), quietMs)
+    this.#directories = new DirectoryWatch(sources, () => this.#takeReadings())
+    watcher.subscribe(() => this.#takeReadings())
+    this.#watch.subscribe(() => this.#takeReadings())
+    this.#timer = setInterval(() => this.#watch.look(), LOOK_MS)
+  }
+
+  /** With `subscribe`, a store for `useSyncExternalStore`. */
+  readonly current = (): ConsoleData => this.#data
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** Changes the leaders that are chosen by hand. `recover` and the next console on this machine follow them too. */
+  choose(change: (draft: Draft) => Draft): void {
+    const { choices, steps } = this.#data
+    if (steps.assessment === null) return
+    const { reading, incident } = steps.assessment
+    const { entries } = areChoicesFromEarlierIncident(choices, incident.progress) ? NO_CHOICES : choices
+    const draft = change({ clusterId: reading.snapshot.clusterId, entries })
+    const savedAt = new Date()
+    this.#follow({ entries: draft.entries, savedAt })
+    this.#draftWork = (this.#draftWork ?? Promise.resolve())
+      .then(() => this.services.drafts.save(draft, savedAt))
+      .then(
+        () => this.#update({ choicesProblem: null }),
+        (error: unknown) => this.#update({ choicesProblem: `Your choices are not saved: ${errorText(error)}` }),
+      )
+  }
+
+  /** The steps with what each truncates. `isChecked`: with the room for saves and the permissions, which takes requests. */
+  async dryRun(whole: Assessment, selection: Selection | null, isChecked = false): Promise<DryRunPreview> {
+    const assessment = await narrowed(whole, selection)
+    const [session, isDemo] = [this.#session(null), this.services.demo !== null]
+    return isChecked
+      ? previewDryRun(assessment, session, session.portsAt({ assessment }), isDemo)
+      : runInSlices(buildDryRunPreviewInSlices(assessment, session, isDemo), sharedSlices)
+  }
+
+  /** Hands the steps to the driver. Resolves to whether none of them is left. `selection` null: all of them. */
+  recover(selection: Selection | null): Promise<boolean> {
+    return this.#drive(selection, (run) => run.recover(selection !== null))
+  }
+
+  skip(step: Step, assessment: Assessment): Promise<boolean> {
+    return this.#drive(null, (run) => run.skip(step, assessment))
+  }
+
+  /** A reading ends at once, and a write ends cleanly. */
+  stopRun(): void {
+    this.#run?.stop()
+  }
+
+  /** Resolves when nothing is half done on the cluster, and all is stored. */
+  async close(): Promise<void> {
+    this.stopRun()
+    await this.#run?.ended
+    clearInterval(this.#timer)
+    this.#directories.stop()
+    this.#watcher.stop()
+    await Promise.all([this.#watch.stop(), this.#directories.underWay, this.#draftWork])
+  }
+
+  async #drive(selection: Selection | null, work: (run: RecoveryRun) => Promise<boolean>): Promise<boolean> {
+    if (this.#data.work !== null) return false
+    const store = { current: this.current, update: this.#update }
+    this.#run = new RecoveryRun(store, this.#session(selection), this.#watch, this.services.demo)
+    return work(this.#run)
+  }
+
+  #session(selection: Selection | null): DriveSession<AssessedCluster> {
+    const { place } = this.#data
+    const { cluster, journals, folders, replayRate, requestTimeoutMs, recordPorts } = this.services
+    return {
+      ...place,
+      pollMs: POLL_MS,
+      read: async () => {
+        await this.#draftWork
+        return { assessment: await narrowed(await this.#watch.assessNow(), selection) }
+      },
+      portsAt: ({ assessment }) => ({
+        ...recordPorts,
+        cluster: assessment.reading.isLive ? cluster : null,
+        journals,
+        folders,
+        replayRate,
+        requestTimeoutMs,
+        readOnly: place.readOnly,
+        clock: systemClock,
+        clusterName: place.name,
+        commandOf: (...words) => commandOn(place, ...words),
+        maxBytesPerSecond: DEFAULT_MAX_BYTES_PER_SECOND,
+      }),
+    }
+  }
+
+  #takeReadings(): void {
+    const watched = this.#watcher.current()
+    const { recorded: directories, problem: directoriesProblem } = this.#directories
+    if (watched.snapshot !== null) this.#draftWork ??= this.#loadChoices(watched.snapshot.clusterId)
+    this.#update({ ...this.#watch.current(), watched, directories, directoriesProblem })
+  }
+
+  async #loadChoices(clusterId: string): Promise<void> {
+    try {
+      const found = await this.services.drafts.load(clusterId)
+      if (found.kind === 'draft') this.#follow({ entries: found.draft.entries, savedAt: found.savedAt })
+      if (found.kind === 'damaged')
+        this.#update({ choicesProblem: `${found.problem}; what was there is kept at ${found.path}` })
+    } catch (error) {
+      this.#update({ choicesProblem: `The saved choices cannot be read: ${errorText(error)}` })
+    }
+  }
+
+  #follow(choices: OperatorChoices): void {
+    this.#watch.choose(choices)
+    this.#update({ choices, runEnd: null, ...this.#watch.current() }, 'now')
+  }
+
+  readonly #update = (change: Partial<ConsoleData>, when: 'now' | 'soon' = 'soon'): void => {
+    this.#data = { ...this.#data, ...change }
+    if (when === 'now') this.#notify()
+    else this.#notifySoon()
+  }
+
+  #notify(): void {
+    for (const listener of this.#listeners) listener()
+  }
+}
+
+async function narrowed(assessment: Assessment, selection: Selection | null): Promise<Assessment> {
+  const { reading, incident, choices } = assessment
+  if (selection === null) return assessment
+  return runInSlices(assessing(reading, incident, { ...choices, selection }), sharedSlices)
+}

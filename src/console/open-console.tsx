@@ -1,0 +1,24 @@
+import type { Document } from '../views/document.js'
+import { App } from './app.js'
+import type { Place } from './model/console-data.js'
+import { ConsoleModel } from './model/console-model.js'
+import { farewellOf } from './model/farewell.js'
+import type { ConsoleServices } from './model/services.js'
+import { lookOf } from './terminal/look.js'
+import { type AppEnd, runFullScreen } from './terminal/terminal.js'
+
+/** A screen reader speaks every change, so what changes by itself waits this long. */
+const SPOKEN_QUIET_MS = 10_000
+
+/** Opens the console. Resolves when it was left and nothing is half done, with what is to be printed then. */
+export async function openConsole(
+  place: Place,
+  services: ConsoleServices,
+  ascii: boolean,
+): Promise<AppEnd & { readonly farewell: Document }> {
+  const look = lookOf(process.env, ascii)
+  const model = new ConsoleModel(place, services, look.isSpoken ? SPOKEN_QUIET_MS : undefined)
+  const end = await runFullScreen(look, (terminal) => <App model={model} look={look} terminal={terminal} />)
+  await model.close()
+  return { ...end, farewell: farewellOf(model.current()) }
+}

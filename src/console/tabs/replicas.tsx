@@ -1,0 +1,87 @@
+import { useContext, useMemo } from 'react'
+import type { Assessment } from '../../assessment/assessment.js'
+import { type Comparison, comparisonIn } from '../../assessment/comparison/comparison.js'
+import { checkStarts } from '../../assessment/comparison/starts.js'
+import { type ClusterSnapshot, leaderText, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
+import { counted } from '../../lib/text/wording.js'
+import { comparisonNotes, comparisonView } from '../../views/comparison.js'
+import { type Document, facts, sentences, table } from '../../views/document.js'
+import { BAR_COLUMNS, barLegend, barRows, spokenRow } from '../../views/log-bars.js'
+import { isOffline, type PartitionRow, replicasText, stateOf } from '../../views/partitions.js'
+import { Lines, linesOf } from '../components/line.js'
+import { FRAME, Panel } from '../components/panel.js'
+import { useConsole } from '../hooks/use-console.js'
+import { type ConsoleData, commandOn } from '../model/console-data.js'
+import { type Look, LookContext } from '../terminal/look.js'
+import { Room } from '../terminal/screen.js'
+
+/** The rows of the panel for so many replicas: its border, the titles, the bars and one sentence. */
+export function replicasHeight(replicas: number): number {
+  return FRAME.height + Math.max(2, replicas) + 2
+}
+
+/** The logs of the selected partition, side by side. */
+export function Replicas({ row, height }: { readonly row: PartitionRow; readonly height: number }) {
+  const { outage, watched } = useConsole().data
+  const look = useContext(LookContext)
+  const width = useContext(Room).width - FRAME.width
+  const assessment = outage?.assessment ?? null
+  const comparison = useMemo(() => comparisonOf(row, assessment), [row, assessment])
+  const rows = comparison === null ? [] : barRows(comparison)
+  const document =
+    comparison === null || assessment === null
+      ? withoutLogs(row, watched.snapshot)
+      : [
+          ...(look.isSpoken ? sentences(rows.map(spokenRow)) : table(BAR_COLUMNS, rows)),
+          ...remark(comparison, assessment),
+        ]
+  const lines = linesOf(document, width, look)
+  return (
+    <Panel title={partitionName(row)} footer={look.isSpoken ? '' : barLegend(rows, look.glyphs)} height={height}>
+      <Lines lines={look.isSpoken ? lines : lines.slice(0, height - FRAME.height)} />
+    </Panel>
+  )
+}
+
+function comparisonOf(row: PartitionRow, assessment: Assessment | null): Comparison | null {
+  return isOffline(row) && row.evidence !== null && assessment !== null ? comparisonIn(assessment, row.evidence) : null
+}
+
+function remark({ state, kafkaTakes, chosen }: Comparison, { verdicts }: Assessment): Document {
+  const { waitsFor = null, choice = null } = verdicts.of(state) ?? {}
+  if (choice?.kind === 'outdated')
+    return sentences([`Your choice of broker ${choice.broker} no longer holds: ${choice.change}.`], 'warning')
+  const waits = waitsFor === null ? '' : `The steps wait for broker ${waitsFor}. `
+  const kafka = kafkaTakes.kind === 'broker' ? `Kafka alone would elect broker ${kafkaTakes.broker}.` : ''
+  return sentences([waits + kafka], kafkaTakes.kind === 'broker' && kafkaTakes.broker !== chosen ? 'warning' : 'muted')
+}
+
+/** A partition that has a leader, or whose logs have not been read. */
+function withoutLogs(row: PartitionRow, snapshot: ClusterSnapshot | null): Document {
+  const state = stateOf(row)
+  if (state.leader === null || snapshot === null) return sentences(['Its logs are being read.'], 'muted')
+  const needed = neededInSync(state, snapshot.topicConfigs)
+  const inSync = `${state.isr.length} of ${counted(state.replicas.length, 'replica')}`
+  return facts(
+    ['Leader', `${leaderText(state.leader)}, epoch ${state.leaderEpoch}`],
+    ['Replicas', replicasText(state, snapshot)],
+    isUnderMinIsr(state, snapshot)
+      ? ['In sync', `${inSync}; writes with acks=all fail until ${needed} are`, 'offline']
+      : ['In sync', inSync],
+  )
+}
+
+/** All that is known of a partition, as `replicas` prints it. */
+export function partitionDetails(row: PartitionRow, { outage, watched, place }: ConsoleData, look: Look): Document {
+  const assessment = outage?.assessment ?? null
+  const comparison = comparisonOf(row, assessment)
+  const records: Document = [
+    { line: '' },
+    { sentence: 'To see the records in which the logs differ, run:', token: 'muted' },
+    { command: commandOn(place, 'replicas', `${row.topic}:${row.partition}`, '--records', '5') },
+  ]
+  if (comparison === null || assessment === null) return [...withoutLogs(row, watched.snapshot), ...records]
+  const notes = comparisonNotes(comparison, assessment, { starts: checkStarts(assessment, row) })
+  return [...comparisonView(comparison, notes, new Map(), look.isSpoken).slice(1), ...records]
+}

@@ -1,0 +1,112 @@
+import type { ForecastStep } from '../../assessment/dry-run.js'
+import type { StepRiskCode } from '../../assessment/steps/step.js'
+import type { StepSummary } from '../../incident/state/record.js'
+import { count, counted } from '../../lib/text/wording.js'
+import type { DryRunPreview } from '../../recovery/drive/ports/operator.js'
+import type { Column } from '../../views/layout/columns.js'
+import { type Span, span } from '../../views/layout/line.js'
+import { progressBar } from '../components/progress-bar.js'
+import type { Work } from '../model/console-data.js'
+import type { Look } from '../terminal/look.js'
+
+/** A row of the one list that is the dry run, the approval, the progress and the result. */
+export interface StepRow {
+  readonly number: number
+  readonly step: StepSummary
+  /** Null: the step is done. */
+  readonly forecast: ForecastStep | null
+  readonly isByHand: boolean
+}
+
+export function stepRows({ dryRun, onHosts }: DryRunPreview): StepRow[] {
+  const done = dryRun.assessment.done.map((step) => ({ step, forecast: null, isByHand: false }))
+  const left = dryRun.steps.map((forecast) => {
+    const { step } = forecast
+    return { step, forecast, isByHand: onHosts.get(step.id) === 'hand' }
+  })
+  return [...done, ...left].map((row, index) => ({ ...row, number: index + 1 }))
+}
+
+/** `work`: its step shows the progress in the place of its forecast. */
+export function stepColumns(look: Look, work: Work | null = null): Column<StepRow>[] {
+  const isRunning = ({ step, forecast }: StepRow): boolean => forecast !== null && step.id === work?.step?.id
+  const { ok, current } = look.isSpoken ? { ok: 'done', current: 'running' } : look.glyphs
+  return [
+    { title: '', align: 'right', cell: ({ number }) => String(number) },
+    {
+      title: '',
+      cell: (row) => (row.forecast === null ? span('ok', ok) : isRunning(row) ? span('key', current) : ' '),
+    },
+    {
+      title: 'STEP',
+      cut: 'end',
+      min: 30,
+      cell({ step, forecast }) {
+        const token = forecast === null ? 'muted' : forecast.step.isUrgent ? 'danger' : 'plain'
+        return span(token, step.title.replace(/\.$/, ''))
+      },
+    },
+    {
+      title: 'EFFECT',
+      min: 30,
+      want: 'rest',
+      cell(row, room) {
+        const progress = isRunning(row) ? work?.progress : null
+        if (progress?.share == null) return effectsOf(row).flatMap((part, index) => (index === 0 ? part : [', ', part]))
+        return [...progressBar(progress.share, (room?.width ?? 0) < 50 ? 8 : 16, look), ` ${progress.text}`]
+      },
+    },
+  ]
+}
+
+/** What the step does, the gravest first. It uses only the forecast, so it holds for every kind of step. */
+function effectsOf({ forecast, isByHand }: StepRow): Span[] {
+  if (forecast === null) return []
+  const { totals, risks, replays, step } = forecast
+  const { lostEntirely, lost, truncated, recovers } = totals
+  const isExact = totals.unknown.length + totals.unread.length === 0
+  const offline = 'outage' in step.action ? step.action.outage.offline.length : 0
+  const replayed = replays.reduce((sum, { offsets }) => sum + offsets, 0)
+  const effects: (Span | false)[] = [
+    lostEntirely.length > 0 && span('danger', `empties ${counted(lostEntirely.length, 'partition')}`),
+    lost > 0 && span('danger', `loses ${count(lost)}`),
+    recovers > 0 && span('ok', `${count(recovers)} online`),
+    offline > 0 && span('warning', `${count(offline)} offline`),
+    truncated > lost && span('warning', `truncates ${count(truncated)}${isExact ? '' : ' or more'}`),
+    truncated === 0 && totals.unknown.length > 0 && span('unknown', 'may truncate'),
+    replayed > 0 && `up to ${counted(replayed, 'record')}`,
+    isByHand && span('marked', 'by you'),
+    ...risks.map((code) => span('warning', RISK_PHRASES[code])),
+  ]
+  return effects.filter((effect) => effect !== false)
+}
+
+/** The approval and the step's details have a whole sentence for each. */
+const RISK_PHRASES: Readonly<Record<StepRiskCode, string>> = {
+  committedLoss: 'committed records',
+  empty: 'an empty log leads',
+  unread: 'a log is unread',
+  unknownEpoch: 'logs not comparable',
+  contested: 'most of a log goes',
+  betterMissing: 'a missing log may hold more',
+  internalTopic: 'affects consumers',
+  salvageIncomplete: 'gives up damaged records',
+  readFailingBroker: 'reads a failing broker',
+  unsavedDisk: 'a disk is unsaved',
+  unreadLog: 'its disk is unread',
+  repairDisk: 'you repair the disk',
+  recreateEmpty: 'restarts at offset 0',
+  fewerReplicas: 'fewer replicas',
+  stopForCopy: 'down during the copy',
+  endQuorum: 'pauses the quorum',
+  supervised: 'you prevent restarts',
+  untestedStrimzi: 'untested Strimzi',
+  killHung: 'may kill the process',
+  wiped: 'ends the alarm',
+  unprovenRemedy: 'the remedy is unproven',
+  destructiveStart: 'can destroy records',
+  staleMetadata: 'metadata may be stale',
+  unprovenDeletion: 'the deletion is unproven',
+  mayHaveCommitted: 'may abort a commit',
+  deletedRecords: 'deleted records return',
+}

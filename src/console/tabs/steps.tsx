@@ -1,0 +1,246 @@
+import { useCallback, useContext, useMemo } from 'react'
+import type { Assessment } from '../../assessment/assessment.js'
+import { leftBrokersText } from '../../assessment/left-brokers.js'
+import type { Selection } from '../../assessment/plan/select-partitions.js'
+import { endsByItself } from '../../assessment/steps/step.js'
+import { type Shortfall, shortfallOf, shownOutcomes } from '../../incident/outcome/outcome.js'
+import { counted } from '../../lib/text/wording.js'
+import { canSkipStep } from '../../recovery/drive/perform/perform.js'
+import { stepProgressText } from '../../recovery/drive/ports/meter.js'
+import { commandLinesOf, type DryRunPreview } from '../../recovery/drive/ports/operator.js'
+import { earlierIncidentLine, totalLossLine } from '../../views/cost-facts.js'
+import { type Document, sentences } from '../../views/document.js'
+import { dryRunView } from '../../views/dry-run.js'
+import { incidentSummaryOf } from '../../views/incident-summary.js'
+import { closingSummary } from '../../views/incident-summary-parts.js'
+import { type Line, span, type Token } from '../../views/layout/line.js'
+import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } from '../../views/service.js'
+import { stepView } from '../../views/step-preview.js'
+import { hostAdvice } from '../../views/steps-text.js'
+import { heldSentences } from '../../views/supervised-nodes.js'
+import { keepStoppedText } from '../banner.js'
+import { inTwoColumns } from '../components/figures.js'
+import { Hints } from '../components/hints.js'
+import { Lines, linesOf } from '../components/line.js'
+import { FRAME, Panel } from '../components/panel.js'
+import { progressBar } from '../components/progress-bar.js'
+import { Table } from '../components/table.js'
+import { useAsync } from '../hooks/use-async.js'
+import { useConsole } from '../hooks/use-console.js'
+import { useCursor } from '../hooks/use-cursor.js'
+import { useKeys } from '../hooks/use-keys.js'
+import type { ConsoleData } from '../model/console-data.js'
+import { type Look, LookContext } from '../terminal/look.js'
+import { Room } from '../terminal/screen.js'
+import { type StepRow, stepColumns, stepRows } from './step-rows.js'
+
+interface StepsProps {
+  readonly selection: Selection | null
+  readonly show: (title: string, document: Document) => void
+}
+
+const keyOf = ({ step }: StepRow): string => step.id
+
+/** The rows that the list keeps, however much there is to say below it. */
+const LEAST_LIST = FRAME.height + 3
+
+/** The steps under the figures of the recovery, and below them what happens now. */
+export function StepsTab({ selection, show }: StepsProps) {
+  const { model, data } = useConsole()
+  const { work, steps } = data
+  const look = useContext(LookContext)
+  const { width, height } = useContext(Room)
+  const whole = steps.assessment
+  const loaded = useAsync(useCallback(async () => whole && model.dryRun(whole, selection), [model, whole, selection]))
+  const path = loaded.value
+  const rows = useMemo(() => (path === null ? [] : stepRows(path)), [path])
+  const view = useMemo(() => path && dryRunView(path), [path])
+  const ending = useMemo(() => (whole?.steps.length === 0 ? endingOf(whole) : null), [whole])
+
+  const left = rows.filter(({ forecast }) => forecast !== null)
+  const current = left.find(({ step }) => step.id === work?.step?.id) ?? left[0]
+  const cursor = useCursor(rows, { keyOf, follows: (current?.number ?? rows.length) - 1 })
+  const isBrowsing = cursor.row !== undefined && cursor.row !== (current ?? rows.at(-1))
+  const now = (isBrowsing ? null : stateOf(data, ending, current, look)) ?? aboutStep(cursor.row, path, loaded.problem)
+  const details = (): Document => [...(isBrowsing ? [] : now.body), ...stepDetails(cursor.row, path, isBrowsing)]
+  useKeys({ enter: () => show(now.heading, ending && !isBrowsing ? now.body : details()), esc: cursor.reset })
+
+  const inner = width - FRAME.width
+  const nowLines = linesOf(now.body, inner, look)
+  const wanted = FRAME.height + Math.max(3, nowLines.length)
+  const nowHeight = rows.length === 0 ? height - 1 : Math.min(wanted, height - 1 - LEAST_LIST)
+  const listHeight = height - 1 - nowHeight
+  const figures = view === null || left.length === 0 ? [] : linesOf(inTwoColumns(view.head, inner), inner, look)
+  const shownFigures = figures.length <= listHeight - LEAST_LIST ? figures : []
+  const hidden = nowLines.length - (nowHeight - FRAME.height)
+  const scope = selection === null ? '' : ' for the marked partitions'
+  const title =
+    view === null || current === undefined
+      ? `${counted(rows.length, 'step')} done`
+      : work === null
+        ? `${view.title}${scope}`
+        : `Recovering${scope}: step ${current.number} of ${rows.length}`
+  const next = current?.forecast?.step
+  return (
+    <>
+      {rows.length > 0 && (
+        <Panel title={title} height={listHeight}>
+          <Lines lines={shownFigures} />
+          <Table columns={stepColumns(look, work)} cursor={cursor} above={shownFigures.length} />
+        </Panel>
+      )}
+      <Panel
+        title={[...(now.turn === undefined ? [] : [span(...now.turn), ' ']), span('title', now.heading)]}
+        footer={hidden > 0 ? [span('key', `${look.glyphs.below} ${counted(hidden, 'more line')}: enter`)] : ''}
+        height={nowHeight}
+      >
+        <Lines lines={nowLines.slice(0, nowHeight - FRAME.height)} />
+      </Panel>
+      <Hints
+        hints={[
+          work !== null && ['ctrl-c', 'stop'],
+          work === null && next !== undefined && ['r', selection === null ? 'recover' : 'recover marked'],
+          work === null && next !== undefined && ['d', 'dry run'],
+          isBrowsing && ['esc', 'back to the next step'],
+          ['i', 'timeline, saved records'],
+          work === null && next !== undefined && canSkipStep(next) && ['s', 'skip'],
+          ['enter', 'details'],
+          ['?', 'help'],
+          work === null && ['q', 'quit'],
+        ]}
+      />
+    </>
+  )
+}
+
+/** The lower panel. `turn` says who is to act. */
+interface Now {
+  readonly turn?: readonly [Token, string]
+  readonly heading: string
+  readonly body: Document
+}
+
+const YOUR_TURN = ['active', ' WAITING FOR YOU '] as const
+const FAILED = ['alarm', ' FAILED '] as const
+
+const headingOf = ({ title }: { readonly title: string }): string => title.replace(/\.$/, '')
+
+/** What happens now. Null: there is only the selected step to show. */
+function stateOf(data: ConsoleData, ending: Now | null, current: StepRow | undefined, look: Look): Now | null {
+  const { work, runEnd, steps } = data
+  const { assessment, isCurrent, waiting } = steps
+  const bar = (progress: { share: number | null; text: string } | null | undefined): Document => {
+    if (!progress) return []
+    const line: Line = [
+      ...(progress.share === null ? [] : [...progressBar(progress.share, 24, look), ' ']),
+      progress.text,
+    ]
+    return [{ line }]
+  }
+  if (work !== null) {
+    const { step, text, isByHand, notes, commands } = work
+    return {
+      turn: isByHand ? YOUR_TURN : ['label.yellow', ' RUNNING '],
+      heading: step === null ? '' : headingOf(step),
+      body: [
+        // The border may cut a long title, and work by hand depends on all of it.
+        ...sentences([isByHand ? (step?.title ?? null) : null], 'title'),
+        ...sentences([text || (step?.reason ?? null)]),
+        ...commands.map((command) => ({ command })),
+        ...bar(work.progress),
+        ...sentences(notes, 'warning'),
+      ],
+    }
+  }
+  if (assessment === null) return null
+  const result = sentences(
+    runEnd?.texts ?? [],
+    ({ done: 'ok', paused: 'warning', failed: 'danger' } as const)[runEnd?.kind ?? 'done'],
+  )
+  if (!isCurrent) return { heading: 'The steps are being updated', body: result }
+  if (ending !== null)
+    return runEnd?.kind === 'failed' ? { ...ending, turn: FAILED, body: [...result, ...ending.body] } : ending
+  const next = current?.forecast?.step
+  if (next === undefined) return { heading: 'No step is left for the marked partitions', body: result }
+  return {
+    turn: runEnd?.kind === 'failed' ? FAILED : endsByItself(next) ? ['label.yellow', ' WAITING '] : YOUR_TURN,
+    heading: `Next: ${headingOf(next)}`,
+    body: [
+      ...result,
+      ...sentences([keepStoppedText(assessment)], 'warning'),
+      // The banner has the reason of an urgent step.
+      ...sentences([next.isUrgent ? 'Press r to begin with this step.' : next.reason]),
+      ...sentences([current?.isByHand ? hostAdvice(next, assessment) : null, waiting?.stall ?? waiting?.text ?? null]),
+      ...(waiting?.commands ?? []).map((command) => ({ command })),
+      ...bar(waiting && { share: waiting.share, text: stepProgressText(waiting) }),
+      ...sentences(
+        [...waitCauseTexts(next, assessment), ...(runEnd?.kind === 'failed' ? heldSentences(assessment) : [])],
+        'warning',
+      ),
+    ],
+  }
+}
+
+function aboutStep(row: StepRow | undefined, path: DryRunPreview | null, problem: string | null): Now {
+  if (row === undefined || path === null)
+    return { heading: 'Steps', body: sentences([problem ?? 'The steps are being worked out.']) }
+  const when = row.forecast === null ? 'done' : row.forecast.step.state === 'ready' ? 'ready' : 'later'
+  return { heading: `Step ${row.number}, ${when}: ${headingOf(row.step)}`, body: sentences([row.step.reason]) }
+}
+
+/** What the step changes, its risks, and the command or the work by hand. */
+function stepDetails(row: StepRow | undefined, path: DryRunPreview | null, hasReason: boolean): Document {
+  if (row === undefined || path === null) return []
+  const about = hasReason ? sentences([row.step.title, row.step.reason]) : []
+  const { forecast } = row
+  if (forecast === null) return about
+  const { step } = forecast
+  const { assessment } = path.dryRun
+  const by = path.onHosts.get(step.id)
+  const command = typeof by === 'object' ? by : null
+  const preview = { step, assessment, forecast, command, replay: undefined, remedy: undefined, copying: [] }
+  const { summary, details } = stepView(preview, true, null)
+  return [
+    ...about,
+    ...sentences([by === 'hand' && hasReason ? `You do this by hand. ${hostAdvice(step, assessment)}` : null]),
+    ...summary,
+    ...(command === null ? [] : commandLinesOf(command).map((words) => ({ command: words }))),
+    ...details,
+  ]
+}
+
+const SHORTFALLS: Readonly<Record<Shortfall, string>> = {
+  unserved: 'No step can help',
+  failed: 'Online, but records are lost',
+  blocked: 'Online, but clients are blocked',
+  workLeft: 'Online, but work is left',
+}
+
+/** The state of the cluster once no step is left, and what the incident has cost. */
+function endingOf(assessment: Assessment): Now {
+  const { reading, incident, done } = assessment
+  const { partitions } = reading.snapshot
+  const { current, earlier } = shownOutcomes(assessment)
+  const shortfall = shortfallOf(assessment)
+  const wasIncident = done.length > 0 || current.kind !== 'recovered'
+  const offline = partitions.filter(({ leader }) => leader === null).length
+  const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
+  const state =
+    offline > 0
+      ? `No step recovers ${counted(offline, 'offline partition')}.`
+      : `No partition is offline${behind === 0 ? '' : `, and ${counted(behind, 'is', 'are')} under-replicated`}.`
+  return {
+    ...(wasIncident && { turn: shortfall === null ? (['label.green', ' FINISHED '] as const) : FAILED }),
+    heading: shortfall === null ? (wasIncident ? 'Recovered' : 'Nothing to recover') : SHORTFALLS[shortfall],
+    body: [
+      ...sentences([totalLossLine(current.totals.lostEntirely)], 'danger'),
+      ...sentences([state], shortfall === 'unserved' || behind > 0 ? 'warning' : 'ok'),
+      ...sentences(serviceFaultTexts(assessment), 'offline'),
+      ...sentences([...serviceNoteTexts(assessment), nearlyFullText(reading.snapshot)], 'warning'),
+      ...(wasIncident
+        ? closingSummary({ ...incidentSummaryOf(incident.progress, reading.missingFolders), folders: [] })
+        : []),
+      ...sentences([leftBrokersText(assessment), ...earlier.map(earlierIncidentLine)]),
+    ],
+  }
+}

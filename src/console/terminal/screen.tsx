@@ -1,0 +1,84 @@
+import { Box, Text, useStdout } from 'ink'
+import { createContext, type ReactNode, useContext, useEffect, useState } from 'react'
+import { HasKeyboard, Keyboard, useKeys } from '../hooks/use-keys.js'
+import { type Look, LookContext } from './look.js'
+
+export interface Size {
+  readonly width: number
+  readonly height: number
+}
+
+/** The room of the component below it, in columns and rows. */
+export const Room = createContext<Size>({ width: 79, height: 23 })
+
+/** Counts the times that the terminal was resized or taken back from the shell. Each has erased what was on it. */
+export const Redraws = createContext(0)
+
+const SMALLEST = { columns: 60, rows: 20 }
+
+/** A terminal rearranges its text when it is resized, so all is drawn again once the size has held for this long. */
+const SETTLED_MS = 100
+
+interface ScreenProps {
+  readonly look: Look
+  /** Ctrl-C works whatever is on the screen. */
+  readonly onInterrupt: () => void
+  readonly children: ReactNode
+}
+
+/** The root of a full-screen app: it follows the terminal's size, and reads its keys. */
+export function Screen({ look, ...props }: ScreenProps) {
+  return (
+    <LookContext value={look}>
+      <Keyboard>
+        <Sized {...props} />
+      </Keyboard>
+    </LookContext>
+  )
+}
+
+function Sized({ onInterrupt, children }: Omit<ScreenProps, 'look'>) {
+  const { isSpoken } = useContext(LookContext)
+  const { stdout, write } = useStdout()
+  const [redraws, setRedraws] = useState(0)
+  useKeys({ 'ctrl-c': onInterrupt })
+  useEffect(() => {
+    const onResize = () => setRedraws((before) => before + 1)
+    stdout.on('resize', onResize)
+    return () => void stdout.off('resize', onResize)
+  }, [stdout])
+  useEffect(() => {
+    if (redraws === 0 || isSpoken) return undefined
+    const timer = setTimeout(() => write('\x1b[2J\x1b[H'), SETTLED_MS)
+    return () => clearTimeout(timer)
+  }, [redraws, isSpoken, write])
+
+  // A serial line reports no size.
+  const [columns, rows] = [stdout.columns || 80, stdout.rows || 24]
+  const fits = columns >= SMALLEST.columns && rows >= SMALLEST.rows
+  // Ink clears the screen for each frame that fills the last row, and its erasing of a line takes the last column too.
+  const room = { width: Math.max(columns, SMALLEST.columns) - 1, height: Math.max(rows, SMALLEST.rows) - 1 }
+  return (
+    <Redraws value={redraws}>
+      {!fits && <Text>{`Too small: ${columns}x${rows}, needs ${SMALLEST.columns}x${SMALLEST.rows}.`}</Text>}
+      <Area {...room} isShown={fits}>
+        {children}
+      </Area>
+    </Redraws>
+  )
+}
+
+/** A part of the screen. While it is hidden its components keep their state, and get no keys. */
+export function Area(props: Size & { readonly isShown?: boolean; readonly children: ReactNode }) {
+  const { width, height, isShown = true, children } = props
+  const hasKeyboard = useContext(HasKeyboard) && isShown
+  return (
+    <Room value={{ width, height }}>
+      <HasKeyboard value={hasKeyboard}>
+        <Box display={isShown ? 'flex' : 'none'} flexDirection="column" flexShrink={0} width={width} height={height}>
+          {children}
+        </Box>
+      </HasKeyboard>
+    </Room>
+  )
+}
