@@ -3,10 +3,9 @@ import type { PlanningContext } from '../kafka/replication/planning-context.js'
 import type { ShownLoss } from '../lib/text/wording.js'
 import { type Assessment, assessing } from './assessment.js'
 import { truncationOf } from './dry-run.js'
-import { chooseLeaders, forget } from './plan/draft.js'
+import { chooseLeader, chooseLeaders, emptyDraft, forget } from './plan/draft.js'
 import { summedLoss } from './plan/loss-summary.js'
-import { isPlanned, type PlannedPartition } from './plan/plan.js'
-import { planPartition } from './plan/plan-partition.js'
+import type { PlannedPartition } from './plan/plan.js'
 import type { Verdict } from './steps/verdicts.js'
 
 /** A broker as the leader of some offline partitions. */
@@ -42,9 +41,9 @@ export function* leaderOptions(
     const plans: PlannedPartition[] = []
     const refused: LeaderOption['refused'][number][] = []
     for (const { topic, partition, evidence } of verdicts) {
-      const plan = evidence && planPartition(evidence, planning, { designatedLeader: broker, by: 'hand' })
-      if (plan !== undefined && isPlanned(plan)) plans.push(plan)
-      else refused.push({ topic, partition, reason: plan?.reason ?? 'its logs have not been read' })
+      const one = evidence && chooseLeader(emptyDraft(draft.clusterId), evidence, broker, planning)
+      if (one?.kind === 'draft') plans.push(one.planned)
+      else refused.push({ topic, partition, reason: one?.reason ?? 'its logs have not been read' })
       yield
     }
     const chosen = plans.length === 0 ? unchosen : yield* assessing(reading, incident, chooseLeaders(draft, plans))

@@ -22,7 +22,10 @@ export function Header({ tab, marked }: { readonly tab: Tab; readonly marked: nu
   const { width } = useContext(Room)
   const { snapshot, failure } = watched
   const directories = useDirectories()
-  const offline = useMemo(() => snapshot?.partitions.filter(({ leader }) => leader === null).length ?? 0, [snapshot])
+  const offline = useMemo(
+    () => snapshot?.partitions.filter(({ leader }) => leader === null).length ?? 0,
+    [snapshot?.partitions],
+  )
 
   const figures: Span[] = []
   let online: Line = ''

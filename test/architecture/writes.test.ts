@@ -97,10 +97,8 @@ function bypassesIn(all: typeof declarations): Record<string, string> {
   return Object.fromEntries([...trails].filter(([key]) => CALLERS.test(key)))
 }
 
-const PLAN_SCREEN = 'src/console/screens/plan/run/apply-plan.ts applyPlan'
-
-test('only the driver writes to a cluster or a host, apart from the Plan screen', () => {
-  expect(bypassesIn(declarations)).toEqual({ [PLAN_SCREEN]: expect.stringContaining('runElection') })
+test('only the driver writes to a cluster or a host', () => {
+  expect(bypassesIn(declarations)).toEqual({})
 })
 
 test.each([

@@ -38,7 +38,7 @@ try {
   await until(() => offlineIn(text()) !== null, text)
   console.log(`  first counts          ${seconds().padStart(8)}   ${memory(terminal.pid)}`)
   // A frame can arrive in parts, so the screen must show the count together with the steps.
-  await until(() => /Recovery: \d+ of [\d,]+ steps done/.test(text()) && offlineIn(text()) !== null, text)
+  await until(() => /IF ELECTED/.test(text()) && offlineIn(text()) !== null, text)
   console.log(
     `  first steps           ${seconds().padStart(8)}   ${memory(terminal.pid)}   ${offlineIn(text())} offline`,
   )
@@ -56,7 +56,7 @@ try {
 
 /** Of the first screen; null: not told yet. */
 function offlineIn(screen) {
-  const count = /([\d,]+) OFFLINE of/.exec(screen)?.[1]
+  const count = /([\d,]+) offline/.exec(screen)?.[1]
   return count === undefined ? null : Number(count.replaceAll(',', ''))
 }
 

@@ -63,7 +63,7 @@ export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
     ...below('cli', 'capture commands/recover recovery'),
     ...below('real-brokers', 'automated-recovery guided/ hosts/ random/written'),
     'robot/',
-    'terminal/recovery',
+    'terminal/demos',
   ],
   'src/views/': ['cli/', 'terminal/', 'safety/hostile/terminal'],
   'src/console/': [

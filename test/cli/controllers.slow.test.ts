@@ -5,10 +5,11 @@ import { sessionOptions } from '../../src/kafka/cluster/session-options.js'
 import { fromControllersText } from '../../src/kafka/cluster/snapshot.js'
 import { connectWithControllers } from '../../src/kafka/cluster/with-controllers/connect.js'
 import { resolveConnection } from '../../src/kafka/config/resolve-connection.js'
-import { checkScenario } from '../../src/simulator/scenario.js'
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
-import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
+import { shownConsole } from '../console/shown-console.js'
+import { press } from '../terminal/harness/operate.js'
 import { contentsOf, documentOf, ownFolder, recovery, simulators, WRITES } from './harness.js'
+import { played } from './played.js'
 
 const folder = ownFolder()
 const simulated = simulators()
@@ -284,16 +285,12 @@ describe('with every broker down', () => {
 })
 
 test('the console says where the state comes from, and shows a replaced disk and the start order', async () => {
-  const scenario = checkScenario(outage('down', { bootstrapController: true }), 'test')
-  const data = await dataOf(scenario, [
-    { replaceLogDir: { broker: 1, path: '/d' } },
-    { brokerUp: 1 },
-    { brokerDown: 1 },
-  ])
-  const { text } = new DrawnConsole(data, { columns: 80, rows: 24 }).show('brokers')
-  expect(text).toContain(ALL_DOWN)
-  expect(text).toMatch(/DISKS[^\n]*START\n> +1 +DOWN +replaced \d\d:\d\d .*step \d\n +3 .*\n +2 /)
-  expect(text).toContain('Broker 1 started without its disk')
+  const night = await played(outage('down', { bootstrapController: true }))
+  for (const event of [{ replaceLogDir: { broker: 1, path: '/d' } }, { brokerUp: 1 }, { brokerDown: 1 }])
+    await night.simulator.apply(event)
+  const screen = await shownConsole(night, { columns: 160, rows: 40 })
+  expect(screen.text()).toContain(ALL_DOWN)
+  await press(screen, '4', /^> +1 +DOWN.*Broker 1 started without its disk.*Step \d+ .*Start broker 1/ms)
 })
 
 test.each([true, false])('the demo names the controllers only where the scenario asks: %s', async (asks) => {

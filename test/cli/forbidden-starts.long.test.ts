@@ -3,14 +3,15 @@ import { expect, test } from 'vitest'
 import { reasonWithNextStep } from '../../src/assessment/plan/plan.js'
 import { statusToJson } from '../../src/cli/json/status-json.js'
 import { NOTHING_REMEMBERED, type RememberedFacts } from '../../src/incident/detectors/remembered.js'
-import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
-import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
+import { shownConsole } from '../console/shown-console.js'
 import { memoryStore } from '../memory-store.js'
 import { planRecovery, readStatus } from '../read-status.js'
 import { electedBeforeStart, openSteps } from '../real-brokers/harness/open-steps.js'
 import { OPTIONS } from '../recovery/watch/watched-night.js'
+import { press } from '../terminal/harness/operate.js'
 import { connectTo, documentOf, ownFolder, recovery, simulators } from './harness.js'
+import { played } from './played.js'
 
 // Broker 6 of night-shift has an empty log of ledger-0. Once it is stopped, only the memory knows that its start wipes.
 
@@ -63,21 +64,13 @@ test('no command advises the start of a broker that was seen empty, until that i
 })
 
 test('no screen advises the start of a broker that was seen empty', async () => {
-  const memory = memoryStore<RememberedFacts>(NOTHING_REMEMBERED)
-  await dataOf(night, [], memory)
-  const data = await dataOf(night, [{ brokerDown: 6 }], memory)
-  const drawn = new DrawnConsole(data, { columns: 200, rows: 60 })
-  const frames = [
-    drawn.frame(),
-    drawn.show('brokers'),
-    ...(data.outage?.partitions ?? []).map((partition) =>
-      drawn.show('compare', { partition: partitionName(partition), details: 'yes' }),
-    ),
-  ]
-  const shown = frames.map(({ text }) => text).join('\n')
-  expect(shown).toMatch(/Do NOT start brokers [\d, ]+ and 6 yet/)
-  expect(advisedStarts(frames[0]?.text ?? '')).not.toContain(6)
-  const ids = data.steps.assessment?.steps.map(({ id }) => id) ?? []
+  const cluster = await played(night)
+  const screen = await shownConsole(cluster, { columns: 200, rows: 60 })
+  await cluster.simulator.apply({ brokerDown: 6 })
+  await screen.waitFor(/Do NOT start brokers [\d, ]+ and 6 yet/)
+  expect(advisedStarts(screen.text())).not.toContain(6)
+  await press(screen, '4jjjjj', 'Not yet: Start broker 6')
+  const ids = screen.model.current().steps.assessment?.steps.map(({ id }) => id) ?? []
   expect(ids).toContain('elect')
   expect(ids.indexOf('start-6')).toBeGreaterThan(ids.indexOf('elect'))
 })

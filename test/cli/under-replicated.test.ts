@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { checkScenario } from '../../src/simulator/scenario.js'
-import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
+import { shownConsole } from '../console/shown-console.js'
 import { documentOf, ownFolder, recovery, simulators } from './harness.js'
+import { played } from './played.js'
 
 ownFolder()
 const simulated = simulators()
@@ -43,8 +43,8 @@ test.each([
   expect(documentOf(await recovery('status', '--json', ...server)).underReplicated).toEqual([
     { topic: 'orders', partition: 0, replicas: BROKERS, isr },
   ])
-  const drawn = new DrawnConsole(await dataOf(checkScenario(scenario, 'test')), { columns: 80, rows: 24 })
-  expect(drawn.frame().text).toContain('1 of 1 partition is under-replicated')
+  const screen = await shownConsole(await played(scenario))
+  expect(screen.text()).toMatch(/1 under-replicated.*> +orders-0 +under-replicated/s)
 })
 
 test('all is well when every replica is in sync', async () => {

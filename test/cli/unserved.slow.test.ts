@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ErrorCode } from '../../src/kafka/protocol/error-codes.js'
-import { checkScenario } from '../../src/simulator/scenario.js'
-import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
+import { shownConsole } from '../console/shown-console.js'
+import { press } from '../terminal/harness/operate.js'
 import { played, unwrapped } from './played.js'
 
 const BROKERS = [1, 2]
@@ -44,9 +44,11 @@ test.each(['KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR', 'NOT_LEADER_OR_FOLLOWE
     expect(JSON.parse((await run('status', '--json')).stdout).leaderCannotServe).toEqual([
       { topic: 'tolls', partition: 0, leader: 1, reason },
     ])
-    const drawn = new DrawnConsole(await dataOf(checkScenario(scenario, 'test')), { columns: 160, rows: 40 })
-    expect(unwrapped(drawn.frame().text)).toContain(sentence)
-    const { text } = drawn.show('recovery')
+    const screen = await shownConsole(await played(scenario), { columns: 160, rows: 40 })
+    expect(unwrapped(screen.text())).toContain(sentence)
+    expect(screen.text()).toMatch(/tolls-0 +not served/)
+    await press(screen, '2', /No step can help|Next: /)
+    const text = screen.text()
     expect(text).toContain('LEADER CANNOT SERVE 1 partition')
     expect(text).not.toContain('Nothing to recover')
   },

@@ -1,9 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../src/cli/json/steps-json.js'
-import { seenFolder } from '../../src/cli/tasks/journals.js'
-import { rememberedFactsFileStore } from '../../src/incident/detectors/seen-empty-file.js'
-import { checkScenario } from '../../src/simulator/scenario.js'
-import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
+import { shownConsole } from '../console/shown-console.js'
+import { press } from '../terminal/harness/operate.js'
 import { contentsOf } from './harness.js'
 import { type Played, played, unwrapped } from './played.js'
 
@@ -119,12 +117,11 @@ describe('a total loss', () => {
 
   test('stands first in the console', async () => {
     const scenario = clusterOf({ scratch: offline({ 1: 60 }) }, DOWN)
-    await (await played(scenario)).run('declare', '--broker', '1', '--disks', 'gone')
-    const data = await dataOf(checkScenario(scenario, 'test'), [], rememberedFactsFileStore(seenFolder()))
-    const drawn = new DrawnConsole(data, { columns: 120, rows: 40 })
-    const [, belowTitle] = drawn.frame().body
-    expect(belowTitle).toContain('LOST ENTIRELY: scratch-0')
-    expect(drawn.show('recovery').text).toMatch(/LOST ENTIRELY: scratch-0[\s\S]*So far +1 partition LOST ENTIRELY/)
+    const night = await played(scenario)
+    await night.run('declare', '--broker', '1', '--disks', 'gone')
+    const screen = await shownConsole(night, { columns: 120, rows: 40 })
+    expect(screen.lines()[2]).toContain('LOST ENTIRELY: scratch-0')
+    await press(screen, '2', /LOST ENTIRELY: scratch-0.*empties 1 partition/s)
   })
 
   test('is none if the readable disk of the only replica is saved', async () => {

@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { drawLine, LOOKS, themeFor } from '../../src/console/engine/terminal/theme.js'
-import { COLOURS, type Colour, colourSequences, PALETTES as KNOWN } from '../../src/lib/text/terminal-colours.js'
-import { selectedLine, span } from '../../src/views/layout/line.js'
+import { COLOURS, type Colour, colourSequences } from '../../src/lib/text/terminal-colours.js'
 
 // Computes how well each colour of the theme can be read, by WCAG 2.1 ("contrast ratio"), on the terminals that people have.
 
@@ -60,12 +58,10 @@ function contrast(a: Rgb, b: Rgb): number {
   return (light + 0.05) / (dark + 0.05)
 }
 
-const coloured = Object.entries(LOOKS).flatMap(([token, { colour }]) =>
-  colour === null ? [] : [[token, colour] as const],
-)
+const coloured = Object.keys(COLOURS) as Colour[]
 
 describe.each(Object.entries(PALETTES))('the colours of the theme on %s', (_name, palette) => {
-  it.each(coloured)('%s can be read, on white and on black', (_token, name: Colour) => {
+  it.each(coloured)('%s can be read, on white and on black', (name) => {
     const { text, paper } = COLOURS[name]
     const papers = paper === null ? [WHITE, BLACK] : [shown(paper, palette)]
     for (const under of papers)
@@ -73,40 +69,13 @@ describe.each(Object.entries(PALETTES))('the colours of the theme on %s', (_name
   })
 })
 
-describe.each([
-  ['dark', [BLACK, 0x1e1e1e, 0x282c34, 0x002b36]],
-  ['light', [WHITE]],
-] as const)('the colours on a background that is known to be %s', (background, papers) => {
-  const { text, selection } = KNOWN[background]
-  it.each(Object.entries(text))('%s can be read, and stays visible in the selected row', (_name, index) => {
-    for (const paper of papers) expect(contrast(shown(index, []), paper)).toBeGreaterThanOrEqual(LEAST)
-    expect(contrast(shown(index, []), shown(selection, []))).toBeGreaterThanOrEqual(3.5)
-  })
-
-  it('shades the selected row, whose pieces keep their colours', () => {
-    const profile = { colours: true, attributes: false, unicode: true, addressable: true, screenReader: false }
-    expect(drawLine(selectedLine([span('offline', 'a')], 2), 2, themeFor(profile, background))).toBe(
-      `\x1b[48;5;${selection}m\x1b[38;5;${text.red}ma\x1b[39m \x1b[49m`,
-    )
-  })
-})
-
-it.each([null, 'dark', 'light'] as const)('only red is red in tmux with 16 colours (background: %s)', (background) => {
+it('only red is red in tmux with 16 colours', () => {
   // The table of tmux (colour_256to16) makes red of a colour that has more red than green and blue.
   const looksRed = (colour: Rgb) => colour >> 16 > Math.max((colour >> 8) & 255, colour & 255)
   const reds = (Object.keys(COLOURS) as Colour[]).filter((name) =>
-    colourSequences(name, background).some(([set]) => looksRed(shown(Number(set.split(';')[2]), []))),
+    colourSequences(name).some(([set]) => looksRed(shown(Number(set.split(';')[2]), []))),
   )
   expect(reds).toEqual(['red', 'whiteOnRed'])
-})
-
-it.each([true, false])('on an unknown background the selection inverts no bar (colours: %s)', (colours) => {
-  const theme = themeFor({ colours, attributes: true, unicode: true, addressable: true, screenReader: false })
-  const bar = span('key', '▇▇▇')
-  expect(drawLine(selectedLine(['> 4  ', bar, ' 9'], 10), 10, theme)).toBe(
-    `\x1b[7m> 4\x1b[27m  ${drawLine([bar], 3, theme)} 9`,
-  )
-  expect(drawLine(selectedLine(['> ', span('offline', 'a')], 4), 4, theme)).toBe('\x1b[7m> a \x1b[27m')
 })
 
 describe('contrast', () => {
@@ -115,15 +84,5 @@ describe('contrast', () => {
     expect(contrast(0x777777, WHITE)).toBeCloseTo(4.48, 2)
     for (const palette of Object.values(PALETTES))
       for (const index of [3, 6]) expect(contrast(palette[index]!, WHITE)).toBeLessThan(LEAST)
-  })
-
-  it('what is coloured is written in the colours that were computed, and taken back', () => {
-    const theme = themeFor({ colours: true, attributes: false, unicode: true, addressable: true, screenReader: false })
-    for (const [token, name] of coloured) {
-      const { text, paper } = COLOURS[name]
-      const background = paper === null ? '' : `\x1b[48;5;${paper}m`
-      const taken = paper === null ? '' : '\x1b[49m'
-      expect(theme.style(token as keyof typeof LOOKS, 'x')).toBe(`\x1b[38;5;${text}m${background}x${taken}\x1b[39m`)
-    }
   })
 })

@@ -1,10 +1,10 @@
 import type { Assessment } from '../../src/assessment/assessment.js'
+import { comparisonIn } from '../../src/assessment/comparison/comparison.js'
+import { checkStarts } from '../../src/assessment/comparison/starts.js'
 import type { Draft } from '../../src/assessment/plan/draft.js'
 import { planOf } from '../../src/assessment/plan-of.js'
 import type { Step } from '../../src/assessment/steps/step.js'
 import type { Verdict } from '../../src/assessment/steps/verdicts.js'
-import type { ConsoleData } from '../../src/console/model/console-data.js'
-import { comparedPartition } from '../../src/console/screens/compare/compared.js'
 import { planToJson } from '../../src/election/files/plan-json.js'
 import { type Declaration, declarationAppliesToNextStart } from '../../src/incident/detectors/declarations.js'
 import type { BrokerSeenEmpty } from '../../src/incident/detectors/seen-empty.js'
@@ -34,7 +34,7 @@ export function contradictions(advised: Assessment, draft: Draft, shown = advise
     const verdict = shown.verdicts.of(state)
     if (verdict === undefined) return [`${name}: no verdict`]
     const judge = judgeOf(advised, name)
-    const claims = [...claimsOf(shown, verdict, draft), ...choiceClaims(verdict, draft)]
+    const claims = [...claimsOf(shown, verdict), ...choiceClaims(verdict, draft)]
     return claims.flatMap((claim) => judge(claim).map((what) => `${name}, ${claim.view}: ${what}`))
   })
 }
@@ -86,10 +86,9 @@ function choiceClaims({ state, choice }: Verdict, draft: Draft): Claim[] {
   return [{ view: 'the draft', leader: made.planned.designatedLeader }]
 }
 
-function claimsOf(assessment: Assessment, verdict: Verdict, draft: Draft): Claim[] {
+function claimsOf(assessment: Assessment, verdict: Verdict): Claim[] {
   const { state, kind, leader, waitsFor, replicas } = verdict
-  const name = partitionName(state)
-  const { planning, snapshot, capabilities } = assessment.reading
+  const { planning, capabilities } = assessment.reading
   // A partition may wait for an emptied broker, if no other can bring it back.
   const hasOther = replicas.some(({ access, log }) => access === 'live' && log !== null && log.logEndOffset > 0)
   const own = { view: 'the verdict', verdict: kind, leader, awaited: waitsFor !== null && hasOther ? [waitsFor] : [] }
@@ -97,10 +96,7 @@ function claimsOf(assessment: Assessment, verdict: Verdict, draft: Draft): Claim
   if (evidence === undefined || capabilities == null) return [own]
 
   const summary = summaryOf(verdict, evidence, planning)
-  const row = { ...summary, topic: state.topic, partition: state.partition, state, evidence }
-  const data = { outage: { partitions: [row], assessment, planning }, watched: { snapshot }, draft }
-  const compared = comparedPartition(data as unknown as ConsoleData, name)
-  if (compared.kind !== 'comparison') throw new Error(`Compare shows ${compared.kind} of ${name}`)
+  const compared = { comparison: comparisonIn(assessment, evidence), starts: checkStarts(assessment, state) }
   const isAsDeclared = (broker: number, disk: string) =>
     disk === 'old' || compared.starts.filter((start) => start.broker === broker).length === 1
 

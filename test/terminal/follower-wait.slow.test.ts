@@ -25,6 +25,7 @@ async function onScreen(...args: readonly string[]) {
   const env = { KAFKA_RECOVERY_HOME: `${folder}/home` }
   const screen = startProgram(process.execPath, [bin('kafka-recovery'), ...args, ...server], { env })
   onTestFinished(() => screen.dispose())
+  if (args.length === 0) await screen.waitFor('refuses writes').then(() => screen.send('2'))
   await expect.poll(() => screen.text()).toMatch(PROGRESS)
   return screen
 }
@@ -34,12 +35,12 @@ test("a terminal shows a follower's lag, rate and time left beside a bar", async
   expect(screen.text()).toMatch(/wait +#*-+ /)
 })
 
-test('the console shows them without a key, and in Auto', async () => {
+test('the console shows them before and during a run', async () => {
   const screen = await onScreen()
-  screen.send('u')
-  await screen.waitFor('Auto goes on')
+  screen.send('r')
+  await screen.waitFor('RUNNING')
   await expect.poll(() => screen.text()).toMatch(PROGRESS)
-  expect(screen.text()).toContain(' 0 %')
+  expect(screen.text()).toContain('▁▁▁▁')
 })
 
 test('a follower that falls ever further behind ends an unattended run', async () => {

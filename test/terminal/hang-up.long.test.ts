@@ -25,7 +25,7 @@ it('the console, hung up in the middle of a view, ends with 129 and leaves nothi
   shell.onData((data) => {
     shown += data
   })
-  await expect.poll(() => shown).toContain('OFFLINE of')
+  await expect.poll(() => shown).toContain('offline')
   // Closes the other end, as sshd does when the connection is lost.
   ;(shell as unknown as { destroy(): void }).destroy()
   const code = join(folder, 'code')

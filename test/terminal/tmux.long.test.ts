@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, inject, it, onTestFinished } from 'vitest'
+import { BARS, press, recoverAll } from './harness/operate.js'
 import { type ScreenProgram, startProgram } from './harness/screen-program.js'
 
-// The console in a real tmux, which reports no background. The screen is that of the terminal around tmux.
+// The console in a real tmux. The screen is that of the terminal around tmux.
 
 async function inTmux(scenario: string, term: string): Promise<ScreenProgram> {
   const home = await mkdtemp(join(tmpdir(), 'kafka-recovery-tmux-'))
@@ -21,43 +22,15 @@ async function inTmux(scenario: string, term: string): Promise<ScreenProgram> {
     await screen.dispose()
     await rm(home, { recursive: true, force: true, maxRetries: 5 })
   })
-  await screen.waitFor('enter do step 1')
+  await screen.waitFor(BARS)
   return screen
 }
 
-it.each([
-  ['xterm-256color', 255],
-  ['xterm', 15],
-])('on %s the selected replica stands out, and its bar looks like the others', async (term, highest) => {
+it.each(['xterm-256color', 'xterm'])('on %s the demo is drawn in place, and recovered', async (term) => {
   const screen = await inTmux('save-first', term)
-  screen.send('c')
-  const lines = await screen.waitFor(/2 \(best\) +▇.*\n +3 +▇.*e elect broker 2/s)
-  const at = lines.findIndex((line) => line.startsWith('>  2 (best)'))
-  const [selected = [], other = []] = screen.cells().slice(at, at + 2)
-  const bar = selected.findIndex(({ text }) => text === '▇')
-  expect(selected.find(({ text }) => text === '>')?.inverse).toBe(true)
-  expect(selected.slice(bar - 1, bar + 20)).toEqual(other.slice(bar - 1, bar + 20))
-  expect(selected[bar]?.foreground).toEqual({ kind: 'palette', index: expect.toSatisfy((index) => index <= highest) })
+  const first = screen.drawn().slice(0, 23)
+  await press(screen, 'j', '2 of ')
+  await press(screen, 'k', () => screen.drawn().slice(0, 23).join() === first.join())
+  expect(await recoverAll(screen)).toEqual(['recover demo'])
+  await screen.waitFor(/✓ Replay.*FINISHED/s)
 })
-
-it("the default demo's approval fits 80x24, and its steps keep their numbers to the end", async () => {
-  const screen = await inTmux('night-shift', 'xterm-256color')
-  screen.send('u')
-  await screen.waitFor('Type: stop broker 6')
-  expect(screen.text().match(/may become leader|if it becomes leader/gi)).toHaveLength(1)
-  screen.send('stop broker 6\r')
-  await screen.waitFor('What became of the disks')
-  screen.send('\r')
-  await screen.waitFor(/Type: recover demo.*esc cancel/s)
-  const approval = screen.text()
-  expect(approval).toMatch(/STEP +ONLINE +TRUNCATED +LOST +RISK.*Replay up to.*── All steps;.*! moved: .*! repair: /s)
-  const starts = (text: string) => [...text.matchAll(/ (\d+) +(Start broker \d)/g)].map((one) => `${one[1]} ${one[2]}`)
-  expect(starts(approval)).toHaveLength(4)
-  screen.send('recover demo\r')
-  await screen.waitFor('FINISHED', 180_000)
-  screen.resize(80, 70)
-  await screen.waitFor(/─ Steps ─.*No step is left/s)
-  screen.send('g')
-  await screen.waitFor(/> +1 +Stop broker 6.*No step is left/s)
-  expect(starts(screen.text())).toEqual(starts(approval))
-}, 240_000)

@@ -1,6 +1,9 @@
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { AcceptableCode } from '../../kafka/replication/planning-context.js'
+import type { AcceptableCode, PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { PlannedPartition } from './plan.js'
+import { isPlanned } from './plan.js'
+import { planPartition } from './plan-partition.js'
 
 /** What a person decided of one partition. `planned`: the plan that was looked at, with its evidence; checked again later. */
 export type DraftChoice =
@@ -23,7 +26,24 @@ export function emptyDraft(clusterId: string): Draft {
   return { clusterId, entries: new Map() }
 }
 
-/** Chooses the leaders of these plans by hand. `leaderOptions` makes the plans. */
+/** A draft with its new plan, or one line why the choice is none: the broker cannot be elected, or Kafka would take another. */
+type Chosen =
+  | { readonly kind: 'draft'; readonly draft: Draft; readonly planned: PlannedPartition }
+  | { readonly kind: 'refused'; readonly reason: string }
+
+/** Chooses a leader by hand. It overrules every AcceptableCode; noCandidate, blocked and reassigning never. */
+export function chooseLeader(
+  draft: Draft,
+  evidence: PartitionEvidence,
+  broker: number,
+  context: PlanningContext,
+): Chosen {
+  const planned = planPartition(evidence, context, { designatedLeader: broker, by: 'hand' })
+  if (!isPlanned(planned)) return { kind: 'refused', reason: planned.reason }
+  return { kind: 'draft', draft: chooseLeaders(draft, [planned]), planned }
+}
+
+/** Adds many plans of `chooseLeader` at once, since each change copies the draft. */
 export function chooseLeaders(draft: Draft, plans: readonly PlannedPartition[]): Draft {
   return withEntries(
     draft,

@@ -31,7 +31,10 @@ export function Select<Option>({ title, columns, options, initial, explain, onSe
   const move = (by: number): void => select(clamp(index + by, 0, options.length - 1))
   useKeys({ enter: () => (row === undefined ? undefined : onSelect(row)), esc: onCancel })
   const help = useMemo(() => linesOf(explain(row), width - FRAME.width, look), [explain, row, width, look])
-  const listHeight = Math.min(options.length + 1 + FRAME.height, Math.max(8, height - 1 - FRAME.height - help.length))
+  const listHeight = Math.min(
+    options.length + 1 + FRAME.height,
+    Math.max(Math.floor(height * 0.6), height - 1 - FRAME.height - help.length),
+  )
   const helpHeight = height - 1 - listHeight
   const enter: Hint | false = row !== undefined && ['enter', 'choose']
   return (

@@ -20,10 +20,32 @@ type Asking<Kind> = { readonly question: OpenQuestion & { readonly kind: Kind } 
 /** A question of the driver. Esc cancels it, which sends nothing. */
 export function QuestionDialog({ question }: { readonly question: OpenQuestion }) {
   const redraws = useContext(Redraws)
-  if (question.kind === 'choice') return <Choice question={question} />
-  if (question.kind === 'text') return <FreeText question={question} />
+  const hasKeyboard = useContext(HasKeyboard)
+  const drawnMs = useDrawn(true)
   // What was seen and typed on a screen of another size does not count.
-  return <Confirmation key={redraws} question={question} />
+  if (question.kind === 'confirmation') return <Confirmation key={redraws} question={question} />
+  // A question can appear at any moment, and a key that was meant for the list must not answer it.
+  return (
+    <HasKeyboard value={hasKeyboard && drawnMs !== null}>
+      {question.kind === 'choice' ? <Choice question={question} /> : <FreeText question={question} />}
+    </HasKeyboard>
+  )
+}
+
+/** Ink draws a frame up to 34 ms late. A question waits this long, and then until the terminal has taken that frame. */
+const DRAWN_MS = 150
+
+/** The time from which the terminal shows what was rendered when `isRendered` became true. Null: it does not yet. */
+function useDrawn(isRendered: boolean): number | null {
+  const { stdout } = useStdout()
+  const [drawnMs, setDrawnMs] = useState<number | null>(null)
+  useEffect(() => {
+    if (!isRendered) return undefined
+    const done = () => setDrawnMs(performance.now())
+    const timer = setTimeout(() => (stdout.writableLength > 0 ? stdout.write('', done) : done()), DRAWN_MS)
+    return () => clearTimeout(timer)
+  }, [isRendered, stdout])
+  return drawnMs
 }
 
 const CHOICE_COLUMNS: readonly Column<readonly [string, string]>[] = [
@@ -74,16 +96,12 @@ function FreeText({ question: { title, body, label, initial, answer } }: Asking<
 
 const NO_DETAILS: Document = []
 
-/** Ink draws a frame up to 34 ms late. A prompt waits this long, and then until the terminal has taken that frame. */
-const DRAWN_MS = 150
-
 /**
  * The phrase counts only if it is typed after every line of the question has been on the screen. Until then there is
  * no prompt, and keys other than those that scroll or cancel do nothing. A paste never counts.
  */
 function Confirmation({ question }: Asking<'confirmation'>) {
   const { phrase, others = {}, answer } = question
-  const { stdout } = useStdout()
   const isShown = useContext(HasKeyboard)
   const height = useContext(Room).height - PROMPT_ROWS
   const dryRun = useDryRunDocument(question.dryRun)
@@ -98,16 +116,7 @@ function Confirmation({ question }: Asking<'confirmation'>) {
   const { shown, end, more } = useScroll(lines, rows, isRead ? Infinity : rows, false)
   if (isShown && end > seen) setSeen(end)
 
-  const [promptedMs, setPromptedMs] = useState<number | null>(null)
-  useEffect(() => {
-    if (!isRead) return undefined
-    const timer = setTimeout(() => {
-      const prompt = () => setPromptedMs(performance.now())
-      if (stdout.writableLength > 0) stdout.write('', prompt)
-      else prompt()
-    }, DRAWN_MS)
-    return () => clearTimeout(timer)
-  }, [isRead, stdout])
+  const promptedMs = useDrawn(isRead)
 
   const [text, setText] = useState('')
   const [refusal, setRefusal] = useState<string | null>(null)

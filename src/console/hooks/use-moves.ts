@@ -5,7 +5,7 @@ import { useKeys } from './use-keys.js'
  * A held page key turns at most one page in this time. Each page redraws the screen, and a slow line would otherwise
  * go on showing old pages long after the key is released.
  */
-const PAGE_MS = 125
+const PAGE_MS = 160
 
 /**
  * The keys that move through rows. `move` gets their distance, which is infinite for Home and End.

@@ -164,8 +164,8 @@ function columnsOf(list: PartitionList, data: ConsoleData, widest: { readonly na
     return span(STATE_TOKENS[state], minutes > 0 ? `${state} ${durationText(minutes * 60_000)}` : state)
   }
   return [
-    { title: 'PARTITION', cut: 'middle', min: Math.min(widest.name, 20), want: widest.name, cell: partitionName },
-    { title: 'STATE', min: 14, want: 16, cell: stateCell },
+    { title: 'PARTITION', cut: 'middle', min: Math.min(widest.name, 18), want: widest.name, cell: partitionName },
+    { title: 'STATE', min: 16, want: 16, cell: stateCell },
     { title: 'REPLICAS', min: 18, want: 'rest', drop: 2, cell: (row) => replicasText(row, snapshot) },
     { title: 'NEXT', min: 19, want: 28, cell: (row) => (assessment === null ? '' : nextCell(row, assessment)) },
     {

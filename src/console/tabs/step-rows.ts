@@ -4,7 +4,7 @@ import type { StepSummary } from '../../incident/state/record.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { DryRunPreview } from '../../recovery/drive/ports/operator.js'
 import type { Column } from '../../views/layout/columns.js'
-import { type Span, span } from '../../views/layout/line.js'
+import { cutLine, lineWidth, type Span, span, spansOf } from '../../views/layout/line.js'
 import { progressBar } from '../components/progress-bar.js'
 import type { Work } from '../model/console-data.js'
 import type { Look } from '../terminal/look.js'
@@ -34,26 +34,25 @@ export function stepColumns(look: Look, work: Work | null = null): Column<StepRo
   return [
     { title: '', align: 'right', cell: ({ number }) => String(number) },
     {
-      title: '',
-      cell: (row) => (row.forecast === null ? span('ok', ok) : isRunning(row) ? span('key', current) : ' '),
-    },
-    {
       title: 'STEP',
-      cut: 'end',
-      min: 30,
-      cell({ step, forecast }) {
-        const token = forecast === null ? 'muted' : forecast.step.isUrgent ? 'danger' : 'plain'
-        return span(token, step.title.replace(/\.$/, ''))
-      },
-    },
-    {
-      title: 'EFFECT',
-      min: 30,
+      min: 20,
       want: 'rest',
       cell(row, room) {
+        const { step, forecast } = row
+        const sign = forecast === null ? [span('ok', `${ok} `)] : isRunning(row) ? [span('key', `${current} `)] : []
+        const token = forecast === null ? 'muted' : forecast.step.isUrgent ? 'danger' : 'plain'
+        const title = [...sign, span(token, step.title.replace(/\.$/, ''))]
         const progress = isRunning(row) ? work?.progress : null
-        if (progress?.share == null) return effectsOf(row).flatMap((part, index) => (index === 0 ? part : [', ', part]))
-        return [...progressBar(progress.share, (room?.width ?? 0) < 50 ? 8 : 16, look), ` ${progress.text}`]
+        const effect =
+          progress?.share == null
+            ? effectsOf(row).flatMap((part, index) => (index === 0 ? part : [', ', part]))
+            : [...progressBar(progress.share, 10, look), ` ${progress.text}`]
+        if (room === null || effect.length === 0) return title
+        // The effects stand in one column, and take room from a long title only as far as they need it.
+        const column = Math.floor(room.width * 0.45)
+        const titleWidth = Math.max(column, Math.min(lineWidth(title), room.width - lineWidth(effect) - 2))
+        const cut = cutLine(title, titleWidth, look.glyphs.ellipsis)
+        return [...spansOf(cut), ' '.repeat(titleWidth - lineWidth(cut) + 2), ...effect]
       },
     },
   ]
@@ -70,8 +69,8 @@ function effectsOf({ forecast, isByHand }: StepRow): Span[] {
   const effects: (Span | false)[] = [
     lostEntirely.length > 0 && span('danger', `empties ${counted(lostEntirely.length, 'partition')}`),
     lost > 0 && span('danger', `loses ${count(lost)}`),
-    recovers > 0 && span('ok', `${count(recovers)} online`),
-    offline > 0 && span('warning', `${count(offline)} offline`),
+    recovers > 0 && span('ok', `brings ${count(recovers)} online`),
+    offline > 0 && span('warning', `takes ${count(offline)} offline`),
     truncated > lost && span('warning', `truncates ${count(truncated)}${isExact ? '' : ' or more'}`),
     truncated === 0 && totals.unknown.length > 0 && span('unknown', 'may truncate'),
     replayed > 0 && `up to ${counted(replayed, 'record')}`,

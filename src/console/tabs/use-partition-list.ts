@@ -2,7 +2,12 @@ import { useMemo, useState } from 'react'
 import type { Selection } from '../../assessment/plan/select-partitions.js'
 import { unservedPartitionsOf } from '../../incident/outcome/outcome.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import {
+  byTopicPartition,
+  type ClusterSnapshot,
+  partitionName,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
 import { ledStanding } from '../../kafka/replication/in-sync.js'
 import { NONE } from '../../lib/shared-lists.js'
 import type { OfflinePartition } from '../../recovery/watch/outage.js'
@@ -16,12 +21,15 @@ export type PartitionStateWord = (typeof STATES)[number]
 
 const STANDINGS = { underMinIsr: 'refuses writes', outOfSync: 'under-replicated', inSync: 'in sync' } as const
 
+type Partitions = Pick<ClusterSnapshot, 'partitions' | 'topicConfigs'>
+
 export type PartitionList = ReturnType<typeof usePartitionList>
 
 /** The rows of the Partitions tab, with its cursor, filter and marks. They outlive the tab, since `d` and `r` use the marks. */
 export function usePartitionList() {
   const { outage, watched } = useConsole().data
-  const { snapshot } = watched
+  // The cursor begins on the first row, so the list waits for the offline partitions, which follow the snapshot.
+  const snapshot = outage === null ? null : watched.snapshot
   const offline = outage?.partitions ?? NONE
   const reading = outage?.assessment?.reading
   const [filter, setFilter] = useState('')
@@ -29,7 +37,12 @@ export function usePartitionList() {
   const [marks, setMarks] = useState<ReadonlyMap<string, TopicPartition>>(new Map())
 
   const unserved = useMemo(() => new Set(reading && unservedPartitionsOf(reading).map(partitionName)), [reading])
-  const groups = useMemo(() => groupsOf(offline, snapshot, unserved), [offline, snapshot, unserved])
+  // Most readings find the partitions unchanged, and sorting 200,000 into groups would delay a key.
+  const { partitions = NONE, topicConfigs } = snapshot ?? {}
+  const groups = useMemo(
+    () => groupsOf(offline, topicConfigs ? { partitions, topicConfigs } : null, unserved),
+    [offline, partitions, topicConfigs, unserved],
+  )
   const listed = useMemo(() => rowsOf(groups, filter), [groups, filter])
   const cursor = useCursor(listed, {
     keyOf: partitionName,
@@ -71,7 +84,7 @@ export function usePartitionList() {
   }
 }
 
-function stateOf(row: PartitionRow, snapshot: ClusterSnapshot, unserved: ReadonlySet<string>): PartitionStateWord {
+function stateOf(row: PartitionRow, snapshot: Partitions, unserved: ReadonlySet<string>): PartitionStateWord {
   if (isOffline(row)) return 'offline'
   if (unserved.size > 0 && unserved.has(partitionName(row))) return 'not served'
   const standing = ledStanding(row, snapshot)
@@ -83,7 +96,7 @@ type Groups = Readonly<Record<PartitionStateWord, readonly PartitionRow[]>>
 /** Each group is in the order of the names, so neither a choice nor a verdict moves a row. */
 function groupsOf(
   offline: readonly OfflinePartition[],
-  snapshot: ClusterSnapshot | null,
+  snapshot: Partitions | null,
   unserved: ReadonlySet<string>,
 ): Groups {
   const led: Record<PartitionStateWord, PartitionRow[]> = {
@@ -93,10 +106,14 @@ function groupsOf(
     'under-replicated': [],
     'in sync': [],
   }
-  for (const state of snapshot?.partitions ?? NONE) {
-    // The outage can be a moment older than the snapshot, and no partition may have two rows.
-    if (snapshot !== null && state.leader !== null && !findPartition(offline, state))
-      led[stateOf(state, snapshot, unserved)].push(state)
+  if (snapshot === null) return led
+  let next = 0
+  for (const state of snapshot.partitions) {
+    if (state.leader === null) continue
+    // The outage can be a moment older than the snapshot, and no partition may have two rows. Both are sorted by name.
+    let other = offline[next]
+    while (other !== undefined && byTopicPartition(other, state) < 0) other = offline[++next]
+    if (other === undefined || byTopicPartition(other, state) !== 0) led[stateOf(state, snapshot, unserved)].push(state)
   }
   return { ...led, offline }
 }

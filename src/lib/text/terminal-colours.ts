@@ -26,21 +26,9 @@ export const COLOURS = {
 
 export type Colour = keyof typeof COLOURS
 
-/** What a terminal has reported of its background. */
-export type Background = 'dark' | 'light'
-
-/** On a known background: clearer hues than those that must suit both, and a shade for the selected row. */
-export const PALETTES: Readonly<
-  Record<Background, { readonly text: Partial<Record<Colour, number>>; readonly selection: number }>
-> = {
-  dark: { text: { red: 203, yellow: 184, green: 78, blue: 75 }, selection: 237 },
-  light: { text: { red: 160, yellow: 58, green: 28, blue: 26 }, selection: 254 },
-}
-
-/** `background` null: it is unknown. */
-export function colourSequences(name: Colour, background: Background | null = null): readonly Sgr[] {
+export function colourSequences(name: Colour): readonly Sgr[] {
   const { text, paper } = COLOURS[name]
-  const foreground: Sgr = [`38;5;${(background && PALETTES[background].text[name]) ?? text}`, 39]
+  const foreground: Sgr = [`38;5;${text}`, 39]
   return paper === null ? [foreground] : [foreground, [`48;5;${paper}`, 49]]
 }
 

@@ -2,7 +2,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
-import { ACKNOWLEDGED_CODES } from '../../../src/assessment/plan/plan.js'
 import { type ElectOptions, elect } from '../../../src/cli/commands/elect.js'
 import { RECOVERY_DEFAULTS } from '../../../src/cli/options/recovery.js'
 import type { CommandContext } from '../../../src/cli/process/context.js'
@@ -10,22 +9,14 @@ import { CliError } from '../../../src/cli/process/exit.js'
 import { planFileText } from '../../../src/election/files/plan-json.js'
 import { type ConnectedCluster, connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
-import { watchCluster } from '../../../src/kafka/cluster/watcher.js'
-import { monotonicTimers, systemClock } from '../../../src/lib/clock.js'
-import type { WatchSources } from '../../../src/recovery/watch/watch.js'
 import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
-import { documentOf } from '../../../src/views/document.js'
 import { plainText } from '../../../src/views/lines.js'
-import { documentText } from '../../../src/views/render.js'
-import { riskText } from '../../../src/views/risks.js'
-import { NightConsole } from '../../console/app/night-console.js'
-import { watchOn } from '../../console/steps-on.js'
 import { planRecovery } from '../../read-status.js'
-import { OPTIONS, settled, type WatchedNight } from '../../recovery/watch/watched-night.js'
+import { OPTIONS } from '../../recovery/watch/watched-night.js'
 
-// One plan file, given to both front ends of the program on one simulated cluster: what each of them would elect, and what it wants first.
+// One plan file, given to `elect` on a simulated cluster: what it elects, and what it wants acknowledged first.
 
 /** What a front end made of a plan. Names are sorted. */
 export interface Made {
@@ -45,9 +36,9 @@ export interface Given {
   readonly accept: readonly string[]
   /** What happens between the plan and its election. */
   readonly meanwhile?: (simulator: RunningSimulator) => Promise<void>
-  /** Options of `elect`; the console has its own defaults. */
+  /** Options of `elect`. */
   readonly options?: Partial<ElectOptions>
-  /** Lines on stderr, or the text and the body of each question. */
+  /** Lines on stderr. */
   readonly onShown?: (text: string) => void
 }
 
@@ -145,82 +136,6 @@ export async function byCommandLine(given: Given): Promise<Made & { readonly exi
     elected: named(outcome.filter(({ result }) => result === 'elected')),
     refused: named(skipped.filter(({ code }) => code === 'alarmedLeader')),
     wanted: [...new Set(skipped.flatMap(({ code }) => (code === null || code === 'alarmedLeader' ? [] : code)))].sort(),
-  }
-}
-
-/** A console after `:open plan FILE`. */
-export async function consoleWithPlan(given: Given): Promise<NightConsole> {
-  const { cluster, file } = await prepare(given)
-  const watcher = watchCluster(cluster, { refreshMs: 60_000, fullReadMs: 60_000, clock: monotonicTimers })
-  let last = watcher.current()
-  const night = {
-    watcher,
-    cluster,
-    clock: systemClock,
-    show: () => void watcher.readNow(),
-    watch: (sources: Partial<WatchSources>) => watchOn({ cluster, watcher, ...sources }),
-  } as unknown as WatchedNight
-  const console = new NightConsole(night)
-  onTestFinished(async () => {
-    await console.close()
-    watcher.stop()
-  })
-  await until(() => {
-    last = watcher.current()
-    return last.snapshot !== null && console.data.steps.isCurrent
-  })
-  await console.press(`:open plan ${file}\r`)
-  await until(() => console.data.plan?.now?.madeFrom != null && console.data.plan.target !== null)
-  return console
-}
-
-/** `a`: the confirmation is typed if all its risks are accepted; else it is left, and `X` takes out the first other risk. */
-export async function byConsole(given: Given): Promise<Made> {
-  const console = await consoleWithPlan(given)
-  const refused: string[] = []
-  const wanted = new Set<string>()
-  // Each turn ends the question, or takes out what stands in the way.
-  for (let turn = 0; turn < 50 && console.orders.length === 0; turn += 1) {
-    await console.press('a')
-    const question = console.wanted
-    const shown = question === null ? '' : questionLines(console)
-    const risks = ACKNOWLEDGED_CODES.filter((code) => shown.includes(riskText(code).slice(0, -1)))
-    const code = risks.find((risk) => !given.accept.includes(risk))
-    if (code !== undefined) {
-      wanted.add(code)
-      for (const keys of ['\u001b', 'X', `${risks.indexOf(code) + 1}\r`]) await console.press(keys)
-    } else if (question !== null) {
-      given.onShown?.(`${question} ${shown}`)
-      await console.press(`${question}\r`)
-      await until(() => console.orders.length > 0)
-    } else if (/ALARM/.test(console.ui.notice?.text ?? '')) {
-      const before = plannedIn(console)
-      await console.press(':take out what an alarm is about\r')
-      await settled()
-      const after = new Set(plannedIn(console))
-      refused.push(...before.filter((name) => !after.has(name)))
-      if (after.size === before.length) throw new Error('nothing was taken out')
-    } else break
-  }
-  const [order] = console.orders
-  return { elected: named(order?.plan.partitions ?? []), wanted: [...wanted].sort(), refused: refused.sort() }
-}
-
-function plannedIn(console: NightConsole): string[] {
-  return (console.data.plan?.now?.selection.plan.partitions ?? []).map(partitionName)
-}
-
-function questionLines(console: NightConsole): string {
-  const { overlay } = console.ui
-  if (overlay?.kind !== 'question') throw new Error('nothing is asked')
-  return documentText(documentOf(overlay.question.body), { width: null, all: true }).map(plainText).join('\n')
-}
-
-async function until(reached: () => boolean): Promise<void> {
-  const end = performance.now() + 60_000
-  while (!reached()) {
-    if (performance.now() > end) throw new Error('never reached')
-    await new Promise((resolve) => setTimeout(resolve, 5))
   }
 }
 

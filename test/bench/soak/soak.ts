@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { generator } from '../../terminal/fuzz.js'
+import { Random } from '../../robot/random.js'
 import type { TerminalState } from '../../terminal/harness/screen-program.js'
 import { simulatedConsoles } from '../../terminal/harness/simulated-console.js'
 import { flap, flappingScenario } from './flapping-cluster.js'
@@ -34,7 +34,7 @@ export interface Soaked {
   readonly writes: number
 }
 
-/** Keys that look around, mark and plan. None confirms, leaves, or opens an editor. */
+/** Keys that look around, mark and choose. None confirms or leaves. */
 const KEYS = [
   'j',
   'k',
@@ -48,11 +48,10 @@ const KEYS = [
   '2',
   '3',
   '4',
-  '5',
-  '6',
-  '7',
+  'd',
+  'i',
   ' ',
-  'p',
+  'l',
   '?',
   '\x1b[6~',
   '\x1b[5~',
@@ -63,16 +62,18 @@ const KEYS = [
  * then. Every 2 s (longer runs: a hundredth of the time) a sample.
  */
 export async function soak(seconds: number, seed: number): Promise<Soaked> {
-  const random = generator(seed)
+  const drawn = new Random(seed)
+  const random = () => drawn.between(0, 999_999) / 1_000_000
   const pick = <T>(all: readonly T[]): T => all[Math.floor(random() * all.length)] as T
   const consoles = await simulatedConsoles(flappingScenario())
   try {
     const file = join(consoles.home, 'samples.jsonl')
     const probe = fileURLToPath(new URL('probe.mjs', import.meta.url))
     const screen = await consoles.open({
+      firstScreen: 'brokers',
       columns: 110,
       rows: 32,
-      env: { NODE_OPTIONS: `--import ${probe}`, SOAK_PROBE_FILE: file, EDITOR: 'true', VISUAL: 'true' },
+      env: { NODE_OPTIONS: `--import ${probe}`, SOAK_PROBE_FILE: file },
     })
     const end = performance.now() + seconds * 1000
     const everyMs = Math.max(2_000, seconds * 10)

@@ -112,7 +112,7 @@ test('the console restores the terminal, and then reports the error', async () =
     env: { KAFKA_RECOVERY_HOME: folder.path('console') },
   })
   onTestFinished(() => screen.dispose())
-  await screen.waitFor('Recovery')
+  await screen.waitFor('Partitions')
   screen.resize(300, 30)
   await screen.waitFor('exit 1')
   expect(screen.state).toMatchObject({

@@ -2,7 +2,8 @@ import { writeFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 import { it } from 'vitest'
 import { DEFAULT_SCENARIO_NAME } from '../../../src/simulator/scenarios/named.js'
-import { pressOn, startDemo } from '../../terminal/harness/played-demo.js'
+import { moveTo, recoverAll } from '../../terminal/harness/operate.js'
+import { startDemo } from '../../terminal/harness/played-demo.js'
 import { animationOf, type Frame } from './animation.js'
 import { svgOf } from './svg.js'
 
@@ -11,10 +12,10 @@ import { svgOf } from './svg.js'
 // Waiting is left out, so the recording does not depend on the speed of the machine.
 
 /** How long each kind of frame stays, in seconds. */
-const STAYS = { first: 4, step: 1, dialog: 4, last: 5 }
+const STAYS = { first: 4, step: 1, dialog: 3, last: 5 }
 
 it('the default demo from its first screen to its last', async () => {
-  const { screen, progress } = await startDemo(DEFAULT_SCENARIO_NAME, { columns: 100, rows: 30 })
+  const { screen } = await startDemo(DEFAULT_SCENARIO_NAME, { columns: 100, rows: 30 })
   const frames: Frame[] = []
   const keepNow = (seconds: number): void =>
     void frames.push({ svg: svgOf(screen.cells(), 'kafka-recovery: a whole recovery in the demo'), seconds })
@@ -23,18 +24,11 @@ it('the default demo from its first screen to its last', async () => {
     for (let bytes = -1; bytes !== screen.bytes; await setTimeout(100)) bytes = screen.bytes
     keepNow(seconds)
   }
-  const press = async (keys: string): Promise<void> => {
-    const text = keys.slice(0, -1)
-    if (text !== '') {
-      screen.send(text)
-      await screen.waitFor(`> ${text}`)
-    }
-    await keep(frames.length === 0 ? STAYS.first : STAYS.dialog)
-    screen.send(keys.slice(-1))
-  }
+  await moveTo(screen, /payments-0 /)
+  await keep(STAYS.first)
   const stepsFilmed = new Set<string>()
   const filmed = screen.waitFor((lines) => {
-    const step = lines.find((line) => line.includes('─  RUNNING  Step'))
+    const step = lines.find((line) => line.includes('─ Recovering: step'))
     if (step !== undefined && !stepsFilmed.has(step) && !screen.isDrawing) {
       stepsFilmed.add(step)
       keepNow(STAYS.step)
@@ -42,7 +36,7 @@ it('the default demo from its first screen to its last', async () => {
     return lines.some((line) => line.includes(' FINISHED '))
   }, 500_000)
 
-  await Promise.all([pressOn(screen, progress, { isAuto: true, press }), filmed])
+  await Promise.all([recoverAll(screen, { beforeAnswer: () => keep(STAYS.dialog) }), filmed])
   await keep(STAYS.last)
   writeFileSync(new URL('../../../screenshots/recording.svg', import.meta.url), animationOf(frames))
 }, 600_000)

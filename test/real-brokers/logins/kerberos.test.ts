@@ -249,7 +249,7 @@ describe('the open console logs in again when a login runs out', () => {
       columns: 120,
     })
     onTestFinished(() => opened.dispose())
-    await opened.waitFor('1/1 brokers up')
+    await opened.waitFor('1/1 brokers')
     const isRenewed = await prepare()
     const seen = new Set<string>()
     await until('a new ticket', async () => {

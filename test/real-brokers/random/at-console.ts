@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { unwrapped } from '../../cli/played.js'
+import { confirm, KEY, moveTo, press, promptOn, readConfirmation } from '../../terminal/harness/operate.js'
 import type { ScreenProgram } from '../../terminal/harness/screen-program.js'
 import { ATTEMPTS, type Ran } from './at-prompts.js'
 import { lastWords, READING_MS, Stuck, type Terminal } from './terminal.js'
@@ -7,21 +8,17 @@ import { lastWords, READING_MS, Stuck, type Terminal } from './terminal.js'
 interface Panel {
   readonly title: string
   readonly text: string
-  /** Names the keys. */
-  readonly footer: string
 }
 
 const ENDINGS = /Recovered|Online, but |Nothing to recover|No step can help/
-const DIALOG_KEYS = /enter (confirm|submit|go on)|y confirm/
 
-/** Opens the console, starts Auto whenever the screen offers it, and answers the dialogs, until no step is left. */
+/** Opens the console's Steps tab, presses r whenever the screen offers it, and answers the questions, until no step is left. */
 export async function driveConsole(terminal: Terminal, command: string): Promise<Ran> {
   const { person } = terminal.desk
   const screen = terminal.open(command)
   const tried: string[] = []
-  let noted = ''
-  let doneByHand = ''
-  let revived = ''
+  let [noted, doneByHand, revived] = ['', '', '']
+  let paths: readonly string[] = []
   let ending: Ran | undefined
 
   function attempt({ title, text }: Panel): void {
@@ -31,35 +28,61 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
       throw new Stuck(`it keeps showing "${title}: ${lastWords(text)}"`)
   }
 
+  /** The paths that go with a state are asked for by the next question. */
+  async function answer({ title, text }: Panel, prompt: 'choice' | 'text'): Promise<void> {
+    const subject = title.replace(/^Question \d+ of \d+\. |: wh.*$/g, '').replace(/Where is(.*)\?/, 'Host of$1')
+    const followsState = prompt === 'text' && /^(Broker|\/)/.test(subject)
+    const reply = followsState ? { state: '', paths } : person.answer(subject, text)
+    if (reply === null) throw new Stuck(`the console asks an unknown question: "${title}"`)
+    paths = reply.paths
+    if (prompt === 'choice') await moveTo(screen, new RegExp(`^> +${reply.state} `))
+    else {
+      screen.send(KEY.ctrlU)
+      await sleep(READING_MS)
+      screen.paste(reply.state || paths.join())
+    }
+    await press(
+      screen,
+      '\r',
+      () =>
+        activePanel(screen).title !== title || promptOn(screen.lines()) !== prompt || activePanel(screen).text !== text,
+    )
+  }
+
   async function react(): Promise<boolean> {
+    if (screen.text().includes('[1 Partitions]')) await press(screen, '2', '[2 Steps]')
     const first = activePanel(screen)
-    const { title, footer } = first
+    const { title } = first
     if (title !== noted) terminal.note(`${title}\n${first.text}`)
     noted = title
-    const step = stepIn(first)
     if (unwrapped(first.text).includes('Do this yourself now') && title !== doneByHand) {
       doneByHand = title
-      await person.doByHand(step)
+      await person.doByHand(first.text)
     }
     if (title !== revived && (await person.reviveStalled(first.text))) revived = title
-    if (!ENDINGS.test(title) && !DIALOG_KEYS.test(footer) && !footer.includes('u auto')) return false
+    const prompt = promptOn(screen.lines())
+    if (!ENDINGS.test(title) && prompt === null && !(title.includes('Next: ') && screen.text().includes(' r recover')))
+      return false
     await sleep(READING_MS)
     const panel = activePanel(screen)
-    if (panel.title !== title || panel.footer !== footer) return false
-    if (ENDINGS.test(title)) {
+    if (panel.title !== title || promptOn(screen.lines()) !== prompt) return false
+    if (prompt === null && ENDINGS.test(title)) {
       ending = { text: `No step is left.\n${panel.text}`, exitCode: /FAILED|No step can help/.test(title) ? 1 : 0 }
       return true
     }
     attempt(panel)
     await person.stopLockHolder(screen.text())
-    if (title.startsWith('Dry run')) await terminal.noteDryRun(panel.text)
-    else person.repairDisks(step)
-    if (/enter (submit|go on)/.test(footer)) await fillForm(terminal, screen)
-    else if (footer.includes('y confirm')) screen.send('y')
-    else if (footer.includes('enter confirm')) screen.send(`${/^Type: (.*?)(?: {2}>.*)?$/m.exec(panel.text)?.[1]}\r`)
-    else {
+    if (prompt === 'choice' || prompt === 'text') await answer(panel, prompt)
+    else if (prompt !== null) {
+      const { text } = await readConfirmation(screen)
+      if (title.startsWith('Approve')) await terminal.noteDryRun(text)
+      else person.repairDisks(panel.text)
+      await confirm(screen)
+    } else {
+      const step = `${title.replace(/^.*?Next: /, '')}. ${panel.text}`
       if (unwrapped(panel.text).includes('do the next step by hand')) await person.doByHand(step)
-      screen.send('u')
+      else person.repairDisks(step)
+      screen.send('r')
     }
     return false
   }
@@ -76,52 +99,16 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
   }
 }
 
-/** The open dialog, or else the top panel. On a screen without panels, the text is the whole screen. */
+/** The open question with its help, or else the lower panel. On a screen without panels, the text is the whole screen. */
 function activePanel(screen: ScreenProgram): Panel {
   const lines = screen.lines()
-  const isTop = (line: string): boolean => line.startsWith('╭')
-  const top = DIALOG_KEYS.test(lines.at(-1) ?? '') ? lines.findLastIndex(isTop) : lines.findIndex(isTop)
-  const bottom = lines.findIndex((line, row) => row > top && line.startsWith('╰'))
-  const inBorder = (line = ''): string => unwrapped(line.replace(/[╭╮╰╯─]/g, '')).trim()
+  const top = lines.findLastIndex((line) => /^╭─ \S|^╭─ {2}\S/.test(line))
+  const bottom = lines.findLastIndex((line) => line.startsWith('╰'))
   return {
-    title: inBorder(lines[top]),
+    title: unwrapped((lines[top] ?? '').replace(/[╭╮─]/g, '')).trim(),
     text: lines
       .slice(top + 1, bottom)
       .join('\n')
       .trimEnd(),
-    footer: inBorder(lines[bottom]),
   }
-}
-
-/** The text of a panel from the title of its step on. That title is in the border, unless it is too long for it. */
-function stepIn({ title, text }: Panel): string {
-  return `${title}. ${text}`.replace(/^.*?(?:[Ss]tep \w+|DANGER): /s, '')
-}
-
-/** Answers each field under the cursor, until Tab has returned to the first one. */
-async function fillForm(terminal: Terminal, screen: ScreenProgram): Promise<void> {
-  const rows = (): string[] => activePanel(screen).text.split('\n')
-  const cursor = (): number => rows().findIndex((line) => line.startsWith('> '))
-  const first = cursor()
-  let paths: readonly string[] = []
-  do {
-    const { title, text, footer } = activePanel(screen)
-    const row = cursor()
-    const [label = ''] = rows()[row]!.slice(2).trim().split(/ {2}/)
-    const answer = terminal.desk.person.answer(
-      label === 'Host' ? title.replace(/Where is(.*)\?/, 'Host of$1') : label,
-      text,
-    )
-    if (answer === null && label !== 'paths') throw new Stuck(`the form has an unknown question: "${label}"`)
-    paths = answer?.paths ?? paths
-    const state = answer?.state ?? ''
-    const CLEAR_LINE = '\x15'
-    // A letter chooses the first answer that begins with it, and the last answer is to the right of gone.
-    const keys = state === 'refilled' ? 'g\x1b[C' : state.charAt(0)
-    screen.send(footer.includes('choose') ? keys : CLEAR_LINE + (state || paths.join()))
-    if (!footer.includes('tab next')) break
-    screen.send('\t')
-    await screen.waitFor(() => cursor() !== row)
-  } while (cursor() !== first)
-  screen.send('\r')
 }

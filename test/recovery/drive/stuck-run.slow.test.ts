@@ -4,16 +4,14 @@ import { driveSession, ownFolders } from '../../../src/cli/tasks/driving.js'
 import { withOperator } from '../../../src/cli/tasks/operator.js'
 import { withSession } from '../../../src/cli/tasks/session.js'
 import { HostError } from '../../../src/hosts/files.js'
-import { recordDiskDeclaration } from '../../../src/recovery/drive/declarations/declare.js'
 import { Driver } from '../../../src/recovery/drive/driver.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { contextOf } from '../../cli/in-process.js'
 import { played, unwrapped } from '../../cli/played.js'
-import { NightConsole } from '../../console/app/night-console.js'
-import { UNCLEAN_OFF } from '../../console/steps-on.js'
+import { shownConsole } from '../../console/shown-console.js'
 import { OUTAGE } from '../../hosts/on-hosts.js'
-import { WatchedNight } from '../watch/watched-night.js'
+import { confirm, press, readConfirmation } from '../../terminal/harness/operate.js'
 import { HELD, heldNodes, STOPPED } from './held-nodes.js'
 
 const limits = () => ({ pollMs: 10, maxBytesPerSecond: 0, folders: ownFolders() })
@@ -103,32 +101,20 @@ test.each([
   ['release\r', []],
   ['\x1b', [7, 8]],
 ])("the console's Auto makes the same offer, and shows its failure after %j", async (keys, held) => {
-  const night = new WatchedNight({ 1: 'down', 2: 'up' }).add('a', 0, { 1: 9, 2: 0 })
-  night.topicConfigs.set('a', UNCLEAN_OFF)
-  const permissions = async () => ({ cluster: new Map(), topics: new Map(), everyTopic: new Map() })
-  Object.assign(night.cluster, { permissions, transactionalTopics: async () => new Map() })
-  const console = new NightConsole(night, { repairCommands: { start: ['false'] } })
+  const night = await played(OUTAGE)
+  await night.run('declare', '--broker', '1', '--disks', 'intact')
   const { hosts, marks } = heldNodes()
-  await console.read()
-  await expect.poll(() => console.data.steps.isCurrent).toBe(true)
-  const statement = { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false } as const
-  await recordDiskDeclaration(console.data.steps.assessment!, statement, console.ports)
-  await console.read()
-  await expect.poll(() => console.data.steps.assessment?.steps[0]?.kind).toBe('start')
-  Object.assign(console.ports, { hosts })
-  console.control.update((data) => ({ ...data, place: { ...data.place, supervisor: hosts.supervisor } }))
-  await console.press('!')
-  await console.press('u')
-  await expect.poll(() => console.wanted).not.toBeNull()
-  await console.press('')
-  await console.press(console.wanted === 'y' ? 'y' : `${console.wanted}\r`)
-  await expect.poll(() => console.wanted).toBe('release')
-  expect(JSON.stringify(console.ui.overlay)).toMatch(/truncate their records.*node-8/)
-  await console.press('')
-  await console.press(keys)
-  await expect.poll(() => console.data.stepRun?.state).toBe('failed')
-  expect([[...marks.keys()], console.data.stepRun?.text]).toEqual([held, expect.stringContaining('A step has failed')])
-  await console.close()
+  const screen = await shownConsole(night, {
+    columns: 140,
+    rows: 50,
+    place: { repairCommands: { start: ['false'] }, supervisor: hosts.supervisor },
+    services: (own) => ({ ...own, recordPorts: { ...own.recordPorts, hosts } }),
+  })
+  screen.send('r')
+  while ((await readConfirmation(screen)).phrase !== 'release') await confirm(screen)
+  expect(screen.text()).toMatch(/truncate their\s+records.*node-8/s)
+  await press(screen, keys, /FAILED .*Not done: The start command/s)
+  expect([...marks.keys()]).toEqual(held)
 })
 
 test.each(['hold', 'startController'])(

@@ -1,6 +1,8 @@
 import { assess } from '../../../src/assessment/assessment.js'
-import { emptyDraft } from '../../../src/assessment/plan/draft.js'
+import { makePlan } from '../../../src/assessment/plan/make-plan.js'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
+import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
+import { wordedBy } from '../../../src/assessment/plan-of.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import type { Reading } from '../../../src/incident/state/reading.js'
 import { NO_PROGRESS } from '../../../src/incident/state/record.js'
@@ -8,7 +10,6 @@ import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.j
 import { byTopicPartition, partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { groupsOf, type Outage, summaryOf } from '../../../src/recovery/watch/outage.js'
-import { planSelection } from '../../../src/recovery/watch/selection-plan.js'
 import { UNCLEAN_OFF } from '../../console/steps-on.js'
 
 /** What a watcher would show of a cluster with these logs, no alarm and no incident record. */
@@ -71,11 +72,16 @@ export function outageOf(
   return { clusterId: 'here', partitions, groups, assessment, alarms: [], planning, ...progress, ...differing }
 }
 
-/** The plan that the console makes of all offline partitions. */
-export function planOfAll(outage: Outage, made: Partial<Parameters<typeof planSelection>[3]> = {}): Plan {
-  return planSelection(outage, outage.partitions, emptyDraft(outage.clusterId), {
-    planId: 'p',
-    now: new Date(0),
-    ...made,
-  }).plan
+/** The election of the best replicas, from what the watcher shows. */
+export function planOfAll(
+  { partitions, planning, assessment, clusterId }: Outage,
+  made: Partial<Parameters<typeof makePlan>[0]> = {},
+): Plan {
+  const decided = partitions.flatMap(({ evidence, outdated, best, overridesRank }) =>
+    evidence === null || outdated
+      ? []
+      : planPartition(evidence, planning!, overridesRank ? { designatedLeader: best!.broker, by: 'hand' } : undefined),
+  )
+  const plan = makePlan({ clusterId, decided, context: planning!, planId: 'p', now: new Date(0), ...made })
+  return { ...plan, partitions: plan.partitions.map(wordedBy(assessment!)) }
 }

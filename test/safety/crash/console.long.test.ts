@@ -1,13 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { calmNight } from '../../terminal/harness/calm-night.js'
-import { readyToElect } from '../../terminal/harness/ready-to-elect.js'
+import { confirm, recoverAll } from '../../terminal/harness/operate.js'
 import type { ScreenProgram } from '../../terminal/harness/screen-program.js'
-import {
-  acknowledge,
-  placeOf,
-  type SimulatedConsoles,
-  simulatedConsoles,
-} from '../../terminal/harness/simulated-console.js'
+import { type SimulatedConsoles, simulatedConsoles } from '../../terminal/harness/simulated-console.js'
 import { toldByJournals } from './journal-lines.js'
 import { Home } from './run-program.js'
 
@@ -28,12 +23,8 @@ function hold({ simulator }: SimulatedConsoles, api: string, delayMs = NEVER_MS)
 
 async function begin(night: SimulatedConsoles): Promise<ScreenProgram> {
   const screen = await night.open()
-  await screen.waitFor(readyToElect(13))
-  screen.send('a')
-  await screen.waitFor('13 to elect')
-  screen.send('a')
-  await acknowledge(screen, 'elect 13')
-  screen.send(`elect 13 partitions\r`)
+  screen.send('r')
+  await confirm(screen)
   return screen
 }
 
@@ -75,7 +66,7 @@ async function killedAt(middle: string) {
   night.simulator.clearFaults()
   const home = new Home(night.home, ['--bootstrap-server', night.simulator.bootstrapServers])
   const left = toldByJournals(home.journals).left.size
-  expect(left).toBe(13)
+  expect(left).toBe(12)
   return { night, before, home }
 }
 
@@ -93,31 +84,23 @@ describe.each(Object.keys(MIDDLES))('killed at %s', (middle) => {
   it('restored by command line', async () => {
     const { night, before, home } = await killedAt(middle)
     const status = await home.run(['status'])
-    expect([status.exit, status.stderr]).toEqual([0, expect.stringContaining('13 assignments may be re-ordered')])
+    expect([status.exit, status.stderr]).toEqual([0, expect.stringContaining('12 assignments may be re-ordered')])
     const restored = await home.run(['restore', '--yes', '--json'], { clockAheadMs: 80_000 })
     expect(restored.exit, restored.stderr).toBe(0)
     expectAsBefore(night, before)
     expect(toldByJournals(home.journals).left).toEqual(new Set())
     const next = await night.open({ firstScreen: null })
-    await next.waitFor((lines) => /nothing is offline|OFFLINE of|no partition is offline/i.test(lines.join('\n')))
-    expect(next.text()).not.toContain('may have left')
+    await next.waitFor('Next step')
+    expect(next.text()).not.toContain('Restore')
   })
 
   it('restored by the next console', async () => {
     const { night, before, home } = await killedAt(middle)
     const next = await night.open({ firstScreen: null })
-    await next.waitFor('may have left 13 assignments re-ordered')
-    next.send('R')
-    await next.waitFor(/Restore: \d+ of \d+ to restore/)
-    const number = /Restore: (\d+) of \d+ to restore/.exec(next.text())?.[1] ?? ''
-    next.send('a')
-    if (number !== '0') {
-      await next.waitFor(`Type: restore ${number}`)
-      next.send(`restore ${number} ${placeOf(night)}\r`)
-    }
-    await next.waitFor(new RegExp(`${number} assignments? restored`))
+    await next.waitFor('Next step: Restore')
+    await recoverAll(next)
+    await next.waitFor('No partition is offline')
     expectAsBefore(night, before)
     expect(toldByJournals(home.journals).left).toEqual(new Set())
-    await next.waitFor((lines) => !lines.join('\n').includes('may have left'))
   })
 })

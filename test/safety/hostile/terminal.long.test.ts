@@ -135,31 +135,7 @@ test('the console: nothing of it reaches the terminal, on any screen', async () 
   const consoles = await simulatedConsoles(checkScenario(hostileCluster(), 'hostile'))
   try {
     const screen = await consoles.open({ columns: 120, rows: 40 })
-    for (const keys of [
-      '1',
-      '\r',
-      '\r',
-      '\x1b',
-      '\x1b',
-      '2',
-      '\r',
-      '\x1b',
-      '3',
-      '\r',
-      '\x1b',
-      '4',
-      '\r',
-      '\x1b',
-      '5',
-      '6',
-      '7',
-      '1',
-      'p',
-      '2',
-      '?',
-      '\x1b',
-      '/',
-    ]) {
+    for (const keys of '\r\x1bl\x1b2\r\x1b3\r\x1b4\r\x1bd\x1bi\x1b?\x1b1/') {
       const before = screen.bytes
       screen.send(keys)
       await vi.waitUntil(() => screen.bytes > before, { timeout: 1_000 }).catch(() => undefined)

@@ -329,12 +329,12 @@ describe('the console in a terminal', () => {
     )
     onTestFinished(() => program.dispose())
     if (exit === 0) {
-      await program.waitFor('OFFLINE of')
+      await program.waitFor(' offline')
       for (const key of ['2', '3', '4', '1', '?']) program.send(key)
-      await program.waitFor('─ Help ')
+      await program.waitFor('─ Keys ')
       // Read together with the next key it would be another one.
       program.send('\u001b')
-      await program.waitFor((lines) => !lines.join('\n').includes('─ Help '))
+      await program.waitFor((lines) => !lines.join('\n').includes('─ Keys '))
       program.send('q')
     }
     const ended = await program.exited

@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
+import { BARS, press, recoverAll } from '../../terminal/harness/operate.js'
 import type { ScreenProgram } from '../../terminal/harness/screen-program.js'
-import { acknowledge } from '../../terminal/harness/simulated-console.js'
 import { type SshServer, startSshServer } from './ssh-server.js'
 
 // Proves that the console is usable as operators use it: over a real SSH login, in tmux and without, and that it outlives a lost connection in
@@ -38,39 +38,24 @@ async function detach(screen: ScreenProgram): Promise<void> {
 }
 
 describe('over an SSH login', () => {
-  it('in tmux at 80x24: from opening to the report, through a detach and a lost connection', async () => {
+  it('in tmux at 80x24: from opening to the election, through a detach and a lost connection', async () => {
     const first = server.login(`${tmux} new-session -s night '${demo()}'`)
-    await first.waitFor('SIMULATED demo')
-    await first.waitFor('OFFLINE of')
-    first.send('1')
-    await first.waitFor('15 waiting for a broker to start')
+    await first.waitFor(BARS)
     expect(first.lines()).toHaveLength(24)
-    expect(first.lines().at(-1)).toContain('quit')
-    first.send('b')
-    await first.waitFor('"gone 1 2"')
-    first.send('gone 1 2\r')
-    await first.waitFor('9 to elect')
-    first.send(':take out what\r')
-    await first.waitFor('8 to elect')
+    expect(first.lines().at(-2)).toContain('quit')
+    await press(first, '/ledger\r ', '1 marked')
     await detach(first)
 
     const second = server.login(`${tmux} attach -t night`)
-    await second.waitFor('8 to elect')
-    // The line goes dead: tmux keeps the console, and the plan in it.
+    await second.waitFor('1 marked')
+    // The line goes dead: tmux keeps the console, and the mark in it.
     second.signal('SIGKILL')
     await second.exited
 
     const third = server.login(`${tmux} attach -t night`)
-    await third.waitFor('8 to elect')
-    third.send('a')
-    await acknowledge(third, 'elect 8 partitions on demo')
-    third.send('elect 8 partitions on demo\r')
-    // Broker 3 has a failed log directory: what it loses is saved only if that is typed.
-    await third.waitFor('Type: read 3')
-    third.send('read 3\r')
-    await third.waitFor('8 elected')
-    await third.waitFor('1,833 + ? offsets, by the plan')
-    await third.waitFor(' 8 OFFLINE')
+    await third.waitFor('1 marked')
+    expect(await recoverAll(third)).toEqual(['stop broker 6', 'recover demo'])
+    await third.waitFor('The marked partitions have a leader.')
     third.send('q')
     expect((await third.exited).code).toBe(0)
     expect(third.state).toMatchObject({ alternateScreen: false, cursorVisible: true })
@@ -79,9 +64,7 @@ describe('over an SSH login', () => {
 
   it('without tmux: q leaves the terminal as it was', async () => {
     const screen = server.login(demo())
-    await screen.waitFor('OFFLINE of')
-    screen.send('1')
-    await screen.waitFor('15 waiting for a broker to start')
+    await screen.waitFor(BARS)
     expect(screen.state.alternateScreen).toBe(true)
     screen.send('q')
     expect((await screen.exited).code).toBe(0)
@@ -94,11 +77,9 @@ describe('over an SSH login', () => {
     const codeFile = join(server.folder, 'code')
     // The shell outlives the hangup, to tell how the console ended.
     const screen = server.login(`trap : HUP; ${demo()}; echo $? > ${codeFile}`)
-    await screen.waitFor('OFFLINE of')
-    screen.send('1')
-    await screen.waitFor('15 waiting for a broker to start')
+    await screen.waitFor(BARS)
     screen.send('\r')
-    await screen.waitFor('IF ELECTED')
+    await screen.waitFor('esc back')
     expect(processesWith(temporary)).not.toEqual([])
     screen.signal('SIGKILL')
     await screen.exited

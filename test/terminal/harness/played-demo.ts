@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, inject, onTestFinished } from 'vitest'
+import { inject, onTestFinished } from 'vitest'
 import { nodeProgressStore } from '../../../src/incident/files/store.js'
 import { NO_PROGRESS, type Progress } from '../../../src/incident/state/record.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
@@ -12,95 +12,9 @@ import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { type ProgramOptions, type ScreenProgram, startProgram } from './screen-program.js'
 
-/** What an operator has pressed. */
-export interface Pressed {
-  /** All keys but those of the typed confirmations. */
-  readonly keys: number
-  readonly confirmations: readonly string[]
-}
-
-/** The dialog on the screen, from its title on. Null: there is none. */
-function dialogOn(lines: readonly string[]): string | null {
-  if (!/^╰─ (enter confirm|y confirm|.*enter (submit|go on))/.test(lines.at(-1) ?? '')) return null
-  const dialog = lines.slice(lines.findLastIndex((line) => line.startsWith('╭')))
-  // What is being typed makes no other dialog of it.
-  return dialog
-    .filter((line, index) => !(line.startsWith('>') && dialog[index - 1]?.startsWith('Type: ')))
-    .join('\n')
-    .replace(/^(Type: .*?) {2}>.*$/m, '$1')
-}
-
-interface Playing {
-  /** Presses u once, and not Enter for each step. */
-  readonly isAuto?: boolean
-  /** Ends once a step of this kind is done. */
-  readonly until?: string
-  /** The answer to each choice that a form leaves open. */
-  readonly declared?: string
-  /** Sends the keys of one answer. Absent: they are sent at once. */
-  readonly press?: (keys: string) => Promise<void>
-}
-
-/**
- * Starts the steps and agrees to every dialog, until no step is left. `progress` reads the incident state: it shows that a step
- * is over, whatever the screen looks like.
- */
-export async function pressOn(
-  screen: ScreenProgram,
-  progress: () => Promise<Progress>,
-  { isAuto = false, until, declared = '', press = async (keys) => screen.send(keys) }: Playing = {},
-): Promise<Pressed> {
-  const confirmations: string[] = []
-  let keys = 0
-  const doneKinds = async (): Promise<string[]> =>
-    (await progress()).timeline.flatMap(({ step }) =>
-      step?.result === 'done' || step?.result === 'skipped' ? [step.kind] : [],
-    )
-  const wait = (holds: () => Promise<boolean>): Promise<void> =>
-    expect
-      .poll(async () => (await holds()) || screen.text(), { timeout: 80_000, interval: 100 })
-      .toBe(true) as Promise<void>
-  const isOver = async (): Promise<boolean> =>
-    until === undefined ? (await progress()).finishedAt !== null : (await doneKinds()).includes(until)
-  const mayStart = (): boolean =>
-    isAuto ? keys === 0 && /u auto/.test(screen.text()) : /enter do (this )?step/.test(screen.text())
-  const REFUSAL = /not current|No key is needed/
-  for (;;) {
-    await wait(async () => (await isOver()) || mayStart() || dialogOn(screen.lines()) !== null)
-    if (await isOver()) return { keys, confirmations }
-    expect(keys + confirmations.length, confirmations.join()).toBeLessThan(80)
-    const dialog = dialogOn(screen.lines())
-    if (dialog === null && !mayStart()) continue
-    const before = (await doneKinds()).length
-    const phrase = /^Type: (.*?)(?: {2}>.*)?$/m.exec(dialog ?? '')?.[1] ?? null
-    const key = dialog === null && isAuto ? 'u' : keyFor(dialog ?? '', declared)
-    // A refusal leaves the screen when its reason does, so it is looked for in all that was drawn since the key.
-    const sentAt = screen.raw.length
-    await press(phrase === null ? key : `${phrase}\r`)
-    const isRefused = (): boolean => dialog === null && REFUSAL.test(screen.raw.slice(sentAt))
-    await wait(async () => {
-      const now = dialogOn(screen.lines())
-      return isRefused() || (now === null ? isAuto || (await doneKinds()).length > before : now !== dialog)
-    })
-    if (phrase !== null) confirmations.push(phrase)
-    else if (!isRefused()) keys += 1
-    else {
-      // The steps changed as the key came. That is this robot's haste, so the key does not count; ctrl-l clears the notice.
-      screen.send('\x0c')
-      await wait(async () => !REFUSAL.test(screen.text()))
-    }
-  }
-}
-
-function keyFor(dialog: string, declared: string): string {
-  if (dialog.includes('─ y confirm')) return 'y'
-  return /^> .*(< unanswered >|\( \) )/m.test(dialog) && !dialog.includes('(*)') ? declared.charAt(0) : '\r'
-}
-
 /** A built-in demo in a pty. */
 export interface RunningDemo {
   readonly screen: ScreenProgram
-  progress(): Promise<Progress>
   /** What the demo's simulator and salvages hold now, compared with the scenario's beginning. */
   outcome(): Promise<DemoOutcome>
 }
@@ -117,7 +31,6 @@ export async function startDemo(name: string, terminal: ProgramOptions = {}): Pr
   const program = [join(inject('packageRoot'), 'bin/kafka-recovery.js'), 'demo', '--scenario', name]
   const screen = startProgram(process.execPath, [...program, '--refresh-ms', '300'], {
     env: { KAFKA_RECOVERY_HOME: join(home, 'home'), TMPDIR: home },
-    background: 'rgb:14/18/1f',
     ...terminal,
   })
   onTestFinished(async () => {
@@ -132,7 +45,9 @@ export async function startDemo(name: string, terminal: ProgramOptions = {}): Pr
     const path = await folder()
     return path === null ? NO_PROGRESS : nodeProgressStore(path).load(`SIMULATED-${name}`)
   }
-  return { screen, progress, outcome: async () => outcomeOf(name, await progress(), (await folder()) ?? '') }
+  await screen.waitFor(/ r recover /)
+  await screen.waitFor((lines) => !/being read|reading (logs|the cluster)/.test(lines.join('\n')))
+  return { screen, outcome: async () => outcomeOf(name, await progress(), (await folder()) ?? '') }
 }
 
 interface Log {

@@ -62,12 +62,6 @@ export interface ProgramOptions {
   readonly cwd?: string
   /** False: as GNU screen's default, mosh, tmux with alternate-screen off and the Linux console, which pass over the request for one. */
   readonly alternateScreen?: boolean
-  /** False: as serial consoles and some recorders, it answers no question. */
-  readonly answers?: boolean
-  /** What it reports as its background, such as `rgb:ff/ff/ff`. Absent: it ignores that question. */
-  readonly background?: string
-  /** Of the line to the terminal; what it does not carry yet waits in the buffers before it. */
-  readonly bytesPerSecond?: number
 }
 
 /** Of a wait, in ms: another load may share the cores. */
@@ -75,8 +69,7 @@ const LIMIT = 60_000
 
 /** Starts a program in a pty of that size (80x24), in an environment of its own: nothing of the outer one but PATH and HOME. */
 export function startProgram(file: string, args: readonly string[], options: ProgramOptions = {}): ScreenProgram {
-  const { columns = 80, rows = 24, env = {}, cwd = process.cwd(), alternateScreen = true, answers = true } = options
-  const { bytesPerSecond = Number.POSITIVE_INFINITY } = options
+  const { columns = 80, rows = 24, env = {}, cwd = process.cwd(), alternateScreen = true } = options
   const process_ = pty.spawn(file, [...args], {
     // node-pty makes TERM of it.
     name: env.TERM ?? 'xterm-256color',
@@ -121,10 +114,6 @@ export function startProgram(file: string, args: readonly string[], options: Pro
     const chunk = Buffer.from(data as Buffer)
     chunks.push(chunk)
     bytes += chunk.length
-    if (bytesPerSecond < Number.POSITIVE_INFINITY) {
-      process_.pause()
-      setTimeout(() => process_.resume(), (chunk.length / bytesPerSecond) * 1000)
-    }
     parsed = new Promise((resolve) => screen.write(chunk, resolve))
     parsed.then(() => {
       const waiting = wake
@@ -166,11 +155,7 @@ export function startProgram(file: string, args: readonly string[], options: Pro
     const { readableEnded, destroyed } = socketOf(process_)
     if (!readableEnded && !destroyed) process_.write(keys)
   }
-  if (answers) screen.onData(send)
-  screen.parser.registerOscHandler(11, () => {
-    if (options.background !== undefined) send(`\x1b]11;${options.background}\x07`)
-    return true
-  })
+  screen.onData(send)
   const holds = (what: string | RegExp | ((lines: string[]) => boolean)) => {
     const now = lines()
     if (typeof what === 'function') return what(now)

@@ -6,12 +6,9 @@ import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.js'
 import type { LoggedRequest } from '../../../src/simulator/server/request-log.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
+import { BARS } from './operate.js'
 import { type ProgramOptions, type ScreenProgram, startProgram } from './screen-program.js'
 import { type ShellJob, startJob } from './shell-job.js'
-import { unboxed } from './unboxed.js'
-
-/** On every first screen on which something is offline. */
-const FIRST_SCREEN = ' OFFLINE'
 
 const WRITING = new Set(['AlterPartitionReassignments', 'ElectLeaders', 'IncrementalAlterConfigs'])
 
@@ -43,8 +40,8 @@ interface ConsoleStart extends ProgramOptions {
   readonly args?: readonly string[]
   /** What shows that it is there; null: it is not waited for. */
   readonly firstScreen?: string | null
-  /** True: it stays on the Recovery screen. Else a console with offline partitions goes on to the Partitions screen. */
-  readonly staysOnRecovery?: boolean
+  /** Further arguments. */
+  readonly more?: readonly string[]
 }
 
 export async function simulatedConsoles(scenario: Scenario): Promise<SimulatedConsoles> {
@@ -78,18 +75,19 @@ export async function simulatedConsoles(scenario: Scenario): Promise<SimulatedCo
         ]),
       ),
     leaderOf: (topic, partition) => simulator.inspect().partition(topic, partition)?.leader,
-    async open({ env, firstScreen = FIRST_SCREEN, staysOnRecovery = false, args, ...options } = {}) {
-      const screen = startProgram(process.execPath, commandLine(args), { ...place(env), ...options })
+    async open({ env, firstScreen = BARS, args, more = [], ...options } = {}) {
+      const screen = startProgram(process.execPath, [...commandLine(args), ...more], { ...place(env), ...options })
       screens.push(screen)
       if (firstScreen !== null) await screen.waitFor(firstScreen)
-      if (firstScreen === FIRST_SCREEN && !staysOnRecovery) await showPartitions(screen)
       return screen
     },
-    async openJob({ env, firstScreen = FIRST_SCREEN, staysOnRecovery = false, args, ...options } = {}) {
-      const job = await startJob([process.execPath, ...commandLine(args)].join(' '), { ...place(env), ...options })
+    async openJob({ env, firstScreen = BARS, args, more = [], ...options } = {}) {
+      const job = await startJob([process.execPath, ...commandLine(args), ...more].join(' '), {
+        ...place(env),
+        ...options,
+      })
       screens.push(job)
       if (firstScreen !== null) await job.waitFor(firstScreen)
-      if (firstScreen === FIRST_SCREEN && !staysOnRecovery) await showPartitions(job)
       return job
     },
     async stop() {
@@ -98,38 +96,4 @@ export async function simulatedConsoles(scenario: Scenario): Promise<SimulatedCo
       await rm(home, { recursive: true, force: true })
     },
   }
-}
-
-/** Goes to the Partitions screen, and waits until it is drawn. */
-async function showPartitions(screen: ScreenProgram): Promise<void> {
-  screen.send('1')
-  await screen.waitFor('>1 Part')
-}
-
-export { unboxed }
-
-/** Moves the cursor down to the row that matches, as an operator does; fails where the list ends before. */
-export async function moveTo(screen: ScreenProgram, row: RegExp, limit = 40): Promise<void> {
-  const cursorLine = (lines: readonly string[]) =>
-    lines.find((line) => line.startsWith('>') && !line.startsWith('>0 Recovery') && line !== '>')
-  for (let step = 0; step < limit; step += 1) {
-    const here = cursorLine(screen.lines())
-    if (here !== undefined && row.test(here)) return
-    screen.send('j')
-    await screen.waitFor((lines) => {
-      const next = cursorLine(lines)
-      return next !== undefined && next !== here
-    })
-  }
-  throw new Error(`no row ${row}:\n${screen.text()}`)
-}
-
-/** What a confirmation calls the cluster, where it is in no profile. */
-export function placeOf({ simulator }: Pick<SimulatedConsoles, 'simulator'>): string {
-  return simulator.clusterId
-}
-
-/** Waits for the confirmation whose phrase begins so. */
-export async function acknowledge(screen: ScreenProgram, phrase: string): Promise<void> {
-  await screen.waitFor(`Type: ${phrase}`)
 }

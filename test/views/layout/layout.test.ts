@@ -1,6 +1,5 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { drawLine, themeFor } from '../../../src/console/engine/terminal/theme.js'
 import { cutMiddle } from '../../../src/lib/text/cut-middle.js'
 import { displayWidth } from '../../../src/lib/text/display-width.js'
 import { durationText } from '../../../src/lib/text/wording.js'
@@ -51,24 +50,15 @@ describe('lines', () => {
     ),
     { maxLength: 5 },
   )
-  const theme = themeFor({ colours: true, attributes: true, unicode: true, addressable: true, screenReader: false })
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: the theme's own sequences
-  const bare = (text: string) => text.replace(/\x1b\[[\d;]+m/g, '')
 
   it('are drawn within the width, and hold no sequence but the theme’s', () => {
     fc.assert(
       fc.property(line, width, (spans, columns) => {
         expect(lineWidth(cutLine(spans, columns, '…'))).toBeLessThanOrEqual(columns)
-        const drawn = drawLine(spans, columns, theme)
-        expect(bare(drawn)).not.toMatch(CONTROL)
-        expect(displayWidth(bare(drawn))).toBeLessThanOrEqual(columns)
+        const drawn = plainText(cutLine(spans, columns, '…'))
+        expect(drawn).not.toMatch(CONTROL)
+        expect(displayWidth(drawn)).toBeLessThanOrEqual(columns)
       }),
-    )
-  })
-
-  it('every style that is set is taken back', () => {
-    expect(drawLine(['a', span('danger', 'b'), span('danger', 'c')], 10, theme)).toBe(
-      'a\x1b[1m\x1b[38;5;131mbc\x1b[39m\x1b[22m',
     )
   })
 

@@ -5,6 +5,7 @@ import { GrowingLogs } from '../../../../src/salvage/take/growing-logs.js'
 import { bin } from '../../../cli/harness.js'
 import { runInProcess } from '../../../cli/in-process.js'
 import { logTo, onePartition } from '../../../cli/one-partition.js'
+import { confirm } from '../../../terminal/harness/operate.js'
 import { startProgram } from '../../../terminal/harness/screen-program.js'
 
 const PLACE = { topic: 't', partition: 0 }
@@ -183,12 +184,9 @@ test('the console keeps saving after its stop command has returned', async () =>
   const screen = startProgram(process.execPath, args, { env: { KAFKA_RECOVERY_HOME: `${night.folder}/home` } })
   onTestFinished(() => screen.dispose())
   await screen.waitFor('Stop broker 1')
-  screen.send('!')
-  await screen.waitFor('enter do step')
-  screen.send('\r')
-  await screen.waitFor('Type: stop broker 1')
-  screen.send('stop broker 1\r')
-  await screen.waitFor('The program waits until the cluster shows the effect.')
+  screen.send('r')
+  expect(await confirm(screen)).toBe('stop broker 1')
+  await screen.waitFor('waited ')
   await night.append()
   // Ctrl-C ends the copy with a last fetch, so the test need not watch the copy in the other process.
   screen.send('\x03')

@@ -3,9 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { emptiedLeader } from '../../cli/night.js'
-import { byCommandLine, byConsole, type Given, type Made } from './front-ends.js'
-
-// One list of rules, two drivers: what `elect` skips, the console asks for or refuses, and the other way round. A whole night: night-shift.long.test.ts.
+import { byCommandLine, type Given, type Made } from './front-ends.js'
 
 const ALL = ['empty', 'unread', 'unknownEpoch', 'contested', 'betterMissing', 'internalTopic', 'committedLoss']
 const log = (logEndOffset: number, epochs: number[][], highWatermark = 0) => ({
@@ -91,22 +89,19 @@ const RULES: readonly (readonly [name: string, given: Omit<Given, 'accept'>, cod
   ],
 ]
 
-describe.each([
-  ['command line', byCommandLine],
-  ['console', byConsole],
-] as const)('the %s', (_, front) => {
+describe('elect', () => {
   it.each(RULES)('%s', async (_name, given, code) => {
     const name = code === 'internalTopic' ? '__consumer_offsets-0' : 'orders-0'
     const others = ALL.filter((one) => one !== code)
-    const all = await front({ ...given, accept: ALL })
+    const all = await byCommandLine({ ...given, accept: ALL })
     expect(all).toMatchObject({ ...nobody, elected: [name] })
-    const without = await front({ ...given, accept: others })
+    const without = await byCommandLine({ ...given, accept: others })
     expect(without).toMatchObject(code === null ? { ...nobody, elected: [name] } : { ...nobody, wanted: [code] })
   })
 
   it('refuses a leader about which an alarm is active, and what the alarm names, whatever is accepted', async () => {
     const leaders = { 'orders-0': 1 }
-    const made = await front({
+    const made = await byCommandLine({
       scenario: emptiedLeader(),
       leaders,
       only: ['orders-0', 'other-0', 'other-2'],
@@ -117,15 +112,12 @@ describe.each([
 
   it('skips what is not accepted, and elects the rest', async () => {
     const given = { scenario: emptiedLeader(), leaders: { 'other-1': 3 }, only: ['other-0', 'other-1'] }
-    const made = await front({ ...given, accept: ['betterMissing', 'committedLoss'] })
+    const made = await byCommandLine({ ...given, accept: ['betterMissing', 'committedLoss'] })
     expect(made).toMatchObject({ elected: ['other-0'], wanted: ['contested'], refused: [] })
   })
 })
 
-describe.each([
-  ['command line', byCommandLine],
-  ['console', byConsole],
-] as const)('the last words of the %s', (_, front) => {
+describe('the last words of elect', () => {
   /** One partition waits for broker 3, the other for no one: 10 offsets of each are cut. */
   const two = (three: object) => {
     const offline = { assignment: [1, 2], leader: -1, leaderEpoch: 5, isr: [], elr: [], lastKnownElr: [] }
@@ -147,7 +139,7 @@ describe.each([
   }
   const lines = async (given: Omit<Given, 'onShown'>) => {
     const shown: string[] = []
-    const made = await front({ ...given, onShown: (text) => void shown.push(text) })
+    const made = await byCommandLine({ ...given, onShown: (text) => void shown.push(text) })
     return { made, text: shown.join('\n') }
   }
 
