@@ -102,7 +102,6 @@ export default defineConfig({
           include: [
             'test/**/*.property.test.ts',
             'test/**/*.property.slow.test.ts',
-            'test/console/screens/views.slow.test.ts',
             'test/disks/remedy/remedies.slow.test.ts',
             'test/safety/crash/damaged-journal.slow.test.ts',
             'test/safety/hostile/files.slow.test.ts',

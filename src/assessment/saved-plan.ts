@@ -173,7 +173,7 @@ function brokersAsOf({ replicas }: PartitionEvidence): ReadonlyMap<number, Broke
  * A leader that is not simply the first by rank was chosen by someone: in the console, with --accept, or in the file itself. One whose log is as good
  * as the first was not.
  */
-export function choiceOf(entry: PlannedPartition, strategy: Strategy): LeaderChoice | undefined {
+function choiceOf(entry: PlannedPartition, strategy: Strategy): LeaderChoice | undefined {
   const { designatedLeader } = entry
   if (entry.byHand || entry.warnings.some(({ code }) => code === 'accepted')) return handChoice(entry)
   if (designatedLeader === entry.ranking.find(({ rank }) => rank === 1)?.broker) return undefined

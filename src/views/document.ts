@@ -19,13 +19,6 @@ export type Block =
   /** Drawn as it is, such as a bar. */
   | { readonly line: Line }
 
-/** A document in which a bare line stands for `{ line }`. */
-export type Contents = readonly (Block | Line)[]
-
-export function documentOf(contents: Contents): Document {
-  return contents.map((part) => (typeof part === 'string' || 'length' in part ? { line: part } : part))
-}
-
 /** A label and its value. Neighbouring values are aligned. */
 export type Fact = readonly [label: string, text: string, token?: Token]
 
@@ -44,7 +37,7 @@ export interface ExplainedTable {
   readonly explanations: readonly Explanation[]
 }
 
-export interface Explanation {
+interface Explanation {
   /** The index of the row. Null: it is about all rows. */
   readonly row: number | null
   readonly title: string

@@ -7,13 +7,13 @@ import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 
 /** An election of this machine. An interrupted one has kept no report, so its results are unknown. */
-export type HistoryRow = { readonly name: string; readonly at: Date } & (
+type HistoryRow = { readonly name: string; readonly at: Date } & (
   | { readonly report: EarlierRun }
   | { readonly report: null; readonly interrupted: InterruptedRun }
 )
 
 /** Newest first. A report is named by the start of its plan's id, where no other has the same. */
-export function historyRows({ runs, interrupted }: Pick<History, 'runs' | 'interrupted'>): HistoryRow[] {
+function historyRows({ runs, interrupted }: Pick<History, 'runs' | 'interrupted'>): HistoryRow[] {
   const short = ({ planId }: EarlierRun) => planId.slice(0, 8)
   const isAlone = (run: EarlierRun) => runs.every((other) => other === run || short(other) !== short(run))
   return [
@@ -22,7 +22,7 @@ export function historyRows({ runs, interrupted }: Pick<History, 'runs' | 'inter
   ].sort((a, b) => b.at.getTime() - a.at.getTime())
 }
 
-export const HISTORY_COLUMNS: readonly Column<HistoryRow>[] = [
+const HISTORY_COLUMNS: readonly Column<HistoryRow>[] = [
   { title: 'TIME', cell: ({ at }) => utcText(at) },
   {
     title: 'CLUSTER',
@@ -63,7 +63,7 @@ export function historyView(history: History, program: readonly string[]): Docum
   ]
 }
 
-export function interruptedView(run: InterruptedRun, program: readonly string[]): Document {
+function interruptedView(run: InterruptedRun, program: readonly string[]): Document {
   const told = { sentence: interruptedText(run), token: 'warning' } as const
   if (run.salvage === null) return [told]
   return [

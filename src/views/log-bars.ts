@@ -6,7 +6,7 @@ import { isEmptyLog } from '../kafka/replication/rank.js'
 import { count, lossText } from '../lib/text/wording.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import type { Glyphs } from './layout/glyphs.js'
-import { type Line, lineWidth, plainText, type Span, span, spansOf, type Token, textOf } from './layout/line.js'
+import { plainText, type Span, span, spansOf, type Token, textOf } from './layout/line.js'
 
 /** One replica, drawn for the election of `leader`. Null: of none. */
 export interface BarRow {
@@ -162,11 +162,4 @@ export function barLegend(rows: readonly BarRow[], glyphs: Glyphs): Span[] {
     const point = kind === 'branch' ? `: the logs diverge at ${count(Math.min(...starts))}` : ''
     return [span(token, sign(glyphs)), span('muted', ` ${words}${point}  `)]
   })
-}
-
-/** The legend on one line, or on two if it is wider than `width`. */
-export function barLegendLines(rows: readonly BarRow[], width: number, glyphs: Glyphs): Line[] {
-  const signs = barLegend(rows, glyphs)
-  const lines = lineWidth(signs) - 2 <= width ? [signs] : [signs.slice(0, 4), signs.slice(4)]
-  return lines.filter(({ length }) => length > 0)
 }

@@ -36,7 +36,7 @@ export interface RowContext {
 }
 
 /** What an offline partition needs, the worst first. `words` follow a count of partitions. */
-export const VERDICTS = {
+const VERDICTS = {
   noCopy: { words: 'with no copy', token: 'danger' },
   stop: { words: 'waiting for a broker to stop', token: 'danger' },
   decision: { words: 'waiting for your decision', token: 'warning' },
@@ -47,15 +47,15 @@ export const VERDICTS = {
   reading: { words: 'being read', token: 'muted' },
 } as const satisfies Record<string, { words: string; token: Token }>
 
-export type VerdictClass = keyof typeof VERDICTS
+type VerdictClass = keyof typeof VERDICTS
 
-export function verdictClass({ group, stepKind }: VerdictSummary): VerdictClass {
+function verdictClass({ group, stepKind }: VerdictSummary): VerdictClass {
   if (stepKind === 'recreate') return 'noCopy'
   if (stepKind === 'stop' || stepKind === 'copy') return stepKind
   return ({ A: 'elect', B: 'start', C: 'decision', D: 'blocked', reading: 'reading' } as const)[group]
 }
 
-export const STANDING_WORDS: Readonly<Record<LedStanding, string>> = {
+const STANDING_WORDS: Readonly<Record<LedStanding, string>> = {
   underMinIsr: 'under min ISR',
   outOfSync: 'out of sync',
   inSync: 'in sync',
@@ -133,7 +133,7 @@ export function verdictSentences(
   ].flat()
 }
 
-export function lossCell(loss: ShownLoss | null): Span {
+function lossCell(loss: ShownLoss | null): Span {
   if (loss === null) return span('muted', '-')
   const isTotal = loss.all === true || loss.allIn !== undefined
   return span(isTotal ? 'danger' : loss.known === null ? 'unknown' : 'plain', lossText(loss, 'cell'))

@@ -1,4 +1,3 @@
-import { codeWords } from '../assessment/plan/code-words.js'
 import { type ElectionTerms, type IsAccepted, missingAcknowledgements } from '../assessment/plan/election-policy.js'
 import { GRAVEST_WARNINGS, leadsEmpty, worstFirst } from '../assessment/plan/gravity.js'
 import { summedLoss, totalLossLines } from '../assessment/plan/loss-summary.js'
@@ -199,7 +198,7 @@ export function listed(texts: readonly string[], token: Token = 'plain'): Docume
   return texts.map((sentence) => ({ sentence, token, hanging: '  ' }))
 }
 
-export const PLAN_COLUMNS: readonly Column<PlannedPartition>[] = [
+const PLAN_COLUMNS: readonly Column<PlannedPartition>[] = [
   { title: 'PARTITION', cut: 'middle', cell: partitionName },
   {
     title: 'LEADER',
@@ -225,16 +224,6 @@ export const PLAN_COLUMNS: readonly Column<PlannedPartition>[] = [
   { title: 'ASSIGNMENT', drop: 4, cell: ({ evidence }) => evidence.state.replicas.join(',') },
   { title: "KAFKA'S PICK", align: 'right', drop: 1, cell: ({ kafkaWouldElect }) => String(kafkaWouldElect ?? 'none') },
 ]
-
-/** The columns that decide about a confirmation. */
-export const LOSS_COLUMNS = PLAN_COLUMNS.filter(({ drop }) => drop === undefined)
-
-/** A partition's warnings in words, the gravest first. The numbers of a loss have their own columns. */
-export function warningWords({ warnings }: PlannedPartition): string[] {
-  return warnings.flatMap(({ code, overruled }) =>
-    code === 'loss' || code === 'committedLoss' ? [] : codeWords(overruled ?? code),
-  )
-}
 
 const TOPIC_COLUMNS: readonly Column<readonly [string, Partitions]>[] = [
   { title: 'TOPIC', cut: 'middle', cell: ([topic]) => topic },

@@ -8,14 +8,14 @@ import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
 import { documentText } from './render.js'
 
-export interface RecordRow {
+interface RecordRow {
   readonly cells: RecordCells
   /** The replica that holds it. Absent: all rows are of one log. */
   readonly broker?: number
 }
 
 /** Brokers, headers and notes are columns only where a row has any. */
-export function recordColumns(rows: readonly RecordRow[]): Column<RecordRow>[] {
+function recordColumns(rows: readonly RecordRow[]): Column<RecordRow>[] {
   const optional: readonly Column<RecordRow>[] = [
     { title: 'HEADERS', cut: 'end', drop: 3, cell: ({ cells }) => cells.headers },
     { title: 'NOTES', cut: 'end', cell: ({ cells }) => cells.note },
@@ -39,7 +39,7 @@ export function recordsText(entries: readonly ShownEntry[], width: number | null
 }
 
 /** The first and last records of each replica beyond the point where the logs diverge. */
-export function seenRows({ replicas }: SeenPartition): RecordRow[] {
+function seenRows({ replicas }: SeenPartition): RecordRow[] {
   return replicas.flatMap((replica) =>
     replica.kind === 'notRead'
       ? []
@@ -47,7 +47,7 @@ export function seenRows({ replicas }: SeenPartition): RecordRow[] {
   )
 }
 
-export function seenHeading({ from, parts, ...partition }: SeenPartition): string {
+function seenHeading({ from, parts, ...partition }: SeenPartition): string {
   const name = partitionName(partition)
   if (from === null) return `${name}: no two logs can be compared`
   return parts
@@ -56,7 +56,7 @@ export function seenHeading({ from, parts, ...partition }: SeenPartition): strin
 }
 
 /** What the rows leave out. */
-export function seenNotes({ parts, replicas }: SeenPartition): Document {
+function seenNotes({ parts, replicas }: SeenPartition): Document {
   const leftOut = (replica: SeenReplica): string | null => {
     const broker = `Broker ${replica.broker}`
     if (replica.kind === 'notRead') return `${broker} was not read: ${replica.reason}.`

@@ -135,13 +135,13 @@ export function failuresOf({ outcome }: RecoveryReport): Remark[] {
 }
 
 /** How the commands of a report begin, and how they reach its cluster. */
-export interface CommandPlace {
+interface CommandPlace {
   readonly program: readonly string[]
   readonly connectionOptions: readonly string[]
 }
 
 /** For a reader who may be on another machine, or connected to another cluster. */
-export const ANYWHERE: CommandPlace = {
+const ANYWHERE: CommandPlace = {
   program: ['kafka-recovery'],
   connectionOptions: ['--bootstrap-server', 'SERVERS'],
 }

@@ -7,13 +7,13 @@ import { timesText } from '../salvage/report.js'
 import { type Document, sentences } from './document.js'
 import { namesText, reasonLines } from './grouping.js'
 
-export interface SavedAmounts {
+interface SavedAmounts {
   readonly partitions: number
   readonly records: number
   readonly bytes: number
 }
 
-export function savedAmounts({ files }: SalvageManifest): SavedAmounts {
+function savedAmounts({ files }: SalvageManifest): SavedAmounts {
   return {
     partitions: new Set(files.map(partitionName)).size,
     records: files.reduce((sum, { records }) => sum + records, 0),
@@ -34,7 +34,7 @@ export function folderSummary(manifest: SalvageManifest): Document {
   ]
 }
 
-export function missingRecords({ missing }: SalvageManifest): Document {
+function missingRecords({ missing }: SalvageManifest): Document {
   const remarks = missing.map(({ topic, partition, broker, ranges, reason }) => {
     const text = `broker ${broker}${ranges.length === 0 ? '' : `, ${offsetsOf(ranges)}`}: ${reason}`
     return { topic, partition, code: 'missing', text }

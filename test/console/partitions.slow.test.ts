@@ -28,7 +28,7 @@ test('at 80x24 the first screen has the danger, the list, the bars and the faile
 
 test('Enter only opens: pressing it again and again chooses no leader', async () => {
   const screen = await shownConsole(await played(calmNight()))
-  await press(screen, '\r\r\r', 'Electing broker 2')
+  await press(screen, '\r\r\r', 'esc back')
   await press(screen, KEY.esc, 'choose leader')
   expect(screen.model.current().choices.entries.size).toBe(0)
 })
@@ -69,10 +69,10 @@ test('a refresh never changes what is selected, even if rows come and go or the 
   const night = await played(calmNight())
   const screen = await shownConsole(night, { columns: 120, rows: 40 })
   await moveTo(screen, /orders-3 /)
-  await night.runAsColleague('elect', 'orders-0', 'orders-1', '--yes')
+  await night.runAsColleague('elect', '--leader', 'orders-0=2', '--leader', 'orders-1=2', '--yes')
   await screen.waitFor('12 offline')
   expect(screen.text()).toMatch(/^> +orders-3 +offline/m)
-  await night.runAsColleague('elect', 'orders-3', '--yes')
+  await night.runAsColleague('elect', '--leader', 'orders-3=2', '--yes')
   await screen.waitFor(/^> +orders-3 +in sync/m)
   await press(screen, 'l', 'Select or mark a partition that is offline.')
   await press(screen, 'j', (lines) => !names(lines).includes('orders-3'))
@@ -82,11 +82,11 @@ test('the dry run of marked partitions keeps the steps that must precede them', 
   const screen = await shownConsole(await played(loadNamedScenario('night-shift')), { columns: 140, rows: 60 })
   await press(screen, '/ledger-0\r ', '1 marked')
   const steps = (await press(screen, 'd', 'for the marked partitions')).join('\n')
-  expect(steps).toMatch(/ 1 +Stop broker 6.*Elect broker 4 for ledger-0/s)
+  expect(steps).toMatch(/^ *1 +Stop broker 6.*Elect broker 4 for ledger-0/ms)
   expect(steps).not.toMatch(/\d +(Start broker|Replay)/)
 })
 
-test('work by hand is named, a skipped replay is listed with its command, and q waits for the run', async () => {
+test('work by hand is named, q waits for the run, and i has the timeline', async () => {
   const night = await played(loadNamedScenario('wait-for-the-return'))
   const screen = await shownConsole(night, { columns: 120, rows: 40 })
   screen.send('r')

@@ -1,4 +1,3 @@
-import { count, counted } from '../../lib/text/wording.js'
 import type { SkipCode, WarningCode } from './plan.js'
 
 /** A code in words, for screens; the code itself is for JSON and `--accept`. */
@@ -35,14 +34,4 @@ const CODE_WORDS: Readonly<Record<SkipCode | WarningCode, string>> = {
 /** "no candidate" for `noCandidate`. */
 export function codeWords(code: SkipCode | WarningCode): string {
   return CODE_WORDS[code]
-}
-
-/** "1 needs your decision", "15 need your decision". */
-export function needDecision(partitions: number): string {
-  return `${count(partitions)} ${partitions === 1 ? 'needs' : 'need'} your decision`
-}
-
-/** "1 partition needs your decision", "15 partitions need your decision". */
-export function partitionsNeedDecision(partitions: number): string {
-  return `${counted(partitions, 'partition')} ${partitions === 1 ? 'needs' : 'need'} your decision`
 }

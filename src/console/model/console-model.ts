@@ -172,7 +172,9 @@ export class ConsoleModel {
     const watched = this.#watcher.current()
     const { recorded: directories, problem: directoriesProblem } = this.#directories
     if (watched.snapshot !== null) this.#draftWork ??= this.#loadChoices(watched.snapshot.clusterId)
-    this.#update({ ...this.#watch.current(), watched, directories, directoriesProblem })
+    // The operator is waiting for the first steps.
+    const when = this.#data.steps.assessment === null ? 'now' : 'soon'
+    this.#update({ ...this.#watch.current(), watched, directories, directoriesProblem }, when)
   }
 
   async #loadChoices(clusterId: string): Promise<void> {

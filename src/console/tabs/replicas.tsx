@@ -5,9 +5,9 @@ import { checkStarts } from '../../assessment/comparison/starts.js'
 import { type ClusterSnapshot, leaderText, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { counted } from '../../lib/text/wording.js'
-import { comparisonNotes, comparisonView } from '../../views/comparison.js'
+import { comparisonNotes, replicaFacts } from '../../views/comparison.js'
 import { type Document, facts, sentences, table } from '../../views/document.js'
-import { BAR_COLUMNS, barLegend, barRows, spokenRow } from '../../views/log-bars.js'
+import { BAR_COLUMNS, type BarRow, barLegend, barRows, spokenRow } from '../../views/log-bars.js'
 import { isOffline, type PartitionRow, replicasText, stateOf } from '../../views/partitions.js'
 import { Lines, linesOf } from '../components/line.js'
 import { FRAME, Panel } from '../components/panel.js'
@@ -32,16 +32,17 @@ export function Replicas({ row, height }: { readonly row: PartitionRow; readonly
   const document =
     comparison === null || assessment === null
       ? withoutLogs(row, watched.snapshot)
-      : [
-          ...(look.isSpoken ? sentences(rows.map(spokenRow)) : table(BAR_COLUMNS, rows)),
-          ...remark(comparison, assessment),
-        ]
+      : [...barsOf(rows, look), ...remark(comparison, assessment)]
   const lines = linesOf(document, width, look)
   return (
     <Panel title={partitionName(row)} footer={look.isSpoken ? '' : barLegend(rows, look.glyphs)} height={height}>
       <Lines lines={look.isSpoken ? lines : lines.slice(0, height - FRAME.height)} />
     </Panel>
   )
+}
+
+function barsOf(rows: readonly BarRow[], { isSpoken }: Look): Document {
+  return isSpoken ? sentences(rows.map(spokenRow)) : table(BAR_COLUMNS, rows)
 }
 
 function comparisonOf(row: PartitionRow, assessment: Assessment | null): Comparison | null {
@@ -83,5 +84,16 @@ export function partitionDetails(row: PartitionRow, { outage, watched, place }: 
   ]
   if (comparison === null || assessment === null) return [...withoutLogs(row, watched.snapshot), ...records]
   const notes = comparisonNotes(comparison, assessment, { starts: checkStarts(assessment, row) })
-  return [...comparisonView(comparison, notes, new Map(), look.isSpoken).slice(1), ...records]
+  const rows = barRows(comparison)
+  const legend = look.isSpoken ? '' : barLegend(rows, look.glyphs)
+  const blank = { line: '' }
+  return [
+    ...barsOf(rows, look),
+    { line: legend },
+    blank,
+    ...notes,
+    blank,
+    ...replicaFacts(comparison, new Map()),
+    ...records,
+  ]
 }

@@ -13,7 +13,7 @@ import { type Document, sentences } from '../../views/document.js'
 import { dryRunView } from '../../views/dry-run.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
 import { closingSummary } from '../../views/incident-summary-parts.js'
-import { type Line, span, type Token } from '../../views/layout/line.js'
+import { span, type Token } from '../../views/layout/line.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } from '../../views/service.js'
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice } from '../../views/steps-text.js'
@@ -131,11 +131,8 @@ function stateOf(data: ConsoleData, ending: Now | null, current: StepRow | undef
   const { assessment, isCurrent, waiting } = steps
   const bar = (progress: { share: number | null; text: string } | null | undefined): Document => {
     if (!progress) return []
-    const line: Line = [
-      ...(progress.share === null ? [] : [...progressBar(progress.share, 24, look), ' ']),
-      progress.text,
-    ]
-    return [{ line }]
+    const drawn = progress.share === null ? [] : [{ line: progressBar(progress.share, 40, look) }]
+    return [...drawn, { sentence: progress.text }]
   }
   if (work !== null) {
     const { step, text, isByHand, notes, commands } = work

@@ -83,10 +83,6 @@ const TRUNCATED_SEGMENTS_ADVICE: string = [
   'With host access, recover links and saves them.',
 ].join(' ')
 
-/** A version of `TRUNCATED_SEGMENTS_ADVICE` that fits into a header line. */
-export const TRUNCATED_SEGMENTS_SHORT_ADVICE: string =
-  'Hard-link their *.log.deleted files now, if any exist (ln FILE FILE.keep)'
-
 /**
  * Builds warnings about emptied brokers and wiped partitions. Commands that show no recovery steps print them when no
  * broker answers.

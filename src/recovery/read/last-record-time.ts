@@ -1,10 +1,5 @@
 import type { Cluster, LastRecordTime } from '../../kafka/cluster/cluster.js'
-import {
-  type ClusterSnapshot,
-  type PartitionState,
-  partitionName,
-  type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
+import { type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { errorText } from '../../lib/text/error-text.js'
 
@@ -45,28 +40,6 @@ export async function lastRecordTimes(
     }),
   )
   return times
-}
-
-/** One line why this replica's disk must not be read, by what was read last; null: it may be. The cluster looks again right before. */
-export function whyNotToRead(
-  { brokers, logDirs }: Pick<ClusterSnapshot, 'brokers' | 'logDirs'>,
-  partition: PartitionState,
-  broker: number,
-): string | null {
-  const state = brokers.find(({ id }) => id === broker)?.state ?? 'down'
-  if (state !== 'up') return `broker ${broker} is ${state}: it cannot be asked`
-  if (partition.offlineReplicas.includes(broker)) {
-    return `the replica of ${partitionName(partition)} on broker ${broker} is offline: its disk is not read`
-  }
-  const own = (logDirs ?? []).filter((dir) => dir.broker === broker)
-  const failed = own.filter((dir) => dir.state === 'offline')
-  if (failed.length > 0) {
-    return `broker ${broker} has a failed log directory (${failed.map(({ path }) => path).join(', ')}): its disks are not read for a time`
-  }
-  if (own.length === 0 || own.some((dir) => dir.state === 'unknown')) {
-    return `whether broker ${broker} has failed log directories is not known: its disks are not read for a time`
-  }
-  return null
 }
 
 /** Key of an answer for one replica. */

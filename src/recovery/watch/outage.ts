@@ -15,7 +15,7 @@ import { ACCEPTABLE_CODES, type PlanningContext } from '../../kafka/replication/
 import type { ShownLoss } from '../../lib/text/wording.js'
 
 /** A to D display the verdict. reading: the partition has none yet. */
-export type GroupId = 'A' | 'B' | 'C' | 'D' | 'reading'
+type GroupId = 'A' | 'B' | 'C' | 'D' | 'reading'
 
 const GROUPS: Readonly<Record<VerdictKind, GroupId>> = { ready: 'A', waiting: 'B', undecided: 'C', held: 'D' }
 
@@ -142,6 +142,6 @@ export function groupsOf(partitions: readonly OfflinePartition[], internalTopics
 }
 
 /** What electing these partitions now loses together. Null: none of them has a replica to elect. */
-export function lossOver(partitions: readonly OfflinePartition[]): ShownLoss | null {
+function lossOver(partitions: readonly OfflinePartition[]): ShownLoss | null {
   return partitions.every(({ loss }) => loss === null) ? null : summedLoss(partitions)
 }

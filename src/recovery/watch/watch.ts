@@ -36,7 +36,7 @@ export interface WatchSources extends ScheduleSources {
 }
 
 /** The steps as they were last advised. */
-export interface AdvisedSteps {
+interface AdvisedSteps {
   /** Null: none were advised yet. */
   readonly assessment: Assessment | null
   /** False: the cluster, the record or a choice has changed since, and the steps must not be followed. */

@@ -58,15 +58,6 @@ export function cutLine(line: Line, width: number, ellipsis: string): Line {
   return kept
 }
 
-/** The row under the cursor, filled to `width` so that the eye can follow it. The theme decides how it stands out. */
-export function selectedLine(line: Line, width: number): Line {
-  const blanks = ' '.repeat(Math.max(0, width - lineWidth(line)))
-  return [...spansOf(line), blanks].map((part): Span => {
-    const token = tokenOf(part)
-    return { text: textOf(part), token: token === 'muted' ? 'plain' : token, isSelected: true }
-  })
-}
-
 export function tokenOf(part: Span): Token {
   return typeof part === 'string' ? 'plain' : part.token
 }
@@ -85,7 +76,7 @@ export function textOf(part: Span): string {
   return typeof part === 'string' ? part : part.text
 }
 
-export function withText(part: Span, text: string): Span {
+function withText(part: Span, text: string): Span {
   return typeof part === 'string' ? text : { ...part, text }
 }
 
@@ -107,4 +98,4 @@ export type Token =
   | LabelToken
 
 /** The name of a saved cluster in the colour that its owner gave it: a help to the eye, the name itself says which it is. */
-export type LabelToken = `label.${ProfileColour}`
+type LabelToken = `label.${ProfileColour}`

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import type { Cluster, LastRecordTime } from '../../../src/kafka/cluster/cluster.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
-import { lastRecordTimes, recordTimeKey, whyNotToRead } from '../../../src/recovery/read/last-record-time.js'
+import { lastRecordTimes, recordTimeKey } from '../../../src/recovery/read/last-record-time.js'
 import type { Scenario } from '../../../src/simulator/scenario/scenario-schema.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../../src/simulator/simulator.js'
@@ -67,14 +67,11 @@ describe('the time of the last record', () => {
     expect(asked).toEqual([])
   })
 
-  it('is refused where the directories are not known, and of a broker that is away', async () => {
+  it('is refused for a broker that is down', async () => {
     const cluster = await open(loadNamedScenario('wait-for-the-return'))
     const snapshot = await cluster.snapshot({ logDirs: true, elr: false, configs: false, quorum: false })
     asked.splice(0)
     const state = snapshot.partitions.find(({ topic }) => topic === 'payments')!
-    expect(whyNotToRead(snapshot, state, 1)).toContain('broker 1 is down')
-    expect(whyNotToRead({ ...snapshot, logDirs: null }, state, 2)).toContain('is not known')
-    expect(whyNotToRead(snapshot, state, 2)).toBeNull()
     expect(await cluster.lastRecordTimes(1, [state])).toMatchObject([{ kind: 'refused' }])
     expect(asked).toEqual([])
   })

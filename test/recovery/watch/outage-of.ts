@@ -78,10 +78,17 @@ export function planOfAll(
   made: Partial<Parameters<typeof makePlan>[0]> = {},
 ): Plan {
   const decided = partitions.flatMap(({ evidence, outdated, best, overridesRank }) =>
-    evidence === null || outdated
+    evidence === null || outdated || planning === null
       ? []
-      : planPartition(evidence, planning!, overridesRank ? { designatedLeader: best!.broker, by: 'hand' } : undefined),
+      : planPartition(evidence, planning, overridesRank ? { designatedLeader: best!.broker, by: 'hand' } : undefined),
   )
-  const plan = makePlan({ clusterId, decided, context: planning!, planId: 'p', now: new Date(0), ...made })
+  const plan = makePlan({
+    clusterId,
+    decided,
+    context: planning ?? assessment!.reading.planning,
+    planId: 'p',
+    now: new Date(0),
+    ...made,
+  })
   return { ...plan, partitions: plan.partitions.map(wordedBy(assessment!)) }
 }

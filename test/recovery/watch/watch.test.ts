@@ -199,7 +199,6 @@ describe('a watcher', () => {
     expect(now.groups).toBe(before.groups)
     expect(now.assessment?.reading.logs.get('a-0')).toBe(before.assessment?.reading.logs.get('a-0'))
     expect(now.confirmedAt).toEqual(cluster.clock.now())
-    expect(planOfAll(now).partitions[0]?.evidence.readAt).toEqual(cluster.clock.now())
     await live.stop()
   })
 

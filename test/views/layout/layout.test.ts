@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest'
 import { cutMiddle } from '../../../src/lib/text/cut-middle.js'
 import { displayWidth } from '../../../src/lib/text/display-width.js'
 import { durationText } from '../../../src/lib/text/wording.js'
-import { ageText } from '../../../src/views/layout/amounts.js'
 import { type ColumnSpec, columnWidths, rowSpans } from '../../../src/views/layout/columns.js'
 import { cutEnd, sized } from '../../../src/views/layout/cut.js'
 import { cutLine, lineWidth, plainText, span, withRight } from '../../../src/views/layout/line.js'
@@ -143,15 +142,5 @@ describe('amounts', () => {
     [-5, '0 s'],
   ])('%i ms is %s', (milliseconds, text) => {
     expect(durationText(milliseconds)).toBe(text)
-  })
-
-  it.each([
-    [900, 'now'],
-    [1000, '1 s ago'],
-    [61_000, '1 min ago'],
-    [7_300_000, '2 h ago'],
-    [90_000_000, '1 d ago'],
-  ])('%i ms is %s', (milliseconds, text) => {
-    expect(ageText(milliseconds)).toBe(text)
   })
 })

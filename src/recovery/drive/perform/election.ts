@@ -49,7 +49,7 @@ import { recordingSavedPart, recordSalvage } from './record-salvage.js'
 const ELECTION_ATTEMPTS = 3
 
 /** The facts that decide whether an election may begin at all. */
-export interface ElectionPreconditions {
+interface ElectionPreconditions {
   readonly plan: Plan
   readonly snapshot: ClusterSnapshot
   readonly capabilities: Pick<Capabilities, 'mode' | 'method' | 'mayElect'>
@@ -210,7 +210,7 @@ async function recordAsStep(ports: DrivePorts, elected: CompletedElection): Prom
 }
 
 /** Returns what forbids the election, or null. It uses only facts that were already read, and sends no request. */
-export function whyElectionIsRefused(readOnly: boolean, preconditions: ElectionPreconditions): ElectionRefusal | null {
+function whyElectionIsRefused(readOnly: boolean, preconditions: ElectionPreconditions): ElectionRefusal | null {
   const { plan, snapshot, capabilities, method, unfinished = [] } = preconditions
   // An empty plan is still checked if a journal is unfinished: an interrupted run may have left assignments to restore.
   if (plan.partitions.length + unfinished.length === 0) return null
