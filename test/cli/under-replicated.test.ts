@@ -44,7 +44,7 @@ test.each([
     { topic: 'orders', partition: 0, replicas: BROKERS, isr },
   ])
   const screen = await shownConsole(await played(scenario))
-  expect(screen.text()).toMatch(/1 under-replicated.*> +orders-0 +under-replicated/s)
+  expect(screen.text()).toMatch(/> +orders-0 +(under-replicated|refuses writes).*In sync +[12] of 3/s)
 })
 
 test('all is well when every replica is in sync', async () => {

@@ -80,7 +80,7 @@ export class RecoveryRun {
       const { turn } = await this.#driver.runAuto(await untilStopped(this.session.read(), this.#abort.signal))
       if (turn === 'next') return { kind: 'done', texts: isOfSome ? ['The marked partitions have a leader.'] : [] }
       const [kind, text] = ENDS[turn]
-      return { kind, texts: [...(kind === 'failed' ? this.#setback : []), text] }
+      return { kind, texts: [...(kind === 'failed' ? this.#failure() : []), text] }
     })
   }
 
@@ -95,6 +95,12 @@ export class RecoveryRun {
   stop(): void {
     this.#show({ text: 'Stopping cleanly. An election finishes its batch, and restores the assignments.' })
     this.#abort.abort()
+  }
+
+  /** A failed start is followed by its hold or by the release of holds, whose success must not hide the failure. */
+  #failure(): readonly string[] {
+    const last = this.#driver.performed.findLast(({ step, outcome }) => !(isRestartHold(step) && outcome.isDone))
+    return last?.outcome.isDone === false ? [`Not done: ${last.outcome.text}`, ...last.outcome.notes] : this.#setback
   }
 
   #perform(work: () => Promise<RunEnd>): Promise<boolean> {
@@ -217,10 +223,7 @@ export class RecoveryRun {
   }
 
   #finish(isDone: boolean, texts: readonly string[]): void {
-    const { step = null } = this.store.current().work ?? {}
-    // A failed start is followed by its hold, which succeeds and must not hide the failure.
-    if (!isDone) this.#setback = texts.with(0, `Not done: ${texts[0]}`)
-    else if (step === null || !isRestartHold(step)) this.#setback = []
+    this.#setback = isDone ? [] : texts.with(0, `Not done: ${texts[0]}`)
     this.#keep(isDone ? texts : this.#setback)
     this.#show({ progress: null })
   }

@@ -82,7 +82,7 @@ function effectsOf({ forecast, isByHand }: StepRow): Span[] {
 
 /** The approval and the step's details have a whole sentence for each. */
 const RISK_PHRASES: Readonly<Record<StepRiskCode, string>> = {
-  committedLoss: 'committed records',
+  committedLoss: 'some committed',
   empty: 'an empty log leads',
   unread: 'a log is unread',
   unknownEpoch: 'logs not comparable',

@@ -24,7 +24,7 @@ it('the default demo from its first screen to its last', async () => {
     for (let bytes = -1; bytes !== screen.bytes; await setTimeout(100)) bytes = screen.bytes
     keepNow(seconds)
   }
-  await moveTo(screen, /payments-0 /)
+  await moveTo(screen, /clickstream-56 /)
   await keep(STAYS.first)
   const stepsFilmed = new Set<string>()
   const filmed = screen.waitFor((lines) => {

@@ -18,7 +18,7 @@ it('the tabs, a leader by hand, and the recovery from its question to its progre
     const svg = svgOf(screen.cells(), 'kafka-recovery demo', scheme)
     writeFileSync(new URL(`../../../screenshots/${name}.png`, import.meta.url), pngOf(svg))
   }
-  await moveTo(screen, /payments-0 /)
+  await moveTo(screen, /clickstream-56 /)
   await shoot('partitions')
   await shoot('partitions-light', SCHEMES.light)
   await press(screen, 'l', 'as recommended')
@@ -36,7 +36,7 @@ it('the tabs, a leader by hand, and the recovery from its question to its progre
   await shoot('dry-run')
   await readConfirmation(screen)
   await confirm(screen)
-  await screen.waitFor(/✓ Elect.*▸ Save from.*▇/s)
+  await screen.waitFor(/✓ Elect.*▸ /s)
   // The demo's steps are over in a moment, so the program is paused for the picture.
   screen.signal('SIGSTOP')
   await shoot('steps')
