@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
+import { truncationOf } from '../../src/assessment/dry-run.js'
 import { KEYS } from '../../src/console/keys.js'
+import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { played, unwrapped } from '../cli/played.js'
 import { calmNight } from '../terminal/harness/calm-night.js'
@@ -105,4 +107,27 @@ test('a lost connection is named, and the header shows no old figures', async ()
   const screen = await shownConsole(night)
   await night.simulator.stop()
   await screen.waitFor(/prod {2}not connected.*NOT CONNECTED: Since \d\d:\d\d/s)
+})
+
+test('each row truncates what the dry run counts for its partition', async () => {
+  const night = await played(loadNamedScenario('night-shift'))
+  await night.walk(async ({ kind }) => kind !== 'elect')
+  const { model } = await shownConsole(night)
+  const assessment = model.current().steps.assessment!
+  const effects = (await model.dryRun(assessment, null)).dryRun.steps.flatMap((step) => step.effects)
+  const sums = assessment.verdicts.all.map((one) =>
+    effects.reduce((sum, effect) => sum + (partitionName(effect) === partitionName(one) ? effect.truncated : 0), 0),
+  )
+  expect(Math.max(...sums)).toBeGreaterThan(0)
+  expect(assessment.verdicts.all.map((one) => truncationOf(assessment, one)?.atLeast)).toEqual(sums)
+})
+
+test('--election-method unclean reorders no assignment, so the steps cannot elect a replica that is not the first', async () => {
+  const night = await played(calmNight())
+  const screen = await shownConsole(night, {
+    columns: 140,
+    rows: 50,
+    services: (own) => ({ ...own, method: 'unclean' }),
+  })
+  await press(screen, 'd', /Dry run: .*use --election-method\s+reorder/s)
 })

@@ -130,7 +130,7 @@ export class RecoveryRun {
     try {
       return await untilStopped(answered, this.#abort.signal)
     } finally {
-      this.store.update({ question: null })
+      this.store.update({ question: null }, 'now')
     }
   }
 

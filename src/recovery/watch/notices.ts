@@ -9,7 +9,7 @@ import type {
   TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 
-/** Something that was noticed while watching, for the Activity view. Texts from the cluster are not escaped. */
+/** Something that was noticed while watching, for the console's timeline. Texts from the cluster are not escaped. */
 export type Notice = { readonly at: Date } & (
   | {
       readonly kind: 'leadersCameBack'

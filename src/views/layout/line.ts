@@ -4,7 +4,7 @@ import { terminalText } from '../../lib/text/terminal-text.js'
 import { cutEnd } from './cut.js'
 
 /** A piece of a line: plain text, or text with a meaning that the theme gives a look to. */
-export type Span = string | { readonly text: string; readonly token: Token; readonly isSelected?: true }
+export type Span = string | { readonly text: string; readonly token: Token }
 
 /**
  * One line of a screen, before it is styled. Screens make these, never escape sequences: those come from the theme alone, and whatever is in
