@@ -2,7 +2,7 @@ import { type ReactElement, useContext, useMemo, useState, useSyncExternalStore 
 import { canSkipStep } from '../recovery/drive/perform/perform.js'
 import type { Document } from '../views/document.js'
 import { sentenceLines } from '../views/layout/sentence.js'
-import { bannerLines } from './banner.js'
+import { bannerLines } from './components/banner.js'
 import { Lines } from './components/line.js'
 import { Pager } from './components/pager.js'
 import { ChooseLeader } from './dialogs/choose-leader.js'
@@ -12,7 +12,6 @@ import { Incident } from './dialogs/incident.js'
 import { QuestionDialog } from './dialogs/question.js'
 import { HEADER_ROWS, Header, TABS, type Tab } from './header.js'
 import { ConsoleContext, useConsole } from './hooks/use-console.js'
-import { useKeyPresses, useKeys } from './hooks/use-keys.js'
 import type { ConsoleModel } from './model/console-model.js'
 import { DisksTab } from './tabs/disks.js'
 import { NodesTab } from './tabs/nodes.js'
@@ -22,6 +21,7 @@ import { usePartitionList } from './tabs/use-partition-list.js'
 import { type Look, LookContext } from './terminal/look.js'
 import { Area, Room, Screen } from './terminal/screen.js'
 import type { TerminalControl } from './terminal/terminal.js'
+import { useKeyPresses, useKeys } from './terminal/use-keys.js'
 
 interface AppProps {
   readonly model: ConsoleModel
@@ -110,7 +110,11 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
   const isCovered = question !== null || dialog !== null
   const above = [
     ...(notice === null ? [] : sentenceLines(notice.text, width, 'marked').slice(0, 2)),
-    ...bannerLines(data, { tab, isCovered, width, rows: height < 30 || isCovered ? 3 : 6 }, look),
+    ...bannerLines(
+      data,
+      { isOnSteps: tab === 'Steps', isCovered, width, rows: height < 30 || isCovered ? 3 : 6 },
+      look,
+    ),
   ]
   const body = { width, height: height - HEADER_ROWS - above.length }
   return (

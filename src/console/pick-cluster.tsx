@@ -4,10 +4,10 @@ import { type Document, sentences } from '../views/document.js'
 import type { Column } from '../views/layout/columns.js'
 import { span } from '../views/layout/line.js'
 import { Select } from './components/select.js'
-import { useKeys } from './hooks/use-keys.js'
 import { lookOf } from './terminal/look.js'
 import { Screen } from './terminal/screen.js'
 import { type AppEnd, runFullScreen } from './terminal/terminal.js'
+import { useKeys } from './terminal/use-keys.js'
 
 /** Resolves to why the cluster cannot be reached, or to null once it is connected. */
 type Connect = (profile: Profile) => Promise<string | null>

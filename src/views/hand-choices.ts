@@ -20,7 +20,7 @@ export function handChoices(dryRun: DryRun): { readonly summary: Document; reado
       ...sentences(texts.slice(0, EXAMPLES), 'warning'),
       ...sentences([
         more.length === 0 ? null : `The details list ${counted(more.length, 'more choice')} by hand.`,
-        "To undo a choice, press = on the partition's Compare screen in the console.",
+        'To undo a choice, press l on the partition in the console, and choose as recommended.',
       ]),
     ],
     details: more.length === 0 ? [] : section('More choices by hand', sentences(more)),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { truncationOf } from '../../src/assessment/dry-run.js'
-import { KEYS } from '../../src/console/keys.js'
+import { KEYS } from '../../src/console/terminal/keys.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { played, unwrapped } from '../cli/played.js'

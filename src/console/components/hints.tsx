@@ -1,7 +1,7 @@
 import { useContext } from 'react'
 import { lineWidth, type Span, span } from '../../views/layout/line.js'
-import { HasKeyboard } from '../hooks/use-keys.js'
 import { Room } from '../terminal/screen.js'
+import { HasKeyboard } from '../terminal/use-keys.js'
 import { TextLine } from './line.js'
 
 export type Hint = readonly [key: string, action: string]

@@ -1,8 +1,8 @@
 import { useContext } from 'react'
 import { displayWidth, graphemes, tailWithin } from '../../lib/text/display-width.js'
 import { span } from '../../views/layout/line.js'
-import type { KeyPress } from '../hooks/use-keys.js'
 import { Room } from '../terminal/screen.js'
+import type { KeyPress } from '../terminal/use-keys.js'
 import { TextLine } from './line.js'
 
 /** No path or filter is longer, and a paste can be. */

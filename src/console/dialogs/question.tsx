@@ -10,9 +10,9 @@ import { usePanelLines, useScroll } from '../components/pager.js'
 import { FRAME, Panel } from '../components/panel.js'
 import { Select } from '../components/select.js'
 import { edited, TextField } from '../components/text-field.js'
-import { HasKeyboard, useKeyPresses, useKeys } from '../hooks/use-keys.js'
 import type { OpenQuestion } from '../model/console-data.js'
 import { Redraws, Room } from '../terminal/screen.js'
+import { HasKeyboard, useKeyPresses, useKeys } from '../terminal/use-keys.js'
 import { useDryRunDocument } from './dry-run.js'
 
 type Asking<Kind> = { readonly question: OpenQuestion & { readonly kind: Kind } }

@@ -1,5 +1,5 @@
 import { useRef } from 'react'
-import { useKeys } from './use-keys.js'
+import { useKeys } from '../terminal/use-keys.js'
 
 /**
  * A held page key turns at most one page in this time. Each page redraws the screen, and a slow line would otherwise

@@ -76,7 +76,7 @@ export class RecoveryRun {
 
   /** Resolves to whether no step is left. `isOfSome`: the session has only the steps of the marked partitions. */
   recover(isOfSome: boolean): Promise<boolean> {
-    return this.#perform(async () => {
+    return this.#run(async () => {
       const { turn } = await this.#driver.runAuto(await untilStopped(this.session.read(), this.#abort.signal))
       if (turn === 'next') return { kind: 'done', texts: isOfSome ? ['The marked partitions have a leader.'] : [] }
       const [kind, text] = ENDS[turn]
@@ -85,7 +85,7 @@ export class RecoveryRun {
   }
 
   skip(step: Step, assessment: Assessment): Promise<boolean> {
-    return this.#perform(async () => {
+    return this.#run(async () => {
       if ((await this.#ask(skipQuestion(step))) === null) return { kind: 'paused', texts: [] }
       await this.#driver.skip(step, { assessment })
       return { kind: 'done', texts: [`Skipped: ${step.title}`] }
@@ -103,7 +103,7 @@ export class RecoveryRun {
     return last?.outcome.isDone === false ? [`Not done: ${last.outcome.text}`, ...last.outcome.notes] : this.#setback
   }
 
-  #perform(work: () => Promise<RunEnd>): Promise<boolean> {
+  #run(work: () => Promise<RunEnd>): Promise<boolean> {
     const { signal } = this.#abort
     this.store.update({ work: { ...IDLE, text: 'Reading the cluster.' }, runEnd: null }, 'now')
     const ended = work()
@@ -136,6 +136,9 @@ export class RecoveryRun {
 
   async #confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer> {
     if (request.kind === 'step' && request.phrase === null && !request.changes) return 'yes'
+    // The step before a dry run has ended, unless the dry run still lists it.
+    const { id } = this.store.current().work?.step ?? {}
+    if (request.kind === 'dryRun' && request.dryRun.steps.every(({ step }) => step.id !== id)) this.#show(IDLE)
     const notes: Document = sentences([...this.#setback.slice(0, 1), ...this.#notes.splice(0)], 'danger')
     const question = confirmationOf(request, { preview: this.#preview, notes, isDemo: this.demo !== null })
     const answer = question && (await this.#ask(question))

@@ -34,12 +34,12 @@ export function stepColumns(look: Look, work: Work | null = null): Column<StepRo
   return [
     { title: '', align: 'right', cell: ({ number }) => String(number) },
     {
-      title: 'STEP',
+      title: '  STEP',
       min: 20,
       want: 'rest',
       cell(row, room) {
         const { step, forecast } = row
-        const sign = forecast === null ? [span('ok', `${ok} `)] : isRunning(row) ? [span('key', `${current} `)] : []
+        const sign = forecast === null ? [span('ok', `${ok} `)] : isRunning(row) ? [span('key', `${current} `)] : ['  ']
         const token = forecast === null ? 'muted' : forecast.step.isUrgent ? 'danger' : 'plain'
         const title = [...sign, span(token, step.title.replace(/\.$/, ''))]
         const progress = isRunning(row) ? work?.progress : null

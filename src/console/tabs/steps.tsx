@@ -18,7 +18,7 @@ import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } f
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice } from '../../views/steps-text.js'
 import { heldSentences } from '../../views/supervised-nodes.js'
-import { keepStoppedText } from '../banner.js'
+import { keepStoppedText } from '../components/banner.js'
 import { inTwoColumns } from '../components/figures.js'
 import { Hints } from '../components/hints.js'
 import { Lines, linesOf } from '../components/line.js'
@@ -28,10 +28,10 @@ import { Table } from '../components/table.js'
 import { useAsync } from '../hooks/use-async.js'
 import { useConsole } from '../hooks/use-console.js'
 import { useCursor } from '../hooks/use-cursor.js'
-import { useKeys } from '../hooks/use-keys.js'
 import type { ConsoleData } from '../model/console-data.js'
 import { type Look, LookContext } from '../terminal/look.js'
 import { Room } from '../terminal/screen.js'
+import { useKeys } from '../terminal/use-keys.js'
 import { type StepRow, stepColumns, stepRows } from './step-rows.js'
 
 interface StepsProps {
@@ -43,6 +43,9 @@ const keyOf = ({ step }: StepRow): string => step.id
 
 /** The rows that the list keeps, however much there is to say below it. */
 const LEAST_LIST = FRAME.height + 3
+
+/** Without it, "Lost: nothing" would deny what the done steps have lost. */
+const REMAINING = [span('muted', 'The figures count only the remaining steps.')]
 
 /** The steps under the figures of the recovery, and below them what happens now. */
 export function StepsTab({ selection, show }: StepsProps) {
@@ -84,7 +87,11 @@ export function StepsTab({ selection, show }: StepsProps) {
   return (
     <>
       {rows.length > 0 && (
-        <Panel title={title} height={listHeight}>
+        <Panel
+          title={title}
+          footer={shownFigures.length > 0 && left.length < rows.length ? REMAINING : ''}
+          height={listHeight}
+        >
           <Lines lines={shownFigures} />
           <Table columns={stepColumns(look, work)} cursor={cursor} above={shownFigures.length} />
         </Panel>

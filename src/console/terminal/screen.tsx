@@ -1,7 +1,7 @@
 import { Box, Text, useStdout } from 'ink'
 import { createContext, type ReactNode, useContext, useEffect, useState } from 'react'
-import { HasKeyboard, Keyboard, useKeys } from '../hooks/use-keys.js'
 import { type Look, LookContext } from './look.js'
+import { HasKeyboard, Keyboard, useKeys } from './use-keys.js'
 
 export interface Size {
   readonly width: number

@@ -72,6 +72,7 @@ export function planFilePieces(plan: Plan): Iterable<string> {
   return { [Symbol.iterator]: () => pieces(plan) }
 }
 
+/** @internal The commands write the pieces one by one. */
 export function planFileText(plan: Plan): string {
   return [...planFilePieces(plan)].join('')
 }

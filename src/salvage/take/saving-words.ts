@@ -3,13 +3,7 @@ import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import { brokerList, capitalized, offsetsText } from '../../lib/text/wording.js'
 import type { ExpectedSalvage } from './expected-salvage.js'
 
-/** The sentences about truncated records that the console and the command line both show before an election. */
-
-/** "4,461 offsets on broker 3". */
-export function cutText({ offsets, brokers }: Pick<ExpectedSalvage, 'offsets' | 'brokers'>): string {
-  // For records without leader epochs, the truncation point cannot be computed.
-  return brokers.length === 0 ? 'an unknown number of offsets' : `${offsetsText(offsets)} on ${brokerList(brokers)}`
-}
+/** The sentences about truncated records that are shown before an election. */
 
 /**
  * Explains why some truncated records will not be saved, and what would save them. Empty if all will be saved.

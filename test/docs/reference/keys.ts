@@ -1,4 +1,4 @@
-import { KEYS } from '../../../src/console/keys.js'
+import { KEYS } from '../../../src/console/terminal/keys.js'
 import { code, table } from './markdown.js'
 
 /** The keys of the console, in the words of its help. */

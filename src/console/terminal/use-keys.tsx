@@ -10,7 +10,7 @@ import {
   useRef,
   useState,
 } from 'react'
-import type { KeyName } from '../keys.js'
+import type { KeyName } from './keys.js'
 
 export interface KeyPress {
   /** A `KeyName`, another character, or `paste`. */

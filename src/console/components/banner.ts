@@ -1,19 +1,18 @@
-import type { Assessment } from '../assessment/assessment.js'
-import { idleBrokers } from '../assessment/left-brokers.js'
-import { endsByItself, type Step } from '../assessment/steps/step.js'
-import type { Alarm } from '../incident/detectors/alarm.js'
-import { brokerDisksLookup } from '../incident/disks/disks.js'
-import { viewIsOld } from '../kafka/replication/reachability.js'
-import { groupBy } from '../lib/groups.js'
-import { brokerList } from '../lib/text/wording.js'
-import { clockText } from '../views/layout/amounts.js'
-import { type Line, span, type Token } from '../views/layout/line.js'
-import { wrapSentence } from '../views/layout/wrap.js'
-import { shownOutcomeLines } from '../views/outcome.js'
-import { nearlyFullText, serviceFaultTexts } from '../views/service.js'
-import type { Tab } from './header.js'
-import type { ConsoleData } from './model/console-data.js'
-import type { Look } from './terminal/look.js'
+import type { Assessment } from '../../assessment/assessment.js'
+import { idleBrokers } from '../../assessment/left-brokers.js'
+import { endsByItself, type Step } from '../../assessment/steps/step.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import { brokerDisksLookup } from '../../incident/disks/disks.js'
+import { viewIsOld } from '../../kafka/replication/reachability.js'
+import { groupBy } from '../../lib/groups.js'
+import { brokerList } from '../../lib/text/wording.js'
+import { clockText } from '../../views/layout/amounts.js'
+import { type Line, span, type Token } from '../../views/layout/line.js'
+import { wrapSentence } from '../../views/layout/wrap.js'
+import { shownOutcomeLines } from '../../views/outcome.js'
+import { nearlyFullText, serviceFaultTexts } from '../../views/service.js'
+import type { ConsoleData } from '../model/console-data.js'
+import type { Look } from '../terminal/look.js'
 
 export interface Warning {
   readonly label: string
@@ -97,7 +96,7 @@ function turnOf({ work, steps: { assessment } }: ConsoleData): Warning[] {
 }
 
 interface BannerRoom {
-  readonly tab: Tab
+  readonly isOnSteps: boolean
   /** A dialog or a question lies over the tab. */
   readonly isCovered: boolean
   readonly width: number
@@ -105,12 +104,16 @@ interface BannerRoom {
 }
 
 /** The warnings in at most so many rows. The last row then names the key that shows them whole. */
-export function bannerLines(data: ConsoleData, { tab, isCovered, width, rows }: BannerRoom, { glyphs }: Look): Line[] {
+export function bannerLines(
+  data: ConsoleData,
+  { isOnSteps, isCovered, width, rows }: BannerRoom,
+  { glyphs }: Look,
+): Line[] {
   const all = warningsOf(data)
   // A question needs the room, and the Steps tab has the losses in its figures.
   const grave = all.filter(({ label, text }) => label !== '' && !isAskedAbout(text, data))
-  const ended = data.steps.assessment?.steps.length === 0 && tab === 'Steps'
-  const warnings = isCovered || ended ? grave : tab === 'Steps' ? all : [...all, ...turnOf(data)]
+  const ended = data.steps.assessment?.steps.length === 0 && isOnSteps
+  const warnings = isCovered || ended ? grave : isOnSteps ? all : [...all, ...turnOf(data)]
   const lines = warnings.flatMap(({ label, text, token }) =>
     wrapSentence(`${label === '' ? '' : `${label}: `}${text}`, width - 1).map((part, index): Line => {
       if (index > 0 || label === '') return [' ', span(token, part)]
