@@ -70,7 +70,7 @@ function figuresOf({ totals, finishedAt, knownSince, folders }: IncidentSummary)
 }
 
 /** What the incident has cost: a total loss, the figures, and then each other loss and doubt. */
-export function lossSummary(summary: IncidentSummary): Document {
+function lossSummary(summary: IncidentSummary): Document {
   const lost = totalLossText(summary.totals.lostEntirely)
   return facts(
     lost === null ? null : [LOST_ENTIRELY, lost, 'danger'],

@@ -67,20 +67,6 @@ export function keptNumbers(assessment: Assessment, from: KeptNumbers | null): K
   return numbers
 }
 
-/** Explains why the total of steps differs between two readings. Null if it is the same. */
-export function changedStepsText(before: readonly StepSummary[], now: readonly StepSummary[]): string | null {
-  if (before.length === now.length) return null
-  const dropped = [...before]
-  const added = now.filter((step) => {
-    const at = dropped.findIndex((old) => isSame(old, step))
-    if (at >= 0) dropped.splice(at, 1)
-    return at < 0
-  })
-  const listed = (label: string, [first, ...others]: readonly StepSummary[]): string =>
-    first === undefined ? '' : ` ${label}${others.length === 0 ? '' : `, with ${others.length} more`}: ${first.title}`
-  return `A new reading has changed the number of steps from ${before.length} to ${now.length}.${listed('Added', added)}${listed('No longer needed', dropped)}`
-}
-
 /** Whether two readings mean the same step. Ids are not stable: once `elect` is dropped, `elect.2` takes its id. */
 function isSame(a: StepSummary, b: StepSummary): boolean {
   const hasFirstOf = ({ partitions }: StepSummary, { partitions: [first] }: StepSummary): boolean =>

@@ -47,7 +47,13 @@ test('a phrase that was typed ahead of its question does not count', async () =>
 })
 
 test('a confirmation counts only after all of it was on the screen, and again after each resize', async () => {
-  const { night, screen } = await atApproval({ columns: 60, rows: 20 })
+  const night = await played(calmNight())
+  const screen = await shownConsole(night, { columns: 60, rows: 20 })
+  // Each choice by hand adds a sentence, so that the approval is longer than the screen.
+  await press(screen, 'al', 'as recommended')
+  await press(screen, 'j\r', 'by hand')
+  screen.send('r')
+  await answerQuestions(screen)
   expect(promptOn(screen.lines())).toBe('unread')
   screen.send('recover prod\r')
   const { text } = await readConfirmation(screen)

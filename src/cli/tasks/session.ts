@@ -172,7 +172,7 @@ function addressesOf({ brokers }: Progress, tried: readonly string[]): Endpoint[
 }
 
 /** The profile's inspect command for this broker. Null if none can be filled in, or with --read-only. */
-export function inspectCommandOf(
+function inspectCommandOf(
   { repairCommands, readOnly }: Pick<Target, 'repairCommands' | 'readOnly'>,
   { id, host }: Pick<Broker, 'id' | 'host'>,
 ): HostCommand | null {

@@ -1,10 +1,8 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import { assessing } from '../../../assessment/assessment.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import { deletedRangesOf } from '../../../incident/ledger/deletions.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { unlessStopped, untilStopped } from '../../../lib/deadline.js'
-import { runInSlices, sharedSlices } from '../../../lib/slices.js'
 import { count, counted } from '../../../lib/text/wording.js'
 import { rememberedSalvages, rememberSalvage } from '../../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../../salvage/produce/produce.js'
@@ -14,16 +12,6 @@ import { withPartitionCount } from '../ports/meter.js'
 import type { StepOutcome } from '../ports/operator.js'
 import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from '../ports/performing.js'
 import { finishedReplays, replayedEvent } from './record-replay.js'
-
-/** Assesses again as if no replay had been skipped, so that the operator can still choose to replay. */
-export async function reassessAsIfNoReplayWasSkipped(assessment: Assessment): Promise<Assessment> {
-  const { remembered, progress } = assessment.incident
-  const timeline = progress.timeline.filter(({ step }) => step?.kind !== 'produce' || step.result !== 'skipped')
-  if (timeline.length === progress.timeline.length) return assessment
-  const unskipped = { remembered, progress: { ...progress, timeline } }
-  const offered = await runInSlices(assessing(assessment.reading, unskipped, assessment.choices), sharedSlices)
-  return { ...offered, incident: assessment.incident }
-}
 
 type ComparePorts = Pick<ConfirmedStepPorts, 'clock' | 'folders' | 'replayRate'> &
   Partial<Pick<ConfirmedStepPorts, 'stop' | 'onEvent'>>
