@@ -51,7 +51,7 @@ test('a confirmation counts only after all of it was on the screen, and again af
   const screen = await shownConsole(night, { columns: 60, rows: 20 })
   // Each choice by hand adds a sentence, so that the approval is longer than the screen.
   await press(screen, 'al', 'as recommended')
-  await press(screen, 'j\r', 'by hand')
+  await press(screen, 'j\r', 'Broker 1 is to lead')
   screen.send('r')
   await answerQuestions(screen)
   expect(promptOn(screen.lines())).toBe('unread')
