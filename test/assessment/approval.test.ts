@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { Approval, isRisky } from '../../src/assessment/approval.js'
 import { dryRunning, type ForecastStep, type PartitionEffect } from '../../src/assessment/dry-run.js'
-import { phasesOf } from '../../src/assessment/steps/phases.js'
 import { runAtOnce } from '../../src/lib/slices.js'
 import { assessed, USUAL } from './steps/assessed.js'
 
@@ -61,16 +60,4 @@ it('needs a phrase for an election, and none for the start of an intact last lea
   const { steps } = runAtOnce(dryRunning(intact))
   expect(steps.map(({ step }) => step.kind)).toContain('start')
   expect(steps.filter(isRisky)).toEqual([])
-})
-
-it('has the same five phases, whatever the steps are', () => {
-  const states = (assessment: typeof intact) => phasesOf(assessment).map(({ phase, state }) => `${phase} ${state}`)
-  expect(states(intact)).toEqual(['contain none', 'ask done', 'save current', 'restore later', 'replay none'])
-  expect(states({ ...intact, done: [...intact.done, ...intact.steps], steps: [] })).toEqual([
-    'contain none',
-    'ask done',
-    'save done',
-    'restore done',
-    'replay none',
-  ])
 })

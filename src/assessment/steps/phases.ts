@@ -2,7 +2,7 @@ import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import type { StepSummary } from '../../incident/state/record.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isPartOfLogCopy, leavesQuorumToOperator, type RecoveryAdvice, type Step } from './step.js'
-import { STEP_PHASES, STEP_TRAITS, type StepPhase } from './traits.js'
+import { STEP_TRAITS, type StepPhase } from './traits.js'
 
 /** The phase of a step. It uses only the fields that the incident state stores, so a finished step keeps its phase. */
 export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhase {
@@ -23,30 +23,7 @@ export function precedesDryRun({ steps }: RecoveryAdvice): boolean {
   return next !== undefined && (next.isUrgent || leavesQuorumToOperator(next.action))
 }
 
-export interface PhaseSteps {
-  readonly phase: StepPhase
-  /** A phase is 'current' if it contains the next step, and 'none' if this recovery has no step in it. */
-  readonly state: 'done' | 'current' | 'later' | 'none'
-  readonly done: readonly StepSummary[]
-  readonly left: readonly Step[]
-}
-
-/** Groups the finished and the remaining steps into all five phases, in order. */
-export function phasesOf({ done, steps }: RecoveryAdvice): PhaseSteps[] {
-  return STEP_PHASES.map((phase) => {
-    const own = <One extends StepSummary>(all: readonly One[]): One[] => all.filter((step) => phaseOf(step) === phase)
-    const [finished, left] = [own(done), own(steps)]
-    if (left.length === 0) return { phase, state: finished.length > 0 ? 'done' : 'none', done: finished, left }
-    return { phase, state: left[0] === steps[0] ? 'current' : 'later', done: finished, left }
-  })
-}
-
 const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
-
-/** Whether steps may follow that the forecast cannot show: it is cut short, or a disk is still to be declared or read. */
-export function mayNeedMoreSteps({ steps, cutShort }: RecoveryAdvice): boolean {
-  return cutShort !== undefined || steps.some(({ kind }) => INQUIRIES.includes(kind))
-}
 
 /**
  * The questions, disk inspections and remedies that can be dealt with now: those before the first hold, start of a

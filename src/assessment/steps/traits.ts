@@ -1,8 +1,7 @@
 import type { Action } from './step.js'
 
 /** The phases of every recovery, in order. The steps change as answers arrive, but the phases stay the same. */
-export const STEP_PHASES = ['contain', 'ask', 'save', 'restore', 'replay'] as const
-export type StepPhase = (typeof STEP_PHASES)[number]
+export type StepPhase = 'contain' | 'ask' | 'save' | 'restore' | 'replay'
 
 /** The general traits of a kind of step. No trait has a default, so a new kind compiles only once each is decided. */
 interface Traits {
