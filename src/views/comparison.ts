@@ -18,7 +18,6 @@ import type { Column } from './layout/columns.js'
 import { glyphsFor } from './layout/glyphs.js'
 import { BAR_COLUMNS, type BarRow, barLegend, barRows, spokenRow } from './log-bars.js'
 import { verdictSentences } from './partitions.js'
-import type { KeptNumbers } from './step-numbers.js'
 
 /** The timestamp of each replica's last record, keyed by `recordTimeKey`. */
 export type RecordTimes = ReadonlyMap<string, RecordTimeRead>
@@ -59,14 +58,13 @@ export interface NoteOptions {
   readonly starts: readonly StartCheck[]
   /** The brokers that the steps do not start yet. */
   readonly keptStopped?: readonly number[]
-  readonly numbers?: KeptNumbers | null
 }
 
 /** The notes on what the bars do not show, most important first. */
 export function comparisonNotes(
   comparison: Comparison,
   assessment: Assessment,
-  { leader = comparison.chosen, starts, keptStopped = [], numbers = null }: NoteOptions,
+  { leader = comparison.chosen, starts, keptStopped = [] }: NoteOptions,
 ): Document {
   const { state, candidates, parting, whyFirst } = comparison
   const warnings = [
@@ -81,7 +79,7 @@ export function comparisonNotes(
   const isSurprising = candidates.some(({ broker }) => truncates(broker) < truncates(comparison.chosen))
   return [
     ...sentences([isSurprising ? whyFirst : null]),
-    ...sentences(verdictSentences(assessment, state, numbers)),
+    ...sentences(verdictSentences(assessment, state)),
     ...kafkaSentences(comparison),
     ...(candidate === undefined
       ? sentences(['No replica can be elected now: none is running, online and read.'], 'warning')

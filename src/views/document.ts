@@ -30,25 +30,6 @@ export interface Table {
   readonly summary?: () => Document
 }
 
-/** A table with a selected row, for the console. The first explanation is about the whole table. */
-export interface ExplainedTable {
-  readonly head: Document
-  readonly table: Table
-  readonly explanations: readonly Explanation[]
-}
-
-interface Explanation {
-  /** The index of the row. Null: it is about all rows. */
-  readonly row: number | null
-  readonly title: string
-  /** Stands below the table. */
-  readonly brief: Document
-  /** Follows `brief` as far as the screen has room. Unlike `brief`, it never takes the place of a row. */
-  readonly remarks?: Document
-  /** Is one key away, and includes `brief`. */
-  readonly whole: Document
-}
-
 /** No rows, no table. */
 export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[], summary?: () => Document): Document {
   return rows.length === 0 ? [] : [{ table: { ...tableOf(columns, rows), ...(summary && { summary }) } }]

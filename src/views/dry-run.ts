@@ -11,7 +11,7 @@ import { brokerList, capitalized, count, counted, offsetsText } from '../lib/tex
 import { consumersOf } from '../recovery/drive/approval/preflight.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/ports/operator.js'
 import { consumerSection, consumerSentences, hasSkippingGroup } from './consumers.js'
-import { type Document, type ExplainedTable, facts, section, sentences, tableOf } from './document.js'
+import { type Document, facts, section, sentences, tableOf } from './document.js'
 import { handChoices } from './hand-choices.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
@@ -26,8 +26,7 @@ import {
 import { remedyDetails, remedySummary } from './remedy-plan.js'
 import { riskSentences, stepRiskText } from './risks.js'
 import { doubtNotes, effectsTable, totalFacts, totalSentences, truncationNotes } from './step-effects.js'
-import { type KeptNumbers, stepNumbers } from './step-numbers.js'
-import { votersTable } from './voters.js'
+import { stepNumbers } from './step-numbers.js'
 
 /**
  * What is to be confirmed. The console keeps the summary on screen above the details; a terminal prints it last, next
@@ -42,8 +41,14 @@ export interface Confirmable {
  * A dry run for display. Its summary has the head, the table and the risks. A `title` is "13 steps bring 25 partitions
  * online", for example.
  */
-export interface DryRunView extends Confirmable, ExplainedTable {
+export interface DryRunView extends Confirmable {
   readonly title: string
+  /** The figures, and the obstacles. */
+  readonly head: Document
+  /** The risks and the commands, which the console shows below its list of the steps before it asks. */
+  readonly brief: Document
+  /** The doubts and asides, which follow `brief` in the console. */
+  readonly remarks: Document
   /** The end of the summary, after the losses and risks: commands and remarks, which a later dry run need not repeat. */
   readonly notes: Document
   /** The figures and the risks, without the steps. */
@@ -60,10 +65,10 @@ interface Row {
 }
 
 /** Shows all steps as one table, with the reason for each step and the leader of each partition. */
-export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null): DryRunView {
+export function dryRunView(path: DryRunPreview): DryRunView {
   const { dryRun, onHosts } = path
   const { steps, totals, assessment } = dryRun
-  const numberOf = stepNumbers(assessment, kept)
+  const numberOf = stepNumbers(assessment)
   const rows = rowsOf(steps, numberOf, (step) => onHosts.get(step.id) === 'hand')
   const risksOf = (some: readonly ForecastStep[], areNumbered = true): Document => {
     const named = (at: readonly ForecastStep[], risk: string): string =>
@@ -177,28 +182,6 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ...consumerSection(consumers),
     ...section('Reasons', steps.flatMap(reasonOf)),
   ]
-  const explanations = rows.map(({ number, steps: own }, row) => {
-    const [{ step, totals: ofStep, effects: ofPartitions }] = own
-    const brief = [
-      ...own.flatMap(reasonOf),
-      ...(ofPartitions.length === 0 ? [] : totalSentences(ofStep)),
-      ...outageSentences(own),
-      ...(step.kind === 'save' ? room : []),
-      ...(step.kind === 'produce' ? replayChoiceSentences(path) : []),
-      ...risksOf(own, false),
-      ...own.flatMap(remedyOf),
-      ...commandsOf(own),
-    ]
-    const title = `${own.length === 1 ? 'Step' : 'Steps'} ${number}`
-    const tables = [
-      ...section('Partitions', effectsTable(ofPartitions)),
-      ...(step.kind === 'restoreQuorum' ? votersTable(assessment.reading.snapshot.nodes) : []),
-      ...own.flatMap(changesOf),
-      ...outageSection(own),
-      ...(step.kind === 'produce' ? replaySection(path) : []),
-    ]
-    return { row, title, brief, whole: [...brief, ...tables] }
-  })
   const brief = [...risks, ...writes]
   const remarks = [...doubts, ...asides]
   const notes = [...asides, ...writes]
@@ -207,11 +190,8 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   return {
     title: `${counted(steps.length, 'step')} ${totals.recovers > 0 ? online : one ? 'is left' : 'are left'}`,
     head,
-    table: stepTable,
-    explanations: [
-      { row: null, title: 'All steps', brief, remarks, whole: [...head, ...brief, ...remarks, ...details] },
-      ...explanations,
-    ],
+    brief,
+    remarks,
     summary: [...head, { line: '' }, { table: stepTable }, { line: '' }, ...risks, ...doubts, ...notes],
     notes,
     gist: [...head, ...risksOf(steps, false)],

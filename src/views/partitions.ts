@@ -15,7 +15,7 @@ import type { OfflinePartition, VerdictSummary } from '../recovery/watch/outage.
 import type { Column } from './layout/columns.js'
 import { type Span, span, type Token } from './layout/line.js'
 import { notReadWords } from './log-bars.js'
-import { type KeptNumbers, stepNumbers } from './step-numbers.js'
+import { stepNumbers } from './step-numbers.js'
 
 export type OfflineRow = TopicPartition & VerdictSummary & Pick<OfflinePartition, 'state' | 'evidence'>
 
@@ -113,14 +113,10 @@ function verdictWords(kind: VerdictClass, { stepBroker, code, best }: OfflineRow
 }
 
 /** The step that decides an offline partition, and its reason. An open question about its broker comes first. */
-export function verdictSentences(
-  assessment: Assessment,
-  partition: TopicPartition,
-  kept: KeptNumbers | null,
-): string[] {
+export function verdictSentences(assessment: Assessment, partition: TopicPartition): string[] {
   const { verdicts, steps, reading } = assessment
   const { step = null, waitsFor = null } = verdicts.of(partition) ?? {}
-  const number = stepNumbers(assessment, kept)
+  const number = stepNumbers(assessment)
   const isEarly = step?.kind === 'start' && step.state !== 'ready'
   const question = steps.find((one) => asksAboutDisks(one) && one.broker === waitsFor)
   // The alarm stands above every view, and gives this reason already.

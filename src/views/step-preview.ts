@@ -20,7 +20,7 @@ import { duplicateOutputText } from './recovery-costs.js'
 import { remedyDetails, remedySummary } from './remedy-plan.js'
 import { riskSentences, stepRiskText } from './risks.js'
 import { effectsTable, totalSentences } from './step-effects.js'
-import { type KeptNumbers, stepNumbers } from './step-numbers.js'
+import { stepNumbers } from './step-numbers.js'
 import { nodeAdvice } from './steps-text.js'
 import { votersTable } from './voters.js'
 
@@ -32,7 +32,7 @@ export interface StepView extends Confirmable {
 }
 
 /** What a step changes, and each of its risks. With `all`, lists of names are not shortened. */
-export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers | null): StepView {
+export function stepView(preview: StepPreview, all: boolean): StepView {
   const { step, assessment, forecast, replay, remedy, copying, command } = preview
   const { totals, effects } = forecast
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
@@ -42,7 +42,7 @@ export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers |
     changes,
     news: [...replaying.filter((block) => 'sentence' in block && block.token === 'warning'), ...sentences(copying)],
     summary: [
-      ...(hasTotals ? totalSentences(totals, { savedLater: savedLaterText(step, assessment, kept) }) : []),
+      ...(hasTotals ? totalSentences(totals, { savedLater: savedLaterText(step, assessment) }) : []),
       ...riskSentences(step.accept.map((code) => stepRiskText(code, [forecast], assessment))),
       ...(remedy === undefined ? [] : remedySummary(remedy)),
       ...sentences([duplicateOutputText(replay?.transactionalTopics ?? [])], 'warning'),
@@ -65,13 +65,13 @@ export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers |
 }
 
 /** Names the later steps that save the truncated records. Without that, the truncation would read as a loss. */
-function savedLaterText(step: Step, assessment: Assessment, kept: KeptNumbers | null): string {
+function savedLaterText(step: Step, assessment: Assessment): string {
   const later = assessment.steps.filter(
     (one) => one.kind === 'save' && one.broker !== null && overlap(step, one.partitions),
   )
   if (later.length === 0) return 'by a later step'
   const disks = brokerList([...new Set(later.flatMap(({ broker }) => broker ?? []))])
-  return `in ${later.length === 1 ? 'step' : 'steps'} ${later.map(stepNumbers(assessment, kept)).join(', ')}, from the disk of ${disks}`
+  return `in ${later.length === 1 ? 'step' : 'steps'} ${later.map(stepNumbers(assessment)).join(', ')}, from the disk of ${disks}`
 }
 
 function overlap(step: Step, partitions: readonly TopicPartition[]): boolean {

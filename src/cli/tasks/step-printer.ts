@@ -318,7 +318,7 @@ export class StepPrinter {
     const { preview, step, hasReason } = shown
     shown.preview = null
     if (!ROUTINE_KINDS.has(step.kind)) this.#reason()
-    const { summary, details, changes } = stepView(preview, this.options.all === true, null)
+    const { summary, details, changes } = stepView(preview, this.options.all === true)
     const warnings = step.action.kind === 'start' ? Object.values(startWarnings(step.action)).flat() : []
     this.#document([...(hasReason ? details : [...sentences(warnings), ...changes]), ...summary])
     if (preview.command === null) return
@@ -345,7 +345,7 @@ export class StepPrinter {
     if (this.#shown === null) return
     const { preview } = this.#shown
     Object.assign(this.#shown, { preview: null, isUnderWay: true })
-    if (preview !== null) this.#document(stepView(preview, false, null).news)
+    if (preview !== null) this.#document(stepView(preview, false).news)
   }
 
   #report({ isDone, text, notes, undo, produced }: StepOutcome): void {

@@ -18,8 +18,7 @@ export function useDryRunDocument(path: DryRunPreview | null | undefined) {
   const width = useContext(Room).width - FRAME.width
   return useMemo(() => {
     if (!path) return null
-    const { title, head, explanations, details } = dryRunView(path)
-    const { brief = [], remarks = [] } = explanations[0] ?? {}
+    const { title, head, brief, remarks, details } = dryRunView(path)
     const rows = stepRows(path).filter(({ forecast }) => forecast !== null)
     const summary: Document = [...inTwoColumns(head, width), ...table(stepColumns(look), rows), ...brief]
     const scope = path.dryRun.assessment.choices.selection === undefined ? '' : ' for the marked partitions'

@@ -143,7 +143,7 @@ export function confirmationOf(
   }
   if (request.kind !== 'step' || preview === null) return null
   const { step } = request
-  const { summary, details } = stepView(preview, false, null)
+  const { summary, details } = stepView(preview, false)
   const commands = preview.command === null ? [] : commandLinesOf(preview.command).map((command) => ({ command }))
   return {
     kind: 'confirmation',

@@ -203,7 +203,7 @@ function stepDetails(row: StepRow | undefined, path: DryRunPreview | null, hasRe
   const by = path.onHosts.get(step.id)
   const command = typeof by === 'object' ? by : null
   const preview = { step, assessment, forecast, command, replay: undefined, remedy: undefined, copying: [] }
-  const { summary, details } = stepView(preview, true, null)
+  const { summary, details } = stepView(preview, true)
   return [
     ...about,
     ...sentences([by === 'hand' && hasReason ? `You do this by hand. ${hostAdvice(step, assessment)}` : null]),

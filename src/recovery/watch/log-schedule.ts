@@ -37,7 +37,6 @@ export class LogSchedule {
   /** Null: no read is in progress, or one that only looks whether all is as it was. */
   reading: LogReading | null = null
   capabilities: Capabilities | null = null
-  confirmedAt: Date | null = null
   /** Of the last read, one line each. */
   problems: readonly string[] = []
 
@@ -97,7 +96,6 @@ export class LogSchedule {
       })
       this.reading = null
       this.#isWaiting = !isComplete || this.problems.length > 0
-      if (isOfAll && isComplete) this.confirmedAt = read[0]?.readAt ?? this.confirmedAt
       return isNew
     }
     return { onlyConfirms: isOfAll && changed.length === 0, logs, take }

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { allMark, summedLoss } from '../../assessment/plan/loss-summary.js'
+import { allMark } from '../../assessment/plan/loss-summary.js'
 import type { VerdictKind } from '../../assessment/plan/plan.js'
 import { isPlanned, type SkipCode } from '../../assessment/plan/plan.js'
 import { planPartition } from '../../assessment/plan/plan-partition.js'
@@ -9,7 +9,6 @@ import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { lossIfElected } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES, type PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { ShownLoss } from '../../lib/text/wording.js'
@@ -65,13 +64,6 @@ export interface OfflinePartition extends TopicPartition, VerdictSummary {
   readonly outdated: boolean
 }
 
-export interface Group {
-  readonly id: GroupId
-  /** Internal topics first, then by topic and partition. */
-  readonly partitions: readonly OfflinePartition[]
-  readonly loss: ShownLoss | null
-}
-
 /** A log read in progress. `brokers` null: none has answered yet. */
 export interface LogReading {
   readonly partitions: number
@@ -83,8 +75,6 @@ export interface Outage {
   readonly clusterId: string
   /** By topic, then partition. */
   readonly partitions: readonly OfflinePartition[]
-  /** A to D, also where they are empty, and `reading` unless it is. */
-  readonly groups: readonly Group[]
   /** The number of partitions without a verdict, and of those whose verdict is outdated. */
   readonly notRead: number
   readonly outdated: number
@@ -97,8 +87,6 @@ export interface Outage {
    */
   readonly planning: PlanningContext | null
   readonly reading: LogReading | null
-  /** When all logs were last read again. Null: not since the first time. */
-  readonly confirmedAt: Date | null
   /** What could not be read, one line each. */
   readonly problems: readonly string[]
 }
@@ -125,23 +113,4 @@ export function summaryOf(verdict: Verdict, evidence: PartitionEvidence, plannin
     overridesRank: leader !== first,
     loss: loss === null ? null : { known: loss.known, atLeast: loss.atLeast, ...allMark(loss) },
   }
-}
-
-export function groupsOf(partitions: readonly OfflinePartition[], internalTopics: ReadonlySet<string>): Group[] {
-  const internal = new Set(
-    [...new Set(partitions.map(({ topic }) => topic))].filter((topic) => isInternal(topic, internalTopics)),
-  )
-  return [...Object.values(GROUPS), 'reading' as const]
-    .map((id): Group => {
-      const own = partitions.filter(({ group }) => group === id)
-      const first = own.filter(({ topic }) => internal.has(topic))
-      const ordered = first.length === 0 ? own : first.concat(own.filter(({ topic }) => !internal.has(topic)))
-      return { id, partitions: ordered, loss: lossOver(own) }
-    })
-    .filter(({ id, partitions: own }) => id !== 'reading' || own.length > 0)
-}
-
-/** What electing these partitions now loses together. Null: none of them has a replica to elect. */
-function lossOver(partitions: readonly OfflinePartition[]): ShownLoss | null {
-  return partitions.every(({ loss }) => loss === null) ? null : summedLoss(partitions)
 }

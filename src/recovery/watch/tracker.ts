@@ -10,7 +10,7 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
-import { groupsOf, NO_VERDICT, type OfflinePartition, type OfflineSince, type Outage, summaryOf } from './outage.js'
+import { NO_VERDICT, type OfflinePartition, type OfflineSince, type Outage, summaryOf } from './outage.js'
 
 /** An offline partition, and whether its logs and its verdict have kept up with it. */
 export interface Tracked extends TopicPartition {
@@ -31,7 +31,7 @@ export interface Merged {
   readonly hasChanged: boolean
 }
 
-type Listed = Pick<Outage, 'partitions' | 'groups' | 'notRead' | 'outdated'>
+type Listed = Pick<Outage, 'partitions' | 'notRead' | 'outdated'>
 
 /** Follows the offline partitions through snapshots, log reads and assessments. One call at a time. */
 export class Tracker {
@@ -44,12 +44,11 @@ export class Tracker {
   }
 
   /** The same object until a partition changes. */
-  listed(internalTopics: ReadonlySet<string>): Listed {
+  listed(): Listed {
     if (this.#listed !== null) return this.#listed
     const partitions = this.#all.map(({ shown }) => shown)
-    const groups = groupsOf(partitions, internalTopics)
-    const notRead = groups.find(({ id }) => id === 'reading')?.partitions.length ?? 0
-    this.#listed = { partitions, groups, notRead, outdated: partitions.filter(({ outdated }) => outdated).length }
+    const notRead = partitions.filter(({ group }) => group === 'reading').length
+    this.#listed = { partitions, notRead, outdated: partitions.filter(({ outdated }) => outdated).length }
     return this.#listed
   }
 

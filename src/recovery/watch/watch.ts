@@ -471,12 +471,11 @@ export class Watch {
     const problems = [...this.#logSchedule.problems, ...(this.#methodProblem === null ? [] : [this.#methodProblem])]
     const outage = snapshot && {
       clusterId: snapshot.clusterId,
-      ...this.#tracker.listed(snapshot.internalTopics),
+      ...this.#tracker.listed(),
       assessment: this.#live,
       alarms: this.#live?.reading.alarms ?? NONE,
       planning: this.#planning,
       reading: this.#logSchedule.reading,
-      confirmedAt: this.#logSchedule.confirmedAt,
       problems: before !== null && isDeepStrictEqual(problems, before.problems) ? before.problems : problems,
     }
     const isSame = outage === null || (before !== null && hasSameFields(outage, before))

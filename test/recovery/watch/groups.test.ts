@@ -5,7 +5,7 @@ import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { cellsOf } from '../../views/partition-cells.js'
 import { offlinePartitions } from '../evidences.js'
 import { notRead, planningContext, replicaLog, scenarioCase, scenarioNames } from '../scenario-evidence.js'
-import { outageOf } from './outage-of.js'
+import { inGroups, outageOf } from './outage-of.js'
 
 const CONTEXT = planningContext(
   new Map([
@@ -43,33 +43,11 @@ const names = (partitions: readonly { topic: string; partition: number }[]) => p
 describe('the groups', () => {
   it.each(scenarioNames())('never call a partition of %s ready that a plan leaves to the operator', (name) => {
     const { evidences, context, expected } = scenarioCase(name)
-    const { groups } = outageOf(evidences, context)
-    const ready = names(groups.find(({ id }) => id === 'A')?.partitions ?? [])
+    const groups = inGroups(outageOf(evidences, context))
+    const ready = groups.A ?? []
     const left = expected.filter(({ left: codes }) => codes.some((code) => code !== 'blocked'))
     expect(names(left).filter((one) => ready.includes(one))).toEqual([])
-    expect(names(groups.flatMap(({ partitions }) => partitions)).sort()).toEqual(names(expected).sort())
-  })
-
-  it('are A, B, C and D also where they are empty, with internal topics first', () => {
-    const without7 = ({ state, replicas, readAt }: PartitionEvidence): PartitionEvidence => ({
-      state: { ...state, replicas: [1, 2], offlineReplicas: [] },
-      replicas: replicas.slice(1),
-      readAt,
-    })
-    const evidences = [
-      without7(partition('__consumer_offsets', 3, 8, [])),
-      partition('__consumer_offsets', 4, 8, [7]),
-      partition('Orders', 0, 8, [7]),
-      without7(partition('A', 0, 8, [])),
-    ]
-    const { groups } = outageOf(evidences, CONTEXT)
-    expect(groups.map(({ id, partitions }) => [id, names(partitions)])).toEqual([
-      ['A', ['__consumer_offsets-3', 'A-0']],
-      ['B', ['__consumer_offsets-4', 'Orders-0']],
-      ['C', []],
-      ['D', []],
-    ])
-    expect(groups.map(({ loss }) => loss)).toEqual([{ atLeast: 0, known: 0 }, { atLeast: 0, known: null }, null, null])
+    expect(Object.values(groups).flat().sort()).toEqual(names(expected).sort())
   })
 })
 

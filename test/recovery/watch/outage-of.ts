@@ -9,7 +9,8 @@ import { NO_PROGRESS } from '../../../src/incident/state/record.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { byTopicPartition, partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
-import { groupsOf, type Outage, summaryOf } from '../../../src/recovery/watch/outage.js'
+import { groupBy } from '../../../src/lib/groups.js'
+import { type Outage, summaryOf } from '../../../src/recovery/watch/outage.js'
 import { UNCLEAN_OFF } from '../../console/steps-on.js'
 
 /** What a watcher would show of a cluster with these logs, no alarm and no incident record. */
@@ -67,9 +68,8 @@ export function outageOf(
       ...summaryOf(verdict, evidence, reading.planning),
     }
   })
-  const groups = groupsOf(partitions, planning.internalTopics)
-  const progress = { notRead: 0, outdated: 0, reading: null, confirmedAt: null, problems: [] }
-  return { clusterId: 'here', partitions, groups, assessment, alarms: [], planning, ...progress, ...differing }
+  const progress = { notRead: 0, outdated: 0, reading: null, problems: [] }
+  return { clusterId: 'here', partitions, assessment, alarms: [], planning, ...progress, ...differing }
 }
 
 /** The election of the best replicas, from what the watcher shows. */
@@ -91,4 +91,10 @@ export function planOfAll(
     ...made,
   })
   return { ...plan, partitions: plan.partitions.map(wordedBy(assessment!)) }
+}
+
+/** The names of the partitions, by the group of their verdict. */
+export function inGroups({ partitions }: Outage): Record<string, string[]> {
+  const groups = groupBy(partitions, ({ group }) => group)
+  return Object.fromEntries([...groups].map(([id, own]) => [id, own.map(partitionName)]))
 }

@@ -133,8 +133,8 @@ describe('the steps of a watched cluster', () => {
       expect(live.current().steps.isCurrent).toBe(false)
       await current()
       const { outage, steps } = live.current()
-      const group = outage?.groups.find((one) => one.partitions.length > 0)
-      return [group?.id, group?.loss?.atLeast, steps.assessment?.verdicts.all[0]?.leader]
+      const [shown] = outage?.partitions ?? []
+      return [shown?.group, shown?.loss?.atLeast, steps.assessment?.verdicts.all[0]?.leader]
     }
     expect(await shown(chosen.draft)).toEqual(['A', 20, 3])
     expect(await shown(emptyDraft('night'))).toEqual(['B', 0, null])

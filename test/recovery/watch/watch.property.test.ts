@@ -1,6 +1,5 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { summaryOf } from '../../../src/recovery/watch/outage.js'
 import type { Watched } from '../../../src/recovery/watch/watch.js'
 import { runs } from '../../runs.js'
@@ -62,11 +61,8 @@ const turns = fc.array(fc.tuple(happening, fc.nat(3)), { maxLength: 25 })
 
 /** What must hold of all that is ever published. */
 function checkItself({ outage, steps }: Watched): void {
-  const { partitions = [], groups = [] } = outage ?? {}
+  const { partitions = [] } = outage ?? {}
   expect(partitions.filter(({ state }) => state.leader !== null)).toEqual([])
-  const grouped = groups.flatMap((group) => group.partitions)
-  expect(grouped.map(partitionName).sort()).toEqual(partitions.map(partitionName).sort())
-  for (const group of groups) for (const one of group.partitions) expect(one.group).toBe(group.id)
   expect(steps.problem).toBeNull()
 }
 

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { Outage } from '../../../src/recovery/watch/outage.js'
 import type { Watch } from '../../../src/recovery/watch/watch.js'
 import { watchedUntil } from '../../console/steps-on.js'
-import { planOfAll } from './outage-of.js'
+import { inGroups, planOfAll } from './outage-of.js'
 import { held, settled, WatchedNight } from './watched-night.js'
 
 /** 9 is down; a-0 can be elected, a-1 waits for 9, which led last; Kafka would elect the empty log of b-0 on 4; c-0 has a leader. */
@@ -12,12 +11,6 @@ function night() {
     .add('a', 1, { 1: 100, 9: 120 }, { elr: [9], lastKnownElr: [9] })
     .add('b', 0, { 2: 50, 4: 0 }, { isr: [4] })
     .add('c', 0, { 1: 10, 2: 10 }, { leader: 2, isr: [1, 2] })
-}
-
-function inGroups({ groups }: Outage): Record<string, string[]> {
-  return Object.fromEntries(
-    groups.map(({ id, partitions }) => [id, partitions.map(({ topic, partition }) => `${topic}-${partition}`)]),
-  )
 }
 
 async function watched(cluster: WatchedNight): Promise<Watch> {
@@ -37,14 +30,14 @@ describe('a watcher', () => {
     expect(live.current().outage).toBeNull()
     cluster.show()
     await settled()
-    expect(inGroups(live.current().outage!)).toEqual({ A: [], B: [], C: [], D: [], reading: ['a-0', 'a-1', 'b-0'] })
+    expect(inGroups(live.current().outage!)).toEqual({ reading: ['a-0', 'a-1', 'b-0'] })
     expect(live.current().outage).toMatchObject({
       notRead: 3,
       reading: { partitions: 3, brokers: { answered: 1, failed: 0, asked: 2 } },
     })
     release()
     await settled()
-    expect(inGroups(live.current().outage!)).toEqual({ A: ['a-0'], B: ['a-1'], C: [], D: ['b-0'] })
+    expect(inGroups(live.current().outage!)).toEqual({ A: ['a-0'], B: ['a-1'], D: ['b-0'] })
     expect(live.current().outage).toMatchObject({ notRead: 0, reading: null })
     expect(planOfAll(live.current().outage!).partitions.map(({ designatedLeader }) => designatedLeader)).toEqual([1, 1])
     await live.stop()
@@ -196,9 +189,8 @@ describe('a watcher', () => {
     await settled()
     const now = live.current().outage!
     expect(cluster.logReads[1]).toEqual(['a-0', 'a-1', 'b-0'])
-    expect(now.groups).toBe(before.groups)
+    expect(now.partitions).toBe(before.partitions)
     expect(now.assessment?.reading.logs.get('a-0')).toBe(before.assessment?.reading.logs.get('a-0'))
-    expect(now.confirmedAt).toEqual(cluster.clock.now())
     await live.stop()
   })
 
@@ -360,7 +352,6 @@ describe('a watcher', () => {
     release()
     await read
     expect(cluster.logReads.slice(1)).toEqual([['a-0'], ['a-0', 'a-1', 'b-0']])
-    expect(live.current().outage?.confirmedAt).not.toBeNull()
     await live.stop()
   })
 
