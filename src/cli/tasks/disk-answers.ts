@@ -1,3 +1,4 @@
+import { inspectsHost } from '../../assessment/steps/step.js'
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { record } from '../../incident/incident-stores.js'
@@ -41,7 +42,13 @@ export async function withDiskAnswers(
       ({ action }) =>
         action.kind === 'declare' && action.broker === broker && ['down', 'directory'].includes(action.question),
     )
-    if (asked.length > 0) {
+    const { pending } = brokerDisksLookup(assessment.incident)(broker)
+    // With host access, a look at the stopped broker's disks comes first, and the question only if that shows nothing.
+    const isAskedLater =
+      pending.length === 0 &&
+      assessment.reading.planning.brokers.get(broker) === 'down' &&
+      assessment.steps.some((step) => step.broker === broker && inspectsHost(step.action))
+    if (asked.length > 0 || isAskedLater) {
       const stated = await declarationOf(
         assessment,
         { broker, disks, logDirs: [], isOldDiskBack: false },
@@ -50,7 +57,7 @@ export async function withDiskAnswers(
       )
       events.push(...stated.events)
       texts.push(stated.text)
-    } else if (!brokerDisksLookup(assessment.incident)(broker).pending.some((fact) => fact.disks === disks)) {
+    } else if (!pending.some((fact) => fact.disks === disks)) {
       output.note(
         `warning: --disks ${broker}=${disks} is not used, since no step asks for it. To state it anyway, use declare`,
       )
