@@ -108,7 +108,9 @@ export function closingSummary(summary: IncidentSummary): Document {
 function precautionText({ totals, folders, finishedAt }: IncidentSummary): string | null {
   const isUnused =
     folders.length > 0 && finishedAt !== null && totals.partitions.length === 0 && totals.ofUnknownBranch === undefined
-  return isUnused ? 'These records were saved as a precaution. The leaders have them, so they need no replay.' : null
+  return isUnused
+    ? 'These records were saved as a precaution. None of them was truncated, so they need no replay.'
+    : null
 }
 
 /** The incident summary: what was lost, in which partitions, where records are saved, and what happened when. */
