@@ -42,6 +42,7 @@ import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { type CheckedCluster, withCheckedReplicas } from './check-replicas.js'
 import { configuredVoters } from './configured-voters.js'
 import { GroupFollower } from './group-follower.js'
+import { withHistoryStarts } from './history-starts.js'
 import { ledToRead } from './led-logs.js'
 import type { LeftOutDirSearch } from './left-out-dirs.js'
 import { withLoggedTears } from './logged-tears.js'
@@ -189,8 +190,9 @@ export async function readAssessment(
     missingFolders,
   }
   const before = { remembered, progress: stored.progress }
+  const completed = await withHistoryStarts(reading, ports.hosts)
   const assessed = await observeAndAssess(
-    (await ports.leftOutDirs?.complete(cluster, reading, before)) ?? reading,
+    (await ports.leftOutDirs?.complete(cluster, completed, before)) ?? completed,
     before,
     ports,
     stored.trouble,
