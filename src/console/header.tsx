@@ -1,7 +1,7 @@
 import { useContext, useMemo } from 'react'
 import { isBlackout } from '../kafka/cluster/snapshot.js'
 import { count, counted } from '../lib/text/wording.js'
-import { type Line, type Span, span, withRight } from '../views/layout/line.js'
+import { type Line, lineWidth, type Span, span, withRight } from '../views/layout/line.js'
 import { isFailed, isUnreported } from '../views/log-dirs.js'
 import { Lines } from './components/line.js'
 import { progressBar } from './components/progress-bar.js'
@@ -62,12 +62,12 @@ export function Header({ tab, marked }: { readonly tab: Tab; readonly marked: nu
   ]
   const spaced = (parts: readonly Span[]): Span[] => parts.flatMap((part) => ['  ', part])
   const { ellipsis } = look.glyphs
+  const left = [' ', name, ...spaced(figures)]
+  // The bar only repeats the figures, so it gives way to them.
+  const right = lineWidth(left) + lineWidth(online) < width ? online : ''
   return (
     <Lines
-      lines={[
-        withRight([' ', name, ...spaced(figures)], online, width, ellipsis),
-        withRight([' ', ...tabs], spaced(remarks), width, ellipsis),
-      ]}
+      lines={[withRight(left, right, width, ellipsis), withRight([' ', ...tabs], spaced(remarks), width, ellipsis)]}
     />
   )
 }

@@ -11,8 +11,11 @@ import { brokerList, capitalized, count, counted, offsetsText } from '../lib/tex
 import { consumersOf } from '../recovery/drive/approval/preflight.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/ports/operator.js'
 import { consumerSection, consumerSentences, hasSkippingGroup } from './consumers.js'
-import { type Document, facts, section, sentences, tableOf } from './document.js'
+import { type Document, type Fact, facts, section, sentences, tableOf } from './document.js'
+import { relabelled } from './figures.js'
 import { handChoices } from './hand-choices.js'
+import { incidentSummaryOf } from './incident-summary.js'
+import { lostSoFarFact } from './incident-summary-parts.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 import {
@@ -43,7 +46,7 @@ export interface Confirmable {
  */
 export interface DryRunView extends Confirmable {
   readonly title: string
-  /** The figures, and the obstacles. */
+  /** The figures and the obstacles, for the console, where they stay on the screen while the steps run. */
   readonly head: Document
   /** The risks and the commands, which the console shows below its list of the steps before it asks. */
   readonly brief: Document
@@ -117,28 +120,43 @@ export function dryRunView(path: DryRunPreview): DryRunView {
   const isCutShort = cutShort !== undefined
   const obstacles = path.preflight?.obstacles ?? []
   const undecided = totals.truncated > 0 ? null : isCutShort ? 'not known yet' : undecidedText(dryRun)
+  const isBlocked = obstacles.some(({ blocks }) => blocks)
   const cost = totalFacts(totals, {
     isUndecided: undecided !== null,
-    ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix the obstacle below' }),
+    ...(isBlocked && { savedLater: 'only if you fix the obstacle below' }),
   })
   const isBack = totals.recovers === 0 && effects.some((effect) => effect.recovers)
-  const figures = facts(
-    isBack ? ['Comes online', 'only those that a stop takes offline'] : null,
-    outageFact(steps),
-    undecided === null ? cost.truncated : ['Truncated', undecided, 'unknown'],
-    totals.truncated === 0 ? null : cost.saved,
-    cost.lost,
-    totals.unreadOn.length + totals.unknownOn.length === 0 ? null : cost.unread,
-  )
+  const hasPastCosts = assessment.incident.progress.partitions.some(mayLackRecords)
+  const truncated: Fact = undecided === null ? cost.truncated : ['Truncated', undecided, 'unknown']
+  const figuresOf = (cut: Fact, saved: Fact, lost: Fact, past: Fact | null = null): Document =>
+    facts(
+      past,
+      isBack ? ['Comes online', 'only those that a stop takes offline'] : null,
+      outageFact(steps),
+      cut,
+      totals.truncated === 0 ? null : saved,
+      lost,
+      totals.unreadOn.length + totals.unknownOn.length === 0 ? null : cost.unread,
+    )
+  const toSave = totals.savedBySteps > 0 && !isBlocked ? relabelled('Will be saved', cost.saved) : cost.saved
+  // Beside done steps, "Lost: nothing" would deny what those have lost.
+  const liveFigures = hasPastCosts
+    ? figuresOf(
+        stillToTruncate(truncated, totals),
+        toSave,
+        relabelled('Further loss', cost.lost),
+        lostSoFarFact(incidentSummaryOf(assessment.incident.progress, assessment.reading.missingFolders)),
+      )
+    : figuresOf(truncated, toSave, cost.lost)
   const time = sentences([path.offline && offlineTimeText(path.offline)])
   const room = sentences([saveRoomText(path)])
   // The offline time matters for the decision only if it is long. Otherwise it goes into the details.
   const isLong = (path.offline?.seconds ?? 0) >= LONG_SAVE_SECONDS
-  const head = [
-    ...figures,
+  const warnings = [
     ...obstacles.flatMap(({ text, blocks }) => sentences([text], blocks ? 'danger' : 'warning')),
     ...(isLong ? time : []),
   ]
+  const head = [...figuresOf(truncated, cost.saved, cost.lost), ...warnings]
   const consumers = consumersOf(path)
   const afterKill = otherOutcome(path, (some) => risksOf(some, false))
   const onGroups = consumerSentences(consumers, path.preflight?.isRewindPlanned)
@@ -161,14 +179,8 @@ export function dryRunView(path: DryRunPreview): DryRunView {
     ...(afterKill.addsRisks ? afterKill.summary : []),
   ]
   const writes = [...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'), ...commandsOf(steps)]
-  const hasPastCosts = assessment.incident.progress.partitions.some(mayLackRecords)
   const doubts = [...outageSentences(steps), ...doubtNotes(totals)]
-  const asides = [
-    ...sentences([hasPastCosts ? 'The figures count only these steps.' : null]),
-    ...(groupsSkipRecords ? [] : onGroups),
-    ...(afterKill.addsRisks ? [] : afterKill.summary),
-    ...room,
-  ]
+  const asides = [...(groupsSkipRecords ? [] : onGroups), ...(afterKill.addsRisks ? [] : afterKill.summary), ...room]
   const details = [
     ...(isLong ? [] : time),
     ...truncationNotes(totals),
@@ -184,12 +196,12 @@ export function dryRunView(path: DryRunPreview): DryRunView {
   ]
   const brief = [...risks, ...writes]
   const remarks = [...doubts, ...asides]
-  const notes = [...asides, ...writes]
+  const notes = [...sentences([hasPastCosts ? 'The figures count only these steps.' : null]), ...asides, ...writes]
   const [one, stepTable] = [steps.length === 1, tableOf(STEP_COLUMNS, rows)]
   const online = `${one ? 'brings' : 'bring'} ${counted(totals.recovers, 'partition')} online`
   return {
     title: `${counted(steps.length, 'step')} ${totals.recovers > 0 ? online : one ? 'is left' : 'are left'}`,
-    head,
+    head: [...liveFigures, ...warnings],
     brief,
     remarks,
     summary: [...head, { line: '' }, { table: stepTable }, { line: '' }, ...risks, ...doubts, ...notes],
@@ -197,6 +209,18 @@ export function dryRunView(path: DryRunPreview): DryRunView {
     gist: [...head, ...risksOf(steps, false)],
     details,
   }
+}
+
+/**
+ * Offsets count when their partition gets a leader that lacks them. A replica that is down then truncates them only at
+ * its start, so the remaining steps can truncate offsets that a done step has already shown.
+ */
+function stillToTruncate([, text, token = 'plain']: Fact, { countedBefore }: Totals): Fact {
+  return [
+    'Yet to truncate',
+    countedBefore === 0 ? text : `${text}; done steps counted ${count(countedBefore)} of them`,
+    token,
+  ]
 }
 
 function rowsOf(
@@ -254,7 +278,7 @@ function otherOutcome(
   )
   return {
     summary: [
-      ...sentences([`Approving also covers the steps in case ${who} did not stop cleanly.`], 'unknown'),
+      ...sentences([`If ${who} did not stop cleanly, the steps change. You approve that too.`], 'unknown'),
       ...risks,
     ],
     addsRisks: risks.length > 0,

@@ -104,6 +104,10 @@ export function consumedUnseenText(
   return `At least ${offsets} of ${partitionsText(some)} will be missing. A consumer group has consumed them, and no log that was read has them.`
 }
 
+export function relabelled(label: string, [, ...value]: Fact): Fact {
+  return [label, ...value]
+}
+
 /** "Lost: nothing." */
 export function factSentence([label, text]: Fact): string {
   return `${label}: ${text}.`

@@ -3,7 +3,7 @@ import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
 import { mayReturnWithRecords } from '../assessment/steps/partition.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
-import { brokerList, counted, offsetsText } from '../lib/text/wording.js'
+import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
 import { type Document, section, sentences } from './document.js'
 import { EXAMPLES } from './grouping.js'
 
@@ -12,9 +12,16 @@ import { EXAMPLES } from './grouping.js'
  * who approves may not be the one who made it, and it can replace a start that would have truncated nothing.
  */
 export function handChoices(dryRun: DryRun): { readonly summary: Document; readonly details: Document } {
-  const texts = [...chosenLeaderTexts(dryRun), ...takenOutTexts(dryRun)]
+  const chosen = chosenLeaders(dryRun)
+  const alike = [...groupBy(chosen, ({ leader, instead, isTotal }) => `${leader} ${instead} ${isTotal}`).values()]
+  const takenOut = takenOutTexts(dryRun)
+  const texts = [...alike.map(chosenText), ...takenOut]
   if (texts.length === 0) return { summary: [], details: [] }
-  const more = texts.slice(EXAMPLES)
+  const named = new Set(alike.slice(0, EXAMPLES).flatMap((some) => some.slice(0, EXAMPLES)))
+  const more = [
+    ...chosen.filter((one) => !named.has(one)).map((one) => chosenText([one])),
+    ...takenOut.slice(Math.max(0, EXAMPLES - alike.length)),
+  ]
   return {
     summary: [
       ...sentences(texts.slice(0, EXAMPLES), 'warning'),
@@ -27,7 +34,17 @@ export function handChoices(dryRun: DryRun): { readonly summary: Document; reado
   }
 }
 
-function chosenLeaderTexts({ steps, assessment }: DryRun): string[] {
+interface ChosenLeader {
+  readonly name: string
+  readonly leader: number | null
+  /** The clause that names the brokers for which the steps would otherwise wait. */
+  readonly instead: string
+  /** Whether the partition loses all its records. */
+  readonly isTotal: boolean
+  readonly effects: readonly PartitionEffect[]
+}
+
+function chosenLeaders({ steps, assessment }: DryRun): ChosenLeader[] {
   const elections = steps.flatMap(({ step: { action }, effects }) => {
     const followed = action.kind === 'elect' ? (action.choices ?? []).filter(({ change }) => change === null) : []
     const names = new Set(followed.map(partitionName))
@@ -46,12 +63,23 @@ function chosenLeaderTexts({ steps, assessment }: DryRun): string[] {
       .filter((one) => one.access === 'away' && mayReturnWithRecords(one))
       .map(({ broker }) => broker)
     const instead = awaited.length === 0 ? '' : `, without waiting for ${brokerList(awaited)}`
-    return `Chosen by hand: broker ${election.leader} leads ${name}${instead}. ${costText(effectsOf.get(name) ?? [])}`
+    const effects = effectsOf.get(name) ?? []
+    return { name, leader: election.leader, instead, isTotal: effects.some((one) => one.isLostEntirely), effects }
   })
 }
 
+/** One paragraph for choices that differ only in their partitions and amounts. */
+function chosenText(alike: readonly ChosenLeader[]): string {
+  const [first] = alike
+  if (first === undefined) return ''
+  const names = alike.slice(0, EXAMPLES).map(({ name }) => name)
+  const more = alike.length > EXAMPLES ? ` and ${count(alike.length - EXAMPLES)} more` : ''
+  const total = alike.length === 1 ? 'It loses ALL its records.' : 'They lose ALL their records.'
+  const cost = first.isTotal ? total : costText(alike.flatMap(({ effects }) => effects))
+  return `Chosen by hand: broker ${first.leader} leads ${names.join(', ')}${more}${first.instead}. ${cost}`
+}
+
 function costText(effects: readonly PartitionEffect[]): string {
-  if (effects.some(({ isLostEntirely }) => isLostEntirely)) return 'It loses ALL its records.'
   const sum = (key: 'truncated' | 'lost'): number => effects.reduce((total, effect) => total + effect[key], 0)
   const [truncated, lost] = [sum('truncated'), sum('lost')]
   const unknown = effects.flatMap(({ unknownOn }) => unknownOn)

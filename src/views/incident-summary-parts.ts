@@ -15,7 +15,7 @@ import {
   uncertainOf,
 } from './cost-facts.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
-import { factSentence, recordFacts } from './figures.js'
+import { factSentence, type RecordFacts, recordFacts, relabelled } from './figures.js'
 import type { IncidentSummary, TimelineRow } from './incident-summary.js'
 import type { Cell } from './layout/columns.js'
 import { span } from './layout/line.js'
@@ -39,7 +39,11 @@ function stillOfflineFact({ stillOffline }: IncidentSummary): Fact {
 }
 
 /** The figures about records: the same as in the dry run, with their actual values. */
-function figuresOf({ totals, finishedAt, knownSince, folders }: IncidentSummary): Fact[] {
+function figuresOf(summary: IncidentSummary): Fact[] {
+  return Object.values(recordFactsOf(summary))
+}
+
+function recordFactsOf({ totals, finishedAt, knownSince, folders }: IncidentSummary): RecordFacts {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
   const unknown = uncertainOf(totals)
   const shownByCommits = partitions.reduce((sum, entry) => sum + (entry.shownByCommits ?? 0), 0)
@@ -50,23 +54,26 @@ function figuresOf({ totals, finishedAt, knownSince, folders }: IncidentSummary)
   ])
   const unread = unknown.flatMap(({ unknownLosses }) => unknownLosses.filter(isOfLog).filter(canReadingSettle))
   const brokers = ascending([...unreadBrokers.filter((id) => !lostOn.includes(id)), ...brokersOf(unread)])
-  return Object.values(
-    recordFacts({
-      truncated: cut,
-      truncatedIn: partitions.filter((entry) => entry.cut > 0).length,
-      saved,
-      lost: offsetsGoneIn(totals) + shownByCommits,
-      hasConsumedUnseen: shownByCommits > 0,
-      lostEntirely,
-      unknown,
-      unread: { brokers, partitions: 0, mayHoldMore: false },
-      lostOn,
-      isUndecided: false,
-      isOpen: finishedAt === null,
-      ...(knownSince !== null && { knownSince }),
-      ...(folders.length > 0 && { otherSaves: 'only as a precaution' }),
-    }),
-  )
+  return recordFacts({
+    truncated: cut,
+    truncatedIn: partitions.filter((entry) => entry.cut > 0).length,
+    saved,
+    lost: offsetsGoneIn(totals) + shownByCommits,
+    hasConsumedUnseen: shownByCommits > 0,
+    lostEntirely,
+    unknown,
+    unread: { brokers, partitions: 0, mayHoldMore: false },
+    lostOn,
+    isUndecided: false,
+    isOpen: finishedAt === null,
+    ...(knownSince !== null && { knownSince }),
+    ...(folders.length > 0 && { otherSaves: 'only as a precaution' }),
+  })
+}
+
+/** What the incident has lost up to now, for a place beside the figures of the remaining steps. */
+export function lostSoFarFact(summary: IncidentSummary): Fact {
+  return relabelled('Lost so far', recordFactsOf(summary).lost)
 }
 
 /** What the incident has cost: a total loss, the figures, and then each other loss and doubt. */

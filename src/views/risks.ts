@@ -18,7 +18,7 @@ export const RISKS: Readonly<Record<StepRiskCode, string>> = {
   unread: 'A running replica could not be read, and what only it holds is lost.',
   unknownEpoch: 'A longer log has no leader epochs, so its loss is unknown.',
   contested: "Most of one replica's log is truncated.",
-  betterMissing: 'A replica that cannot lead now has more records, or probably has.',
+  betterMissing: 'The new leader lacks, or probably lacks, records of a replica that cannot lead now.',
   internalTopic: 'Consumers may repeat or skip messages; transactions may reopen.',
   salvageIncomplete: 'The offsets that are named as damaged are given up.',
   readFailingBroker: 'Reading a failing broker can take its other directories offline.',

@@ -46,7 +46,8 @@ test('one broker gets a topic of 50 partitions with 6 keys, the list keeps its o
   screen.send('r')
   const approval = unwrapped((await readConfirmation(screen)).text)
   expect(approval).toContain('50 partitions online for the marked partitions')
-  expect(approval).toContain('Chosen by hand: broker 1 leads orders-0. That truncates 10 offsets')
+  expect(approval).toMatch(/Chosen by hand: broker 1 leads orders-0, [^.]* and 40 more\. That truncates 500 offsets/)
+  expect(approval).toMatch(/Will be saved all 500.*Only marked partitions are elected.*The replay .* comes later/)
   await confirm(screen)
   await screen.waitFor('The marked partitions have a leader.')
   const leaders = [...night.simulator.inspect().partitions()].map(({ topic, leader }) => `${topic} ${leader}`)
@@ -75,7 +76,7 @@ test('a refresh never changes what is selected, even if rows come and go or the 
   await screen.waitFor('12 offline')
   expect(screen.text()).toMatch(/^> +orders-3 +offline/m)
   await night.runAsColleague('elect', '--leader', 'orders-3=2', '--yes')
-  await screen.waitFor(/^> +orders-3 +in sync/m)
+  await screen.waitFor(/^> +orders-3 +in sync .*broker 2 leads/m)
   await press(screen, 'l', 'Select or mark a partition that is offline.')
   await press(screen, 'j', (lines) => !names(lines).includes('orders-3'))
 })
@@ -120,6 +121,30 @@ test('each row truncates what the dry run counts for its partition', async () =>
   )
   expect(Math.max(...sums)).toBeGreaterThan(0)
   expect(assessment.verdicts.all.map((one) => truncationOf(assessment, one)?.atLeast)).toEqual(sums)
+})
+
+test('the figures of the remaining steps stand beside what the incident has lost so far', async () => {
+  const night = await played(loadNamedScenario('night-shift'))
+  let isElected = false
+  await night.walk(async ({ kind }) => {
+    const goesOn = !isElected
+    isElected ||= kind === 'elect'
+    return goesOn
+  })
+  const screen = await shownConsole(night)
+  await press(screen, '2', /Lost so far +unknown in ledger-0.*Yet to truncate.*Further loss/s)
+  expect(screen.text()).not.toMatch(/Lost +nothing/)
+})
+
+test.each([60, 80, 120])('at %i columns, the list that is approved cuts no title and no risk', async (columns) => {
+  const night = await played(loadNamedScenario('night-shift'))
+  await night.walk(async ({ kind }) => kind !== 'elect')
+  const screen = await shownConsole(night, { columns, rows: 100 })
+  const shown = unwrapped((await press(screen, 'd', /Dry run: \d+ steps/)).join('\n'))
+  for (const { title } of screen.model.current().steps.assessment!.steps) expect(shown).toContain(title.slice(0, -1))
+  expect(shown).toMatch(/truncates [\d,]+( or more)?, (by you, )?some committed/)
+  expect(shown).toContain('by you, you repair the disk')
+  expect(shown.slice(shown.indexOf('Dry run'), shown.indexOf('! Step'))).not.toContain('…')
 })
 
 test('--election-method unclean reorders no assignment, so the steps cannot elect a replica that is not the first', async () => {

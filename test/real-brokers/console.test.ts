@@ -63,8 +63,8 @@ it('compares the logs, and elects the chosen broker; the broker that was away co
   await press(opened, '\r', 'elect 2, by hand')
   opened.send('r')
   await answerQuestions(opened)
-  expect((await readConfirmation(opened)).text).toContain(
-    'Chosen by hand: broker 2 leads lags-0, without waiting for broker 1',
+  expect((await readConfirmation(opened)).text.replace(/\s+/g, ' ')).toMatch(
+    /Chosen by hand: broker 2 leads (lags[\w-]+, )+without waiting for broker 1/,
   )
   await confirm(opened, async () => expect(await state()).toEqual(before))
   await opened.waitFor('The marked partitions have a leader.', LIMIT)

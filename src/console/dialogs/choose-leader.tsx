@@ -7,7 +7,7 @@ import { partitionName, someNames, type TopicPartition } from '../../kafka/clust
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { groupBy } from '../../lib/groups.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import { asSentence, count, counted } from '../../lib/text/wording.js'
+import { asSentence, count, counted, type ShownLoss } from '../../lib/text/wording.js'
 import { type Document, sentences } from '../../views/document.js'
 import type { Column } from '../../views/layout/columns.js'
 import { type Span, span } from '../../views/layout/line.js'
@@ -73,6 +73,12 @@ export function ChooseLeader({ assessment, planning, partitions, onClose, onChos
   )
 }
 
+/** Beside "at least 100", a bare "unknown" would make the cheapest choice look the worst. */
+function costCell(loss: ShownLoss | null): Span {
+  const isNoneKnown = loss?.known === null && loss.atLeast === 0 && loss.all !== true && loss.allIn === undefined
+  return isNoneKnown ? span('unknown', 'none known') : truncationCell(loss)
+}
+
 function optionsOf({ recommended, brokers }: LeaderOptions, partitions: readonly TopicPartition[]): Option[] {
   const named = partitionsText(partitions)
   const byStep = groupBy(recommended.verdicts, ({ leader, waitsFor }) =>
@@ -83,7 +89,7 @@ function optionsOf({ recommended, brokers }: LeaderOptions, partitions: readonly
     {
       label: 'as recommended',
       leads: byStep.size === 1 ? [...byStep.keys()].join() : 'the best of each',
-      cost: truncationCell(recommended.loss),
+      cost: costCell(recommended.loss),
       help: sentences([
         'The steps choose what loses the fewest records. This undoes any choice by hand.',
         ...[...byStep].map(([what, some]) => asSentence(`${what}: ${someNames(some)}`)),
@@ -119,7 +125,7 @@ function brokerOption({ broker, plans, loss, refused }: LeaderOption, total: num
     label,
     leads:
       first === undefined ? counted(total, 'partition') : span('warning', `${count(plans.length)} of ${count(total)}`),
-    cost: truncationCell(loss),
+    cost: costCell(loss),
     help: [
       ...sentences([`The steps elect broker ${broker} for ${someNames(plans)}, and wait for no other replica.`]),
       ...sentences(

@@ -1,29 +1,58 @@
 import { useCallback, useContext, useMemo, useState } from 'react'
 import type { Selection } from '../../assessment/plan/select-partitions.js'
+import { partitionsText } from '../../assessment/steps/words.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { DryRunPreview } from '../../recovery/drive/ports/operator.js'
-import { type Document, sentences, table } from '../../views/document.js'
+import { type Document, sentences } from '../../views/document.js'
 import { dryRunView } from '../../views/dry-run.js'
 import { inTwoColumns } from '../components/figures.js'
 import { Pager } from '../components/pager.js'
 import { FRAME } from '../components/panel.js'
 import { useAsync } from '../hooks/use-async.js'
 import { useConsole } from '../hooks/use-console.js'
-import { stepColumns, stepRows } from '../tabs/step-rows.js'
-import { LookContext } from '../terminal/look.js'
+import { stepRows, wholeSteps } from '../tabs/step-rows.js'
 import { Room } from '../terminal/screen.js'
 
 /** The figures, the remaining steps and their risks, for a panel. `summary` is what an approval covers. */
 export function useDryRunDocument(path: DryRunPreview | null | undefined) {
-  const look = useContext(LookContext)
   const width = useContext(Room).width - FRAME.width
   return useMemo(() => {
     if (!path) return null
     const { title, head, brief, remarks, details } = dryRunView(path)
     const rows = stepRows(path).filter(({ forecast }) => forecast !== null)
-    const summary: Document = [...inTwoColumns(head, width), ...table(stepColumns(look), rows), ...brief]
+    const summary: Document = [
+      ...inTwoColumns(head, width),
+      ...wholeSteps(rows, width),
+      ...sentences(markedTexts(path)),
+      ...brief,
+    ]
     const scope = path.dryRun.assessment.choices.selection === undefined ? '' : ' for the marked partitions'
-    return { title: `${title}${scope}`, summary, remarks, details }
-  }, [path, width, look])
+    const demo = [...path.onHosts.values()].includes('demo') ? 'The demo does the work on the hosts for you.' : null
+    return { title: `${title}${scope}`, summary, remarks: [...sentences([demo], 'muted'), ...remarks], details }
+  }, [path, width])
+}
+
+/** Where the steps for marked partitions reach beyond those, and what they leave for later. */
+function markedTexts({ dryRun: { assessment, steps, totals } }: DryRunPreview): (string | null)[] {
+  const { selection } = assessment.choices
+  if (selection?.kind !== 'named') return []
+  const marked = new Set(selection.partitions.map(partitionName))
+  const ofKind = (kind: string) => steps.flatMap(({ step }) => (step.kind === kind ? step.partitions : []))
+  const unmarked = (kind: string) => ofKind(kind).filter((one) => !marked.has(partitionName(one)))
+  const others = unmarked('elect')
+  const elected =
+    others.length === 0
+      ? 'Only marked partitions are elected.'
+      : `The steps also elect ${partitionsText(others)}, which you have not marked.`
+  return [
+    ofKind('elect').length === 0 ? null : elected,
+    unmarked('save').length === 0
+      ? null
+      : 'The save covers unmarked partitions too, as their records are also at risk.',
+    totals.saved > 0 && steps.every(({ step }) => step.kind !== 'produce')
+      ? 'The replay of the saved records comes later: press r again after these steps.'
+      : null,
+  ]
 }
 
 /** What `r` would do. It stays as it was worked out, so that its lines do not move while they are read. */

@@ -53,6 +53,8 @@ const CHOICE_COLUMNS: readonly Column<readonly [string, string]>[] = [
   { title: 'MEANING', min: 20, want: 'rest', cell: ([, meaning]) => meaning },
 ]
 
+const HOW_TO_ANSWER = { sentence: 'Select an answer with the arrow keys, and then press Enter.', token: 'key' } as const
+
 function Choice({ question: { title, body, choices, initial, answer } }: Asking<'choice'>) {
   const options = useMemo(() => Object.entries(choices), [choices])
   return (
@@ -61,7 +63,7 @@ function Choice({ question: { title, body, choices, initial, answer } }: Asking<
       columns={CHOICE_COLUMNS}
       options={options}
       initial={options.findIndex(([choice]) => choice === initial)}
-      explain={(option) => (option ? [{ sentence: option.join(': '), token: 'title' }, ...body] : body)}
+      explain={(option) => [option ? { sentence: option.join(': '), token: 'title' } : HOW_TO_ANSWER, ...body]}
       onSelect={([choice]) => answer(choice)}
       onCancel={() => answer(null)}
     />

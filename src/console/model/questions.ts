@@ -26,6 +26,10 @@ type Ask = (question: Question) => Promise<string | null>
 /** Even a step without a risk takes a word, because a stray key must write nothing. */
 const PLAIN_CONSENT = 'yes'
 
+const PATH_FOLLOWS = 'If the disk still has data, the next question asks for its path.'
+const WITHOUT_PATH =
+  'Give a path on the machine that runs this console. Without one, records that only this disk holds may be lost, because they cannot be saved first.'
+
 /** Asks one question after the other. Null if one is cancelled. A demo knows the true answers, and mounts the disks. */
 export async function askAboutDisks(
   ask: Ask,
@@ -47,7 +51,7 @@ export async function askAboutDisks(
             initial: refused?.reply.disks ?? demo?.stateOf(question) ?? null,
             body: [
               ...problem,
-              ...sentences([step.reason]),
+              ...sentences([step.reason, demo === null && question.paths !== null ? PATH_FOLLOWS : null]),
               ...(demo === null
                 ? sentences(advice.state, 'muted')
                 : sentences(['The demo has selected the true answer. Press Enter.'], 'key')),
@@ -66,6 +70,7 @@ export async function askAboutDisks(
         body: [
           ...problem,
           ...sentences([state === '' ? step.reason : null, `This is optional: ${question.paths}.`]),
+          ...sentences([question.action.question === 'copy' || state === 'emptied' ? null : WITHOUT_PATH], 'warning'),
           ...sentences([...advice.paths, 'Separate several paths with commas.'], 'muted'),
         ],
       })

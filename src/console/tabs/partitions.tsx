@@ -178,7 +178,7 @@ function columnsOf(list: PartitionList, data: ConsoleData, widest: { readonly na
   ]
 }
 
-/** What the steps do for the partition. */
+/** What the steps do for the partition, and who leads it. */
 function nextCell(row: PartitionRow, assessment: Assessment): Span {
   const starts = startsOf(assessment)
   if (isOffline(row)) {
@@ -191,7 +191,9 @@ function nextCell(row: PartitionRow, assessment: Assessment): Span {
     broker !== null && row.replicas.includes(broker) && !row.isr.includes(broker)
   const start = assessment.steps.find(({ kind, broker }) => kind === 'start' && isMissing(broker))
   // A start before its turn can delete records, so only a ready one reads as an instruction.
-  return start === undefined ? '' : `${start.state === 'ready' ? 'start' : 'waits for'} broker ${start.broker}`
+  const next = start === undefined ? null : `${start.state === 'ready' ? 'start' : 'awaits'} ${start.broker}`
+  if (row.leader === null) return next ?? ''
+  return next === null ? `broker ${row.leader} leads` : `${row.leader} leads; ${next}`
 }
 
 /** "nothing", "61", "at least 61", "unknown", "ALL records". `loss` null: no step gives the partition a leader. */

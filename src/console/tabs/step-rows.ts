@@ -1,10 +1,14 @@
 import type { ForecastStep } from '../../assessment/dry-run.js'
 import type { StepRiskCode } from '../../assessment/steps/step.js'
+import { partitionsText } from '../../assessment/steps/words.js'
 import type { StepSummary } from '../../incident/state/record.js'
+import { displayWidth } from '../../lib/text/display-width.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { DryRunPreview } from '../../recovery/drive/ports/operator.js'
+import type { Document } from '../../views/document.js'
 import type { Column } from '../../views/layout/columns.js'
-import { cutLine, lineWidth, type Span, span, spansOf } from '../../views/layout/line.js'
+import { cutLine, lineWidth, type Span, span, spansOf, textOf, tokenOf } from '../../views/layout/line.js'
+import { wrapSentence } from '../../views/layout/wrap.js'
 import { progressBar } from '../components/progress-bar.js'
 import type { Work } from '../model/console-data.js'
 import type { Look } from '../terminal/look.js'
@@ -28,24 +32,24 @@ export function stepRows({ dryRun, onHosts }: DryRunPreview): StepRow[] {
 }
 
 /** `work`: its step shows the progress in the place of its forecast. */
-export function stepColumns(look: Look, work: Work | null = null): Column<StepRow>[] {
+export function stepColumns(look: Look, work: Work | null): Column<StepRow>[] {
   const isRunning = ({ step, forecast }: StepRow): boolean => forecast !== null && step.id === work?.step?.id
   const { ok, current } = look.isSpoken ? { ok: 'done', current: 'running' } : look.glyphs
   return [
     { title: '', align: 'right', cell: ({ number }) => String(number) },
     {
-      title: '  STEP',
+      title: '  STEP AND ITS EFFECTS',
       min: 20,
       want: 'rest',
       cell(row, room) {
-        const { step, forecast } = row
+        const { forecast } = row
         const sign = forecast === null ? [span('ok', `${ok} `)] : isRunning(row) ? [span('key', `${current} `)] : ['  ']
         const token = forecast === null ? 'muted' : forecast.step.isUrgent ? 'danger' : 'plain'
-        const title = [...sign, span(token, step.title.replace(/\.$/, ''))]
+        const title = [...sign, span(token, titleOf(row))]
         const progress = isRunning(row) ? work?.progress : null
         const effect =
           progress?.share == null
-            ? effectsOf(row).flatMap((part, index) => (index === 0 ? part : [', ', part]))
+            ? listed(effectsOf(row))
             : [...progressBar(progress.share, 10, look), ` ${progress.text}`]
         if (room === null || effect.length === 0) return title
         // The effects stand in one column, and take room from a long title only as far as they need it.
@@ -56,6 +60,48 @@ export function stepColumns(look: Look, work: Work | null = null): Column<StepRo
       },
     },
   ]
+}
+
+/** The steps for an approval, where nothing may be cut. Effects that do not fit beside their title stand below it. */
+export function wholeSteps(rows: readonly StepRow[], width: number): Document {
+  const indent = String(rows.at(-1)?.number ?? 0).length + 2
+  const room = width - indent
+  return rows.flatMap((row): Document => {
+    const [title, effects] = [titleOf(row), listed(effectsOf(row))]
+    const token = row.forecast?.step.isUrgent ? 'danger' : 'plain'
+    const column = Math.max(displayWidth(title) + 2, Math.min(Math.floor(room * 0.45), room - lineWidth(effects)))
+    const lines: Span[][] =
+      column + lineWidth(effects) <= room
+        ? [[span(token, title), ' '.repeat(column - displayWidth(title)), ...effects]]
+        : [
+            ...wrapSentence(title, room).map((part) => [span(token, part)]),
+            ...inLines(effectsOf(row), room - 2).map((line) => ['  ', ...line]),
+          ]
+    const number = `${row.number}  `.padStart(indent)
+    return lines.map((line, index) => ({ line: [index === 0 ? number : ' '.repeat(indent), ...line] }))
+  })
+}
+
+/** Lists the phrases in lines of this width, and breaks none of them. */
+function inLines(phrases: readonly Span[], width: number): Span[][] {
+  const lines: Span[][] = []
+  for (const [index, phrase] of phrases.entries()) {
+    const part = span(tokenOf(phrase), textOf(phrase) + (index < phrases.length - 1 ? ',' : ''))
+    const last = lines.at(-1)
+    if (last !== undefined && lineWidth([...last, ' ', part]) <= width) last.push(' ', part)
+    else lines.push([part])
+  }
+  return lines
+}
+
+const listed = (phrases: readonly Span[]): Span[] =>
+  phrases.flatMap((part, index) => (index === 0 ? part : [', ', part]))
+
+/** The recorded title of a deleted save begins with a number of records, which in a list reads like a loss. */
+export function titleOf({ step }: StepRow): string {
+  return step.kind === 'deleteSave'
+    ? `Delete the safety copy of ${partitionsText(step.partitions)}, which is no longer needed`
+    : step.title.replace(/\.$/, '')
 }
 
 /** What the step does, the gravest first. It uses only the forecast, so it holds for every kind of step. */

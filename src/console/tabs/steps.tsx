@@ -32,7 +32,7 @@ import type { ConsoleData } from '../model/console-data.js'
 import { type Look, LookContext } from '../terminal/look.js'
 import { Room } from '../terminal/screen.js'
 import { useKeys } from '../terminal/use-keys.js'
-import { type StepRow, stepColumns, stepRows } from './step-rows.js'
+import { type StepRow, stepColumns, stepRows, titleOf } from './step-rows.js'
 
 interface StepsProps {
   readonly selection: Selection | null
@@ -43,9 +43,6 @@ const keyOf = ({ step }: StepRow): string => step.id
 
 /** The rows that the list keeps, however much there is to say below it. */
 const LEAST_LIST = FRAME.height + 3
-
-/** Without it, "Lost: nothing" would deny what the done steps have lost. */
-const REMAINING = [span('muted', 'The figures count only the remaining steps.')]
 
 /** The steps under the figures of the recovery, and below them what happens now. */
 export function StepsTab({ selection, show }: StepsProps) {
@@ -87,11 +84,7 @@ export function StepsTab({ selection, show }: StepsProps) {
   return (
     <>
       {rows.length > 0 && (
-        <Panel
-          title={title}
-          footer={shownFigures.length > 0 && left.length < rows.length ? REMAINING : ''}
-          height={listHeight}
-        >
+        <Panel title={title} height={listHeight}>
           <Lines lines={shownFigures} />
           <Table columns={stepColumns(look, work)} cursor={cursor} above={shownFigures.length} />
         </Panel>
@@ -189,7 +182,7 @@ function aboutStep(row: StepRow | undefined, path: DryRunPreview | null, problem
   if (row === undefined || path === null)
     return { heading: 'Steps', body: sentences([problem ?? 'The steps are being worked out.']) }
   const when = row.forecast === null ? 'done' : row.forecast.step.state === 'ready' ? 'ready' : 'later'
-  return { heading: `Step ${row.number}, ${when}: ${headingOf(row.step)}`, body: sentences([row.step.reason]) }
+  return { heading: `Step ${row.number}, ${when}: ${titleOf(row)}`, body: sentences([row.step.reason]) }
 }
 
 /** What the step changes, its risks, and the command or the work by hand. */

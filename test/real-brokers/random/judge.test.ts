@@ -190,6 +190,11 @@ test.for<[keyof Verdict, string, Change]>([
   ['data', 'aborted records have returned', { aborted: [3] }],
   ['data', 'in-sync replicas differ: orders-0 (3)', { atLast: replicas(OLD, REPLAYED) }],
   ['true', 'a dry run says "Truncated nothing", and then 2', { dryRuns: ['Truncated  nothing'] }],
+  [
+    'true',
+    'a dry run says "Truncated 1 offset", and then 2',
+    { dryRuns: ['Lost so far  unknown\nYet to truncate  1 offset'] },
+  ],
   ['true', 'contradicts its figure: unknown loss', summary(ALL_SAVED, 2, '2  2  2  -', ['Unknown', UNREAD])],
   ['true', 'a dry run shows no loss', HIDDEN_LOSS],
   ['true', 'hides lost records', HIDDEN_LOSS],

@@ -97,8 +97,9 @@ function announces(shown: string, kind: string, partition: string, isUnknown: bo
     })
 }
 
-/** A dry run has one such figure, and a second one if a kill would cost more. */
-const TRUNCATED_FIGURE = /\bTruncated:? (not known|unknown|nothing(?: in the logs)?|(?:at least )?[\d,]+ offsets?)/g
+/** A dry run has one such figure, and a second one if a kill would cost more. The console relabels it after the first loss. */
+const TRUNCATED_FIGURE =
+  /\b(?:Truncated|Yet to truncate):? (not known|unknown|nothing(?: in the logs)?|(?:at least )?[\d,]+ offsets?)/g
 
 /** A dry run is judged by what left the disks between its approval and the next one. */
 function dryRunFaults({ dryRuns, fates }: Case): Faults {
@@ -112,7 +113,7 @@ function dryRunFaults({ dryRuns, fates }: Case): Faults {
     return [
       truncated > promised && `a dry run says "Truncated ${claims[0]}", and then ${truncated} acknowledged records are`,
       gone > 0 &&
-        !/\bLost:? (ALL|[\d,]+ offset)/.test(text) &&
+        !/\b(?:Lost|Further loss):? (ALL|[\d,]+ offset)/.test(text) &&
         `a dry run shows no loss, and then ${gone} acknowledged records are lost`,
     ]
   })
