@@ -99,3 +99,17 @@ test('a deletion that a kill has undone is a risk, and follows the replay of the
   await night.run('recover', '--yes', '--accept', 'unprovenDeletion')
   expect(startOf(night)).toBe(80)
 })
+
+test.each([0, 20])('an undone deletion is found in an online partition whose log starts at %d', async (start) => {
+  const log = deleted(90, { 3: start }, start)
+  const night = await onePartition(
+    { 1: log, 2: log, 3: log },
+    { down: {}, state: { leader: 1, isr: [1, 2, 3], elr: [], lastKnownElr: [] } },
+  )
+  await night.simulator.apply({ deleteRecords: { topic: 't', partition: 0, offset: 80 } })
+  for (const broker of [3, 2, 1]) await night.simulator.apply({ brokerDown: { broker, kill: true } })
+  for (const broker of [1, 2]) await night.simulator.apply({ brokerUp: broker })
+  expect([night.simulator.inspect().partition('t', 0)?.isr.length, startOf(night)]).toEqual([2, start])
+  await night.run('recover', '--disks', '3=gone', '--yes', '--accept', 'unprovenDeletion')
+  expect(startOf(night)).toBe(80)
+})
