@@ -90,15 +90,23 @@ describe('the question', () => {
     program.send(TYPED)
     await program.waitFor('Waiting until the cluster shows it')
     await stopBroker()
-    expect(await program.exited).toMatchObject({ code: 0 })
+    const exited = await program.exited
+    expect(exited, program.text()).toMatchObject({ code: 0 })
     expect(given()).toBe('1 /data/b')
     expect(program.text()).toMatch(/^ {2}\| on broker 1 \/data\/b$/m)
     expect(await record()).toEqual(['begun', 'done'])
   })
 
+  test('is asked again after other words', async () => {
+    const { program, given } = await asked('succeeds')
+    program.send('start broker 1\r')
+    await program.waitFor('The text did not match')
+    expect(given()).toBeNull()
+  })
+
   test.each([
     ['\r', 4],
-    ['start broker 1\r\r', 4],
+    ['no\r', 4],
     // ctrl-c; ctrl-d
     ['\u0003', 130],
     ['\u0004', 4],

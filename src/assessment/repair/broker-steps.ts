@@ -22,7 +22,9 @@ export function namedStepOf(assessment: Assessment, broker: number, kind: Repair
 /** The named step if it is ready, or else one that prepares it. Undefined if none is left, or another change comes first. */
 export function nextStepTowards(assessment: Assessment, broker: number, kind: RepairStepKind): Step | undefined {
   const named = namedStepOf(assessment, broker, kind)
-  if (named === undefined || named.state === 'ready') return named
   const [first] = assessment.steps
+  // A broker that has just stopped can still be listed. Its steps are unknown until it answers again or is seen to be down.
+  if (first?.action.kind === 'wait' && first.action.until === 'answers' && first.broker === broker) return first
+  if (named === undefined || named.state === 'ready') return named
   return first !== undefined && PREPARING.has(first.kind) ? first : undefined
 }
