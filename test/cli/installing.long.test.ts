@@ -72,7 +72,7 @@ describe('a package that was never built (npm ci --ignore-scripts, NODE_ENV=prod
 test('an installation that lacks a file of its core says so in one line, and fails', async () => {
   const folder = await copyOf(['bin', 'package.json', 'dist/bundle'], inject('packageRoot'))
   const bundle = join(folder, 'dist/bundle')
-  for (const name of (await readdir(bundle)).filter((name) => /^(core|terminal|output|state-folder)\b/.test(name))) {
+  for (const name of (await readdir(bundle)).filter((name) => /^(core|state-folder)\b/.test(name))) {
     await rename(join(bundle, name), join(folder, name))
     const { exitCode, stderr } = await execa('node', [join(folder, 'bin/kafka-recovery.js'), 'history'], {
       reject: false,

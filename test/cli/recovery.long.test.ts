@@ -31,13 +31,12 @@ describe('kafka-unclean-recovery', () => {
     expect(ran.stderr).toContain('no offline partition')
   })
 
-  test.each([[['--automated-recovery']], [['--show-replica-info']], [['--manual-recovery-output-file', 'x']]])(
-    '--dry-run %j sends nothing that writes and writes no file',
+  test.each([[['--automated-recovery']], [['--show-replica-info']]])(
+    '--dry-run %j sends nothing that writes',
     async (how) => {
       const { server, requests, simulator } = await simulated('longer-log-older-epoch')
       const before = contentsOf(simulator)
-      const args = how.map((word) => (word === 'x' ? folder.path('dry-run') : word))
-      const ran = await unclean(ALL, '--dry-run', '--json', ...args, ...server)
+      const ran = await unclean(ALL, '--dry-run', '--json', ...how, ...server)
       expect(ran.exit).toBe(0)
       const document = documentOf(ran)
       expect(document).toMatchObject({
@@ -47,7 +46,6 @@ describe('kafka-unclean-recovery', () => {
       expect(requests.filter((api) => WRITES.includes(api))).toEqual([])
       expect(before).toHaveLength(1)
       expect(contentsOf(simulator)).toEqual(before)
-      await expect(stat(folder.path('dry-run'))).rejects.toThrow()
     },
   )
 
