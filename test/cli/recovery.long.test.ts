@@ -1,4 +1,4 @@
-import { readFile, stat, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
 import { ACCEPT_LOSS, contentsOf, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
 
