@@ -1,4 +1,4 @@
-import { type ReactElement, useContext, useMemo, useState, useSyncExternalStore } from 'react'
+import { type ReactElement, useContext, useEffect, useMemo, useState, useSyncExternalStore } from 'react'
 import { canSkipStep } from '../recovery/drive/perform/perform.js'
 import type { Document } from '../views/document.js'
 import { sentenceLines } from '../views/layout/sentence.js'
@@ -85,6 +85,11 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
     else if (assessment === null || planning === null) tell(problems.at(-1) ?? 'The logs are being read.')
     else setDialog(<ChooseLeader {...{ assessment, planning, partitions }} onClose={close} onChosen={tell} />)
   }
+
+  // A dialog that was opened during a run must not hide what the run needs next, or how it has ended.
+  const turn = work === null ? null : (question?.id ?? work.isByHand)
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each change of `turn` closes the dialog.
+  useEffect(() => setDialog(null), [turn])
 
   // A notice answers one key, and goes with the next.
   useKeyPresses(({ atMs }) => setNotice((shown) => (shown !== null && shown.atMs >= atMs ? shown : null)))

@@ -31,6 +31,14 @@ test('a wrong phrase, a paste and Ctrl-C send nothing, and the typed phrase elec
   expect(night.writes).toContain('ElectLeaders')
 })
 
+test('a dialog that was opened during a run does not hide its result', async () => {
+  const screen = await shownConsole(await played(calmNight()), { columns: 140, rows: 60 })
+  screen.send('r?')
+  await answerQuestions(screen)
+  await confirm(screen)
+  await screen.waitFor('FINISHED')
+})
+
 test('a phrase that was typed ahead of its question does not count', async () => {
   const night = await played(calmNight())
   const screen = await shownConsole(night, { columns: 140, rows: 60 })
