@@ -152,7 +152,7 @@ function unseenDeletionFacts(totals: IncidentTotals): Fact[] {
   const stale = uncertainOf(totals).filter(({ mayServeDeleted }) => mayServeDeleted)
   if (stale.length === 0 || totals.servedAgain !== undefined) return []
   const text = `the leaders of ${counted(stale.length, 'partition')} with an unknown loss may also serve deleted records again. If you ran kafka-delete-records.sh just before the outage, check their log start offsets`
-  return [['Deleted', text, 'unknown']]
+  return [['Old records', text, 'unknown']]
 }
 
 function unknownBranchFacts({ ofUnknownBranch }: IncidentTotals): Fact[] {

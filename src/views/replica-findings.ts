@@ -31,7 +31,7 @@ export function servedAgainFacts({ servedAgain }: ReplicaFindings): Fact[] {
     ...(isUnshown ? [UNSHOWN_DELETION] : []),
   ]
   const text = `consumers can read records again that seem to have been deleted, in ${where}. Other partitions, of ${topics} or any other topic, may serve deleted records again too, because a kill can leave no trace of a deletion. ${advice.join('. ')}`
-  return [['Deleted', text, 'warning']]
+  return [['Old records', text, 'warning']]
 }
 
 /** The replicas that differ or may differ, and what repairs or settles that. */

@@ -136,7 +136,7 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
     const [view] = await inSync()
     expect(await status()).not.toContain('DIFFER')
     await kafka.deleteRecords(TOPIC, 0, 12, view!.leader)
-    expect(await status()).not.toContain('Deleted')
+    expect(await status()).not.toContain('Old records')
   })
 
   it('knows the loss between two followers that share a record of their only epoch', async () => {

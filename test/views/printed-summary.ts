@@ -151,7 +151,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['other', 'aborted records may be visible.*'],
     ['other', 'a transaction spans the outage in .*'],
   ],
-  Deleted: [
+  'Old records': [
     ['other', 'consumers can read records again .*'],
     ['other', 'the leaders of .* may also serve deleted records again'],
   ],

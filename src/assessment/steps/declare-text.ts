@@ -14,7 +14,9 @@ export function declareWords(
       ? 'The answer decides whether the broker can start.'
       : `The answer decides how ${names} can be recovered.`
   const offer =
-    unread.length === 0 ? '' : ` Add the disk's path to save what a start would truncate of ${partitionsText(unread)}.`
+    unread.length === 0
+      ? ''
+      : ` A start may truncate records of ${partitionsText(unread)}. They are saved first if you also give the disk's path.`
   switch (question) {
     case 'down':
       return { title: `Declare the state of the disks of broker ${broker}.`, reason: decides + offer }

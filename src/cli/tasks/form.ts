@@ -58,7 +58,7 @@ function questionTexts(same: readonly StepQuestion[]): string[] {
     return same.map(({ step }) => `${step.title} ${step.reason}`)
   const brokers = brokerList(same.map(({ action }) => action.broker))
   const hasUnread = same.some(({ action }) => action.unread?.length)
-  const offer = hasUnread ? " Add a disk's path to save what a start would truncate." : ''
+  const offer = hasUnread ? " A start may truncate records. They are saved first if you also give the disk's path." : ''
   return [`Declare the state of the disks of ${brokers}.${offer}`]
 }
 

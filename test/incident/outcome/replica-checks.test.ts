@@ -54,7 +54,7 @@ test.each(['delete', 'compact,delete'])('a branch below an undone deletion is sa
   expect(await text('status')).not.toContain('Not replayed')
 
   await simulator.apply(purge)
-  expect(await text('status')).not.toMatch(/DIFFER|Deleted/)
+  expect(await text('status')).not.toMatch(/DIFFER|Old records/)
 })
 
 describe.each([
