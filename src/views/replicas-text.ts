@@ -39,7 +39,7 @@ export interface ReplicasOptions extends Omit<Page, 'glyphs'> {
   readonly isSpoken?: boolean
 }
 
-/** Shows a single partition in full, as the console's Compare screen does. Several partitions share one table. */
+/** Shows a single partition in full. Several partitions share one table. */
 export function replicasText(
   assessment: Assessment,
   partitions: readonly PartitionEvidence[],

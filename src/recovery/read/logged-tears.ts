@@ -1,5 +1,4 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
 import { TRUNCATION_PHRASE, truncationsInServerLog } from '../../disks/inspection/logged-truncations.js'
 import { searchServerLog } from '../../disks/inspection/read-server-log.js'
 import type { Disks } from '../../hosts/disks.js'
@@ -15,6 +14,7 @@ import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { answeredWithin } from '../../lib/deadline.js'
+import { disksOnHosts } from './disks-on-hosts.js'
 
 /** How long a host, and then the brokers, are waited for. */
 const ANSWER_MS = 10_000
@@ -87,7 +87,7 @@ export async function withLoggedTears(
   const { reading, incident } = assessment
   const { brokers, clusterId, readAt } = reading.snapshot
   if (ports.hosts?.key == null || incident.progress.finishedAt?.getTime() !== readAt.getTime()) return assessment
-  const disks = ports.hosts.disks((id) => lastKnownHostname(id, reading, incident.progress), clusterId)
+  const disks = disksOnHosts(ports.hosts, reading, incident.progress)
   const running = brokers.filter(({ state }) => state === 'up')
   const events = (await Promise.all(running.map(({ id }) => loggedTearEvents(assessment, id, disks, cluster)))).flat()
   if (events.length === 0) return assessment

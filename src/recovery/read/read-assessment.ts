@@ -190,7 +190,7 @@ export async function readAssessment(
     missingFolders,
   }
   const before = { remembered, progress: stored.progress }
-  const completed = await withHistoryStarts(reading, ports.hosts)
+  const completed = await withHistoryStarts(reading, stored.progress, ports.hosts)
   const assessed = await observeAndAssess(
     (await ports.leftOutDirs?.complete(cluster, completed, before)) ?? completed,
     before,

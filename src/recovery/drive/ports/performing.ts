@@ -1,5 +1,4 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import { lastKnownHostname } from '../../../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../../../assessment/steps/step.js'
 import type { JournalPlace } from '../../../election/journal/journal.js'
 import type { Disks } from '../../../hosts/disks.js'
@@ -10,6 +9,7 @@ import type { Clock } from '../../../lib/clock.js'
 import type { ProducePlan } from '../../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../../salvage/produce/target.js'
 import type { ClusterToSave } from '../../../salvage/take/take.js'
+import { disksOnHosts } from '../../read/disks-on-hosts.js'
 import type { GroupFollower } from '../../read/group-follower.js'
 import type { InspectedLogCache } from './inspected-logs.js'
 import type { DriveEvent, RemedyPlan, StepOutcome } from './operator.js'
@@ -55,10 +55,7 @@ export function suggestedCommandLine(
 
 /** Gives access to the brokers' disks: on their last known hosts if hosts can be reached, and otherwise on this machine only. */
 export function brokerDiskAccess(hosts: Hosts | undefined, { reading, incident }: Assessment): Disks {
-  return (
-    hosts?.disks((broker) => lastKnownHostname(broker, reading, incident.progress), reading.snapshot.clusterId) ??
-    localDisks
-  )
+  return hosts === undefined ? localDisks : disksOnHosts(hosts, reading, incident.progress)
 }
 
 /** The same dependencies, with `cluster` null while no broker answers. Steps that only work on disks accept these. */
