@@ -63,10 +63,10 @@ describe('count and nesting are checked before parsing', () => {
     expect(() => parsePartitionFile(document(entry(half), entry(half + 1)), 'f')).toThrow(TOO_MANY)
   })
 
-  test('the entries of a plan count, the lists inside them and text in strings do not', () => {
+  test('the entries of a plan count, the lists inside them and text in strings do not', async () => {
     const entries = `${'{},'.repeat(LIMITS.partitions - 1)}{"replicas":[1,2,3],"reason":"\\",,,[["}`
-    expect(() => parseElectFile(document(entries), 'f')).toThrow('not JSON')
-    expect(() => parseElectFile(document(entries, '{}'), 'f')).toThrow(TOO_MANY)
+    await expect(parseElectFile(document(entries), 'f')).rejects.toThrow('not JSON')
+    await expect(parseElectFile(document(entries, '{}'), 'f')).rejects.toThrow(TOO_MANY)
   })
 
   test.each([

@@ -53,7 +53,7 @@ test('the caps on memory and on work at once change nothing', async () => {
     'world PARTITIONS_BETWEEN_YIELDS': 1,
     'observe-partitions STRIDE': 1,
     'detect STRIDE': 1,
-    'shared-parts MOST': 1,
+    'shared-parts MAX_CACHED': 1,
     'replica-log SHARED_EPOCHS': 0,
     'look HOSTS_AT_ONCE': 1,
   }

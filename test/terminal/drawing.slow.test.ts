@@ -25,8 +25,9 @@ it('keys redraw their rows in place, never clear the screen, and a resize leaves
     [80, 24],
   ] as const) {
     screen.resize(columns, rows)
+    const hasWidth = (line: string) => line.endsWith('╮') && line.length === columns - 1
     await screen.waitFor(
-      (lines) => lines[0]!.includes('brokers') && lines[rows - 2]!.includes('quit') && lines[0]!.length === columns - 1,
+      (lines) => lines[0]!.includes('brokers') && lines[rows - 2]!.includes('quit') && lines.some(hasWidth),
     )
   }
   await screen.waitFor(() => screen.drawn().join() === first.join())

@@ -37,7 +37,7 @@ describe('a remedy without proof', () => {
     const before = dirs()
     const { exit, stdout } = await run('recover', '--yes')
     expect([exit, dirs()]).toEqual([1, before])
-    expect(unwrapped(stdout)).toMatch(/may lack the newest records.*remedy-1-onlyCopy.*--accept.*unprovenRemedy/)
+    expect(unwrapped(stdout)).toMatch(/which lacks the newest records.*remedy-1-onlyCopy.*--accept.*unprovenRemedy/)
     await run('recover', '--step', 'remedy-1-onlyCopy', '--yes', ...ACCEPT)
     expect(await open()).toEqual(['remedy-1-foreignFolder', 'start-1'])
   })

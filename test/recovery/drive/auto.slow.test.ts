@@ -59,7 +59,7 @@ async function totalsOf(night: Played) {
 
 describe('ceremony', () => {
   /** Answers every question with "intact" and no path, and confirms everything. */
-  async function withoutPaths(scenario: object) {
+  async function withoutPaths(scenario: object, confirmations = ['dryRun']) {
     const night = await played(scenario as typeof INTACT)
     const { asked, operator, phrases } = person()
     const forms: string[][] = []
@@ -70,7 +70,10 @@ describe('ceremony', () => {
         return questions.map(({ choices }) => ({ disks: 'intact' in choices ? 'intact' : null, paths: [] }))
       },
     })
-    expect([turn, asked.map(({ kind }) => kind)]).toEqual(['next', ['dryRun']])
+    expect([turn, asked.map((one) => (one.kind === 'step' ? one.step.kind : one.kind))]).toEqual([
+      'next',
+      confirmations,
+    ])
     const views = asked.flatMap((request) => (request.kind === 'dryRun' ? dryRunView(request) : []))
     const shown = views.flatMap(({ summary, details }) =>
       documentText([...summary, ...details], { width: 200, all: true }),
@@ -78,8 +81,8 @@ describe('ceremony', () => {
     return { night, forms, phrases, said: unwrapped(said), shown: JSON.stringify(shown) }
   }
 
-  test('the disk of a last leader that is passed over is asked for before any start', async () => {
-    const { night, forms, said, shown } = await withoutPaths(INTACT)
+  test('the disk of a last leader that is passed over is asked for before any start, and given up only by itself', async () => {
+    const { night, forms, said, shown } = await withoutPaths(INTACT, ['dryRun', 'giveUp'])
     expect(forms).toEqual([['Broker 1', 'Broker 2'], ['Disk of broker 2']])
     expect(shown).toContain(RISKS.unsavedDisk)
     expect(said).toMatch(/Start broker 1.*Start broker 2/)
