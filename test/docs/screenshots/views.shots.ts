@@ -31,6 +31,8 @@ it('the tabs, a leader by hand, and the recovery from its question to its progre
   screen.send('r')
   await confirm(screen)
   await screen.waitFor(/Question 1 of.*enter choose/s)
+  // The alarm ends with the next assessment, a moment after the stop.
+  await screen.waitFor((lines) => !lines.join().includes('ALARM'))
   await shoot('form')
   await answerQuestions(screen)
   await shoot('dry-run')
