@@ -90,7 +90,11 @@ it('compares the logs, and elects the chosen broker; the broker that was away co
     )
   }
   await press(opened, 'i', 'Incident of cluster')
-  await press(opened, '\x1b[F', 'Broker 1 is up.')
+  const lastPage = () => {
+    opened.send('\x1b[F')
+    return opened.text()
+  }
+  await expect.poll(lastPage).toContain('Broker 1 is up.')
   opened.send('q')
   expect((await opened.exited).code).toBe(0)
   expect(opened.state).toMatchObject({ alternateScreen: false, cursorVisible: true, bracketedPaste: false })

@@ -10,10 +10,11 @@ import { useAsync } from '../hooks/use-async.js'
 import { useConsole } from '../hooks/use-console.js'
 import { type ConsoleData, commandOn, type Place } from '../model/console-data.js'
 
-/** The warnings in full, what `incident show` prints, and what this console has seen. It stays as it was opened. */
+/** The warnings in full, what `incident show` prints, and what this console has seen. Only that last part grows, so no line moves. */
 export function Incident({ onClose }: { readonly onClose: () => void }) {
   const { model, data: now } = useConsole()
   const [data] = useState(now)
+  const { notices, results } = now
   const clusterId = data.watched.snapshot?.clusterId
   const { value, problem } = useAsync(
     useCallback(async (): Promise<Document> => {
@@ -34,9 +35,9 @@ export function Incident({ onClose }: { readonly onClose: () => void }) {
     () => [
       ...section('Warnings', ...warningsOf(data).map(({ text, token }) => sentences([text], token))),
       ...(value ?? sentences([problem], 'danger')),
-      ...section('Seen by this console', facts(...eventsOf(data))),
+      ...section('Seen by this console', facts(...eventsOf({ notices, results }))),
     ],
-    [data, value, problem],
+    [data, value, problem, notices, results],
   )
   return <Pager title="Incident" document={document} onClose={onClose} />
 }
@@ -51,7 +52,7 @@ function savedRecords(folders: readonly string[], place: Place): Document {
   )
 }
 
-function eventsOf({ notices, results }: ConsoleData): Fact[] {
+function eventsOf({ notices, results }: Pick<ConsoleData, 'notices' | 'results'>): Fact[] {
   return [...notices.map((notice) => ({ at: notice.at, text: noticeText(notice) })), ...results]
     .sort((a, b) => a.at.getTime() - b.at.getTime())
     .map(({ at, text }) => [clockText(at, true), text])
