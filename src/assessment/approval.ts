@@ -34,6 +34,7 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
       return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
     case 'remedy':
     case 'fix':
+    case 'addVoter':
       return [`${broker}`]
     case 'restoreQuorum':
       return [`${broker}`, ...(action.start?.stops ?? []).map((id) => `stop ${id}`)]

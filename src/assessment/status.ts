@@ -1,7 +1,8 @@
 import type { Alarm } from '../incident/detectors/alarm.js'
 import type { Reading } from '../incident/state/reading.js'
-import { faultyPartitionsOf } from '../kafka/cluster/service.js'
+import { failsClients } from '../kafka/cluster/service.js'
 import type { ClusterSnapshot, LogDir, PartitionState } from '../kafka/cluster/snapshot.js'
+import { failedVotersOf } from '../kafka/cluster/voters.js'
 import { isUnderMinIsr, isUnderReplicated } from '../kafka/replication/in-sync.js'
 import { type Reachability, reachabilityOf } from '../kafka/replication/reachability.js'
 
@@ -15,7 +16,7 @@ export interface ClusterStatus {
   readonly alarms: readonly Alarm[]
   readonly reachability: Reachability
   readonly doubts: Reading['doubts']
-  /** Nothing of the above, every broker up, and all of it could be read. */
+  /** Nothing of the above, every broker up, every voter caught up, and all of it could be read. */
   readonly healthy: boolean
   /** Partitions with a leader and a replica out of sync. They still serve, so `healthy` and exit codes ignore them. */
   readonly underReplicated: readonly PartitionState[]
@@ -39,7 +40,8 @@ export function statusOf({ snapshot, alarms, doubts, ordersLeft, service, leftOu
     healthy:
       ordersLeft.length === 0 &&
       leftOutDirs === undefined &&
-      faultyPartitionsOf(service).length === 0 &&
+      !failsClients(service) &&
+      failedVotersOf(snapshot).length === 0 &&
       offline.length + underMinIsr.length + failedLogDirs.length + alarms.length + reachability.unserved.length === 0 &&
       // The controllers are an optional source: that this program cannot read them is no fault of the cluster.
       snapshot.problems.every(({ code }) => code === 'controllers') &&

@@ -121,6 +121,10 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':
       return withProgress({ looks: (progress.looks ?? []).filter(({ broker }) => broker !== event.broker) })
+    case 'votersLeaving': {
+      const leaving = new Map(event.voters.map(({ id, listeners }) => [id, { formerVoter: { listeners } }]))
+      return withProgress({ nodes: changedNodes(progress, [...leaving.keys()], ({ id }) => leaving.get(id) ?? {}) })
+    }
     case 'diskSaved': {
       const partitions = changed(progress, event.partitions, (watched) =>
         withoutUnknownLossOnBroker(watched, event.broker, progress),

@@ -7,6 +7,7 @@ import type { ClusterCheck, PermissionCheck } from '../recovery/read/check-clust
 import type { HostCheck } from '../recovery/read/check-hosts.js'
 import { type Document, facts, section, sentences, table } from './document.js'
 import type { Column } from './layout/columns.js'
+import { votersView } from './voters.js'
 
 const STATES: Readonly<Record<ReplicaLogInfoState, string>> = {
   notConfigured: 'not configured',
@@ -25,8 +26,9 @@ const COLUMNS: readonly Column<PermissionCheck>[] = [
 ]
 
 /** What the cluster offers, each permission, and the commands that add the missing ones. */
-export function checkReport({ capabilities, permissions, problems }: ClusterCheck): Document {
+export function checkReport({ snapshot, capabilities, permissions, problems }: ClusterCheck): Document {
   const { mode, elr, brokers, method } = capabilities
+  const voters = votersView(snapshot)
   const fixes = permissions.flatMap(({ granted, fix }) => (granted === false ? { line: `  ${fix}` } : []))
   return [
     ...sentences([
@@ -35,6 +37,7 @@ export function checkReport({ capabilities, permissions, problems }: ClusterChec
       ...replicaLogTexts(capabilities),
     ]),
     { line: '' },
+    ...(voters.length === 0 ? [] : [...voters, { line: '' }]),
     ...table(COLUMNS, permissions),
     ...sentences([unknownText(permissions)], 'unknown'),
     ...sentences(permissions.map(optionalText), 'warning'),

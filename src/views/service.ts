@@ -9,6 +9,7 @@ import { reachabilityOf, unservedText } from '../kafka/replication/reachability.
 import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { capitalized, count, counted } from '../lib/text/wording.js'
+import { failedControllerTexts } from './voters.js'
 
 /** Maximum faults, and notes, that are shown. */
 const SHOWN = 3
@@ -19,7 +20,7 @@ function first(texts: readonly string[]): string[] {
     : [...texts.slice(0, SHOWN), `status --json lists ${count(texts.length - SHOWN)} more.`]
 }
 
-/** Why partitions with a leader do not serve, and what to do about each cause. */
+/** Why partitions with a leader do not serve or controllers do not vote, and what to do about each cause. */
 export function serviceFaultTexts(assessment: Assessment): string[] {
   const { snapshot, service } = assessment.reading
   const reachability = reachabilityOf(snapshot)
@@ -27,7 +28,14 @@ export function serviceFaultTexts(assessment: Assessment): string[] {
     ([broker, partitions]) =>
       `The leader of ${partitionsText(partitions)} does not answer. ${silentLeaderAdvice(assessment, broker)}`,
   )
-  return first([unservedText(reachability) ?? [], silent, service?.faults.map(faultText) ?? []].flat())
+  return first(
+    [
+      unservedText(reachability) ?? [],
+      silent,
+      service?.faults.map(faultText) ?? [],
+      assessment.steps.length === 0 ? failedControllerTexts(assessment) : [],
+    ].flat(),
+  )
 }
 
 function silentLeaderAdvice(assessment: Assessment, broker: number): string {

@@ -26,7 +26,7 @@ import { allIsWellText, shownOutcomeLines } from './outcome.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } from './service.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
 import { allSupervisedSentences, exitSentences, supervisedSummary } from './supervised-nodes.js'
-import { voterLines, votersText } from './voters.js'
+import { quorumSummary, voterLines, votersText } from './voters.js'
 
 export interface ScreenOptions {
   /** The saved profile's name, or null without a profile. */
@@ -59,7 +59,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   // One row is left for the prompt.
   const rowsBelow = (lines: readonly TextLine[]): number =>
     SCREEN.rows - 1 - rowsOf([...options.above, ...lines, '', title, '', ...next], width)
-  const voters = voterLines(snapshot, width)
+  const voters = snapshot.nodes === undefined ? [] : voterLines(snapshot, width)
   const fits = voters.length === 0 || rowsBelow([...above, ...voters]) >= LEAST_ROWS
   const top = [
     ...above,
@@ -161,6 +161,7 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
     ['Partitions', isAllDown ? (total === 0 ? 'not known' : `all ${count(total)} OFFLINE`) : partitions.join('; ')],
     ['Offline', isAllDown ? '' : offlineText(offline, width - LABEL_WIDTH, hint)],
     ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],
+    ['Voters', quorumSummary(snapshot)],
     ['Nodes', nodesText(assessment, hint)],
     ['Source', fromControllersText(snapshot) ?? ''],
     ['Disks', disks.join('; ')],

@@ -11,6 +11,7 @@ import {
   isBlackout,
   partitionName,
 } from '../kafka/cluster/snapshot.js'
+import { failedVotersOf } from '../kafka/cluster/voters.js'
 import { addTo } from '../lib/groups.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
 import { NO_VERDICT, summaryOf } from '../recovery/watch/outage.js'
@@ -214,6 +215,7 @@ function summaryLines(
     .filter(({ why }) => why !== 'mayLead')
     .reduce((sum, { partitions }) => sum + partitions.length, 0)
   const away = snapshot.brokers.filter(({ state }) => state !== 'up').length
+  const silent = failedVotersOf(snapshot).length
   const some = (number: number, what: string): string[] => (number === 0 ? [] : [`${count(number)} ${what}`])
   const parts = [
     `${times((isBlackout(snapshot) ? snapshot.partitions : offline).length, 'partition')} OFFLINE`,
@@ -223,6 +225,7 @@ function summaryLines(
     ...some(doubtful, 'with a leader that may have lost its log'),
     `${count(led.length)} more under min ISR`,
     `${times(away, 'broker')} unavailable`,
+    ...(silent === 0 ? [] : [`${counted(silent, 'voter')} not voting`]),
     ...(underReplicated.length === 0 ? [] : [`${counted(underReplicated.length, 'partition')} under-replicated`]),
     failedDirsText(failedLogDirs.length, seenFailures),
     times(alarms.length, 'alarm'),

@@ -1,7 +1,12 @@
+import type { Assessment } from '../assessment/assessment.js'
 import type { NodeOnHost } from '../kafka/cluster/nodes.js'
-import type { ClusterSnapshot } from '../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, isDedicatedController, type QuorumVoter } from '../kafka/cluster/snapshot.js'
+import { isDynamic } from '../kafka/cluster/voter-set.js'
+import { failedVotersOf, type VoterState, voterLagOf, voterStateOf } from '../kafka/cluster/voters.js'
+import { formatAddress } from '../kafka/protocol/transport/address.js'
 import { count } from '../lib/text/wording.js'
 import { type Document, table } from './document.js'
+import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
 import { documentText } from './render.js'
 
@@ -35,9 +40,65 @@ export function votersTable(nodes: readonly NodeOnHost[] = []): Document {
   )
 }
 
+const STATES: Readonly<Record<VoterState, string>> = {
+  leader: 'leader',
+  follower: 'follower',
+  behind: 'BEHIND',
+  replaced: 'CANNOT VOTE',
+  down: 'DOWN',
+}
+
+/** The voters as the quorum's leader reports them, or else as their hosts show them. Empty if they are unknown. */
+export function votersView({ nodes, quorum }: Pick<ClusterSnapshot, 'nodes' | 'quorum'>): Document {
+  if (nodes !== undefined || quorum === null) return votersTable(nodes)
+  const lagOf = (voter: QuorumVoter): string => {
+    const lag = voterLagOf(voter, quorum)
+    return lag === null ? '?' : count(lag)
+  }
+  const directory: Column<QuorumVoter> = { title: 'DIRECTORY ID', drop: 1, cell: (one) => one.directoryId ?? '?' }
+  return table<QuorumVoter>(
+    [
+      { title: 'VOTER', align: 'right', cell: ({ id }) => String(id) },
+      { title: 'STATE', cell: (voter) => STATES[voterStateOf(voter, quorum)] },
+      {
+        title: 'ADDRESS',
+        cut: 'middle',
+        drop: 2,
+        cell: ({ listeners = [] }) => listeners.map(formatAddress)[0] ?? '?',
+      },
+      { title: 'LAG', align: 'right', cell: lagOf },
+      ...(isDynamic(quorum.voters) ? [directory] : []),
+    ],
+    quorum.voters,
+  )
+}
+
 /** The same below an empty line. The only node has no other log to be compared with. */
-export function voterLines({ nodes = [], usesZookeeper }: ClusterSnapshot, width: number | null): TextLine[] {
-  return nodes.length < 2 || usesZookeeper ? [] : ['', ...documentText(votersTable(nodes), { width, all: true })]
+export function voterLines(snapshot: ClusterSnapshot, width: number | null): TextLine[] {
+  const view = snapshot.nodes?.length === 1 || snapshot.usesZookeeper ? [] : votersView(snapshot)
+  return view.length === 0 ? [] : ['', ...documentText(view, { width, all: true })]
+}
+
+/** Such as "2 of 3 vote, and node 1 leads; node 3 DOWN". Empty unless a quorum works and has several voters. */
+export function quorumSummary(snapshot: ClusterSnapshot): string {
+  const { quorum, nodes } = snapshot
+  if (nodes !== undefined || typeof quorum?.leader !== 'number' || quorum.voters.length < 2) return ''
+  const failed = failedVotersOf(snapshot).map((voter) => `node ${voter.id} ${STATES[voterStateOf(voter, quorum)]}`)
+  const { length } = quorum.voters
+  return [`${length - failed.length} of ${length} vote, and node ${quorum.leader} leads`, ...failed].join('; ')
+}
+
+/** What to do about each dedicated controller that does not vote, once no step deals with it. */
+export function failedControllerTexts({ reading: { snapshot } }: Assessment): string[] {
+  return failedVotersOf(snapshot).flatMap(({ id, directoryId, isFetching }) => {
+    if (!isDedicatedController(id, snapshot)) return []
+    if (isFetching) return `Controller ${id} is still copying the metadata log.`
+    const replace =
+      directoryId == null
+        ? 'the same node.id and address, format it with the id of this cluster, and start it'
+        : 'the same node.id and address, format it with --no-initial-controllers, start it, and run recover'
+    return `Controller ${id} does not vote. If it runs, read its log. To replace it, set up a machine with ${replace}.`
+  })
 }
 
 /** The table in one line, for a screen that has no room for it: "node 1 best, node 2 behind, node 3 EMPTY". */

@@ -9,6 +9,7 @@ import { parseBelow } from './imports.js'
 /** The methods of a cluster that send a request which writes. */
 const CLUSTER_WRITES = [
   'abortTransaction',
+  'addVoter',
   'alterUncleanOverrides',
   'cancelMoves',
   'commitOffsets',
@@ -131,6 +132,7 @@ test('every request that writes has its method in the list', () => {
     'init-producer-id.ts',
     'offset-commit.ts',
     'produce.ts',
+    'raft-voters.ts',
     'write-txn-markers.ts',
   ])
   const connect = sources.get('src/kafka/cluster/connect.ts')!.text

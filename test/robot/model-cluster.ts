@@ -14,6 +14,7 @@ import {
   type TopicConfig,
   type TopicPartition,
 } from '../../src/kafka/cluster/snapshot.js'
+import { staticVotersIn } from '../../src/kafka/cluster/voter-set.js'
 import { errorName } from '../../src/kafka/protocol/error-codes.js'
 import { ChangeBatch } from '../../src/simulator/controller/change-batch.js'
 import { Elections, UNCLEAN } from '../../src/simulator/controller/elections.js'
@@ -142,7 +143,11 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
       if (cluster.usesZookeeper) return { kind: 'read', config: { logDirs, metadataLogDir: null, processRoles: [] } }
       const { voters } = cluster.quorum
       const processRoles = voters.includes(broker) ? ['broker', 'controller'] : ['broker']
-      return { kind: 'read', config: { logDirs, metadataLogDir, processRoles }, voters }
+      return {
+        kind: 'read',
+        config: { logDirs, metadataLogDir, processRoles },
+        voters: staticVotersIn(voters.map((id) => `${id}@`)),
+      }
     },
     async capabilities() {
       await askAnyBroker()
@@ -190,6 +195,8 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
       return offsets.map((one) => answerOf(one, { code: 0, message: null }))
     },
     abortTransaction: unused,
+    addVoter: unused,
+    reachesController: unused,
     refuseMixedClusters: async () => {},
     close: async () => {},
     refresh: unused,

@@ -25,6 +25,7 @@ import {
   holdsRestartingNode,
   isPartOfLogCopy,
   isPrecaution,
+  joinsWorkingQuorum,
   type LogDirChangedSinceLastRun,
   mustKeepBrokerDown,
   nodesChangedBy,
@@ -210,6 +211,7 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state']): Step 
     isOptional:
       (STEP_TRAITS[kind].isOptional && stepKey(action) !== 'wait-fenced') ||
       isRepair ||
+      joinsWorkingQuorum(action) ||
       holdsRestartingNode(action) ||
       runsInspectCommand(action) ||
       isPartOfLogCopy(action) ||

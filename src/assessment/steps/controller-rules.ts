@@ -1,6 +1,7 @@
 import { controllersBesideQuorum, nodeStateOf } from '../../incident/nodes/node-state.js'
 import { lastStopOrStartOf, pendingChangesOf, restartHoldId } from '../../incident/nodes/restart-holds.js'
-import { isCaughtUpVoter } from '../../kafka/cluster/snapshot.js'
+import { nodeRecordOf } from '../../incident/state/node-records.js'
+import { followsQuorum } from '../../kafka/cluster/voters.js'
 import { inspectStoppedNode, manualFixBeforeStart, nextRemedyOf, stoppedControllerOf } from './host-rules.js'
 import { lastKnownHostname } from './inspect-rules.js'
 import { STALE_CAUGHT_UP_MS } from './quorum-rules.js'
@@ -9,38 +10,57 @@ import { type ProposedStep, stepKey } from './step.js'
 import { skippedStepBaseIds, type World } from './world.js'
 
 /**
- * Brings back the dedicated controllers that have failed while their quorum works: a hold, a look at the disks, the
- * remedies and a start. Such a start is safe, because the running majority has all committed metadata.
+ * Brings a working quorum back to its full strength. A dedicated controller that does not follow it gets a hold, a look
+ * at its disks, the remedies and a start. Such a start is safe, because the running majority has all committed metadata.
+ * A node whose vote does not count is added to the voter set. Combined nodes start by the rules for brokers.
  */
 export function restoreFailedControllers(world: World): ProposedStep[] {
+  const isOpen = (step: ProposedStep | null): step is ProposedStep =>
+    step !== null && !world.settled.has(stepKey(step.action))
+  // Kafka changes one voter at a time.
+  const joining = votersToAdd(world).find(isOpen)
+  if (joining !== undefined) return [joining]
   const controllers = controllersBesideQuorum(world)
-  if (controllers.length === 0 || world.reading.hostsVia === undefined) return []
-  const restarting = restartingNodesToHold(world)
+  const restarting =
+    controllers.length === 0 || world.reading.hostsVia === undefined ? [] : restartingNodesToHold(world)
   return controllers.flatMap((id) => {
     if (restarting.includes(id)) return holdOf(world, id)
-    if (!awaitsStart(world, id)) return []
     const node = stoppedControllerOf(world, id)
+    if (!node.disks.returns || !awaitsStart(world, id)) return []
     const isStarting = pendingChangesOf(world.incident.progress, id).begun === 'restoreQuorum'
     const work = isStarting
       ? []
       : [inspectStoppedNode(world, node), nextRemedyOf(world, node), manualFixBeforeStart(world, node)]
-    return work.find((step) => step !== null && !world.settled.has(stepKey(step.action))) ?? startOf(world, id)
+    return work.find(isOpen) ?? startOf(world, id)
   })
 }
 
-/**
- * Whether the controller has exited with a failure, or is held, or a step has begun to deal with it. One that its
- * operator has stopped is left alone, and so is one whose hold was skipped.
- */
+/** The nodes that follow a dynamic quorum without a vote: on a replaced disk, or since a step has taken them out. */
+function votersToAdd({ reading, incident }: World): ProposedStep[] {
+  const { quorum, nodes } = reading.snapshot
+  return [...((nodes === undefined && quorum?.joinable) || [])].flatMap(([id, directoryId]) => {
+    const voter = quorum?.voters.find((one) => one.id === id)
+    const { listeners = [] } = voter ?? nodeRecordOf(incident.progress, id).formerVoter ?? {}
+    if (listeners.length === 0 || voter?.caughtUp === true || voter?.directoryId === directoryId) return []
+    const change = { id, directoryId, listeners, replaces: voter?.directoryId ?? null }
+    return { action: { kind: 'addVoter', broker: id, change }, partitions: [] }
+  })
+}
+
+/** Whether the controller is down, or a step has begun to deal with it. One whose hold was skipped is left alone. */
 function awaitsStart(world: World, id: number): boolean {
   const { reading, incident, settled } = world
   if (settled.has(restartHoldId(id))) return !skippedStepBaseIds(incident).has(restartHoldId(id))
-  if (nodeStateOf(world, id).isHeld || reading.supervised?.get(id)?.failure !== undefined) return true
+  const supervised = reading.supervised?.get(id)
+  if (nodeStateOf(world, id).isHeld || supervised?.failure !== undefined) return true
   const last = lastStopOrStartOf(incident.progress, id)
-  if (last === undefined) return false
-  const votes = isCaughtUpVoter(id, reading.snapshot)
-  if (last.step?.kind !== 'stop') return !votes && last.step?.result !== 'done'
-  return !votes || reading.snapshot.readAt.getTime() - last.at.getTime() < STALE_CAUGHT_UP_MS
+  const follows = followsQuorum(id, reading.snapshot)
+  if (last?.step?.kind === 'stop')
+    return !follows || reading.snapshot.readAt.getTime() - last.at.getTime() < STALE_CAUGHT_UP_MS
+  if (follows) return false
+  const isFetching = reading.snapshot.quorum?.voters.some((voter) => voter.id === id && voter.isFetching)
+  const runs = isFetching || (supervised?.phase ?? 'stopped') !== 'stopped'
+  return !runs || (last !== undefined && last.step?.result !== 'done')
 }
 
 function startOf({ reading, incident }: World, id: number): ProposedStep {

@@ -121,6 +121,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
       }
     case 'fix':
     case 'restoreQuorum':
+    case 'addVoter':
     case 'restoreUnclean':
     case 'restoreAssignments':
     case 'linkSegments':

@@ -46,6 +46,12 @@ export function stoppedControllerOf({ incident }: World, id: number): BrokerWith
   return { id, state: 'down', disks: brokerDisksLookup(incident)(id), failedDirs: [] }
 }
 
+/** Whether the operator has said that a broker or a controller does not return with its metadata log. */
+export function isDeclaredLost({ incident, declared }: World, id: number): boolean {
+  const { pending } = brokerDisksLookup(incident)(id)
+  return declared.emptied.has(id) || pending.some(({ logDir, disks }) => logDir === null && disks !== 'intact')
+}
+
 function inspectionStep(broker: number, logDir: string | null): ProposedStep {
   const look = { logDir }
   return { action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look }, partitions: [] }

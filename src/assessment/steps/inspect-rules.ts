@@ -1,3 +1,4 @@
+import { nodeRecordOf } from '../../incident/state/node-records.js'
 import type { Reading } from '../../incident/state/reading.js'
 import type { Progress } from '../../incident/state/record.js'
 import { hasInspection } from '../../incident/updates/disk-reads.js'
@@ -53,18 +54,23 @@ export function withInspectableBrokers(
 }
 
 /**
- * A broker's host name, or null. Older clusters report none while it is down. If the hosts were searched for it, that
+ * A node's host name, or null. Older clusters report none while a broker is down. If the hosts were searched for it, that
  * result counts, since they may have shown that the address in the incident state is another node's by now.
  */
 export function lastKnownHostname(
   broker: number,
-  { snapshot, foundHosts }: Reading,
+  { snapshot, foundHosts, configuredVoters = [] }: Reading,
   progress: Progress,
 ): string | null {
   const found = foundHosts?.get(broker)
   if (found !== undefined) return found
+  const former = { id: broker, ...nodeRecordOf(progress, broker).formerVoter }
+  const voters = [...(snapshot.quorum?.voters ?? []), ...configuredVoters, former].map(({ id, listeners }) => ({
+    id,
+    host: listeners?.[0]?.host ?? null,
+  }))
   return (
-    [...snapshot.brokers, ...progress.brokers, ...(snapshot.nodes ?? [])].find(
+    [...snapshot.brokers, ...progress.brokers, ...(snapshot.nodes ?? []), ...voters].find(
       ({ id, host }) => id === broker && host !== null,
     )?.host ?? null
   )

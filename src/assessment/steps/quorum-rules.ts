@@ -1,3 +1,4 @@
+import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { type Evidence, nodeStateOf, votersOf } from '../../incident/nodes/node-state.js'
 import { brokerAskedToStart } from '../../incident/state/record.js'
 import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep, stepKey } from './step.js'
@@ -80,7 +81,8 @@ export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: 
   const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
   const nodes = startable(world, voters)
   const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
-  const lost = [...voters.keys()].filter((id) => !running.includes(id) && world.hosts.get(id)?.disks.returns === false)
+  const disks = brokerDisksLookup(world.incident)
+  const lost = [...voters.keys()].filter((id) => !running.includes(id) && !disks(id).returns)
   return {
     action: {
       kind: 'restoreQuorum',

@@ -1,5 +1,7 @@
 import { faultText } from '../../incident/state/start-faults.js'
 import { byLogEnd, isRunning, majorityOf, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import type { VoterChange } from '../../kafka/cluster/voter-set.js'
+import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
 import { asSentence, brokerList, capitalized } from '../../lib/text/wording.js'
 import type { Action, Step } from './step.js'
@@ -48,11 +50,21 @@ export function quorumStepTitleAndReason({
   }
 }
 
+export function addVoterWords({ id, directoryId, listeners, replaces }: VoterChange): Words {
+  const where = `directory ${directoryId} at ${listeners.map(formatAddress).join(', ')}`
+  if (replaces === null)
+    return { title: `Add node ${id} to the voters.`, reason: `It has the metadata again, and joins with ${where}.` }
+  return {
+    title: `Replace voter ${id} in the voter set.`,
+    reason: `The quorum knows it by directory ${replaces}, so its vote from a new disk does not count. This step removes that entry, and adds ${where}.`,
+  }
+}
+
 function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
   if ('joinsQuorum' in node)
     return {
       title: `Start controller ${node.id}.`,
-      reason: 'The quorum works without it, but tolerates one failure fewer until it votes again.',
+      reason: `The quorum works without it, but tolerates one failure fewer until it votes again. If it will not return, run "declare --broker ${node.id} --disks gone".`,
     }
   const { id, isBroker, isCurrent, log } = node
   const what = isBroker ? asControllersOnlyText([id]) : `controller ${id}`

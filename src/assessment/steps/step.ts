@@ -11,6 +11,7 @@ import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog, UnknownLoss } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
+import type { VoterChange } from '../../kafka/cluster/voter-set.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { ACKNOWLEDGED_CODES } from '../plan/plan.js'
 import type { RecoveryCost } from './cost.js'
@@ -137,6 +138,7 @@ export type Action =
         readonly faults: readonly StartFault[]
       }
     }
+  | { readonly kind: 'addVoter'; readonly broker: number; readonly change: VoterChange }
   | { readonly kind: 'restoreAssignments' | 'linkSegments' | 'saveSegments' }
   /** `hasHostAccess`: earlier steps rescue the truncated segments. */
   | { readonly kind: 'acknowledgeWiped'; readonly hasHostAccess: boolean }
@@ -389,6 +391,7 @@ export function stepKey(action: Action): string {
   if (holdsRestartingNode(action)) return restartHoldId(action.broker)
   if (action.kind === 'declare' && action.isEarly) return `offerDisk-${action.broker}`
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
+  if (action.kind === 'addVoter') return `addVoter-${action.broker}`
   if (action.kind === 'returnLogs') return strayStepId(action)
   if (action.kind === 'remedy') {
     const [first] = action.faults
@@ -455,6 +458,11 @@ export const LOG_COPY_STEP_KEYS: readonly string[] = ['copyTarget', 'stopForCopy
 /** Whether the step reads a stopped broker's disks on its host, instead of a mounted disk. */
 export function inspectsHost(action: Action): boolean {
   return action.kind === 'inspect' && action.look !== undefined
+}
+
+/** Whether the step starts a dedicated controller beside a quorum that works without it. */
+export function joinsWorkingQuorum(action: Action): boolean {
+  return action.kind === 'restoreQuorum' && action.start !== undefined && 'joinsQuorum' in action.start.node
 }
 
 /** Whether the operator has to restore the quorum, because the program knows no voter to start. */

@@ -44,6 +44,7 @@ export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
   reassign: { phase: 'restore', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
   moveLeader: { phase: 'restore', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
   cancelMoves: { phase: 'restore', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
+  addVoter: { phase: 'restore', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
   returnLogs: { phase: 'restore', needs: 'operator', writes: false, isRisky: false, isOptional: true },
   chooseLeader: { phase: 'restore', needs: 'operator', writes: false, isRisky: false, isOptional: true },
   wait: { phase: 'restore', needs: 'operator', writes: false, isRisky: false, isOptional: true },

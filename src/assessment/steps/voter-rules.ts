@@ -1,4 +1,3 @@
-import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { nodeStateOf } from '../../incident/nodes/node-state.js'
 import type { StepResult } from '../../incident/state/record.js'
 import { isRemediable, type StartFault } from '../../incident/state/start-faults.js'
@@ -13,6 +12,7 @@ import {
 } from '../../kafka/cluster/nodes.js'
 import {
   inspectStoppedNode,
+  isDeclaredLost,
   knownStartFaults,
   manualFixBeforeStart,
   nextRemedyOf,
@@ -169,9 +169,7 @@ function nextVoter(
   const behind = counted.filter(({ isCurrent }) => !isCurrent).length
   const isBestCounted = counted.some(({ isCurrent }) => isCurrent)
   if (behind >= needed && !isBestCounted) return 'staleMajority'
-  const { withoutRecords, emptied } = groupBrokersByDeclaration(world.incident.remembered.declarations)
-  const isUnread = ({ id, process }: NodeOnHost): boolean =>
-    process === null && !withoutRecords.has(id) && !emptied.has(id)
+  const isUnread = ({ id, process }: NodeOnHost): boolean => process === null && !isDeclaredLost(world, id)
   const isProven = voters.filter(hasWholeLog).length >= needed
   if (!isProven && voters.some(isUnread)) return 'unreadVoter'
   const isBetterCopy = ({ isVoter, log, problem }: NodeOnHost): boolean =>

@@ -125,7 +125,9 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
   const { remembered, progress } = incident
   const disks = brokerDisksLookup(incident)
   // Add the declared brokers: a dead one without replicas is not in the metadata, but its disk may still need a save.
-  const unlisted = (remembered.declarations ?? []).map(({ broker }) => ({ id: broker, state: 'down' as const }))
+  const unlisted = (remembered.declarations ?? []).flatMap(({ broker, isController }) =>
+    isController ? [] : { id: broker, state: 'down' as const },
+  )
   const hosts = new Map(
     [...unlisted, ...snapshot.brokers]
       .sort((a, b) => a.id - b.id)

@@ -1,6 +1,6 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { ClusterCheck } from '../../recovery/read/check-cluster.js'
-import { alarmToJson } from './status-json.js'
+import { alarmToJson, votersToJson } from './status-json.js'
 
 /** docs/reference/json.md, "check". `method` null: unknown brokers, where writing needs the method by name. */
 export function checkToJson({ snapshot, capabilities, permissions, problems }: ClusterCheck, alarms: readonly Alarm[]) {
@@ -20,6 +20,7 @@ export function checkToJson({ snapshot, capabilities, permissions, problems }: C
         apis: Object.fromEntries([...apis].sort(([a], [b]) => (a < b ? -1 : 1))),
       })),
     },
+    voters: votersToJson(snapshot),
     permissions,
     alarms: alarms.flatMap(alarmToJson),
     problems,

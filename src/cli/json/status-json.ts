@@ -17,6 +17,7 @@ import {
   type LogDir,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
+import { voterLagOf, voterStateOf } from '../../kafka/cluster/voters.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 
 /** docs/reference/json.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */
@@ -80,6 +81,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
     wiped: remembered.wiped,
     fromControllers: fromControllersText(snapshot) !== null,
     controllers: controllersToJson(snapshot),
+    voters: votersToJson(snapshot),
     ...(snapshot.nodes && {
       nodes: snapshot.nodes.map(({ id, host, isVoter, process, log, isCurrent, problem }) => ({
         id,
@@ -119,6 +121,18 @@ export function alarmToJson({ code, text, broker, partitions, alsoStop, commands
     broker,
     ...(alsoStop ? { alsoStop } : {}),
     ...(commands ? { commands } : {}),
+  }))
+}
+
+/** Null: no quorum has reported them. */
+export function votersToJson({ quorum, nodes }: ClusterSnapshot) {
+  if (quorum === null || nodes !== undefined) return null
+  return quorum.voters.map((voter) => ({
+    id: voter.id,
+    state: voterStateOf(voter, quorum),
+    lag: voterLagOf(voter, quorum),
+    directoryId: voter.directoryId ?? null,
+    listeners: voter.listeners ?? [],
   }))
 }
 

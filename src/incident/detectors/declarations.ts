@@ -54,6 +54,8 @@ export const declarationSchema = z.object({
   isOldDiskBack: z.literal(true).exactOptional(),
   /** The broker has run unwatched on new disks, so each of its logs may be a whole copy or may have begun again. */
   isRefilled: z.literal(true).exactOptional(),
+  /** The node is a dedicated controller. It has no replicas, so only the rules of the quorum use this declaration. */
+  isController: z.literal(true).exactOptional(),
   /** The evidence against the declaration, worded to follow "Broker 2 was treated as intact, but". */
   contradiction: z.string().exactOptional(),
 })
@@ -97,7 +99,7 @@ export interface BrokersByDeclaration {
 
 export function groupBrokersByDeclaration(declarations: readonly Declaration[] = []): BrokersByDeclaration {
   const brokersOf = (matches: (declaration: Declaration) => boolean): Set<number> =>
-    new Set(declarations.filter(matches).map(({ broker }) => broker))
+    new Set(declarations.filter((fact) => !fact.isController && matches(fact)).map(({ broker }) => broker))
   return {
     withoutRecords: brokersOf(
       (fact) => declarationAppliesToNextStart(fact) && fact.logDir === null && fact.disks !== 'intact',

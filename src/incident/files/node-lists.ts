@@ -1,3 +1,4 @@
+import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
 import { changedNodes, type Hold, type NodeRecords, nodesWith, type Voter } from '../state/node-records.js'
 
 /** The node records as files and exports store them: one list for each fact. */
@@ -8,6 +9,7 @@ export interface NodeLists {
   readonly ranAfter?: readonly { readonly broker: number; readonly at: Date }[]
   readonly silent: readonly { readonly broker: number; readonly since: Date }[]
   readonly voters?: readonly (Voter & { readonly id: number })[]
+  readonly formerVoters?: readonly Pick<VoterEntry, 'id' | 'listeners'>[]
   readonly holds?: readonly (Hold & { readonly broker: number })[]
 }
 
@@ -18,6 +20,7 @@ export function withNodeLists<T extends NodeRecords>(progress: T): Omit<T, 'node
     restartingBrokers: nodesWith(progress, 'isRoutineRestart'),
     ranAfter: nodes.flatMap(({ id, ranAfter }) => (ranAfter ? { broker: id, at: ranAfter } : [])),
     voters: nodes.flatMap(({ id, voter }) => (voter ? { id, ...voter } : [])),
+    formerVoters: nodes.flatMap(({ id, formerVoter }) => (formerVoter ? { id, ...formerVoter } : [])),
     holds: nodes.flatMap(({ id, hold }) => (hold ? { broker: id, ...hold } : [])),
   } satisfies Partial<NodeLists>
   return {
@@ -36,14 +39,16 @@ export function withNodeRecords<T extends NodeLists>(stored: T): Omit<T, keyof N
     ranAfter = [],
     silent,
     voters = [],
+    formerVoters = [],
     holds = [],
     ...rest
   } = stored
   const voterOf = new Map(voters.map(({ id, ...voter }) => [id, voter]))
+  const formerOf = new Map(formerVoters.map(({ id, ...former }) => [id, former]))
   const holdOf = new Map(holds.map(({ broker, ...hold }) => [broker, hold]))
   const ids = [...ranAfter, ...silent, ...holds]
     .map(({ broker }) => broker)
-    .concat(unreadBrokers, truncatedBrokers, restartingBrokers, [...voterOf.keys()])
+    .concat(unreadBrokers, truncatedBrokers, restartingBrokers, [...voterOf.keys(), ...formerOf.keys()])
   const nodes = changedNodes({ nodes: [] }, ids, ({ id }) => ({
     silentSince: silent.find(({ broker }) => broker === id)?.since,
     ranAfter: ranAfter.find(({ broker }) => broker === id)?.at,
@@ -51,6 +56,7 @@ export function withNodeRecords<T extends NodeLists>(stored: T): Omit<T, keyof N
     hasTruncated: truncatedBrokers.includes(id),
     isRoutineRestart: restartingBrokers.includes(id),
     voter: voterOf.get(id),
+    formerVoter: formerOf.get(id),
     hold: holdOf.get(id),
   }))
   return { ...rest, nodes }

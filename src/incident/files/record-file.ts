@@ -176,6 +176,11 @@ const progressFields = {
   lastOutageAt: date.exactOptional(),
   electionsJudgedUntil: date.exactOptional(),
   voters: z.array(voter).exactOptional(),
+  formerVoters: z
+    .array(
+      z.object({ id: z.int(), listeners: z.array(z.object({ name: z.string(), host: z.string(), port: z.int() })) }),
+    )
+    .exactOptional(),
   holds: z.array(hold).exactOptional(),
   looks: z.array(look).exactOptional(),
   options: options.exactOptional(),

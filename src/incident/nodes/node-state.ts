@@ -13,7 +13,7 @@ import { markOf } from '../../kafka/cluster/supervision.js'
 import { type Hold, nodeRecordOf, nodesWith, type Voter } from '../state/node-records.js'
 import type { Reading } from '../state/reading.js'
 import { brokerAskedToStart, type Incident, type Progress } from '../state/record.js'
-import { hasNoQuorum } from './observe-nodes.js'
+import { hasNoQuorum, votersShownBy } from './observe-nodes.js'
 import { lastStopOrStartOf, pendingChangesOf } from './restart-holds.js'
 
 /**
@@ -113,13 +113,24 @@ export function nodeStatesOf(evidence: Evidence): NodeState[] {
 
 /** The voters of the controller quorum, also while it is lost. Empty: they are unknown, or this is ZooKeeper mode. */
 export function votersOf({ reading, incident }: Evidence): number[] {
-  return reading.snapshot.quorum?.voters.map(({ id }) => id) ?? nodesWith(incident.progress, 'voter')
+  return votersShownBy(reading.snapshot) ?? nodesWith(incident.progress, 'voter')
 }
 
-/** The voters that are no brokers, while the quorum works. Empty without a quorum, or without metadata that lists the brokers. */
-export function controllersBesideQuorum({ reading: { snapshot, isLive } }: Evidence): number[] {
-  if (!isLive || snapshot.nodes !== undefined || hasNoQuorum(snapshot)) return []
-  return (snapshot.quorum?.voters ?? []).map(({ id }) => id).filter((id) => isDedicatedController(id, snapshot))
+/** Whether the node has no broker role, and is a voter or is to become one again. */
+export function isController({ reading, incident }: Evidence, id: number): boolean {
+  const { snapshot, configuredVoters = [] } = reading
+  if (isDedicatedController(id, snapshot)) return true
+  const { voter, formerVoter } = nodeRecordOf(incident.progress, id)
+  const isKnown = (voter ?? formerVoter) !== undefined || configuredVoters.some((one) => one.id === id)
+  return isKnown && reading.isLive && snapshot.brokers.every((broker) => broker.id !== id)
+}
+
+/** The dedicated controllers, while the quorum works. Empty without a quorum, or without metadata that lists the brokers. */
+export function controllersBesideQuorum(evidence: Evidence): number[] {
+  const { snapshot, isLive } = evidence.reading
+  if (!isLive || snapshot.nodes !== undefined || snapshot.quorum === null || hasNoQuorum(snapshot)) return []
+  const ids = new Set([...votersOf(evidence), ...nodesWith(evidence.incident.progress, 'formerVoter')])
+  return [...ids].filter((id) => isController(evidence, id))
 }
 
 /**

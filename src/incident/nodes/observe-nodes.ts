@@ -18,15 +18,25 @@ export function hasNoQuorum({ problems }: Pick<ClusterSnapshot, 'problems'>): bo
   return problems.some(({ code }) => code === 'noQuorum')
 }
 
+/** The voters' ids, or undefined if the snapshot has none. The hosts are read only where no quorum can be trusted. */
+export function votersShownBy({ nodes, quorum }: Pick<ClusterSnapshot, 'nodes' | 'quorum'>): number[] | undefined {
+  const onHosts = nodes?.filter(({ isVoter }) => isVoter) ?? []
+  return (onHosts.length > 0 ? onHosts : quorum?.voters)?.map(({ id }) => id)
+}
+
 /** What a view shows of the processes on the brokers' hosts: their votes, and whether protective stops hold. */
 export function observeNodes(progress: Progress, reading: Reading, at: Date): NodeRecord[] {
-  const known = nodesWith(progress, 'voter')
-  const voters =
-    reading.snapshot.quorum?.voters.map(({ id }) => id) ?? (known.length > 0 ? known : (reading.configuredVoters ?? []))
+  const known = votersShownBy(reading.snapshot) ?? nodesWith(progress, 'voter')
+  const voters = known.length > 0 ? known : (reading.configuredVoters ?? []).map(({ id }) => id)
   return changedNodes(progress, voters, (node) => {
     const isAskedToStart = node.id === brokerAskedToStart(progress)
     const voter = voters.includes(node.id) ? observeVoter(node, reading, isAskedToStart, at) : undefined
-    return { voter, hold: observeHold(node, reading, isAskedToStart, at) }
+    const hasRejoined = isCaughtUpVoter(node.id, reading.snapshot) && reading.snapshot.nodes === undefined
+    return {
+      voter,
+      formerVoter: !hasRejoined && node.formerVoter,
+      hold: observeHold(node, reading, isAskedToStart, at),
+    }
   })
 }
 

@@ -1,5 +1,6 @@
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import type { ReadingWithAlarmFindings } from '../detectors/alarms.js'
 import type { Declaration } from '../detectors/declarations.js'
@@ -151,6 +152,8 @@ export type IncidentEvent = { readonly at: Date } & (
   /** The broker's disks were changed, so no look at its host holds. */
   | { readonly type: 'hostChanged'; readonly broker: number }
   | { readonly type: 'diskGivenUp'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  /** Recorded before these nodes are taken out of the voter set, so that later steps add them again. */
+  | { readonly type: 'votersLeaving'; readonly voters: readonly Pick<VoterEntry, 'id' | 'listeners'>[] }
   | { readonly type: 'givingUpTakenBack' }
   | { readonly type: 'optionsChosen'; readonly options: RecoveryOptions }
   | { readonly type: 'copyNamed'; readonly target: Omit<CopyTarget, 'phase'> }

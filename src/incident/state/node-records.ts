@@ -1,3 +1,5 @@
+import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
+
 /** What the incident state remembers of one node. `NodeState` joins it with a reading. */
 export interface NodeRecord {
   readonly id: number
@@ -13,6 +15,8 @@ export interface NodeRecord {
   readonly isRoutineRestart?: true
   /** Present if it is known as a voter of the controller quorum. */
   readonly voter?: Voter
+  /** Present if a step has taken it out of a dynamic quorum, and it is to join again at these listeners. */
+  readonly formerVoter?: Pick<VoterEntry, 'listeners'>
   /** Present if a protective stop was advised. */
   readonly hold?: Hold
 }

@@ -4,6 +4,7 @@ import type { Service } from '../../kafka/cluster/service.js'
 import type { ClusterSnapshot, StrayLogsByBroker, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { SupervisedNodes } from '../../kafka/cluster/supervised-node.js'
 import type { SupervisorRisk } from '../../kafka/cluster/supervision.js'
+import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { Alarm } from '../detectors/alarm.js'
 import type { PossiblyEmptiedLeaders } from '../detectors/led-by-emptied.js'
@@ -59,8 +60,8 @@ export interface Reading {
   readonly supervised?: SupervisedNodes
   /** When each of those hosts answered. A slow host is not asked at each reading. */
   readonly supervisedAt?: ReadonlyMap<number, Date>
-  /** The voters in a running broker's configuration. They are read only where no quorum reports them. */
-  readonly configuredVoters?: readonly number[]
+  /** The voters in a running broker's configuration. They are read only where no quorum reports them or their hosts. */
+  readonly configuredVoters?: readonly VoterEntry[]
   /** How many bytes fit into the folder for saves. Absent if no partition is offline, or the folder cannot be used. */
   readonly bytesForSaves?: number
   /** How long a protective stop must be seen to hold. Absent: the default. ms */

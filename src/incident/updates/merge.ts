@@ -55,7 +55,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
   const nodes = changedNodes(
     later,
     earlier.nodes.map(({ id }) => id),
-    ({ id, ranAfter, voter, hold }) => {
+    ({ id, ranAfter, voter, formerVoter, hold }) => {
       const before = nodeRecordOf(earlier, id)
       return {
         isUnread: unread.includes(id),
@@ -63,6 +63,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
         isRoutineRestart: false,
         ranAfter: latestOf([ranAfter, before.ranAfter]),
         voter: knowsVoters ? voter : before.voter,
+        formerVoter: formerVoter ?? (voter === undefined && before.formerVoter),
         // A start ends a hold.
         hold: hold ?? (lastStopOrStartOf(later, id)?.step?.kind !== 'start' && before.hold),
       }

@@ -11,6 +11,7 @@ import {
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
+import { followsQuorum } from '../../kafka/cluster/voters.js'
 import type { AlarmCode } from '../detectors/alarm.js'
 import type { Declaration } from '../detectors/declarations.js'
 import { groupBrokersByDeclaration } from '../detectors/declarations.js'
@@ -54,7 +55,11 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
   const isFailed = (broker: number, path: string | null): boolean =>
     failedDirs.some((dir) => dir.broker === broker && (path === null || dir.path === path))
   const { emptied } = groupBrokersByDeclaration(remembered.declarations?.filter(({ phase }) => phase === 'down'))
-  const declarations = (remembered.declarations ?? []).map((fact) =>
+  // A controller that follows the quorum has a disk again, whatever was declared.
+  const standing = (remembered.declarations ?? []).filter(
+    ({ broker, isController }) => !(isController && followsQuorum(broker, snapshot)),
+  )
+  const declarations = standing.map((fact) =>
     advance(fact, reading, {
       state: states.get(fact.broker) ?? 'down',
       wasStopped: fact.broker === stopped,
@@ -63,7 +68,7 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
     }),
   )
   const ranUnseen = declarations
-    .filter(({ phase }, index) => phase === 'past' && remembered.declarations?.[index]?.phase === 'down')
+    .filter(({ phase }, index) => phase === 'past' && standing[index]?.phase === 'down')
     .map(({ broker }) => broker)
   if (stopped !== null) {
     const lastLed = ledLastBy(stopped, reading)
@@ -111,7 +116,8 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
       silent.includes(node.id) && (held.some(({ broker }) => broker === node.id) ? at : (node.silentSince ?? at)),
   }))
   return {
-    remembered: declarations.length === 0 ? remembered : { ...remembered, declarations },
+    remembered:
+      declarations.length === 0 && remembered.declarations === undefined ? remembered : { ...remembered, declarations },
     progress: {
       ...afterTargetsStarted(
         withUnknownLosses(progress, tornLogsOfStarted(progress, states), 'damaged'),

@@ -1,4 +1,5 @@
 import type { ClusterSnapshot, LogDir } from './snapshot.js'
+import type { VoterEntry } from './voter-set.js'
 
 // The result types of `Cluster` (cluster.ts). They are separate so that its readers need not import it.
 
@@ -32,11 +33,11 @@ export interface BrokerConfig {
 }
 
 export type BrokerConfigRead =
-  /** `voters` has the ids in controller.quorum.voters. It is absent if that is not set, as with a dynamic quorum. */
+  /** `voters` has the entries of controller.quorum.voters. It is absent if that is not set, as with a dynamic quorum. */
   | {
       readonly kind: 'read'
       readonly config: BrokerConfig
-      readonly voters?: readonly number[]
+      readonly voters?: readonly VoterEntry[]
       /** The `host:port` of each ZooKeeper server. Absent in KRaft mode. */
       readonly zookeeper?: readonly string[]
       /** Set during a migration from ZooKeeper to KRaft. */
@@ -46,6 +47,8 @@ export type BrokerConfigRead =
        * 3.7.
        */
       readonly strictMinIsr?: number
+      /** Its offsets.topic.replication.factor. */
+      readonly offsetsReplicas?: number
     }
   /** `text` says in one line what is unknown, and what would help. */
   | { readonly kind: 'notRead'; readonly text: string }

@@ -6,6 +6,7 @@ import type { LogStart, PartitionEvidence } from './replica-log.js'
 import type { UnloadedPartition } from './service.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig, TopicPartition } from './snapshot.js'
 import type { CopyingReplica, ReplicationThrottle } from './throttles.js'
+import type { VoterChange } from './voter-set.js'
 
 /**
  * A connected cluster: the interface through which all other code reads and changes one. connect.ts implements it over
@@ -81,6 +82,8 @@ export interface Cluster {
   directories(broker: number): Promise<LogDirsRead>
   /** log.dirs, metadata.log.dir and process.roles of one broker, as that broker reports them. Never fails. */
   brokerConfig(broker: number): Promise<BrokerConfigRead>
+  /** Whether a broker in a migration to KRaft gets an answer from a controller. Null if the broker itself gives none. */
+  reachesController(broker: number): Promise<boolean | null>
   /** The throttles that slow these followers. Null if the settings cannot be read. */
   replicationThrottles(replicas: readonly CopyingReplica[]): Promise<readonly ReplicationThrottle[] | null>
   /** The configuration of these topics, healthy ones too; those that could not be read are missing. @throws TransportError */
@@ -100,6 +103,8 @@ export interface Cluster {
   cancelMoves(partitions: readonly TopicPartition[], timeoutMs: number): Promise<PartitionAnswer[]>
   /** ElectLeaders for exactly these partitions. At most 1,000. */
   elect(election: Election | PreferredElection, timeoutMs: number): Promise<PartitionAnswer[]>
+  /** RemoveRaftVoter and AddRaftVoter for this node. @throws RequestFailedError */
+  addVoter(change: VoterChange, timeoutMs: number): Promise<void>
   /** The broker and API versions that `reorder` and `elect` would use now. It sends neither request. */
   writingTarget(): Promise<WritingTarget>
   close(): Promise<void>

@@ -1,10 +1,12 @@
 import { askCoordinators } from './ask-coordinators.js'
 import { readCapabilities } from './capabilities.js'
+import { addVoter } from './change-voters.js'
 import type { Cluster } from './cluster.js'
 import { commitOffsets } from './commit-offsets.js'
 import { fetchRecords } from './fetch-records.js'
 import { alterUncleanOverrides, uncleanOverrides } from './override-requests.js'
 import { producing } from './produce-records.js'
+import { reachesController } from './reaches-controller.js'
 import { readBrokerConfig } from './read-broker-config.js'
 import { readEvidence } from './read-evidence.js'
 import { readGroupOffsets } from './read-group-offsets.js'
@@ -100,6 +102,7 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
     },
     replicationThrottles: (replicas) => readThrottles(session, replicas),
     brokerConfig: (broker) => readBrokerConfig(session, broker),
+    reachesController: (broker) => reachesController(session, broker),
     topicConfigs: async (topics) => {
       if (topics.length === 0) return new Map()
       const { link } = await session.freshView()
@@ -111,6 +114,7 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
     reorder: (orders, timeoutMs) => reorder(session, orders, timeoutMs),
     cancelMoves: (partitions, timeoutMs) => cancelMoves(session, partitions, timeoutMs),
     elect: (election, timeoutMs) => elect(session, election, timeoutMs),
+    addVoter: (change, timeoutMs) => addVoter(session, change, timeoutMs),
     writingTarget: () => writingTarget(session),
     close: () => session.close(),
   }

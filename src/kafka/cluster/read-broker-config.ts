@@ -5,6 +5,7 @@ import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerConfigRead } from './answers.js'
 import { describeConfigs } from './describe-configs.js'
 import type { ClusterSession } from './session.js'
+import { staticVotersIn } from './voter-set.js'
 
 const KEYS = [
   'log.dirs',
@@ -15,6 +16,7 @@ const KEYS = [
   'zookeeper.connect',
   'zookeeper.metadata.migration.enable',
   'min.insync.replicas',
+  'offsets.topic.replication.factor',
 ] as const
 
 /** No request names a broker's release, and Kafka 3.7 brought version 16 of Fetch. */
@@ -41,10 +43,11 @@ export async function readBrokerConfig(session: ClusterSession, broker: number):
     const processRoles = entriesOf('process.roles')
     const [named] = entriesOf('metadata.log.dir')
     const metadataLogDir = processRoles.length === 0 ? null : (named ?? logDirs[0] ?? null)
-    const voters = entriesOf('controller.quorum.voters').flatMap((voter) => /^\d+(?=@)/.exec(voter)?.map(Number) ?? [])
+    const voters = staticVotersIn(entriesOf('controller.quorum.voters'))
     const zookeeper =
       processRoles.length > 0 ? [] : entriesOf('zookeeper.connect').map((server) => server.replace(/\/.*/, ''))
     const [minIsr] = entriesOf('min.insync.replicas')
+    const [offsetsReplicas] = entriesOf('offsets.topic.replication.factor')
     const { apis } = (await link.connection(session.requestTimeoutMs)).versions
     const isStrict = (apis.get(FETCH.apiKey)?.max ?? 0) < FETCH.versionOfKafka37
     return {
@@ -54,6 +57,7 @@ export async function readBrokerConfig(session: ClusterSession, broker: number):
       ...(zookeeper.length > 0 && { zookeeper }),
       ...(entriesOf('zookeeper.metadata.migration.enable').includes('true') && { isMigrating: true }),
       ...(isStrict && minIsr !== undefined && { strictMinIsr: Number(minIsr) }),
+      ...(offsetsReplicas !== undefined && { offsetsReplicas: Number(offsetsReplicas) }),
     }
   } catch (error) {
     if (!(error instanceof TransportError)) throw error

@@ -1,8 +1,10 @@
 import { ErrorCode } from '../protocol/error-codes.js'
 import { DescribeQuorum, METADATA_TOPIC } from '../protocol/rpc/describe-quorum.js'
+import { ZERO_UUID } from '../protocol/schema/types.js'
 import type { BrokerLink } from './broker-link.js'
 import { knownOffsetFromWire, offsetFromWire } from './offset.js'
 import type { Quorum } from './snapshot.js'
+import { isDynamic } from './voter-set.js'
 
 export type QuorumRead =
   | {
@@ -37,25 +39,33 @@ export async function readQuorum(link: BrokerLink, timeoutMs: number): Promise<Q
   const leaderTime = partition.currentVoters.find(
     (voter) => voter.replicaId === partition.leaderId,
   )?.lastCaughtUpTimestamp
-  const behind = new Set<number>()
-  for (const observer of newestOfEach([...partition.observers, ...partition.currentVoters])) {
-    if (observer.replicaId === partition.leaderId || observer.logEndOffset >= partition.highWatermark) continue
-    const known = leaderTime !== undefined && leaderTime > 0n && observer.lastCaughtUpTimestamp > 0n
-    const lag = known ? leaderTime - observer.lastCaughtUpTimestamp : null
-    if (lag === null || lag > BigInt(STALE_AFTER_MS)) behind.add(observer.replicaId)
-  }
+  const isRecent = (at: bigint): boolean =>
+    leaderTime !== undefined && leaderTime > 0n && at > 0n && leaderTime - at <= BigInt(STALE_AFTER_MS)
+  const isCaughtUp = (replica: (typeof partition.currentVoters)[number]): boolean =>
+    replica.replicaId === partition.leaderId ||
+    replica.logEndOffset >= partition.highWatermark ||
+    isRecent(replica.lastCaughtUpTimestamp)
+  const replicas = newestOfEach([...partition.observers, ...partition.currentVoters])
+  const observers = newestOfEach(partition.observers)
+  // A voter is judged by its own entry. An observer with the same id is its node on another disk, and has no vote.
+  const voters = partition.currentVoters.map((voter) => ({
+    id: voter.replicaId,
+    directoryId: voter.replicaDirectoryId === ZERO_UUID ? null : voter.replicaDirectoryId,
+    listeners: body.nodes.find(({ nodeId }) => nodeId === voter.replicaId)?.listeners ?? [],
+    logEndOffset: knownOffsetFromWire(voter.logEndOffset),
+    caughtUp: isCaughtUp(voter),
+    ...(!isCaughtUp(voter) && isRecent(voter.lastFetchTimestamp) && { isFetching: true as const }),
+  }))
+  const joinable = observers.filter((one) => isCaughtUp(one) && one.replicaDirectoryId !== ZERO_UUID)
   return {
     kind: 'read',
-    behind,
+    behind: new Set(replicas.flatMap((replica) => (isCaughtUp(replica) ? [] : replica.replicaId))),
     quorum: {
       leader: partition.leaderId,
       highWatermark,
-      voters: partition.currentVoters.map((voter) => ({
-        id: voter.replicaId,
-        logEndOffset: knownOffsetFromWire(voter.logEndOffset),
-        caughtUp: !behind.has(voter.replicaId),
-      })),
-      observers: new Map(newestOfEach(partition.observers).map((o) => [o.replicaId, offsetFromWire(o.logEndOffset)])),
+      voters,
+      observers: new Map(observers.map((one) => [one.replicaId, offsetFromWire(one.logEndOffset)])),
+      ...(isDynamic(voters) && { joinable: new Map(joinable.map((one) => [one.replicaId, one.replicaDirectoryId])) }),
     },
   }
 }

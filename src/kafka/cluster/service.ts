@@ -7,9 +7,16 @@ import { type PartitionState, partitionName, type TopicPartition } from './snaps
  * - failedCoordinator: it has not loaded them, and does not try.
  * - stalledFollower: a follower lags behind, and copies nothing. `broker` is the one that needs a restart.
  * - tooFewReplicas: min.insync.replicas exceeds the replication factor, which Kafka enforces before 3.7.
+ * - noOffsetsTopic: Kafka cannot create __consumer_offsets, so no group works. This fault names no partition.
  */
 export interface ServiceFault {
-  readonly code: 'damagedLog' | 'loadingCoordinator' | 'failedCoordinator' | 'stalledFollower' | 'tooFewReplicas'
+  readonly code:
+    | 'damagedLog'
+    | 'loadingCoordinator'
+    | 'failedCoordinator'
+    | 'stalledFollower'
+    | 'tooFewReplicas'
+    | 'noOffsetsTopic'
   readonly broker: number | null
   readonly partitions: readonly TopicPartition[]
   /** The cause, in sentences. */
@@ -42,6 +49,11 @@ export interface UnloadedPartition {
 /** The partitions whose clients fail because of a fault. A stalled follower costs them only a replica. */
 export function faultyPartitionsOf(service: Service | undefined): TopicPartition[] {
   return service?.faults.flatMap(({ code, partitions }) => (code === 'stalledFollower' ? [] : partitions)) ?? []
+}
+
+/** Whether any client fails because of a fault. */
+export function failsClients(service: Service | undefined): boolean {
+  return service?.faults.some(({ code }) => code !== 'stalledFollower') === true
 }
 
 /** The first fault of one of these partitions. */

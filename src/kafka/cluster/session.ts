@@ -302,6 +302,11 @@ export class ClusterSession {
     return this.#state.quorum.read(this.requestTimeoutMs, (link) => this.#othersToAsk(link))
   }
 
+  /** After a change of the voter set, the next reading must not show the old one. */
+  forgetQuorum(): void {
+    this.#state.quorum.forget()
+  }
+
   /**
    * The link for a request that a broker forwards to the controller. Once such a request has got stuck, it is a
    * separate link, so that no read waits behind it. The caller closes it, unless it is `link` itself.

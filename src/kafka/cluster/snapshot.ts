@@ -2,6 +2,7 @@ import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
 import type { ControllerFacts, UncleanElection } from './controllers/facts.js'
 import { awaitsFencing, type NodeOnHost } from './nodes.js'
+import type { VoterEntry } from './voter-set.js'
 
 /**
  * What a cluster looks like at one moment, as this program read it. Immutable. Offsets and sizes are numbers here: a reader
@@ -125,7 +126,7 @@ export function isCompacted(config: TopicConfig | undefined): boolean {
   return config?.cleanupPolicy?.includes('compact') === true
 }
 
-interface QuorumVoter {
+export interface QuorumVoter extends Partial<VoterEntry> {
   readonly id: number
   readonly logEndOffset: number | null
   /**
@@ -133,6 +134,8 @@ interface QuorumVoter {
    * if it is not reported.
    */
   readonly caughtUp?: boolean
+  /** Set if it has not caught up, but has fetched within the last seconds. */
+  readonly isFetching?: true
 }
 export interface Quorum {
   /** Null: no controller leads. Unknown: a majority of the voters runs, but only their disks were read. */
@@ -141,6 +144,8 @@ export interface Quorum {
   readonly voters: readonly QuorumVoter[]
   /** Broker id to the metadata offset that it has applied: how stale its view is. */
   readonly observers: ReadonlyMap<number, number>
+  /** The directory ids of the observers that have caught up, by node. Present only in a dynamic quorum, which can add them. */
+  readonly joinable?: ReadonlyMap<number, string>
 }
 
 /** Whether a broker is the active controller, or a voter that may become it. Null: neither, or unknown. */

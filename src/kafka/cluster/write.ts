@@ -243,7 +243,7 @@ function refuseTooMany(count: number): void {
 }
 
 /** @throws RequestFailedError for any code but 0 */
-function refuseTopLevelError(request: string, code: number, message: string | null): void {
+export function refuseTopLevelError(request: string, code: number, message: string | null): void {
   if (code === 0) return
   // KRaft's message for this error is a dump of the request, with session and principal (measured on 4.4.0).
   const notAllowed = code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED

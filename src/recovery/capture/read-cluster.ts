@@ -22,7 +22,7 @@ export interface ClusterReading {
   /** By broker id. */
   readonly brokerConfigs: ReadonlyMap<number, BrokerConfig>
   /** Present only without a quorum. */
-  readonly configuredVoters?: readonly number[]
+  readonly configuredVoters?: readonly { readonly id: number }[]
   readonly evidences: readonly PartitionEvidence[]
   /** The log directories of replicas whose logs were not read, by broker id, if their brokers reported them. */
   readonly unreadPlaces: ReadonlyMap<number, PartitionMap<string>>

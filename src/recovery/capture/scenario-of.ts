@@ -50,7 +50,9 @@ function scenarioOf(reading: ClusterReading): Scenario {
     ...(quorum === null || quorum.voters.length === 0
       ? {}
       : { quorum: { voters: quorum.voters.map(({ id }) => id), ...(noQuorum ? { leader: -1 } : leaderOf(quorum)) } }),
-    ...(quorum === null && noQuorum ? { quorum: { ...(voters && { voters: [...voters] }), leader: -1 } } : {}),
+    ...(quorum === null && noQuorum
+      ? { quorum: { ...(voters && { voters: voters.map(({ id }) => id) }), leader: -1 } }
+      : {}),
     brokers: snapshot.brokers.map((broker) => {
       const { logDirs, failedLogDirs } = directories.of(broker.id)
       const metadataLogDir = brokerConfigs.get(broker.id)?.metadataLogDir ?? null

@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
 import type { NodePlace } from '../../hosts/supervisor.js'
-import { isDedicatedController } from '../../kafka/cluster/snapshot.js'
+import { isController } from '../../incident/nodes/node-state.js'
 import { markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
 
 /**
@@ -16,7 +16,7 @@ export function nodePlaceOf(
   const hostOf = (node: number): string | null => lastKnownHostname(node, reading, incident.progress)
   const host = hostOf(id)
   const place = { broker: id, host, logDir: null, isControllerOnly: markOf(state, 'controllerOnly') !== null }
-  if (!isDedicatedController(id, reading.snapshot)) return place
+  if (!isController({ reading, incident }, id)) return place
   // A host that is unknown can be the same one.
   const mayHaveBroker = host === null || reading.snapshot.brokers.some((other) => (hostOf(other.id) ?? host) === host)
   return { ...place, controllerHost: mayHaveBroker ? 'shared' : 'own' }

@@ -57,11 +57,11 @@ export type ClusterToRead = LogsCluster &
   DirectoryCluster &
   GroupsCluster &
   CheckedCluster &
-  Pick<Cluster, 'pendingMoves' | 'unloadedCoordinators' | 'replicationThrottles'>
+  Pick<Cluster, 'pendingMoves' | 'reachesController' | 'unloadedCoordinators' | 'replicationThrottles'>
 
 /** Checks that a cluster serves, beyond what its metadata and its leaders show. */
 export interface ServiceChecks {
-  /** Adds the problem `noQuorum` if ZooKeeper is down. */
+  /** Adds the problem `noQuorum` if ZooKeeper is down, or the KRaft controllers of a migration are. */
   withZookeeper(cluster: ClusterToRead, snapshot: ClusterSnapshot): Promise<ClusterSnapshot>
   /** Without `mayWait`, a suspect is left to the next reading. */
   read(cluster: ClusterToRead, snapshot: ClusterSnapshot, progress: Progress, mayWait: boolean): Promise<Service>

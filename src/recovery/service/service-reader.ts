@@ -6,11 +6,18 @@ import type { Progress } from '../../incident/state/record.js'
 import type { BrokerConfigRead } from '../../kafka/cluster/answers.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { faultIn, faultText, type Service, type ServiceFault } from '../../kafka/cluster/service.js'
-import { type ClusterSnapshot, groupByTopic, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  groupByTopic,
+  mayHideTopics,
+  type PartitionState,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
 import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { reachabilityOf } from '../../kafka/replication/reachability.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { groupBy } from '../../lib/groups.js'
+import { counted } from '../../lib/text/wording.js'
 import { readServerLogEnd } from '../drive/inspection/read-last-start.js'
 import type { ClusterToRead, ServiceChecks } from '../read/read-assessment.js'
 import { faultsFoundBy, searchesAtKnownDamage } from './blocking-batches.js'
@@ -33,25 +40,32 @@ export class ServiceReader implements ServiceChecks {
   /** By a suspect's key: when it was first seen, and the damage once it has been searched. */
   #suspects = new Map<string, { readonly sinceMs: number; damage?: readonly ServiceFault[] }>()
   #config: BrokerConfigRead | null = null
-  #zookeeper: { readonly isUp: boolean | null; readonly atMs: number } | null = null
+  #zookeeper: { readonly isUp: boolean | null; readonly lacksController: boolean; readonly atMs: number } | null = null
 
   constructor(private readonly hosts: Hosts | undefined) {}
 
   async withZookeeper(cluster: ClusterToRead, snapshot: ClusterSnapshot): Promise<ClusterSnapshot> {
-    const running = snapshot.brokers.filter(({ state }) => state === 'up').map(({ id }) => id)
-    const servers =
-      snapshot.quorum === null && running.length > 0 ? (await this.#configOf(cluster, snapshot))?.zookeeper : undefined
+    const running = snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? id : [])).slice(0, ASKED_HOSTS)
+    const config = snapshot.quorum === null && running.length > 0 ? await this.#configOf(cluster, snapshot) : null
+    const servers = config?.zookeeper
     if (servers === undefined) return snapshot
     if (this.#zookeeper === null || performance.now() - this.#zookeeper.atMs > ZOOKEEPER_KEPT_MS) {
-      const isUp = await isZookeeperUp(servers, this.#disks(snapshot), running.slice(0, ASKED_HOSTS))
-      this.#zookeeper = { isUp, atMs: performance.now() }
+      const isUp = await isZookeeperUp(servers, this.#disks(snapshot), running)
+      const asked = config?.isMigrating && isUp !== false ? running : []
+      const answers = await Promise.all(asked.map((broker) => cluster.reachesController(broker)))
+      const lacksController = answers.includes(false) && !answers.includes(true)
+      this.#zookeeper = { isUp, lacksController, atMs: performance.now() }
     }
-    if (this.#zookeeper.isUp !== false) return snapshot
-    const text = `no controller works, because the brokers get no answer from ZooKeeper (${servers.join(', ')}): no leader is elected, and a dead broker stays listed`
+    const { isUp, lacksController } = this.#zookeeper
+    if (isUp !== false && !lacksController) return snapshot
+    const cause = lacksController
+      ? 'no controller is active, because the brokers of this migration get no answer from the KRaft controllers'
+      : `no controller works, because the brokers get no answer from ZooKeeper (${servers.join(', ')})`
+    const text = `${cause}: no leader is elected, and a dead broker stays listed`
     return {
       ...snapshot,
       controller: 'none',
-      usesZookeeper: true,
+      ...(!lacksController && { usesZookeeper: true }),
       problems: [...snapshot.problems, { code: 'noQuorum', broker: null, text }],
     }
   }
@@ -66,7 +80,12 @@ export class ServiceReader implements ServiceChecks {
     const lasting = await this.#lasting(cluster, snapshot, mayWait)
     const minIsr = await this.#tooFewReplicas(cluster, snapshot, config?.strictMinIsr ?? 0)
     const known = await this.#knownDamage(cluster, snapshot, progress, lasting)
-    const faults = [...lasting.faults, ...known.faults, ...minIsr.faults]
+    const faults = [
+      ...lasting.faults,
+      ...known.faults,
+      ...minIsr.faults,
+      ...missingOffsetsTopic(snapshot, config?.offsetsReplicas),
+    ]
     const isZookeeperUnknown = config?.zookeeper !== undefined && this.#zookeeper?.isUp === null
     return {
       faults,
@@ -209,4 +228,14 @@ export class ServiceReader implements ServiceChecks {
     })
     return (await Promise.all(quotes)).flat()
   }
+}
+
+/** Kafka creates the topic for the first group, and refuses that for as long as it has fewer brokers than replicas. */
+function missingOffsetsTopic(snapshot: ClusterSnapshot, replicas = 0): ServiceFault[] {
+  const { brokers, partitions } = snapshot
+  if (replicas <= brokers.length || mayHideTopics(snapshot)) return []
+  if (partitions.some(({ topic }) => topic === '__consumer_offsets')) return []
+  const cause = `No consumer group can work. Kafka cannot create __consumer_offsets, because offsets.topic.replication.factor is ${replicas} and the cluster has ${counted(brokers.length, 'broker')}.`
+  const fix = `Add brokers, or set it to ${brokers.length} on each broker and restart them.`
+  return [{ code: 'noOffsetsTopic', broker: null, partitions: [], cause, fix }]
 }

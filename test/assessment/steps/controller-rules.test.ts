@@ -43,9 +43,37 @@ test('a held or failed controller gets the remedy or the fix of its faults befor
   expect(forecastOf(worldWith({ ...NODES.held, failure: 'It exited.' }))).toEqual(['inspect', 'start'])
 })
 
-test('a controller that its operator has stopped is left alone, and so is one whose hold was skipped', () => {
-  expect(forecastOf(worldWith(NODES.held))).toEqual([])
+test('a controller that is down gets a start, unless its hold was skipped or it is declared gone', () => {
+  expect(forecastOf(worldWith(NODES.held))).toEqual(['inspect', 'start'])
   expect(forecastOf(worldWith(NODES.looping, after('stopRestarts-9', 'stop', 'skipped')))).toEqual([])
+  const world = worldWith(NODES.held)
+  const declarations = [{ broker: 9, disks: 'gone', logDir: null, mounts: [], phase: 'down', isController: true }]
+  const remembered = { ...world.incident.remembered, declarations } as never
+  expect(forecastOf({ ...world, incident: { ...world.incident, remembered } })).toEqual([])
+})
+
+describe('a node that follows a dynamic quorum without a vote', () => {
+  const listeners = [{ name: 'CONTROLLER', host: 'ctl-9', port: 9093 }]
+  function actionsOf(voters: readonly object[], progress: object = {}) {
+    const world = worldWith(NODES.controller, progress)
+    const { snapshot } = world.reading
+    const all = [...snapshot.quorum!.voters.slice(0, 2), ...voters] as never
+    const quorum = { ...snapshot.quorum!, voters: all, joinable: new Map([[9, 'new']]) }
+    const reading = { ...world.reading, snapshot: { ...snapshot, quorum } }
+    return restoreFailedControllers({ ...world, reading }).map(({ action }) => action)
+  }
+
+  test('replaces its entry with the former directory', () => {
+    const change = { id: 9, directoryId: 'new', listeners, replaces: 'old' }
+    const entry = { id: 9, directoryId: 'old', listeners, caughtUp: false }
+    expect(actionsOf([entry])).toEqual([{ kind: 'addVoter', broker: 9, change }])
+  })
+
+  test('is added if a step has taken it out, and is otherwise left as an observer', () => {
+    const nodes = [{ id: 9, formerVoter: { listeners } }]
+    expect(actionsOf([], { nodes })).toMatchObject([{ change: { directoryId: 'new', listeners, replaces: null } }])
+    expect(actionsOf([])).toEqual([])
+  })
 })
 
 test('the vote of a controller that a step has stopped ends the steps only once it cannot be stale', () => {

@@ -156,6 +156,7 @@ export class WatchedNight {
   readonly cluster = {
     snapshot: async () => this.snapshot(),
     unloadedCoordinators: async () => ({ unloaded: [], notChecked: [] }),
+    reachesController: async () => null,
     replicationThrottles: async () => [],
     groupOffsets: async () => ({
       partitions: 0,

@@ -23,10 +23,12 @@ import { Metadata } from './metadata.js'
 import { OffsetCommit } from './offset-commit.js'
 import { OffsetFetch } from './offset-fetch.js'
 import { Produce } from './produce.js'
+import { AddRaftVoter, RemoveRaftVoter } from './raft-voters.js'
 import { WriteTxnMarkers } from './write-txn-markers.js'
 
 /** Every RPC that this program sends to brokers. */
 export const ALL_RPCS: readonly AnyRpc[] = [
+  AddRaftVoter,
   AlterPartitionReassignments,
   ApiVersions,
   DeleteRecords,
@@ -51,5 +53,6 @@ export const ALL_RPCS: readonly AnyRpc[] = [
   OffsetCommit,
   OffsetFetch,
   Produce,
+  RemoveRaftVoter,
   WriteTxnMarkers,
 ]

@@ -6,10 +6,12 @@ import { refuseWithoutExchange } from '../../../disks/copy/held-dirs.js'
 import { afterRunOnNewDisks, type Declaration, type DiskState } from '../../../incident/detectors/declarations.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { record } from '../../../incident/incident-stores.js'
+import { isController, votersOf } from '../../../incident/nodes/node-state.js'
 import type { IncidentEvent } from '../../../incident/state/event.js'
 import { ledLastBy } from '../../../incident/updates/observe-brokers.js'
 import type { ClusterSnapshot } from '../../../kafka/cluster/snapshot.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { followsQuorum } from '../../../kafka/cluster/voters.js'
 import { absolutePath } from '../../../lib/files/host-path.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { RefusedError } from '../../../lib/refused.js'
@@ -59,11 +61,17 @@ export async function declarationOf(
   const { broker, disks: answer, isOldDiskBack } = statement
   const isRefilled = answer === 'refilled'
   const disks = isRefilled ? 'emptied' : answer
-  const state = snapshot.brokers.find(({ id }) => id === broker)?.state
+  const isDedicated = isController(assessment, broker)
+  const listed = snapshot.brokers.find(({ id }) => id === broker)?.state
+  const state = listed ?? (isDedicated || snapshot.nodes?.some(({ id }) => id === broker) ? 'down' : undefined)
   if (state === undefined) {
     const ids = snapshot.brokers.map(({ id }) => id).join(', ')
-    throw new InputFileError(`--broker: the cluster has no broker ${broker}; its brokers: ${ids}`)
+    const controllers = votersOf(assessment).filter((id) => isController(assessment, id))
+    const others = controllers.length === 0 ? '' : `; its controllers: ${controllers.join(', ')}`
+    throw new InputFileError(`--broker: the cluster has no broker ${broker}; its brokers: ${ids}${others}`)
   }
+  if (isDedicated && followsQuorum(broker, snapshot))
+    throw new RefusedError('contradicted', `controller ${broker} runs and has the metadata; nothing was recorded`)
   const known = brokerDisksLookup(incident)(broker)
   const questions = asked.filter(
     (step) => step.kind === 'declare' && step.broker === broker && !isPartOfLogCopy(step.action),
@@ -110,6 +118,7 @@ export async function declarationOf(
       phase: isUp ? phaseIfUp : 'down',
       lastLed: ledLastBy(broker, reading),
       ...(isOldDiskBack ? { isOldDiskBack } : {}),
+      ...(isDedicated && { isController: true }),
     }
   })
   // If the statement only says where already declared disks are mounted, its paths are added to the earlier
@@ -131,7 +140,9 @@ export async function declarationOf(
     ({ action }) => action.kind === 'declare' && (action.logDir === null || scopes.includes(action.logDir)),
   )
   const logDirs = statement.logDirs.length > 0 || isOnlyPlace ? statement.logDirs : scopes.flatMap((path) => path ?? [])
-  const said = keepsState ? placeText(broker, logDirs) : declarationText({ ...statement, logDirs })
+  const said = keepsState
+    ? placeText(broker, logDirs)
+    : declarationText({ ...statement, logDirs }, isDedicated ? 'controller' : 'broker')
   const text = `Declared: ${said}.`
   const note = { id: `declared-${at.getTime()}`, kind: 'declare', title: text, reason: '', broker, partitions: [] }
   const events: IncidentEvent[] = [
@@ -161,8 +172,8 @@ function withMounts(pending: readonly Declaration[], mounts: readonly string[]):
   return pending.map((fact) => ({ ...fact, mounts: [...new Set([...fact.mounts, ...mounts])] }))
 }
 
-function declarationText({ broker, disks, logDirs }: DiskStatement): string {
-  return `the disks of broker ${broker} are ${disks}${logDirs.length === 0 ? '' : ` (paths: ${logDirs.join(', ')})`}`
+function declarationText({ broker, disks, logDirs }: DiskStatement, role: string): string {
+  return `the disks of ${role} ${broker} are ${disks}${logDirs.length === 0 ? '' : ` (paths: ${logDirs.join(', ')})`}`
 }
 
 /** A statement that only gives a place says nothing about the state of the disks, whichever word it has. */

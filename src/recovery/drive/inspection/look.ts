@@ -7,6 +7,7 @@ import type { Disks } from '../../../hosts/disks.js'
 import { nullIfUnreadable } from '../../../hosts/files.js'
 import type { Declaration } from '../../../incident/detectors/declarations.js'
 import { lookAt } from '../../../incident/disks/host-reads.js'
+import { isController } from '../../../incident/nodes/node-state.js'
 import { wasHeldLast } from '../../../incident/nodes/restart-holds.js'
 import type { IncidentEvent } from '../../../incident/state/event.js'
 import type { HostRead } from '../../../incident/state/record.js'
@@ -17,12 +18,7 @@ import {
   type StartFault,
 } from '../../../incident/state/start-faults.js'
 import { ledLastBy } from '../../../incident/updates/observe-brokers.js'
-import {
-  areRolesOpen,
-  byTopicPartition,
-  isDedicatedController,
-  isZookeeperBlackout,
-} from '../../../kafka/cluster/snapshot.js'
+import { areRolesOpen, byTopicPartition, isZookeeperBlackout } from '../../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../../lib/files/host-path.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
@@ -125,7 +121,7 @@ export async function inspectAndDeclareHostDisks(
       ))) ||
     []
   // A dedicated controller has no replicas, so there is nothing to declare or to compare with a leader.
-  if (isProvisional || isDedicatedController(broker, assessment.reading.snapshot)) {
+  if (isProvisional || isController(assessment, broker)) {
     return {
       isDone: true,
       text: `${subject} ${faultsFoundText(faults)}`,

@@ -138,6 +138,8 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
       return disableUnclean({ ...job, action }, performer)
     case 'restoreUnclean':
       return restoreUnclean({ ...job, action }, performer)
+    case 'addVoter':
+      return addVoter({ ...job, action }, performer)
     case 'recreate':
     case 'reassign':
     case 'moveLeader':
@@ -203,6 +205,17 @@ function settingOutcome(results: Awaited<ReturnType<typeof setUncleanOverrides>>
     text: `${did} ${shareText(results.length - notes.length, results.length, 'topic')}.`,
     notes,
   }
+}
+
+async function addVoter(
+  { assessment, action }: StepJob<'addVoter'>,
+  performer: ConfirmedStepPorts,
+): Promise<StepOutcome> {
+  const { change } = action
+  const leaving = { type: 'votersLeaving', voters: [change], at: performer.clock.now() } as const
+  await record(performer, assessment.reading.snapshot.clusterId, leaving)
+  await performer.cluster.addVoter(change, performer.requestTimeoutMs)
+  return { isDone: true, text: `Node ${change.id} is a voter.`, notes: [] }
 }
 
 const MOVES = {
