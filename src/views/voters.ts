@@ -1,5 +1,5 @@
 import type { Assessment } from '../assessment/assessment.js'
-import type { NodeOnHost } from '../kafka/cluster/nodes.js'
+import { byLogEnd, type NodeOnHost } from '../kafka/cluster/nodes.js'
 import { type ClusterSnapshot, isDedicatedController, type QuorumVoter } from '../kafka/cluster/snapshot.js'
 import { isDynamic } from '../kafka/cluster/voter-set.js'
 import { failedVotersOf, type VoterState, voterLagOf, voterStateOf } from '../kafka/cluster/voters.js'
@@ -17,26 +17,35 @@ const PROCESSES = {
   serving: 'running',
 } as const
 
-function verdictOf({ process, problem, log, isCurrent }: NodeOnHost): string {
+function verdictOf({ process, problem, log, isCurrent, isVoter, standing, partsAt }: NodeOnHost): string {
   if (process === null) return 'not read'
+  if (standing === 'rival' || standing === 'fork') return partsAt === undefined ? 'OTHER VOTERS' : 'OTHER HISTORY'
   if (problem !== null) return 'cannot vote'
   if (log === null) return 'EMPTY'
   if (log.isDamaged) return 'DAMAGED'
-  return isCurrent ? 'best' : 'behind'
+  return isCurrent || (!isVoter && standing === 'best') ? 'best' : 'behind'
+}
+
+/** The voters, and any other node whose copy of the metadata log is of another history, or better than theirs. */
+function comparedNodes(nodes: readonly NodeOnHost[]): NodeOnHost[] {
+  const isAhead = ({ log }: NodeOnHost): boolean => nodes.every((one) => !one.isCurrent || byLogEnd(log, one.log) > 0)
+  return nodes.filter(
+    (node) => node.isVoter || (node.standing === 'best' ? isAhead(node) : node.standing !== undefined),
+  )
 }
 
 /** The voters' metadata logs side by side. Empty: their hosts were not read. */
 export function votersTable(nodes: readonly NodeOnHost[] = []): Document {
   return table<NodeOnHost>(
     [
-      { title: 'VOTER', align: 'right', cell: ({ id }) => String(id) },
+      { title: 'VOTER', align: 'right', cell: ({ id, isVoter }) => (isVoter ? String(id) : `(${id})`) },
       { title: 'HOST', cut: 'middle', drop: 1, cell: ({ host }) => host ?? '?' },
       { title: 'PROCESS', cell: ({ process }) => (process === null ? '?' : PROCESSES[process]) },
       { title: 'METADATA LOG', cell: verdictOf },
       { title: 'EPOCH', align: 'right', cell: ({ log }) => (log === null ? '-' : count(log.epoch)) },
       { title: 'END OFFSET', align: 'right', cell: ({ log }) => (log === null ? '-' : count(log.offset)) },
     ],
-    nodes.filter(({ isVoter }) => isVoter),
+    comparedNodes(nodes),
   )
 }
 
@@ -103,5 +112,7 @@ export function failedControllerTexts({ reading: { snapshot } }: Assessment): st
 
 /** The table in one line, for a screen that has no room for it: "node 1 best, node 2 behind, node 3 EMPTY". */
 export function votersText({ nodes = [] }: ClusterSnapshot): string {
-  return nodes.flatMap((node) => (node.isVoter ? `node ${node.id} ${verdictOf(node)}` : [])).join(', ')
+  return comparedNodes(nodes)
+    .map((node) => `node ${node.id} ${verdictOf(node)}`)
+    .join(', ')
 }

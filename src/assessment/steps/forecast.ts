@@ -1,6 +1,6 @@
 import { copiesAfterTry } from '../../incident/disks/copies.js'
 import { originAfterCopy, originAfterStart, WHOLE_LOG } from '../../incident/origin/replica-origin.js'
-import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
+import { type NodeOnHost, withoutMetadata } from '../../kafka/cluster/nodes.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import {
   byTopicPartition,
@@ -98,8 +98,13 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
       const looked = { ...world, settled: new Set([...settled().settled, answered]) }
       return action.look.logDir === null ? withNothingLeftToReadOnDisks(looked, action.broker) : looked
     }
-    case 'remedy':
-      return withNothingLeftToReadOnDisks(settled(), action.broker)
+    case 'remedy': {
+      const remedied = withNothingLeftToReadOnDisks(settled(), action.broker)
+      const isCleared = action.faults.some(({ code }) => code === 'rivalMetadata')
+      return isCleared
+        ? withNodes(remedied, (node) => (node.id === action.broker ? withoutMetadata(node) : node))
+        : remedied
+    }
     case 'giveUp':
       return afterGivingUp(world, action.broker, ofStep)
     case 'declare': {
@@ -388,10 +393,15 @@ function afterStart(world: World, broker: number): World {
 function worldAfterRestartHold(world: World, node: number): World {
   const { reading } = world
   const supervised = new Map([...(reading.supervised ?? [])].filter(([id]) => id !== node))
-  const nodes = reading.snapshot.nodes?.map(
-    (one): NodeOnHost => (one.id === node && one.process !== null ? { ...one, process: 'stopped' } : one),
-  )
   const stalledLeaders = reading.snapshot.stalledLeaders?.filter((id) => id !== node)
-  const snapshot = { ...reading.snapshot, ...(nodes && { nodes }), ...(stalledLeaders && { stalledLeaders }) }
-  return { ...world, reading: { ...reading, supervised, snapshot } }
+  const snapshot = { ...reading.snapshot, ...(stalledLeaders && { stalledLeaders }) }
+  return withNodes({ ...world, reading: { ...reading, supervised, snapshot } }, (one) =>
+    one.id === node && one.process !== null ? { ...one, process: 'stopped' } : one,
+  )
+}
+
+function withNodes(world: World, change: (node: NodeOnHost) => NodeOnHost): World {
+  const { reading } = world
+  const nodes = reading.snapshot.nodes?.map(change)
+  return nodes === undefined ? world : { ...world, reading: { ...reading, snapshot: { ...reading.snapshot, nodes } } }
 }

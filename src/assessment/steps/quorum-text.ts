@@ -3,7 +3,7 @@ import { byLogEnd, isRunning, majorityOf, type NodeOnHost } from '../../kafka/cl
 import type { VoterChange } from '../../kafka/cluster/voter-set.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
-import { asSentence, brokerList, capitalized } from '../../lib/text/wording.js'
+import { asSentence, brokerList, capitalized, count } from '../../lib/text/wording.js'
 import type { Action, Step } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
@@ -115,6 +115,18 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
         title: `Stop ${names(voters.filter(isRunning))} now.`,
         reason: `They are a majority without the best metadata log, which ${names(voters.filter(({ isCurrent }) => isCurrent))} has. Do not start that node until they have stopped, because it would truncate its log to match theirs.`,
       }
+    case 'forked': {
+      const best = nodes.filter(({ standing }) => standing === 'best')
+      const parted = nodes.flatMap(({ id, partsAt, standing }) =>
+        partsAt === undefined
+          ? []
+          : `The copy of node ${id} parts from it at offset ${count(partsAt)}${standing === 'fork' ? ', and has topics that it lacks' : ''}.`,
+      )
+      return {
+        title: 'Choose which history of the metadata to keep.',
+        reason: `The best copy of the metadata log is that of ${names(best)}. ${parted.join(' ')} Start no node. On each node whose history you give up, stop Kafka, and move __cluster_metadata-0 out of the log directories. Then run this again.`,
+      }
+    }
     case 'tooFewVoters':
       return {
         title: 'Repair a voter, so that a majority with the best metadata log can run.',

@@ -1,6 +1,6 @@
 import { controllersBesideQuorum, nodeStateOf, nodeStatesOf, nodesOnHosts } from '../../incident/nodes/node-state.js'
 import { begunRestartHold, restartHoldId } from '../../incident/nodes/restart-holds.js'
-import { hasMajorityRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import { hasMajorityRunning, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout, isCountedOn } from '../../kafka/cluster/snapshot.js'
 import { saveFromBrokers } from './save-rules.js'
 import type { ProposedStep } from './step.js'
@@ -16,6 +16,23 @@ export function holdRestartingNodes(world: World): ProposedStep[] {
   const restarting = restartingNodesToHold(world).filter((id) => !later.includes(id))
   const waiting = restarting.length === 0 ? [] : brokersAwaitingVotesOf(world, restarting)
   return [...new Set([...waiting, ...restarting])].map((node) => holdOf(world, node, waiting.includes(node)))
+}
+
+/**
+ * Stops those of these controllers that run. A broker without a quorum waits minutes for its controlled shutdown, so a
+ * combined node may have to be killed. That loses no record, since its host keeps running.
+ */
+export function stopControllers(
+  world: World,
+  nodes: readonly NodeOnHost[],
+  reasonOf: (node: NodeOnHost) => string,
+): ProposedStep[] {
+  return nodes.flatMap((node) => {
+    const { action, ...hold } = holdOf(world, node.id)
+    if (!isRunning(node) || action.kind !== 'stop' || world.settled.has(restartHoldId(node.id))) return []
+    const accept = node.process === 'controller' ? [] : (['killHung'] as const)
+    return { ...hold, action: { ...action, quorumReason: reasonOf(node) }, accept }
+  })
 }
 
 /** The step that holds a node down, or the save that has to precede it. */

@@ -106,9 +106,11 @@ export interface StopOutage {
  * - betterCopy: most voters have lost their log, and a broker has a newer copy than the remaining ones.
  * - unreadVoter: a voter whose disk cannot be read may have the best log.
  * - staleMajority: the voters that lack the best log already run as a majority.
+ * - forked: the copies of the metadata log part, and the operator has to choose.
  * - tooFewVoters: not enough voters can start to form a majority with the best log.
  */
-export type QuorumRestoreBlocker = 'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'tooFewVoters'
+export type QuorumRestoreBlocker =
+  'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'forked' | 'tooFewVoters'
 
 /** A voter as its host shows it, or one that joins a working quorum. The metadata log of the latter is not compared. */
 type VoterToStart =
@@ -178,6 +180,8 @@ export type Action =
       readonly hang?: string
       /** Set if this broker is held because the votes of other restarting nodes could make it leader. */
       readonly awaitsQuorum?: boolean
+      /** A sentence that says why this controller must not run while the quorum is restored. */
+      readonly quorumReason?: string
     }
   | {
       readonly kind: 'start'

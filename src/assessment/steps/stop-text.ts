@@ -4,9 +4,10 @@ import { KILL_AFTER_SECONDS } from './step.js'
 import type { ActionOf, Words } from './words.js'
 
 export function stopWords(
-  { broker, cause, endangered, restarts, hang, awaitsQuorum, hasFailedAgain }: ActionOf<'stop'>,
+  { broker, cause, endangered, restarts, hang, awaitsQuorum, hasFailedAgain, quorumReason }: ActionOf<'stop'>,
   names: string,
 ): Words {
+  if (quorumReason !== undefined) return { title: `Stop node ${broker}.`, reason: quorumReason }
   if (hang !== undefined) {
     return {
       title: `Stop broker ${broker}, because it hangs.`,

@@ -6,6 +6,7 @@ import {
   byLogEnd,
   hasMajorityRunning,
   hasWholeLog,
+  isRivalController,
   isRunning,
   majorityOf,
   type NodeOnHost,
@@ -18,6 +19,7 @@ import {
   nextRemedyOf,
   stoppedControllerOf,
 } from './host-rules.js'
+import { stopControllers } from './restart-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
 import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
@@ -26,7 +28,7 @@ import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js
 const CONTROLLER_FAULTS: readonly string[] = [
   ...['held', 'otherCluster', 'otherNode', 'unformatted', 'noMeta'],
   ...['noDirectory', 'readOnly', 'full', 'noInodes', 'denied'],
-  ...['quorumState', 'metadataFile', 'metadataSnapshot'],
+  ...['quorumState', 'metadataFile', 'metadataSnapshot', 'rivalMetadata'],
 ]
 
 /**
@@ -49,6 +51,14 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   const isAtWork = ({ id, process }: NodeOnHost): boolean =>
     nodeStateOf(world, id).isAskedToStart && !(process === 'stopped' && awaitsFencing(nodes))
   const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
+  if (nodes.some(({ standing }) => standing === 'fork')) return [blockedQuorumStep(world, nodes, 'forked')]
+  const rivals = nodes.filter(isRivalController)
+  const stops = stopControllers(
+    world,
+    rivals,
+    ({ problem }) => `It endangers the cluster's metadata, because ${problem}.`,
+  )
+  if (stops.length > 0) return stops
   const hasMajority = hasMajorityRunning(nodes)
   const starting = brokersStartingUnasked(world, nodes)
   const waitForBroker = hasMajority ? waitUntilStarted(world, starting) : null
@@ -60,13 +70,16 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     (node) => node.problem === null && (node === atWork || (isRunning(node) && !starting.includes(node.id))),
   )
   const isBack = counted.filter(({ isCurrent }) => isCurrent).length >= majorityOf(nodes)
-  const stopped = voters
+  const stopped = nodes
+    .filter((node) => node.isVoter || rivals.includes(node))
     .filter((node) => node.process === 'stopped' && node !== atWork && lastStartOf(world, node) !== 'begun')
     .flatMap((node) => disksOf(world, node) ?? [])
   const looks = stopped
     .flatMap((host) => inspectStoppedNode(world, host) ?? [])
     .filter(({ action }) => !world.settled.has(stepKey(action)))
   if (looks.length > 0) return looks
+  const remedies = rivals.flatMap((node) => remedyOf(world, node) ?? [])
+  if (remedies.length > 0) return remedies
   const held = isBack ? [] : stopped.flatMap((host) => holdForMetadata(world, host) ?? [])
   if (held.length > 0) return held.slice(0, 1)
 
@@ -89,8 +102,10 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
 }
 
 /** A voter as the rules for disks take it. Undefined for a dedicated controller that is not known to be stopped. */
-function disksOf(world: World, { id, isBroker, process }: NodeOnHost): BrokerWithDisks | undefined {
-  return !isBroker && process === 'stopped' ? stoppedControllerOf(world, id) : world.hosts.get(id)
+function disksOf(world: World, node: NodeOnHost): BrokerWithDisks | undefined {
+  const { id, isBroker, process } = node
+  const isUnlisted = !isBroker || isRivalController(node)
+  return isUnlisted && process === 'stopped' ? stoppedControllerOf(world, id) : world.hosts.get(id)
 }
 
 function remedyOf(world: World, node: NodeOnHost): ProposedStep | null {

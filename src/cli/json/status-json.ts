@@ -83,12 +83,19 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
     controllers: controllersToJson(snapshot),
     voters: votersToJson(snapshot),
     ...(snapshot.nodes && {
-      nodes: snapshot.nodes.map(({ id, host, isVoter, process, log, isCurrent, problem }) => ({
+      nodes: snapshot.nodes.map(({ id, host, isVoter, process, log, isCurrent, problem, standing, partsAt }) => ({
         id,
         host,
         voter: isVoter,
         process,
-        metadataLog: log && { epoch: log.epoch, endOffset: log.offset, damaged: log.isDamaged, best: isCurrent },
+        metadataLog: log && {
+          epoch: log.epoch,
+          endOffset: log.offset,
+          damaged: log.isDamaged,
+          best: isCurrent,
+          standing: standing ?? 'prefix',
+          partsAt: partsAt ?? null,
+        },
         problem,
       })),
     }),

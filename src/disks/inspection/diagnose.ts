@@ -54,6 +54,7 @@ export function startCheckContextWithoutCluster(broker: number, layout: Layout |
     brokers: null,
     directoryIds: [],
     quorumEpochs: new Map(),
+    hasRivalMetadata: false,
     voters: null,
     ranToTheEnd: false,
     spare: new Set(),

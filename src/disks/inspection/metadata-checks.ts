@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { hasRivalVoters } from '../../kafka/cluster/controllers/metadata-copies.js'
 import { isOfOtherHistory } from '../../kafka/cluster/controllers/quorum-epochs.js'
 import { isUnreachedEpoch } from '../../kafka/cluster/snapshot.js'
 import { parseJson } from '../../lib/json.js'
@@ -38,6 +39,7 @@ export const METADATA_CHECKS = {
     byHand: (_, facts) =>
       `Kafka sets aside or deletes each log whose topic it does not know. ${facts.formattedFor === 'zookeeper' ? NEVER_MIGRATED : ''}Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${salvageCommandText(facts)}, and replay them into a new cluster.`,
     find(dir, facts) {
+      if (facts.hasRivalMetadata) return []
       const isLost = mayBeOnlyCopy(facts)
         ? isMetadataLost(dir.metadata, facts)
         : facts.ranToTheEnd && hasNewerLog(facts)
@@ -69,6 +71,19 @@ export const METADATA_CHECKS = {
       ]
     },
   },
+  rivalMetadata: {
+    reactions: reactionOnlyInKraft('destroys'),
+    is: 'has another history or voter set than the quorum, and can take the other nodes with it',
+    remedy: `Move ${METADATA_FOLDER} out; the node fetches it from the quorum again.`,
+    risk: "Whatever only this copy of the metadata has is given up. If it is the cluster's real history, stop the other controllers instead.",
+    find: inMetadata((metadata, facts) => {
+      if (!isRival(metadata, facts)) return []
+      const topics = [...(metadata.topics ?? [])].filter(([, fate]) => fate === 'exists')
+      const isCovered = metadata.topics !== null && topics.every(([id]) => facts.topicIds.has(id))
+      const isProven = isCovered && facts.hasAllPartitions && !facts.hasRivalMetadata
+      return faultIf(true, metadata.path, remedyAutomaticIfProven(isProven, [moveAsideChange(metadata.path)]))
+    }),
+  },
   noMetadata: {
     reactions: reactionOnlyInKraft('unrecognised'),
     is: 'has no metadata log, nor has any other directory that was read',
@@ -90,7 +105,7 @@ export const METADATA_CHECKS = {
     remedy: `Move ${METADATA_FOLDER} out; the broker fetches it from the controllers again.`,
     byHand: `On a broker without the controller role, whose controllers have its cluster id, move ${METADATA_FOLDER} out. On a controller it may be the only copy of the metadata.`,
     find: inMetadata(({ damage, path }, facts, { meta }) => {
-      if (!isDamaged(damage) || mayBeOnlyCopy(facts)) return []
+      if (!isDamaged(damage) || mayBeOnlyCopy(facts) || facts.hasRivalMetadata) return []
       // The broker may fetch the log again only from its own cluster. Other metadata would make every log a stray.
       const isSafe = facts.role === 'broker' && facts.hasAllPartitions && meta?.clusterId === facts.clusterId
       return faultIf(true, damage.path, isSafe ? { changes: [moveAsideChange(path)] } : null)
@@ -174,11 +189,19 @@ function logsWithRecords({ dirs }: BrokerFacts): LogFacts[] {
   return dirs.flatMap((dir) => dir.logs.filter(isCurrentLogWithRecords))
 }
 
+/** A rival copy on a node without the controller role harms only that node, and is the fault `metadataAhead`. */
+function isRival({ voters: own }: MetadataFacts, { broker, layout, voters, hasRivalMetadata }: BrokerFacts): boolean {
+  if (layout?.config?.isController !== true) return false
+  const entries = voters?.map((id) => ({ id }))
+  return hasRivalMetadata || (entries !== undefined && hasRivalVoters(broker, own, entries))
+}
+
 function isMetadataAhead(facts: BrokerFacts): boolean {
   const { metadata, meta } = facts.metadataDir ?? {}
   if (metadata?.end == null || facts.role !== 'broker' || meta?.clusterId !== facts.clusterId) return false
+  if (isRival(metadata, facts)) return false
   // Without the controllers' log, only a partition's log can show it.
-  return isOfOtherHistory(metadata.epochs, facts.quorumEpochs) || hasNewerEpoch(facts)
+  return facts.hasRivalMetadata || isOfOtherHistory(metadata.epochs, facts.quorumEpochs) || hasNewerEpoch(facts)
 }
 
 function isMetadataLost(metadata: MetadataFacts | null, facts: BrokerFacts): boolean {

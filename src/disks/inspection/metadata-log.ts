@@ -1,9 +1,11 @@
 import { join } from 'node:path'
 import { type Files, readEnd, unusable } from '../../hosts/files.js'
+import type { EpochSpan, MetadataLineage, TopicFate } from '../../kafka/cluster/controllers/metadata-copies.js'
 import { type QuorumEpochs, withEpochOf } from '../../kafka/cluster/controllers/quorum-epochs.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import { MetadataReplay } from '../../kafka/cluster/controllers/replay/replay.js'
 import type { LogEnd } from '../../kafka/cluster/nodes.js'
+import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import { decodeMetadataRecord, decodeVoters } from '../../kafka/protocol/metadata-log/record-frame.js'
 import { RECORD_SCHEMAS } from '../../kafka/protocol/metadata-log/record-schemas.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
@@ -28,10 +30,8 @@ const TOPIC_RECORDS: ReadonlySet<unknown> = new Set([RECORD_SCHEMAS.Topic.apiKey
 /** Maximum bytes read for one batch. It is twice KRaft's limit, and keeps a damaged length from filling the memory. */
 const MAX_BATCH_BYTES = 16 * 1024 * 1024
 
-type TopicFate = 'exists' | 'deleted'
-
 /** A node's copy of the metadata log, as Kafka would load it. */
-export interface MetadataLog {
+export interface MetadataLog extends MetadataLineage {
   /**
    * The first damaged file, if any. `of` is `snapshot` for the newest snapshot, which Kafka loads, and `segment` for a
    * segment that has damage or follows a gap. It is `end` if the last segment ends with half a batch or with zeros, as
@@ -40,17 +40,8 @@ export interface MetadataLog {
   readonly damage: { readonly path: string; readonly of: 'snapshot' | 'segment' | 'end' } | null
   /** The cluster's metadata up to the damage. Null if the `ReadScope` is `copy`, or a record could not be replayed. */
   readonly image: MetadataImage | null
-  /** The latest voters in the log or in quorum-state, if any. Only a dynamic quorum records more than their ids. */
-  readonly voters:
-    | readonly { readonly id: number; readonly host: string | null; readonly directoryId: string | null }[]
-    | null
-  /** The epoch and end offset of the part that was read, or null if it has no record. */
-  readonly end: LogEnd | null
-  readonly epochs: QuorumEpochs
   /** When the last batch was written, in ms since 1970. It is 0 if no batch follows the snapshot. */
   readonly writtenAt: number
-  /** By topic id, what the files that were read say last of each topic. Null if such a record could not be decoded. */
-  readonly topics: ReadonlyMap<string, TopicFate> | null
   /** When the first batch of the segments was written, in ms since 1970. Null if they begin at offset 0, or have none. */
   readonly trimmedAt: number | null
 }
@@ -71,8 +62,8 @@ export async function readMetadataLog(files: Files, dir: string, reach: ReadScop
   const state = String(await readEnd(files, join(folder, QUORUM_STATE_FILE)).catch(unusable))
   const voters = [...state.matchAll(/"voterId":\s*(\d+)/g)].map(([, id]) => ({
     id: Number(id),
-    host: null,
     directoryId: null,
+    listeners: [],
   }))
   const reader = new LogReader(files, reach, voters.length === 0 ? null : voters)
   const snapshot = names.findLast((name) => SNAPSHOT.test(name))
@@ -87,7 +78,9 @@ export async function readMetadataLog(files: Files, dir: string, reach: ReadScop
       offset,
     ))
   const { end, epochs, writtenAt, topics, trimmedAt } = reader
-  return { damage, image: reader.image(), voters: reader.voters, end, epochs, writtenAt, topics, trimmedAt }
+  const spans = [...(offset > 0 ? [{ epoch, from: offset - 1, to: offset }] : []), ...reader.spans.values()]
+  const lineage = { end, epochs, spans, snapshotEnd: offset, topics, voters: reader.voters }
+  return { ...lineage, damage, image: reader.image(), writtenAt, trimmedAt }
 }
 
 /** Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. */
@@ -114,7 +107,8 @@ function* topicFatesIn(batch: RecordBatch): Generator<readonly [string, TopicFat
     // The second byte is the record's type, so other records need not be decoded.
     if (value === null || !TOPIC_RECORDS.has(value[1])) continue
     const record = decodeMetadataRecord(value)
-    if (record?.type === 'Topic') yield [record.data.topicId, 'exists']
+    if (record?.type === 'Topic')
+      yield [record.data.topicId, INTERNAL_TOPICS.has(record.data.name) ? 'internal' : 'exists']
     if (record?.type === 'RemoveTopic') yield [record.data.topicId, 'deleted']
   }
 }
@@ -129,6 +123,7 @@ class LogReader {
   #replay: MetadataReplay | null
   end: LogEnd | null = null
   epochs: QuorumEpochs = new Map()
+  readonly spans = new Map<number, EpochSpan>()
   writtenAt = 0
   trimmedAt: number | null = null
   topics: Map<string, TopicFate> | null = new Map()
@@ -165,9 +160,11 @@ class LogReader {
       const tail = await this.#read(path, start, (batch) => {
         next = batch.lastOffset + 1
         this.epochs = withEpochOf(batch, this.epochs)
+        const epoch = batch.leaderEpoch
+        this.spans.set(epoch, { epoch, from: this.spans.get(epoch)?.from ?? batch.baseOffset, to: next })
         if (path === paths[0] && base > 0) this.trimmedAt ??= batch.maxTimestamp
         if (next <= appliedTo) return
-        this.end = { epoch: batch.leaderEpoch, offset: next }
+        this.end = { epoch, offset: next }
         this.writtenAt = batch.maxTimestamp ?? 0
         this.#apply(batch, this.writtenAt)
       })
@@ -229,7 +226,7 @@ class LogReader {
           this.voters = decodeVoters(value).map(({ id, directoryId, endpoints }) => ({
             id,
             directoryId,
-            host: endpoints[0]?.host ?? null,
+            listeners: endpoints,
           }))
         }
         continue

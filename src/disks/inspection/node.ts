@@ -57,7 +57,8 @@ export function detectQuorumRole(
   const byDisk = onDisk?.length === 1 ? onDisk[0]?.id === broker : undefined
   const votes = config?.mode == null ? (clusterVoters?.includes(broker) ?? byDisk) : config.isController
   if (votes === undefined) return null
-  if (!votes) return 'broker'
+  // A controller outside the voter set only observes, and fetches the metadata log as a broker does.
+  if (!votes || clusterVoters?.includes(broker) === false) return 'broker'
   const counts = [config?.voters, onDisk?.length, clusterVoters?.length].filter((count) => count != null)
   if (counts.length === 0) return null
   return counts.every((count) => count === 1) ? 'onlyVoter' : 'voter'

@@ -31,6 +31,8 @@ export interface StartCheckContext {
   readonly directoryIds: readonly string[]
   /** Those of the running controllers. It is empty if their log was not read. */
   readonly quorumEpochs: QuorumEpochs
+  /** Whether the comparison of all nodes' metadata logs has shown that this one must not be used. */
+  readonly hasRivalMetadata: boolean
   /** The ids of the controllers, or null if they are unknown. */
   readonly voters: readonly number[] | null
   /**
@@ -71,7 +73,8 @@ export function brokerFactsOf(onDisk: DiskFactsForStart, given: StartCheckContex
   const metadataDir = dirs.find(({ path, metadata }) => (config?.metadataDir ?? (metadata && path)) === path)
   const { voters = null, image = null, damage = null } = metadataDir?.metadata ?? {}
   const role = detectQuorumRole(given.broker, config, voters, given.voters)
-  const isOwnImage = role === 'onlyVoter' && image !== null && (damage === null || damage.of === 'end')
+  const isOwnImage =
+    role === 'onlyVoter' && !given.hasRivalMetadata && image !== null && (damage === null || damage.of === 'end')
   const expected: StartCheckContext = !isOwnImage
     ? given
     : {

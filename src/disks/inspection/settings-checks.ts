@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import type { NodeConfig } from '../../hosts/layout.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { isDynamic } from '../../kafka/cluster/voter-set.js'
 import { nearbyLogDirsText } from '../log-dir/nearby-log-dirs.js'
 import { faultIf, reactionOnlyInKraft, type StartCheck, sameReactionInAllKafkaVariants } from './check.js'
 import { METADATA_FOLDER, type MetadataLog } from './metadata-log.js'
@@ -82,6 +83,7 @@ export function isUnmigrated({ layout, formattedFor, dirs, role, voters, partiti
  */
 export function lacksStaticVoters(config: NodeConfig | null, { end, damage, voters }: MetadataLog): boolean {
   const isWhole = end !== null && (damage === null || damage.of === 'end')
-  const isDynamic = voters?.some(({ directoryId }) => directoryId !== null) === true
-  return config?.isController === true && config.voters === null && !config.hasUnreadVoters && isWhole && !isDynamic
+  return (
+    config?.isController === true && config.voters === null && !config.hasUnreadVoters && isWhole && !isDynamic(voters)
+  )
 }

@@ -12,6 +12,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import { type Held, isHeld, releaseHold, throughHold, withHold } from '../copy/held-dirs.js'
 import { hostMachine, ownerWords, runOrThrow } from '../copy/host-machine.js'
 import { type BrokerDirs, runningRefusal } from '../copy/request.js'
+import { METADATA_FOLDER } from '../inspection/metadata-log.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { ownershipIn } from '../log-dir/entries.js'
 import { isAsideName } from '../log-dir/folder-names.js'
@@ -125,6 +126,7 @@ export async function applyRemedy(
   onProgress: (done: number) => void,
 ): Promise<string | null> {
   const { disks } = held
+  await refuseRunningController(disks, rest.broker, changes)
   const runs = await Promise.all(
     [...dirs.keys()].map(async (dir) => [dir, await lastBrokerRunTime(disks, dir)] as const),
   )
@@ -141,6 +143,12 @@ export async function applyRemedy(
     return isNewFile(change) ? ['move_path', [draftOf(change.path, journal.name), path]] : [':', []]
   }
   return performChanges(held, journal, changes, workOf, onProgress)
+}
+
+/** A hold lets a node run as a controller only, whose metadata log must not be exchanged under it. @throws RefusedError */
+async function refuseRunningController(disks: Disks, node: number, changes: readonly Change[]): Promise<void> {
+  const folder = changes.find(({ path }) => basename(path) === METADATA_FOLDER)?.path
+  if (folder !== undefined && (await disks.processOf(node)) !== 'stopped') throw runningRefusal(node, dirname(folder))
 }
 
 /** Writes each new file under another name, gives it its owner, syncs it and reads it back. */
@@ -249,6 +257,7 @@ export async function readRemedy(folder: string): Promise<RemedyJournal> {
 export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Promise<Change[]> {
   const disks = throughHold(onHost)
   const { broker, dirs, changes } = journal
+  await refuseRunningController(disks, broker, changes)
   for (const [dir, before] of Object.entries(dirs)) {
     if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
     const now = await lastBrokerRunTime(disks, dir)

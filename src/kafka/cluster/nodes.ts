@@ -1,3 +1,5 @@
+import type { VoterListener } from './voter-set.js'
+
 /** The end of a metadata log. `epoch`: of the controller that wrote its last batch. */
 export interface LogEnd {
   readonly epoch: number
@@ -6,6 +8,11 @@ export interface LogEnd {
 
 /** starting: it runs with the broker role, and its port is still closed. serving: that port is open. */
 export type NodeProcess = 'stopped' | 'controller' | 'starting' | 'serving'
+
+export interface ControllerOnHost {
+  /** The address that it advertises. Null if its settings do not show it. */
+  readonly listener: VoterListener | null
+}
 
 /** A broker or controller as its host shows it. */
 export interface NodeOnHost {
@@ -23,6 +30,17 @@ export interface NodeOnHost {
   readonly log: (LogEnd & { readonly isDamaged: boolean }) | null
   /** Whether that log has all that the best one of the voters has. */
   readonly isCurrent: boolean
+  /**
+   * How its copy compares with those of all nodes. Absent: it is a prefix of the best one, or there is none.
+   * - best: the cluster should go on from it.
+   * - rival: it has another history or voter set, and no topic of its own. Its node must not start with it.
+   * - fork: it has another history, with topics that the best one lacks. Only the operator can choose.
+   */
+  readonly standing?: 'best' | 'rival' | 'fork'
+  /** The offset from which its copy differs from the best one. */
+  readonly partsAt?: number
+  /** Present if its settings give it the controller role, whether or not it is a voter. */
+  readonly controller?: ControllerOnHost
   /** Why its host cannot be read, or why its vote does not count, as a clause. */
   readonly problem: string | null
   /** As `hostPath` gives it. Null: unknown. */
@@ -45,6 +63,16 @@ export function hasWholeLog({ isVoter, log, problem }: Pick<NodeOnHost, 'isVoter
 
 export function isRunning({ process }: Pick<NodeOnHost, 'process'>): boolean {
   return process !== null && process !== 'stopped'
+}
+
+/** Whether the node's start, or its further run, could give the cluster another history or a second quorum. */
+export function isRivalController({ standing, controller }: NodeOnHost): boolean {
+  return standing === 'rival' && controller !== undefined
+}
+
+/** The node once its metadata log is moved out. */
+export function withoutMetadata({ standing: _, partsAt: __, ...node }: NodeOnHost): NodeOnHost {
+  return { ...node, log: null, isCurrent: false, problem: null }
 }
 
 /** The number of voters that is a quorum. */

@@ -12,18 +12,23 @@ import { type Hosts, UNNAMED_NODE } from '../../hosts/hosts.js'
 import {
   controllerListenerNamesIn,
   hasBrokerRole,
+  hasControllerRole,
+  listenersIn,
   listOf,
   type NodeConfig,
   type NodeSettings,
 } from '../../hosts/layout.js'
-import { controllerAddressesIn, isLoopback, protocolOf } from '../../hosts/listeners.js'
+import { boundHostOf, controllerAddressesIn, isLoopback, parseListener, protocolOf } from '../../hosts/listeners.js'
+import { bestCopyOf, type MetadataCopy, standingOf } from '../../kafka/cluster/controllers/metadata-copies.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
-import { byLogEnd, hasWholeLog, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import { byLogEnd, type ControllerOnHost, hasWholeLog, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { UNCLEAN_SETTING } from '../../kafka/cluster/override-requests.js'
+import { isDynamic, staticVotersIn, type VoterEntry } from '../../kafka/cluster/voter-set.js'
 import type { ControllerListener, Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import { ConfigError } from '../../kafka/config/config-error.js'
 import { parseEndpoint } from '../../kafka/config/endpoint.js'
+import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { zookeeperClusterOf } from './zookeeper-nodes.js'
 
@@ -187,18 +192,37 @@ function readRecent({ disks, metadataDir }: Pick<Found, 'disks' | 'metadataDir'>
 }
 
 /** Those in its metadata log come first: a dynamic quorum ignores controller.quorum.voters. Empty: it names none. */
-function votersOf({ log, settings }: Pick<Found, 'log' | 'settings'>): NonNullable<MetadataLog['voters']> {
-  const configured = listOf(settings.values.get('controller.quorum.voters')).flatMap((entry) => {
-    const [, id, host = null] = /^(\d+)@\[?(.*?)\]?:\d+$/.exec(entry) ?? []
-    return id === undefined ? [] : { id: Number(id), host, directoryId: null }
-  })
-  const isDynamic = log.voters?.some(({ directoryId }) => directoryId !== null) === true
-  return isDynamic || configured.length === 0 ? (log.voters ?? []) : configured
+function votersOf({ log, settings }: Pick<Found, 'log' | 'settings'>): readonly VoterEntry[] {
+  const configured = staticVotersIn(listOf(settings.values.get('controller.quorum.voters')))
+  return isDynamic(log.voters) || configured.length === 0 ? (log.voters ?? []) : configured
 }
 
 function leadsOf(node: Found): (Lead & { readonly id: number })[] {
   const brokers = node.log.image?.brokers ?? []
-  return [...brokers.flatMap(({ id, listeners }) => listeners.map(({ host }) => ({ id, host }))), ...votersOf(node)]
+  return [
+    ...brokers.flatMap(({ id, listeners }) => listeners.map(({ host }) => ({ id, host }))),
+    ...votersOf(node).map(({ id, listeners }) => ({ id, host: listeners[0]?.host ?? null })),
+  ]
+}
+
+function copyOf(node: Found): Found & MetadataCopy {
+  return { ...node, isController: hasControllerRole(node.settings.values), isWhole: isWhole(node.log) }
+}
+
+/**
+ * The node whose disk names the cluster and its voters. A node that was formatted with another cluster id may have run
+ * for long, so the cluster is the one whose topics the most nodes know.
+ */
+function witnessOf(found: readonly Found[]): Found | undefined {
+  const named = found.filter(({ meta }) => meta?.clusterId != null)
+  const hasTopics = ({ log }: Found): boolean => [...(log.topics?.values() ?? [])].includes('exists')
+  const [first] = [...groupBy(named, ({ meta }) => meta?.clusterId).values()]
+    .flatMap((nodes) => {
+      const best = bestCopyOf(nodes.map(copyOf))
+      return best === undefined ? [] : { best, weight: nodes.filter(hasTopics).length }
+    })
+    .sort((a, b) => b.weight - a.weight || byLogEnd(b.best.log.end, a.best.log.end))
+  return first?.best ?? named.find((node) => votersOf(node).length > 0)
 }
 
 function isWhole({ damage, end }: MetadataLog): boolean {
@@ -250,8 +274,7 @@ async function withLateStarts(found: readonly Found[]): Promise<readonly Found[]
 
 function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string>): NodesRead | string {
   const named = found.filter(({ meta }) => meta?.clusterId != null)
-  // A node that was formatted again has a short log, so the best one names the cluster and its voters.
-  const witness = bestOf(named) ?? named.find((node) => votersOf(node).length > 0)
+  const witness = witnessOf(found)
   const [clusterId, voters] = [witness?.meta?.clusterId, witness === undefined ? [] : votersOf(witness)]
   if (witness === undefined || clusterId == null || voters.length === 0) {
     const unlisted = found.find(({ config, log }) => lacksStaticVoters(config, log))
@@ -262,9 +285,14 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
       return `node ${lost.id} has its logs, but no meta.properties that names its cluster; ${lostIdentityAdvice(lost.metadataDir, lost.id, lost.log, lost.hasOneDir)}`
     return 'the hosts show neither a KRaft quorum nor zookeeper.connect; name the settings with --server-properties'
   }
+  const ofCluster = named.filter((node) => node.meta?.clusterId === clusterId && isWhole(witness.log))
+  const standings = new Map(ofCluster.map((node) => [node.id, standingOf(copyOf(node), copyOf(witness), voters)]))
   const problemOf = (node: Found): string | null => {
     const { clusterId: own = null, directoryId } = node.meta ?? {}
     if (own !== null && own !== clusterId) return `its disk is of cluster ${own}`
+    const { standing = 'best', partsAt } = standings.get(node.id) ?? {}
+    if (standing !== 'best' && partsAt === undefined) return "its metadata log has another voter set than the cluster's"
+    if (standing !== 'best') return `its metadata log parts from that of node ${witness.id} at offset ${partsAt}`
     const expected = voters.find(({ id }) => id === node.id)?.directoryId ?? null
     const isReplaced = expected !== null && (node.log.end === null || (directoryId ?? expected) !== expected)
     return isReplaced ? 'its disk was replaced, and a dynamic quorum counts no vote of the new one' : null
@@ -273,9 +301,14 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   const voting = found.filter((node) => isVoter(node.id) && problemOf(node) === null)
   const best = bestOf(voting)
   const image = best?.log.image ?? null
-  const leads = [...voters, ...leadsOf(best ?? witness)]
+  const leads = [...leadsOf(witness), ...leadsOf(best ?? witness)]
   const ids = new Set(
-    [...leads, ...found.filter((node) => image === null && hasBrokerRole(node.settings.values))].map(({ id }) => id),
+    [
+      ...leads,
+      ...found.filter(
+        ({ id, settings }) => image === null || (standings.has(id) && hasControllerRole(settings.values)),
+      ),
+    ].map(({ id }) => id),
   )
   const staticOf = staticSettingsOf(found)
   const nodes = [...ids].map((id): NodeOnHost => {
@@ -293,6 +326,8 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
       process: node?.process ?? null,
       log: node === undefined || end === null ? null : { ...end, isDamaged: !isWhole(node.log) },
       problem: node === undefined ? (problems.get(id) ?? 'its host is not known') : problemOf(node),
+      ...standings.get(id),
+      ...(node !== undefined && hasControllerRole(node.settings.values) && { controller: controllerOf(node, voters) }),
       metadataDir: node?.metadataDir ?? null,
       rolesFile: isOwn && node.metadataDir !== null ? node.settings.file : null,
       ...(image?.configs.uncleanOf([id], staticOf) === false && { hasUncleanOff: true as const }),
@@ -308,6 +343,18 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
     ...withStaticSettings(image, electing, staticOf),
     appendingVoters: () => appendingBeyond(best?.log.end ?? null, voting.filter(isRunning)),
   }
+}
+
+/** A listener that is bound to every address advertises the machine's own name, which the voter set or the lead has. */
+function controllerOf({ id, host, settings: { values } }: Found, voters: readonly VoterEntry[]): ControllerOnHost {
+  const [name] = controllerListenerNamesIn(values)
+  const own = ['advertised.listeners', 'listeners']
+    .flatMap((key) => listenersIn(values, key, true).map(parseListener))
+    .find((listener) => listener.name === name)
+  const [listed] = voters.find((voter) => voter.id === id)?.listeners ?? []
+  const named = own === undefined || own.host.includes('${') ? null : boundHostOf(own)
+  const at = named ?? listed?.host ?? host
+  return { listener: own === undefined || at === null ? null : { ...own, host: at } }
 }
 
 /** A working quorum appends twice a second, so after one such pause and a follower's fetch its voters have a new batch. */

@@ -23,5 +23,11 @@ export function withEpochOf(
  */
 export function isOfOtherHistory(copy: QuorumEpochs, controllers: QuorumEpochs): boolean {
   const newest = [...controllers.keys()].at(-1) ?? Number.POSITIVE_INFINITY
-  return [...copy].some(([epoch, at]) => epoch > newest || (at !== null && at !== (controllers.get(epoch) ?? at)))
+  return [...copy.keys()].some((epoch) => epoch > newest || reusesEpoch(epoch, copy, controllers))
+}
+
+/** Whether two logs are known to have begun this epoch at different times. */
+export function reusesEpoch(epoch: number, a: QuorumEpochs, b: QuorumEpochs): boolean {
+  const at = a.get(epoch) ?? null
+  return at !== null && at !== (b.get(epoch) ?? at)
 }

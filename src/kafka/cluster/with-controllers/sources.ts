@@ -4,10 +4,11 @@ import { TransportError } from '../../protocol/transport/transport-error.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../connections.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage, RegisteredBroker } from '../controllers/replay/image.js'
+import { isRivalController } from '../nodes.js'
 import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
 import { MixedClustersError } from '../servers-by-cluster.js'
 import type { ClusterSession, Silence } from '../session.js'
-import type { Broker, ClusterSnapshot, Quorum } from '../snapshot.js'
+import { type Broker, type ClusterSnapshot, INTERNAL_TOPICS, type Quorum } from '../snapshot.js'
 import { type ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
 import {
   type NodesRead,
@@ -79,7 +80,7 @@ export class Sources {
     named: ControllersRead | null,
   ): Promise<ClusterSnapshot> {
     const problems = snapshot.problems.filter(({ code }) => code !== 'noQuorum')
-    if (problems.length === snapshot.problems.length) return snapshot
+    if (problems.length === snapshot.problems.length) return this.#withHistoryChecked(session, snapshot)
     const hearsBrokers = ({ image }: ControllersRead): boolean =>
       snapshot.brokers.every(
         ({ id, state }) => state !== 'up' || image?.brokers.some((one) => one.id === id && !one.fenced),
@@ -95,6 +96,24 @@ export class Sources {
     if (read === null || typeof read === 'string' || read.clusterId !== this.#brokersId) return snapshot
     const quorum = hearsBrokers(read) ? await workingQuorumOnDisks(read) : null
     return quorum === null ? { ...snapshot, nodes: read.nodes } : withQuorum(quorum)
+  }
+
+  /**
+   * A cluster without topics may have been taken over by a node that was formatted again. The nodes that it has ended
+   * still have the topics on their disks. Such a quorum counts as none, so that the steps lead back to them.
+   */
+  async #withHistoryChecked(session: ClusterSession, snapshot: ClusterSnapshot): Promise<ClusterSnapshot> {
+    const hasTopics = snapshot.partitions.some(({ topic }) => !INTERNAL_TOPICS.has(topic))
+    const read = hasTopics || snapshot.quorum === null ? null : await this.#hosts(session)
+    if (read === null || typeof read === 'string' || read.clusterId !== this.#brokersId) return snapshot
+    const rival = read.nodes.find((node) => isRivalController(node) && node.id === snapshot.quorum?.leader)
+    if (rival === undefined) return snapshot
+    const text = `controller ${rival.id} leads a quorum that lacks the cluster's topics, because ${rival.problem}`
+    return {
+      ...snapshot,
+      nodes: read.nodes,
+      problems: [...snapshot.problems, { code: 'noQuorum', broker: null, text }],
+    }
   }
 
   /** Adds the elections that a host shows, if the controllers gave none and nothing else shows that there was trouble. */
@@ -220,7 +239,9 @@ function showsEveryNode({ image, quorum, facts }: ControllersRead): boolean {
     const voter = quorum?.voters.find((one) => one.id === id)
     return voter === undefined || (voter.caughtUp !== false && facts.uncleanLeaderElection !== null)
   }
-  return image?.brokers.every(({ id, fenced }) => fenced && isShown(id)) === true
+  // Controllers that know no broker may have been formatted again.
+  const { brokers = [] } = image ?? {}
+  return brokers.length > 0 && brokers.every(({ id, fenced }) => fenced && isShown(id))
 }
 
 /** A connection breaks when the last broker dies during a read: only a new attempt shows that none is left. */

@@ -85,6 +85,7 @@ function startCheckContextFromAssessment(
     brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
     directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
     quorumEpochs: snapshot.controllers?.history?.epochs ?? new Map(),
+    hasRivalMetadata: snapshot.nodes?.some(({ id, standing }) => id === broker && standing === 'rival') === true,
     voters: voters.length === 0 ? null : voters,
     ranToTheEnd:
       snapshot.nodes?.some(({ id, isUnfenced, process }) => id === broker && isUnfenced && process === 'stopped') ===
