@@ -182,6 +182,7 @@ function freeId(action: Action, used: ReadonlySet<string>): string {
 function idWithoutNumber(action: Action): string {
   if (
     ['wait', 'remedy', 'fix', 'returnLogs'].includes(action.kind) ||
+    stepKey(action) === 'noElection' ||
     isPartOfLogCopy(action) ||
     isPrecaution(action) ||
     holdsRestartingNode(action)
@@ -211,6 +212,7 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state']): Step 
     isOptional:
       (STEP_TRAITS[kind].isOptional && stepKey(action) !== 'wait-fenced') ||
       isRepair ||
+      stepKey(action) === 'noElection' ||
       joinsWorkingQuorum(action) ||
       holdsRestartingNode(action) ||
       runsInspectCommand(action) ||

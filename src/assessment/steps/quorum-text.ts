@@ -1,5 +1,5 @@
 import { faultText } from '../../incident/state/start-faults.js'
-import { byLogEnd, isRunning, majorityOf, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import { byLogEnd, isRunning, isStalled, majorityOf, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { VoterChange } from '../../kafka/cluster/voter-set.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
@@ -60,6 +60,24 @@ export function addVoterWords({ id, directoryId, listeners, replaces }: VoterCha
   }
 }
 
+/** What the hosts show of why the voters elect no leader, in sentences. Empty if they show nothing. */
+export function stallText(nodes: readonly NodeOnHost[] = []): string {
+  const moved = nodes.flatMap(({ id, controller: { listener = null, movedFrom } = {} }) =>
+    listener === null || movedFrom === undefined
+      ? []
+      : `Node ${id} listens at ${formatAddress(listener)}, but the metadata log names ${formatAddress(movedFrom)}.`,
+  )
+  const complaints = nodes.flatMap(({ id, controller }) =>
+    controller?.complaint ? { id, ...controller.complaint } : [],
+  )
+  const first = complaints.find(({ isError }) => isError) ?? complaints[0]
+  return [
+    ...(isStalled(nodes) ? ['A majority of the voters runs, and has elected no leader so far.'] : []),
+    ...moved,
+    ...(first === undefined ? [] : [`The log of node ${first.id} repeats: ${first.quote}.`]),
+  ].join(' ')
+}
+
 function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
   if ('joinsQuorum' in node)
     return {
@@ -114,6 +132,11 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
       return {
         title: `Stop ${names(voters.filter(isRunning))} now.`,
         reason: `They are a majority without the best metadata log, which ${names(voters.filter(({ isCurrent }) => isCurrent))} has. Do not start that node until they have stopped, because it would truncate its log to match theirs.`,
+      }
+    case 'noElection':
+      return {
+        title: 'Fix what keeps the voters from electing a leader.',
+        reason: `${stallText(nodes)} Most voters log such an error, so neither other roles nor a broker's start can help. Correct their settings, stop those that run, and run this again. If you have fixed the cause elsewhere, skip this step.`,
       }
     case 'forked': {
       const best = nodes.filter(({ standing }) => standing === 'best')

@@ -13,6 +13,7 @@ import {
   voterStoppedByStepThatRestoresQuorum,
   worksOnNodeWithoutQuorum,
 } from './quorum-rules.js'
+import { stallText } from './quorum-text.js'
 import { holdRestartingNodes } from './restart-rules.js'
 import { nextStepsFromRules } from './rules.js'
 import { awaitingStartingBroker } from './starting-brokers.js'
@@ -79,7 +80,9 @@ export function nextStepsWithSafeguards(
   const work = node === null ? [] : guarded(asIfRestored)
   if (work.length > 0 && work.every(({ action }) => worksOnNodeWithoutQuorum(node, action))) return work
   const onHosts = nodes === undefined ? [] : quorumRecoverySteps(world, nodes)
-  return onHosts.length > 0 ? onHosts : [restoreQuorumStep(world, voters, lost.text)]
+  return onHosts.length > 0
+    ? onHosts
+    : [restoreQuorumStep(world, voters, [lost.text, stallText(nodes)].filter(Boolean).join('. '))]
 }
 
 /** A node whose broker hangs may still vote. */

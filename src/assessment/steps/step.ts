@@ -107,10 +107,11 @@ export interface StopOutage {
  * - unreadVoter: a voter whose disk cannot be read may have the best log.
  * - staleMajority: the voters that lack the best log already run as a majority.
  * - forked: the copies of the metadata log part, and the operator has to choose.
+ * - noElection: a majority of the voters keeps logging an error about their election, which no start would cure.
  * - tooFewVoters: not enough voters can start to form a majority with the best log.
  */
 export type QuorumRestoreBlocker =
-  'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'forked' | 'tooFewVoters'
+  'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'forked' | 'noElection' | 'tooFewVoters'
 
 /** A voter as its host shows it, or one that joins a working quorum. The metadata log of the latter is not compared. */
 type VoterToStart =
@@ -327,6 +328,8 @@ export type Action =
         | 'fenced'
         | 'coordinators'
       readonly broker: number | null
+      /** Sentences that say why the wait may be in vain. */
+      readonly problem?: string
     }
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }
   | { readonly kind: 'produce'; readonly folders: readonly string[]; readonly offsets: number }
@@ -395,6 +398,7 @@ export function stepKey(action: Action): string {
   if (holdsRestartingNode(action)) return restartHoldId(action.broker)
   if (action.kind === 'declare' && action.isEarly) return `offerDisk-${action.broker}`
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
+  if (action.kind === 'restoreQuorum' && action.held?.obstacle === 'noElection') return 'noElection'
   if (action.kind === 'addVoter') return `addVoter-${action.broker}`
   if (action.kind === 'returnLogs') return strayStepId(action)
   if (action.kind === 'remedy') {

@@ -8,6 +8,7 @@ import {
   hasWholeLog,
   isRivalController,
   isRunning,
+  isStalled,
   majorityOf,
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
@@ -19,6 +20,7 @@ import {
   nextRemedyOf,
   stoppedControllerOf,
 } from './host-rules.js'
+import { stallText } from './quorum-text.js'
 import { stopControllers } from './restart-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
@@ -59,6 +61,9 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     ({ problem }) => `It endangers the cluster's metadata, because ${problem}.`,
   )
   if (stops.length > 0) return stops
+  const failing = nodes.filter(({ controller }) => controller?.complaint?.isError)
+  if (failing.length >= majorityOf(nodes) && !world.settled.has('noElection'))
+    return [blockedQuorumStep(world, nodes, 'noElection')]
   const hasMajority = hasMajorityRunning(nodes)
   const starting = brokersStartingUnasked(world, nodes)
   const waitForBroker = hasMajority ? waitUntilStarted(world, starting) : null
@@ -92,12 +97,17 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     const [fix] = next === 'tooFewVoters' ? voters.flatMap((node) => fixOfObstacles(world, node) ?? []) : []
     return [fix ?? blockedQuorumStep(world, nodes, next)]
   }
-  const wait: ProposedStep = { action: { kind: 'wait', until: 'fenced', broker: null }, partitions: [] }
+  // The restart of a voter as a broker interrupts the quorum for a moment.
+  const problem = atWork === undefined && isStalled(nodes) ? stallText(nodes) : undefined
+  const wait: ProposedStep = {
+    action: { kind: 'wait', until: 'fenced', broker: null, ...(problem && { problem }) },
+    partitions: [],
+  }
   // Enough voters run, but a running broker still reports no quorum. If a step has started a voter, wait for the quorum
   // to form. Otherwise the hosts show no cause, so no step is proposed here.
   if (world.reading.snapshot.brokers.some(({ state }) => state === 'up'))
     return nodes.some((node) => lastStartOf(world, node) !== undefined) || world.isForecast ? [wait] : []
-  const isElected = hasMajorityRunning(found) || atWork !== undefined
+  const isElected = (hasMajorityRunning(found) && problem === undefined) || atWork !== undefined
   return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
 }
 

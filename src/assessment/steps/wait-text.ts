@@ -41,7 +41,7 @@ export function waitWords(action: ActionOf<'wait'>, names: string): Words {
       return {
         title: 'Wait for the new quorum to settle.',
         reason:
-          'The controllers elect a leader, and from Kafka 4.0 on they fence the stopped brokers. That takes about 10 s, and decides which broker Kafka would elect for each partition.',
+          `The controllers elect a leader, and from Kafka 4.0 on they fence the stopped brokers. That takes about 10 s, and decides which broker Kafka would elect for each partition. ${action.problem ?? ''}`.trim(),
       }
     case 'freshView':
       if (broker !== null) {

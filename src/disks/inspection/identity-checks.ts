@@ -24,6 +24,8 @@ import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 const NEW_ID =
   'Kafka assigns a new directory id, and its partitions may stay without a leader until you restart the broker again.'
+export const OTHER_CLUSTER_ADVICE =
+  'Mount the right disk, restore meta.properties from a backup, or point the broker at its old controllers. Do not edit the id'
 const OTHER_DISK = "If this is another broker's disk, this broker serves its logs as its own."
 
 /** These checks verify the cluster, node and directory ids in meta.properties. No remedy changes a cluster id. */
@@ -38,8 +40,10 @@ export const IDENTITY_CHECKS = {
   otherCluster: {
     reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'names another cluster',
-    byHand:
-      'Mount the right disk, restore meta.properties from a backup, or point the broker at its old controllers. Do not edit the id or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.',
+    byHand: (_, facts) =>
+      hasNothingToLose(facts)
+        ? `No directory of this node has a log or knows a topic. If these are the right disks, empty them, and format them with "kafka-storage format --cluster-id ${expectedClusterIdOf(facts)} --config FILE".`
+        : `${OTHER_CLUSTER_ADVICE} or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.`,
     find: (dir, facts) =>
       metaFaultIf(
         dir,
@@ -150,6 +154,11 @@ function metaFaultIf({ path }: LogDirFacts, isFound: boolean, remedy: Remedy | n
 
 function isHeld({ metaText, entries }: LogDirFacts): boolean {
   return metaText === null ? entries.some(({ name }) => name === HELD_META) : metaText.startsWith(HOLDING_LINE)
+}
+
+/** A copy of the metadata log counts too, since it may be the last one of the other cluster. */
+function hasNothingToLose({ dirs }: BrokerFacts): boolean {
+  return dirs.every(({ logs, metadata }) => logs.length === 0 && (metadata === null || metadata.topics?.size === 0))
 }
 
 function isBlank({ logs, metadata }: LogDirFacts): boolean {

@@ -1,4 +1,4 @@
-import { IDENTITY_CHECKS } from './identity-checks.js'
+import { OTHER_CLUSTER_ADVICE } from './identity-checks.js'
 import { SETTINGS_CHECKS } from './settings-checks.js'
 
 /** Matches login errors. They are never quoted, since they can contain a part of a password. */
@@ -56,7 +56,10 @@ export const START_FAILURE_CAUSES: readonly (readonly [phrase: RegExp, advice: s
     /^Exception in thread "main" .*Invalid cluster\.id/,
     "Its start script formats with another cluster id than the disk has. If this is the right disk, give the deployment the id that was read (CLUSTER_ID, or the chart's secret). Do not edit or delete meta.properties.",
   ],
-  [/Invalid cluster\.id|INCONSISTENT_CLUSTER_ID|InconsistentClusterId/, IDENTITY_CHECKS.otherCluster.byHand],
+  [
+    /Invalid cluster\.id|INCONSISTENT_CLUSTER_ID|InconsistentClusterId/,
+    `${OTHER_CLUSTER_ADVICE}. Format only a node whose disks have no log.`,
+  ],
   // Kafka 4 reports a level below 7, which is 3.3-IV3, in the same words as one that is too new.
   [
     /No MetadataVersion with feature level [1-6]\b/,

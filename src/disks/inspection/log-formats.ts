@@ -4,6 +4,7 @@ import { parseJson } from '../../lib/json.js'
 /** One logged event in a broker's server.log. */
 export interface ServerLogEntry {
   readonly isError: boolean
+  readonly isWarning?: true
   /** Set if a start failed before Kafka ran, so that all earlier entries are of other attempts. */
   readonly isLaunchFailure?: true
   /** The time since midnight, in whole seconds, if the line has one. Log formats differ too much in their dates. */
@@ -68,7 +69,12 @@ export function parseServerLog(log: string): ParsedServerLog {
 function entryBegunBy(line: string, previousOutput: string | undefined): ServerLogEntry | null {
   const [head, level = ''] = HEAD.exec(line) ?? []
   if (head !== undefined)
-    return { isError: /ERROR|FATAL/.test(level), lines: [line.slice(head.length)], ...timeIn(head) }
+    return {
+      isError: /ERROR|FATAL/.test(level),
+      ...(level === 'WARN' && { isWarning: true }),
+      lines: [line.slice(head.length)],
+      ...timeIn(head),
+    }
   if (NO_JVM.test(line)) return { isError: true, isLaunchFailure: true, lines: [previousOutput ?? [], line].flat() }
   if (LAUNCH_FAILURES.some((phrase) => phrase.test(line)))
     return { isError: true, isLaunchFailure: true, lines: [line] }

@@ -1,5 +1,6 @@
+import type { ControllerOnHost } from '../../kafka/cluster/nodes.js'
 import { groupBy } from '../../lib/groups.js'
-import { EXCEPTION_PATTERN, parseServerLog } from './log-formats.js'
+import { EXCEPTION_PATTERN, hasPhrase, parseServerLog, type ServerLogEntry } from './log-formats.js'
 import { quotableLogLine } from './log-quotes.js'
 
 /** An error that lies further back than this many entries has stopped recurring. */
@@ -14,12 +15,45 @@ export function repeatedErrorIn(log: string, partitions: ReadonlySet<string>): s
   const named = entries.findLast(
     ({ isError, lines: [first = ''] }) => isError && first.match(/[\w.-]+-\d+/g)?.some((word) => partitions.has(word)),
   )
-  const alike = groupBy(
+  const [most] = recurring(
     entries.slice(-RECENT_ENTRIES).filter(({ isError }) => isError),
-    ({ lines }) => lines[0]?.replace(/\d+/g, ''),
+    2,
   )
-  const [most = []] = [...alike.values()].filter(({ length }) => length > 1).sort((a, b) => b.length - a.length)
-  const [message = '', ...trace] = (named ?? most.at(-1))?.lines ?? []
+  return quoteOf(named ?? most)
+}
+
+/** The entries that a voter logs about an election. A single one is routine. */
+const ELECTION = { pattern: /\[RaftManager\b|apiKey=VOTE\b/, leastRepeats: 10 }
+/** What a voter logged before one of these lines says nothing about its present state. */
+const FRESH_START = /\bStarting controller\b|Completed transition to (Leader|FollowerState)\(/
+
+/**
+ * Quotes what a voter keeps logging about its election, whether or not the cause is a known one. An error goes before a
+ * warning, and one with an exception before a bare error code. Null: nothing recurs, or it may hold a secret.
+ */
+export function electionComplaintIn(log: string): ControllerOnHost['complaint'] | null {
+  const { entries } = parseServerLog(log)
+  const recent = entries.slice(entries.findLastIndex(hasPhrase(FRESH_START)) + 1)
+  const all = recurring(
+    recent.filter(({ isError, isWarning, lines }) => (isError || isWarning) && ELECTION.pattern.test(lines[0] ?? '')),
+    ELECTION.leastRepeats,
+  )
+  const errors = all.filter(({ isError }) => isError)
+  const entry = errors.find(hasPhrase(EXCEPTION_PATTERN)) ?? errors[0] ?? all[0]
+  const quote = quoteOf(entry)
+  return quote === null ? null : { quote, isError: errors.length > 0 }
+}
+
+/** The last entry of each kind that occurs at least so often, the most frequent kind first. Numbers do not count. */
+function recurring(entries: readonly ServerLogEntry[], least: number): ServerLogEntry[] {
+  return [...groupBy(entries, ({ lines }) => lines[0]?.replace(/\d+/g, '')).values()]
+    .filter(({ length }) => length >= least)
+    .sort((a, b) => b.length - a.length)
+    .flatMap((alike) => alike.slice(-1))
+}
+
+function quoteOf(entry: ServerLogEntry | undefined): string | null {
+  const [message = '', ...trace] = entry?.lines ?? []
   const quotes = [message, trace.findLast((line) => EXCEPTION_PATTERN.test(line)) ?? ''].flatMap(
     (line) => quotableLogLine(line) || [],
   )

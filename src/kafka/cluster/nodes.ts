@@ -12,6 +12,12 @@ export type NodeProcess = 'stopped' | 'controller' | 'starting' | 'serving'
 export interface ControllerOnHost {
   /** The address that it advertises. Null if its settings do not show it. */
   readonly listener: VoterListener | null
+  /** The address at which a dynamic quorum looks for it, if that is another. */
+  readonly movedFrom?: VoterListener
+  /** Set if it is one of a majority that runs, and has elected no leader. */
+  readonly isStalled?: true
+  /** What its server log keeps saying about the election. */
+  readonly complaint?: { readonly quote: string; readonly isError: boolean }
 }
 
 /** A broker or controller as its host shows it. */
@@ -73,6 +79,11 @@ export function isRivalController({ standing, controller }: NodeOnHost): boolean
 /** The node once its metadata log is moved out. */
 export function withoutMetadata({ standing: _, partsAt: __, ...node }: NodeOnHost): NodeOnHost {
   return { ...node, log: null, isCurrent: false, problem: null }
+}
+
+/** Whether a majority of the voters runs, and is seen to form no quorum. */
+export function isStalled(nodes: readonly NodeOnHost[]): boolean {
+  return nodes.some((node) => node.controller?.isStalled && isRunning(node))
 }
 
 /** The number of voters that is a quorum. */

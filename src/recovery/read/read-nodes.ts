@@ -22,14 +22,23 @@ import { boundHostOf, controllerAddressesIn, isLoopback, parseListener, protocol
 import { bestCopyOf, type MetadataCopy, standingOf } from '../../kafka/cluster/controllers/metadata-copies.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
-import { byLogEnd, type ControllerOnHost, hasWholeLog, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import {
+  byLogEnd,
+  type ControllerOnHost,
+  hasWholeLog,
+  isRunning,
+  type LogEnd,
+  type NodeOnHost,
+} from '../../kafka/cluster/nodes.js'
 import { UNCLEAN_SETTING } from '../../kafka/cluster/override-requests.js'
 import { isDynamic, staticVotersIn, type VoterEntry } from '../../kafka/cluster/voter-set.js'
 import type { ControllerListener, Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import { ConfigError } from '../../kafka/config/config-error.js'
 import { parseEndpoint } from '../../kafka/config/endpoint.js'
+import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { withStalledVoters } from './stalled-voters.js'
 import { zookeeperClusterOf } from './zookeeper-nodes.js'
 
 /** What one host shows of its node. */
@@ -57,6 +66,8 @@ export class NodeReader {
   readonly #unreachable = new Map<string, { readonly error: Error; readonly at: number }>()
   /** The processes and log ends with which `runsUnseen` last found nothing. Logs that still end there have not grown. */
   #idleState = ''
+  /** Where the voters' best log ended at the last reading. */
+  #lastEnd: LogEnd | null = null
 
   constructor(private readonly hosts: Hosts) {}
 
@@ -82,9 +93,14 @@ export class NodeReader {
     if ([...found.values()].every(usesZookeeper)) return zookeeperClusterOf([...found.values()])
     const state = JSON.stringify([...found.values()].map(({ id, process, log }) => [id, process, log.end]).sort())
     const unseen = state === this.#idleState ? undefined : await runsUnseen([...found.values()])
-    if (unseen === undefined) this.#idleState = state
-    if (unseen === undefined) return clusterOf(await withLateStarts(await caughtUp([...found.values()])), problems)
-    return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
+    if (unseen !== undefined)
+      return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
+    this.#idleState = state
+    const read = clusterOf(await withLateStarts(await caughtUp([...found.values()])), problems)
+    if (typeof read === 'string' || read.nodes.length === 1) return read
+    const [before, end] = [this.#lastEnd, read.nodes.find(({ isCurrent }) => isCurrent)?.log ?? null]
+    this.#lastEnd = end
+    return before !== null && byLogEnd(end, before) > 0 ? read : withStalledVoters(read, (id) => found.get(id)?.disks)
   }
 
   /** In ZooKeeper mode no disk names the other brokers, so likely ids are tried on a host that has several addresses. */
@@ -354,7 +370,9 @@ function controllerOf({ id, host, settings: { values } }: Found, voters: readonl
   const [listed] = voters.find((voter) => voter.id === id)?.listeners ?? []
   const named = own === undefined || own.host.includes('${') ? null : boundHostOf(own)
   const at = named ?? listed?.host ?? host
-  return { listener: own === undefined || at === null ? null : { ...own, host: at } }
+  const listener = own === undefined || at === null ? null : { ...own, host: at }
+  const hasMoved = listener !== null && listed !== undefined && formatAddress(listed) !== formatAddress(listener)
+  return { listener, ...(hasMoved && isDynamic(voters) && { movedFrom: listed }) }
 }
 
 /** A working quorum appends twice a second, so after one such pause and a follower's fetch its voters have a new batch. */

@@ -1,0 +1,60 @@
+import { join } from 'node:path'
+import { METADATA_FOLDER } from '../../disks/inspection/metadata-log.js'
+import { electionComplaintIn } from '../../disks/inspection/repeated-error.js'
+import type { Disks } from '../../hosts/disks.js'
+import { nullIfUnreadable, unusable } from '../../hosts/files.js'
+import { type ControllerOnHost, hasMajorityRunning, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import type { NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
+import { readServerLogEnd } from '../drive/inspection/read-last-start.js'
+
+/**
+ * Adds why the voters elect no leader. A majority that runs is no quorum yet: only a metadata log that grows proves one.
+ * The voters that have stopped are read too, since their next start would fail in the same way.
+ */
+export async function withStalledVoters(
+  read: NodesRead,
+  disksOf: (node: number) => Disks | undefined,
+): Promise<NodesRead> {
+  const { nodes, clusterId, appendingVoters } = read
+  const voters = nodes.flatMap((node) => {
+    const disks = node.isVoter && node.problem === null ? disksOf(node.id) : undefined
+    return disks === undefined ? [] : { node, disks }
+  })
+  const complaints = await Promise.all(
+    voters.map(({ node, disks }) => complaintOf(node, disks).catch(nullIfUnreadable)),
+  )
+  const settings = await Promise.all(voters.map(({ node, disks }) => disks.settingsOf(node.id)))
+  // An idle quorum appends nothing if that is switched off, and neither does a simulated one.
+  const appendsWhenIdle =
+    !clusterId.startsWith('SIMULATED') &&
+    settings.every(({ values }) => values.get('metadata.max.idle.interval.ms')?.trim() !== '0')
+  const hasMajority = hasMajorityRunning(nodes)
+  const isStalled =
+    hasMajority && (appendsWhenIdle || complaints.some(Boolean)) && (await appendingVoters?.())?.length === 0
+  if (hasMajority && !isStalled) return read
+  const explained = (node: NodeOnHost): NodeOnHost => {
+    const complaint = complaints[voters.findIndex((voter) => voter.node === node)]
+    if (complaint === undefined || node.controller === undefined) return node
+    const controller = { ...node.controller, ...(complaint && { complaint }), ...(isStalled && { isStalled }) }
+    return { ...node, controller }
+  }
+  return { ...read, nodes: nodes.map(explained) }
+}
+
+/** The log of a stopped voter counts only if it is known to be newer than any correction of its settings or its metadata. */
+async function complaintOf(node: NodeOnHost, disks: Disks): Promise<ControllerOnHost['complaint'] | null> {
+  const [layout, { file }] = [await disks.layoutOf(node.id), await disks.settingsOf(node.id)]
+  if (!isRunning(node)) {
+    const paths = [
+      layout.logCommand === null ? layout.serverLog : null,
+      file,
+      join(node.metadataDir ?? '', METADATA_FOLDER),
+    ]
+    const [log, ...inputs] = await Promise.all(
+      paths.map((path) => (path === null ? null : disks.stat(path).catch(unusable))),
+    )
+    if (log == null || inputs.some((input) => input === null || input.modifiedAt > log.modifiedAt)) return null
+  }
+  const log = await readServerLogEnd(disks, layout)
+  return Buffer.isBuffer(log) ? electionComplaintIn(String(log)) : null
+}
