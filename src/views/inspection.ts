@@ -134,7 +134,8 @@ export function undoWords(change: Change): ReturnType<typeof changeWords> {
   const file = pathOnHost(change.path)
   if (change.kind === 'rename') return ['rename', pathOnHost(change.to), basename(file)]
   if (change.kind === 'own') return changeWords({ ...change, owner: change.before })
-  return [change.kind === 'aside' ? 'move back' : 'move out', file, '']
+  const isMovedBack = change.kind === 'aside' || (change.kind === 'install' && change.replaces)
+  return [isMovedBack ? 'move back' : 'move out', file, '']
 }
 
 /** Shortens a path from its beginning. Its last folder is kept, because that names the partition of a log's file. */

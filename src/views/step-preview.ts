@@ -57,7 +57,9 @@ export function stepView(preview: StepPreview, all: boolean): StepView {
     ],
     details: [
       ...changes,
-      ...(step.kind === 'restoreQuorum' ? votersTable(assessment.reading.snapshot.nodes) : []),
+      ...(step.kind === 'restoreQuorum' || step.kind === 'rebuildQuorum'
+        ? votersTable(assessment.reading.snapshot.nodes)
+        : []),
       ...(hasTotals && step.kind !== 'recreate' ? effectsTable(effects) : []),
       ...sentences([step.action.kind === 'elect' ? electionAlternativeText(step.action) : null]),
     ],

@@ -36,9 +36,10 @@ export function metadataBatches(
   return [...batches, votersBatch(batches.length, voters)]
 }
 
-/** The control record of a dynamic quorum. Each directory id is the voter's id in all of its bytes, and no voter has an endpoint. */
-export function votersBatch(offset: number, voters: readonly number[]): Buffer {
-  const each = voters.flatMap((id) => [0, 0, 0, id, ...Array(16).fill(id), 1, 0, 0, 0, 1, 0, 0])
+/** The control record of a dynamic quorum. No voter has an endpoint, and by default each byte of its directory id is its id. */
+export function votersBatch(offset: number, voters: readonly number[], directoryOf?: (id: number) => string): Buffer {
+  const bytesOf = (id: number) => (directoryOf ? Buffer.from(directoryOf(id), 'base64url') : Buffer.alloc(16, id))
+  const each = voters.flatMap((id) => [0, 0, 0, id, ...bytesOf(id), 1, 0, 0, 0, 1, 0, 0])
   return batchAt(offset, Buffer.from([0, 0, voters.length + 1, ...each, 0]), 6)
 }
 

@@ -5,9 +5,14 @@ import type { DiskStateQuestion } from './step.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
 export function declareWords(
-  { broker, question, logDir, copy, isEarly, unread = [] }: ActionOf<'declare'>,
+  { broker, question, logDir, copy, isEarly, unread = [], ofQuorum }: ActionOf<'declare'>,
   partitions: readonly TopicPartition[],
 ): Words {
+  if (ofQuorum !== undefined)
+    return {
+      title: `Declare the state of the disks of ${ofQuorum} ${broker}.`,
+      reason: `The quorum has to be rebuilt, and the metadata log of this ${ofQuorum} cannot be read. It may have later changes than any other copy. If the controllers run, name them with --bootstrap-controller.`,
+    }
   const names = partitionsText(partitions)
   const decides =
     partitions.length === 0

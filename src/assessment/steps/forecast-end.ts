@@ -24,6 +24,8 @@ export function forecastEndAfter(world: World, action: Action): ForecastEnd | nu
   const { snapshot } = world.reading
   const isLastStart = action.kind === 'start' && action.isAlone === true
   if (action.kind === 'returnLogs') return 'strayLogs'
+  if (action.kind === 'declare' && action.ofQuorum !== undefined) return 'quorum'
+  if (action.kind === 'rebuildQuorum') return null
   if (action.kind === 'wait' && action.until === 'fenced') return 'quorum'
   if (action.kind === 'wait' && (action.until === 'started' || action.until === 'notRestarted')) return 'lastStep'
   if (isZookeeperBlackout(snapshot)) {

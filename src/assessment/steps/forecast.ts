@@ -22,6 +22,7 @@ import {
   type Replica,
   replicaOnBroker,
 } from './partition.js'
+import { nodeAfterRebuild } from './rebuild-rules.js'
 import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 
@@ -104,6 +105,13 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
       return isCleared
         ? withNodes(remedied, (node) => (node.id === action.broker ? withoutMetadata(node) : node))
         : remedied
+    }
+    case 'rebuildQuorum': {
+      const { progress } = world.incident
+      const changed = [action.broker, ...action.cleared, ...action.formatted]
+      const looks = (progress.looks ?? []).filter(({ broker }) => !changed.includes(broker))
+      const rebuilt = { ...settled(), incident: { ...world.incident, progress: { ...progress, looks } } }
+      return withNodes(rebuilt, (node) => nodeAfterRebuild(node, action.broker, action))
     }
     case 'giveUp':
       return afterGivingUp(world, action.broker, ofStep)

@@ -33,7 +33,11 @@ const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
  */
 export function diskStepsDueNow({ steps }: RecoveryAdvice): Step[] {
   const end = steps.findIndex(
-    (step) => isRestartHold(step) || step.kind === 'restoreQuorum' || ['restore', 'replay'].includes(phaseOf(step)),
+    (step) =>
+      isRestartHold(step) ||
+      step.kind === 'restoreQuorum' ||
+      step.kind === 'rebuildQuorum' ||
+      ['restore', 'replay'].includes(phaseOf(step)),
   )
   const first = steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => INQUIRIES.includes(kind))
   const copy = steps.find(({ action }) => isPartOfLogCopy(action))

@@ -4,7 +4,7 @@ import type { VoterChange } from '../../kafka/cluster/voter-set.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
 import { asSentence, brokerList, capitalized, count } from '../../lib/text/wording.js'
-import type { Action, Step } from './step.js'
+import type { Action, QuorumRebuild, Step } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
 type Restore = Action & { readonly kind: 'restoreQuorum' }
@@ -48,6 +48,33 @@ export function quorumStepTitleAndReason({
     title: `Start ${asControllersOnlyText(controllerOnly)}, to bring the quorum back.`,
     reason: `Without a quorum the metadata is stale, and a start with the broker role could wipe records.${instead}${keep}`,
   }
+}
+
+const REBUILD_CAUSES: Readonly<Record<QuorumRebuild['cause'], string>> = {
+  lostVoters: 'Too few voters have their metadata log to form a majority.',
+  betterCopy: 'No voter has the latest changes of the metadata.',
+  moved: 'The voters have new addresses, and the metadata log still names the former ones.',
+}
+
+function nodesText(ids: readonly number[]): string {
+  return ids.map((id) => `node ${id}`).join(' and ')
+}
+
+export function rebuildWords(
+  target: number,
+  { cause, source, isDynamic, cleared, formatted, unreached }: QuorumRebuild,
+): Words {
+  const { epoch, offset } = source.end
+  const reasons = [
+    REBUILD_CAUSES[cause],
+    `This step saves every copy of the metadata log, and gives node ${target} the best one, which is that of node ${source.id} (epoch ${count(epoch)}, offset ${count(offset)}).`,
+    isDynamic && `Node ${target} becomes the only voter, and later steps add the others.`,
+    cleared.length > 0 && `The copy of ${nodesText(cleared)} is moved out.`,
+    formatted.length > 0 && `The blank disks of ${nodesText(formatted)} are formatted.`,
+    unreached.length > 0 &&
+      `Changes that only ${nodesText(unreached)} had are lost. If such a disk returns, move its __cluster_metadata-0 out before Kafka starts on it, because former voters can form a second quorum.`,
+  ]
+  return { title: `Rebuild the quorum on node ${target}.`, reason: reasons.filter(Boolean).join(' ') }
 }
 
 export function addVoterWords({ id, directoryId, listeners, replaces }: VoterChange): Words {
@@ -103,13 +130,14 @@ function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
 
 function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Restore['held']>): Words {
   const voters = nodes.filter(({ isVoter }) => isVoter)
-  const names = (some: readonly NodeOnHost[]): string => `node ${some.map(({ id }) => id).join(' and node ')}`
+  const names = (some: readonly NodeOnHost[]): string => nodesText(some.map(({ id }) => id))
   const problems = voters.flatMap(({ id, problem, log }) => {
     if (problem !== null) return `Node ${id}: ${problem}.`
     return log?.isDamaged === true ? `The metadata log of node ${id} is damaged.` : []
   })
   const dirs = nodes.flatMap(({ id, isBroker }) => (isBroker ? `--log-dir ${hostPath(id)}` : []))
   const save = `If the metadata is lost for good, start no node. Save the disks with "salvage take ${dirs.join(' ')} --output FOLDER" and the same options as here, and replay them into a new cluster.`
+  const unread = nodes.filter(({ process }) => process === null)
   switch (obstacle) {
     case 'metadataLost':
       return {
@@ -119,14 +147,14 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
     case 'betterCopy': {
       const [best] = nodes.filter(({ log }) => log?.isDamaged === false).toSorted((a, b) => byLogEnd(b.log, a.log))
       return {
-        title: 'Restore the metadata, or save the disks for a new cluster.',
-        reason: `Most voters have lost their metadata log, and broker ${best?.id} has a later copy in ${pathOnHost(best?.metadataDir ?? '')} than any of them. This program does not move it to a voter. ${save}`,
+        title: 'Provide controllers on which the quorum can be rebuilt.',
+        reason: `Node ${best?.id} has a later copy of the metadata log in ${pathOnHost(best?.metadataDir ?? '')} than any voter. ${[...problems, 'Set up a controller in the place of each lost one, do not start it, and run this again.', save].join(' ')}`,
       }
     }
     case 'unreadVoter':
       return {
-        title: `Make the disk of ${names(voters.filter(({ process }) => process === null))} readable.`,
-        reason: `It may have the only copy of the latest metadata, because the voters with an intact log are not a majority. ${problems.join(' ')} If the disk of such a broker is lost, run "declare --broker ID --disks gone". If the controllers run, name them with --bootstrap-controller.`,
+        title: `Make the disk of ${names(unread.some(({ isVoter }) => isVoter) ? unread.filter(({ isVoter }) => isVoter) : unread)} readable.`,
+        reason: `It may have the only copy of the latest metadata, because the voters with an intact log are not a majority. ${problems.join(' ')} If the disk of such a node is lost, run "declare --broker ID --disks gone". If the controllers run, name them with --bootstrap-controller.`,
       }
     case 'staleMajority':
       return {

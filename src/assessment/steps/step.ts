@@ -7,7 +7,7 @@ import type { GroupMove } from '../../incident/state/group-events.js'
 import type { Progress, StepSummary } from '../../incident/state/record.js'
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/state/start-faults.js'
 import type { PartitionOffset } from '../../kafka/cluster/consumers.js'
-import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
+import type { LogEnd, NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog, UnknownLoss } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
@@ -113,6 +113,26 @@ export interface StopOutage {
 export type QuorumRestoreBlocker =
   'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'forked' | 'noElection' | 'tooFewVoters'
 
+/** How one controller gets the best copy of the metadata log, so that the quorum goes on from it. */
+export interface QuorumRebuild {
+  /**
+   * - lostVoters: too few voters can vote with a whole log.
+   * - betterCopy: a node without a vote has changes that the voters have lost.
+   * - moved: a dynamic quorum looks for its voters at their former addresses.
+   */
+  readonly cause: 'lostVoters' | 'betterCopy' | 'moved'
+  /** The node with the best copy. */
+  readonly source: { readonly id: number; readonly end: LogEnd }
+  /** Whether the controller becomes the only voter, to which later steps add the others. */
+  readonly isDynamic: boolean
+  /** The other voters whose copies are moved out, because they are damaged or name the former voter set. */
+  readonly cleared: readonly number[]
+  /** The controllers with blank disks, which get the id of this cluster. */
+  readonly formatted: readonly number[]
+  /** The voters whose hosts were not reached, and which may still have their disks. */
+  readonly unreached: readonly number[]
+}
+
 /** A voter as its host shows it, or one that joins a working quorum. The metadata log of the latter is not compared. */
 type VoterToStart =
   NodeOnHost | (Pick<NodeOnHost, 'id' | 'host' | 'isBroker' | 'rolesFile'> & { readonly joinsQuorum: true })
@@ -141,6 +161,7 @@ export type Action =
         readonly faults: readonly StartFault[]
       }
     }
+  | ({ readonly kind: 'rebuildQuorum'; readonly broker: number } & QuorumRebuild)
   | { readonly kind: 'addVoter'; readonly broker: number; readonly change: VoterChange }
   | { readonly kind: 'restoreAssignments' | 'linkSegments' | 'saveSegments' }
   /** `hasHostAccess`: earlier steps rescue the truncated segments. */
@@ -154,6 +175,8 @@ export type Action =
       readonly logDir: string | null
       /** The possible sources and targets. Present only if `question` is 'copy'. */
       readonly copy?: LogCopyCandidates
+      /** What the node is called, if the question is whether the quorum may be rebuilt without its metadata log. */
+      readonly ofQuorum?: 'controller' | 'node'
       /** Set if 'mount' is asked before the starts and elections. If skipped, it is asked again once the disk is needed. */
       readonly isEarly?: true
       /** The logs that a question about the state of disks offers to read, because the broker's start can truncate them. */

@@ -3,7 +3,7 @@ import { asSentence, count, counted } from '../../lib/text/wording.js'
 import { declareWords } from './declare-text.js'
 import { BEST, electWords } from './elect-text.js'
 import { withNodeWords } from './node-text.js'
-import { addVoterWords, quorumStepTitleAndReason } from './quorum-text.js'
+import { addVoterWords, quorumStepTitleAndReason, rebuildWords } from './quorum-text.js'
 import { saveWords } from './save-text.js'
 import { startWords } from './start-text.js'
 import type { Action, ProposedStep, Step } from './step.js'
@@ -27,6 +27,8 @@ export function stepTitleAndReason(
   switch (action.kind) {
     case 'restoreQuorum':
       return quorumStepTitleAndReason(action)
+    case 'rebuildQuorum':
+      return rebuildWords(action.broker, action)
     case 'addVoter':
       return addVoterWords(action.change)
     case 'fixRecord':

@@ -25,6 +25,7 @@ interface Traits {
 export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
   fixRecord: { phase: 'contain', needs: 'operator', writes: false, isRisky: false, isOptional: false },
   restoreQuorum: { phase: 'contain', needs: 'operator', writes: false, isRisky: false, isOptional: false },
+  rebuildQuorum: { phase: 'contain', needs: 'disks', writes: true, isRisky: true, isOptional: false },
   disableUnclean: { phase: 'contain', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
   linkSegments: { phase: 'contain', needs: 'disks', writes: true, isRisky: false, isOptional: true },
   saveSegments: { phase: 'contain', needs: 'disks', writes: true, isRisky: false, isOptional: true },

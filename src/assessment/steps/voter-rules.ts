@@ -21,6 +21,7 @@ import {
   stoppedControllerOf,
 } from './host-rules.js'
 import { stallText } from './quorum-text.js'
+import { rebuildSteps } from './rebuild-rules.js'
 import { stopControllers } from './restart-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
@@ -83,10 +84,18 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     .flatMap((host) => inspectStoppedNode(world, host) ?? [])
     .filter(({ action }) => !world.settled.has(stepKey(action)))
   if (looks.length > 0) return looks
-  const remedies = rivals.flatMap((node) => remedyOf(world, node) ?? [])
+  const remedies = rivals.flatMap((node) => remedyOf(world, node) ?? fixOfObstacles(world, node) ?? [])
   if (remedies.length > 0) return remedies
-  const held = isBack ? [] : stopped.flatMap((host) => holdForMetadata(world, host) ?? [])
+  const rebuild = rebuildSteps(world, nodes)
+  if (typeof rebuild === 'string') return [blockedQuorumStep(world, nodes, rebuild)]
+  // The fault of an only voter is its own copy, which the rebuild replaces.
+  const held =
+    isBack || (rebuild.length > 0 && voters.length === 1)
+      ? []
+      : stopped.flatMap((host) => holdForMetadata(world, host) ?? [])
   if (held.length > 0) return held.slice(0, 1)
+  if (rebuild.length > 0) return rebuild
+  if (nodes.some(({ hasNewerTopics }) => hasNewerTopics)) return [blockedQuorumStep(world, nodes, 'betterCopy')]
 
   const next = nextVoter(world, nodes, counted)
   if (typeof next !== 'string') {

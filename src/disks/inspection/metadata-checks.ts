@@ -27,7 +27,7 @@ import {
 import { isUnmigrated } from './settings-checks.js'
 import { BOOTSTRAP_CHECKPOINT_FILE, type LogDirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
 
-const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
+export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 const NEVER_MIGRATED =
   'This disk is from ZooKeeper mode: if the cluster was never migrated, restore its old settings instead of the folder. '
 
@@ -190,10 +190,14 @@ function logsWithRecords({ dirs }: BrokerFacts): LogFacts[] {
 }
 
 /** A rival copy on a node without the controller role harms only that node, and is the fault `metadataAhead`. */
-function isRival({ voters: own }: MetadataFacts, { broker, layout, voters, hasRivalMetadata }: BrokerFacts): boolean {
+function isRival(
+  { voters: own }: MetadataFacts,
+  { broker, layout, voters, hasRivalMetadata, metadataDir }: BrokerFacts,
+): boolean {
   if (layout?.config?.isController !== true) return false
+  const node = { id: broker, directoryId: metadataDir?.meta?.directoryId ?? null }
   const entries = voters?.map((id) => ({ id }))
-  return hasRivalMetadata || (entries !== undefined && hasRivalVoters(broker, own, entries))
+  return hasRivalMetadata || (entries !== undefined && hasRivalVoters(node, own, entries))
 }
 
 function isMetadataAhead(facts: BrokerFacts): boolean {

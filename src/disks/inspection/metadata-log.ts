@@ -6,7 +6,7 @@ import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image
 import { MetadataReplay } from '../../kafka/cluster/controllers/replay/replay.js'
 import type { LogEnd } from '../../kafka/cluster/nodes.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
-import { decodeMetadataRecord, decodeVoters } from '../../kafka/protocol/metadata-log/record-frame.js'
+import { decodeMetadataRecord, decodeVoters, VOTERS_RECORD } from '../../kafka/protocol/metadata-log/record-frame.js'
 import { RECORD_SCHEMAS } from '../../kafka/protocol/metadata-log/record-schemas.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
@@ -22,8 +22,8 @@ export const QUORUM_STATE_FILE = 'quorum-state'
 
 const SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
 const SEGMENT = /^\d{20}\.log$/
-/** The types of KRaft's control records. */
-const [SNAPSHOT_FOOTER, VOTERS] = [4, 6]
+/** The ControlRecordType of a snapshot's last record. */
+const SNAPSHOT_FOOTER = 4
 /** The bytes of a batch's header and of a topic id. The no-op batches that fill an idle log are smaller. */
 const LEAST_TOPIC_BYTES = 61 + 16
 const TOPIC_RECORDS: ReadonlySet<unknown> = new Set([RECORD_SCHEMAS.Topic.apiKey, RECORD_SCHEMAS.RemoveTopic.apiKey])
@@ -40,6 +40,10 @@ export interface MetadataLog extends MetadataLineage {
   readonly damage: { readonly path: string; readonly of: 'snapshot' | 'segment' | 'end' } | null
   /** The cluster's metadata up to the damage. Null if the `ReadScope` is `copy`, or a record could not be replayed. */
   readonly image: MetadataImage | null
+  /** The highest epoch that the node has seen, in its log or in an election. */
+  readonly seenEpoch: number
+  /** The number of bytes in the intact batches of the last segment that was read. */
+  readonly intactBytes: number
   /** When the last batch was written, in ms since 1970. It is 0 if no batch follows the snapshot. */
   readonly writtenAt: number
   /** When the first batch of the segments was written, in ms since 1970. Null if they begin at offset 0, or have none. */
@@ -58,7 +62,7 @@ type ReadScope = 'whole' | 'copy' | 'recent'
 /** Reads a node's metadata log. */
 export async function readMetadataLog(files: Files, dir: string, reach: ReadScope): Promise<MetadataLog> {
   const folder = join(dir, METADATA_FOLDER)
-  const names = ((await files.list(folder).catch(unusable)) ?? []).sort()
+  const names = (await files.list(folder).catch(unusable)) ?? []
   const state = String(await readEnd(files, join(folder, QUORUM_STATE_FILE)).catch(unusable))
   const voters = [...state.matchAll(/"voterId":\s*(\d+)/g)].map(([, id]) => ({
     id: Number(id),
@@ -66,21 +70,26 @@ export async function readMetadataLog(files: Files, dir: string, reach: ReadScop
     listeners: [],
   }))
   const reader = new LogReader(files, reach, voters.length === 0 ? null : voters)
-  const snapshot = names.findLast((name) => SNAPSHOT.test(name))
-  const [offset = 0, epoch = 0] = snapshot?.split('-').map((part) => Number.parseInt(part, 10)) ?? []
-  const segments = names.filter((name) => SEGMENT.test(name))
-  const skipped = reach === 'recent' ? segments.findLastIndex((name) => Number.parseInt(name, 10) <= offset) : 0
+  const { snapshot, offset, epoch, segments } = metadataFilesIn(names, reach)
   if (offset > 0) reader.end = { epoch, offset }
+  const paths = segments.map((name) => join(folder, name))
   const damage =
     (snapshot === undefined ? null : await reader.snapshot(join(folder, snapshot))) ??
-    (await reader.segments(
-      segments.slice(Math.max(0, skipped)).map((name) => join(folder, name)),
-      offset,
-    ))
-  const { end, epochs, writtenAt, topics, trimmedAt } = reader
+    (await reader.segments(paths, offset))
+  const { end, epochs, writtenAt, topics, trimmedAt, intactBytes } = reader
+  const seenEpoch = Math.max(end?.epoch ?? 0, Number(/"leaderEpoch":\s*(\d+)/.exec(state)?.[1] ?? 0))
   const spans = [...(offset > 0 ? [{ epoch, from: offset - 1, to: offset }] : []), ...reader.spans.values()]
   const lineage = { end, epochs, spans, snapshotEnd: offset, topics, voters: reader.voters }
-  return { ...lineage, damage, image: reader.image(), writtenAt, trimmedAt }
+  return { ...lineage, damage, image: reader.image(), writtenAt, trimmedAt, seenEpoch, intactBytes }
+}
+
+/** Of the names in a metadata folder: the newest snapshot with the offset and epoch of its end, and the segments to read. */
+export function metadataFilesIn(names: readonly string[], reach: ReadScope) {
+  const snapshot = names.toSorted().findLast((name) => SNAPSHOT.test(name))
+  const [offset = 0, epoch = 0] = snapshot?.split('-').map((part) => Number.parseInt(part, 10)) ?? []
+  const all = names.filter((name) => SEGMENT.test(name)).sort()
+  const skipped = reach === 'recent' ? all.findLastIndex((name) => Number.parseInt(name, 10) <= offset) : 0
+  return { snapshot, offset, epoch, segments: all.slice(Math.max(0, skipped)) }
 }
 
 /** Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. */
@@ -124,6 +133,7 @@ class LogReader {
   end: LogEnd | null = null
   epochs: QuorumEpochs = new Map()
   readonly spans = new Map<number, EpochSpan>()
+  intactBytes = 0
   writtenAt = 0
   trimmedAt: number | null = null
   topics: Map<string, TopicFate> | null = new Map()
@@ -200,6 +210,7 @@ class LogReader {
           offset = batch.lastOffset + 1
         }
       }
+      this.intactBytes = at
       return tailFrom(file, at)
     }
     return DiskFile.use(this.files, path, read).catch((error: unknown) => unusable(error) ?? 'damaged')
@@ -222,7 +233,7 @@ class LogReader {
       if (value === null) continue
       if (batch.isControl) {
         type = key?.readInt16BE(2) ?? null
-        if (type === VOTERS) {
+        if (type === VOTERS_RECORD) {
           this.voters = decodeVoters(value).map(({ id, directoryId, endpoints }) => ({
             id,
             directoryId,

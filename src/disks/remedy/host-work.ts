@@ -5,7 +5,16 @@ import { runOrThrow } from '../copy/host-machine.js'
 
 /** What a host does for one change: a function of remedy.sh, its paths, and one more argument. */
 export type HostOperation = readonly [
-  verb: 'write_draft' | 'copy_head' | 'own_files' | 'seal_files' | 'move_path' | 'move_out' | 'move_back' | ':',
+  verb:
+    | 'write_draft'
+    | 'copy_head'
+    | 'own_files'
+    | 'seal_files'
+    | 'move_path'
+    | 'move_out'
+    | 'move_back'
+    | 'swap_folder'
+    | ':',
   paths: readonly string[],
   value?: string,
 ]

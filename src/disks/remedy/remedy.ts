@@ -11,8 +11,10 @@ import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Held, isHeld, releaseHold, throughHold, withHold } from '../copy/held-dirs.js'
 import { hostMachine, ownerWords, runOrThrow } from '../copy/host-machine.js'
+import { copyFile } from '../copy/owned-files.js'
 import { type BrokerDirs, runningRefusal } from '../copy/request.js'
-import { METADATA_FOLDER } from '../inspection/metadata-log.js'
+import { METADATA_FOLDER, QUORUM_STATE_FILE } from '../inspection/metadata-log.js'
+import { asideName } from '../log-dir/aside-folder.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { ownershipIn } from '../log-dir/entries.js'
 import { isAsideName } from '../log-dir/folder-names.js'
@@ -133,12 +135,19 @@ export async function applyRemedy(
   const places = { dirs: Object.fromEntries(runs), asides: Object.fromEntries(dirs) }
   const journal: RemedyJournal = { format: 3, ...rest, ...places, changes: [...changes] }
   await startJournal(folder, JOURNAL, journal)
-  const moves = changes.filter(({ kind }) => kind === 'aside')
-  const unprepared = (await writeDrafts(held, journal)) ?? (await makeInnerAsides(held, journal, moves))
+  const moves = changes.filter(movesOut)
+  const unprepared =
+    (await writeDrafts(held, journal)) ??
+    (await writeFolderDrafts(held, journal)) ??
+    (await makeInnerAsides(held, journal, moves))
   if (unprepared !== null) return removeDrafts(disks, journal).then(() => unprepared)
   const workOf = (change: Change, path: string): HostOperation => {
     if (change.kind === 'aside') return ['move_out', [path, asidePath(journal, change.path)]]
     if (change.kind === 'rename') return ['move_path', [path, change.to]]
+    if (change.kind === 'install') {
+      const draft = folderDraftOf(journal, path)
+      return change.replaces ? ['swap_folder', [draft, path, asidePath(journal, path)]] : ['move_path', [draft, path]]
+    }
     if (change.kind === 'own') return ['own_files', [path], ownerWords(change.owner)]
     return isNewFile(change) ? ['move_path', [draftOf(change.path, journal.name), path]] : [':', []]
   }
@@ -168,14 +177,49 @@ async function writeDrafts(held: Held, journal: RemedyJournal): Promise<string |
   return bad === undefined ? null : failureText(bad, 'it does not read back as it was written: check that disk')
 }
 
+/** Kafka exits on a folder that is not named like a partition, but skips one that is named like this. */
+function folderDraftOf({ name }: RemedyJournal, path: string): string {
+  return join(dirname(path), asideName(name, new Set()))
+}
+
+/** Copies each folder that is to be installed to the host, under another name. Each file is synced and read back. */
+async function writeFolderDrafts({ disks, confirm }: Held, journal: RemedyJournal): Promise<string | null> {
+  const machine = hostMachine(disks, journal.broker)
+  for (const change of journal.changes.filter((one) => one.kind === 'install')) {
+    const { path, from, owner } = change
+    const draft = folderDraftOf(journal, path)
+    try {
+      await confirm(dirOf(journal, path))
+      await machine.makeDir(draft, owner)
+      for (const name of await disks.list(from)) await copyFile({ disks, owner }, join(from, name), join(draft, name))
+      await machine.sync(draft)
+    } catch (error) {
+      if (error instanceof HostError) throw error
+      return failureText(change, errorText(error))
+    }
+  }
+  return null
+}
+
+function movesOut(change: Change): boolean {
+  return change.kind === 'aside' || (change.kind === 'install' && change.replaces)
+}
+
 type NewFile = Extract<Change, { kind: 'write' | 'cut' }>
 
 function isNewFile(change: Change): change is NewFile {
   return change.kind === 'write' || change.kind === 'cut'
 }
 
-async function draftsLeft(disks: Disks, { changes, name }: RemedyJournal): Promise<string[]> {
-  const drafts = changes.filter(isNewFile).map(({ path }) => draftOf(path, name))
+function isWritten(change: Change): boolean {
+  return isNewFile(change) || change.kind === 'install'
+}
+
+async function draftsLeft(disks: Disks, journal: RemedyJournal): Promise<string[]> {
+  const drafts = journal.changes.flatMap((change) => {
+    if (change.kind === 'install') return folderDraftOf(journal, change.path)
+    return isNewFile(change) ? draftOf(change.path, journal.name) : []
+  })
   const found = await Promise.all(drafts.map((path) => exists(disks, path)))
   return drafts.filter((_, index) => found[index])
 }
@@ -183,7 +227,7 @@ async function draftsLeft(disks: Disks, { changes, name }: RemedyJournal): Promi
 async function removeDrafts(disks: Disks, journal: RemedyJournal): Promise<void> {
   const batches = [...chunks((await draftsLeft(disks, journal)).map(pathOnHost), MAX_PATHS_PER_COMMAND)]
   await Promise.all(
-    batches.map((paths) => runOrThrow(disks.writerOf(journal.broker), `${setPathArguments(paths)}; rm -f "$@"`)),
+    batches.map((paths) => runOrThrow(disks.writerOf(journal.broker), `${setPathArguments(paths)}; rm -rf "$@"`)),
   )
 }
 
@@ -273,6 +317,7 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
   const isMade = async (change: Change): Promise<boolean> => {
     const { path } = change
     if (change.kind === 'aside') return isMovedOut(path)
+    if (change.kind === 'install') return change.replaces ? isMovedOut(path) : exists(disks, path)
     if (change.kind === 'rename') return !(await exists(disks, path)) && exists(disks, change.to)
     if (change.kind === 'write') return hasText(disks, path, change.text)
     if (change.kind === 'cut') return (await disks.stat(path).catch(unusable))?.size === change.bytes
@@ -283,6 +328,11 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
   }
   const made = await Promise.all(changes.map(isMade))
   const inPlace = changes.filter((_, index) => made[index])
+  for (const { path } of inPlace.filter(({ kind }) => kind === 'install')) {
+    // An installed folder has no such file, and a controller writes one as it starts.
+    if (await exists(disks, join(path, QUORUM_STATE_FILE)))
+      throw new RefusedError('step', `Node ${broker} has run since the rebuild, so an undo could lose metadata.`)
+  }
   await refuseMissingOriginals(disks, journal, new Set(inPlace))
   return inPlace.reverse()
 }
@@ -317,7 +367,8 @@ export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<
     if (change.kind === 'own') return ['own_files', [path], ownerWords(change.before)]
     if (change.kind === 'rename') return ['move_path', [change.to, path]]
     const written = asidePath(journal, change.path, 'written')
-    return isNewFile(change)
+    if (change.kind === 'install' && change.replaces) return ['swap_folder', [asidePath(journal, path), path, written]]
+    return isWritten(change)
       ? ['move_out', [path, written]]
       : ['move_back', [asidePath(journal, change.path), path, written]]
   }
@@ -331,7 +382,7 @@ export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<
   const problem = await withHold(disks, before, async (held) => {
     const made = await changesToUndo(disks, journal)
     const failed =
-      (await makeInnerAsides(held, journal, made.filter(isNewFile))) ??
+      (await makeInnerAsides(held, journal, made.filter(isWritten))) ??
       (await performChanges(held, journal, made, undo))
     if (failed === null) await removeDrafts(disks, journal)
     return failed

@@ -128,3 +128,17 @@ move_back() {
   [ ! -f "$place" ] || move_out "$place" "$displaced" || return
   move_path "$moved" "$place"
 }
+
+# Moves a folder out, and another into its place. A node must never be left with neither, so no signal stops this between
+# the two moves, and the first is taken back if the second fails.
+swap_folder() {
+  local incoming="$1" place="$2" outgoing="$3"
+  (
+    trap '' HUP INT PIPE TERM
+    [ -d "$incoming" ] || { echo "$incoming is missing" && exit 1; }
+    move_out "$place" "$outgoing" || exit
+    mv "$incoming" "$place" && sync "${place%/*}" && exit
+    [ -e "$place" ] || mv "$outgoing" "$place"
+    exit 1
+  )
+}

@@ -1,4 +1,4 @@
-import type { VoterListener } from './voter-set.js'
+import type { VoterEntry, VoterListener } from './voter-set.js'
 
 /** The end of a metadata log. `epoch`: of the controller that wrote its last batch. */
 export interface LogEnd {
@@ -12,6 +12,8 @@ export type NodeProcess = 'stopped' | 'controller' | 'starting' | 'serving'
 export interface ControllerOnHost {
   /** The address that it advertises. Null if its settings do not show it. */
   readonly listener: VoterListener | null
+  /** Set if the settings of the other nodes name that address, so that they would find it as the only voter. */
+  readonly isBootstrap?: true
   /** The address at which a dynamic quorum looks for it, if that is another. */
   readonly movedFrom?: VoterListener
   /** Set if it is one of a majority that runs, and has elected no leader. */
@@ -45,6 +47,12 @@ export interface NodeOnHost {
   readonly standing?: 'best' | 'rival' | 'fork'
   /** The offset from which its copy differs from the best one. */
   readonly partsAt?: number
+  /** Set on the best copy if it has topics that no voter knows, as after a restore of the controllers from a backup. */
+  readonly hasNewerTopics?: true
+  /** Set if its disk is not formatted and has no metadata log, or is of another cluster. A wrong mount looks the same. */
+  readonly disk?: 'blank' | 'foreign'
+  /** Its entry in the voter set. */
+  readonly entry?: VoterEntry
   /** Present if its settings give it the controller role, whether or not it is a voter. */
   readonly controller?: ControllerOnHost
   /** Why its host cannot be read, or why its vote does not count, as a clause. */

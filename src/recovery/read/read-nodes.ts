@@ -19,7 +19,12 @@ import {
   type NodeSettings,
 } from '../../hosts/layout.js'
 import { boundHostOf, controllerAddressesIn, isLoopback, parseListener, protocolOf } from '../../hosts/listeners.js'
-import { bestCopyOf, type MetadataCopy, standingOf } from '../../kafka/cluster/controllers/metadata-copies.js'
+import {
+  bestCopyOf,
+  hasTopicsBeyond,
+  type MetadataCopy,
+  standingOf,
+} from '../../kafka/cluster/controllers/metadata-copies.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
 import {
@@ -85,7 +90,11 @@ export class NodeReader {
         else if (!problems.has(id)) problems.set(id, node)
       })
       await Promise.all(round)
-      const all = [...leads, ...[...found.values()].flatMap(leadsOf), ...this.#neighboursOf([...found.values()], first)]
+      const all = [
+        ...leads,
+        ...[...found.values()].flatMap((node) => [...leadsOf(node), ...configuredVotersOf(node).map(leadTo)]),
+        ...this.#neighboursOf([...found.values()], first),
+      ]
       leads = all.filter(({ id, host }) => !found.has(id) && !tried.has(`${id} ${host}`))
     }
     if (found.size === 0)
@@ -209,20 +218,30 @@ function readRecent({ disks, metadataDir }: Pick<Found, 'disks' | 'metadataDir'>
 
 /** Those in its metadata log come first: a dynamic quorum ignores controller.quorum.voters. Empty: it names none. */
 function votersOf({ log, settings }: Pick<Found, 'log' | 'settings'>): readonly VoterEntry[] {
-  const configured = staticVotersIn(listOf(settings.values.get('controller.quorum.voters')))
+  const configured = configuredVotersOf({ settings })
   return isDynamic(log.voters) || configured.length === 0 ? (log.voters ?? []) : configured
+}
+
+/** These are looked for even if the log names others, since the node may have been formatted as a quorum of its own. */
+function configuredVotersOf({ settings }: Pick<Found, 'settings'>): VoterEntry[] {
+  return staticVotersIn(listOf(settings.values.get('controller.quorum.voters')))
+}
+
+function leadTo({ id, listeners }: VoterEntry): Lead & { readonly id: number } {
+  return { id, host: listeners[0]?.host ?? null }
 }
 
 function leadsOf(node: Found): (Lead & { readonly id: number })[] {
   const brokers = node.log.image?.brokers ?? []
   return [
     ...brokers.flatMap(({ id, listeners }) => listeners.map(({ host }) => ({ id, host }))),
-    ...votersOf(node).map(({ id, listeners }) => ({ id, host: listeners[0]?.host ?? null })),
+    ...votersOf(node).map(leadTo),
   ]
 }
 
 function copyOf(node: Found): Found & MetadataCopy {
-  return { ...node, isController: hasControllerRole(node.settings.values), isWhole: isWhole(node.log) }
+  const [isController, directoryId] = [hasControllerRole(node.settings.values), node.meta?.directoryId ?? null]
+  return { ...node, isController, directoryId, isWhole: isWhole(node.log) }
 }
 
 /**
@@ -316,20 +335,25 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   const isVoter = (id: number): boolean => voters.some((voter) => voter.id === id)
   const voting = found.filter((node) => isVoter(node.id) && problemOf(node) === null)
   const best = bestOf(voting)
-  const image = best?.log.image ?? null
+  const isProven = voting.filter(({ log }) => isWhole(log)).length > voters.length / 2
+  // Beside a working quorum, a broker that was read later may simply have a topic that is new.
+  const hasNewerTopics =
+    best !== undefined &&
+    (!isRunning(witness) || !voting.some(isRunning)) &&
+    byLogEnd(witness.log.end, best.log.end) > 0 &&
+    hasTopicsBeyond(witness.log, best.log)
+  const image = (isWhole(witness.log) && (!isProven || hasNewerTopics) ? witness : best)?.log.image ?? null
   const leads = [...leadsOf(witness), ...leadsOf(best ?? witness)]
   const ids = new Set(
-    [
-      ...leads,
-      ...found.filter(
-        ({ id, settings }) => image === null || (standings.has(id) && hasControllerRole(settings.values)),
-      ),
-    ].map(({ id }) => id),
+    [...leads, ...found.filter(({ settings }) => image === null || hasControllerRole(settings.values))].map(
+      ({ id }) => id,
+    ),
   )
   const staticOf = staticSettingsOf(found)
   const nodes = [...ids].map((id): NodeOnHost => {
     const node = found.find((one) => one.id === id)
     const registered = image?.brokers.find((broker) => broker.id === id)
+    const entry = voters.find((voter) => voter.id === id)
     const { end = null } = node?.log ?? {}
     const isOwn = node !== undefined && hasBrokerRole(node.settings.values) && canSetRoles(node.settings)
     const seen = {
@@ -343,7 +367,11 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
       log: node === undefined || end === null ? null : { ...end, isDamaged: !isWhole(node.log) },
       problem: node === undefined ? (problems.get(id) ?? 'its host is not known') : problemOf(node),
       ...standings.get(id),
-      ...(node !== undefined && hasControllerRole(node.settings.values) && { controller: controllerOf(node, voters) }),
+      ...(id === witness.id && hasNewerTopics && { hasNewerTopics }),
+      ...(node !== undefined && diskOf(node, clusterId)),
+      ...(entry && { entry }),
+      ...(node !== undefined &&
+        hasControllerRole(node.settings.values) && { controller: controllerOf(node, voters, found) }),
       metadataDir: node?.metadataDir ?? null,
       rolesFile: isOwn && node.metadataDir !== null ? node.settings.file : null,
       ...(image?.configs.uncleanOf([id], staticOf) === false && { hasUncleanOff: true as const }),
@@ -361,8 +389,17 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   }
 }
 
+function diskOf({ meta, log }: Found, clusterId: string): Pick<NodeOnHost, 'disk'> {
+  if (meta === null) return log.end === null ? { disk: 'blank' } : {}
+  return (meta.clusterId ?? clusterId) === clusterId ? {} : { disk: 'foreign' }
+}
+
 /** A listener that is bound to every address advertises the machine's own name, which the voter set or the lead has. */
-function controllerOf({ id, host, settings: { values } }: Found, voters: readonly VoterEntry[]): ControllerOnHost {
+function controllerOf(
+  { id, host, settings: { values } }: Found,
+  voters: readonly VoterEntry[],
+  found: readonly Found[],
+): ControllerOnHost {
   const [name] = controllerListenerNamesIn(values)
   const own = ['advertised.listeners', 'listeners']
     .flatMap((key) => listenersIn(values, key, true).map(parseListener))
@@ -372,7 +409,10 @@ function controllerOf({ id, host, settings: { values } }: Found, voters: readonl
   const at = named ?? listed?.host ?? host
   const listener = own === undefined || at === null ? null : { ...own, host: at }
   const hasMoved = listener !== null && listed !== undefined && formatAddress(listed) !== formatAddress(listener)
-  return { listener, ...(hasMoved && isDynamic(voters) && { movedFrom: listed }) }
+  const isBootstrap =
+    listener !== null &&
+    found.every(({ settings }) => controllerAddressesIn(settings.values).includes(formatAddress(listener)))
+  return { listener, ...(isBootstrap && { isBootstrap }), ...(hasMoved && isDynamic(voters) && { movedFrom: listed }) }
 }
 
 /** A working quorum appends twice a second, so after one such pause and a follower's fetch its voters have a new batch. */

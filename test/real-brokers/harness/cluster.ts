@@ -31,6 +31,8 @@ export interface ClusterOptions {
   readonly controllers?: number
   /** The brokers are the voters, each with a metadata directory apart from its log.dirs. No other controller runs. */
   readonly combined?: boolean
+  /** The quorum is dynamic (Kafka 3.9 and later): the settings name its addresses, and the metadata log its voters. */
+  readonly dynamic?: boolean
   /** Combined nodes keep the metadata log in their first log directory, as Kafka does by default. */
   readonly metadataInLogDir?: boolean
   /** Put on top of `config` on one controller: controllerLogins of controller-logins.ts, say. */
@@ -87,11 +89,13 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   if (controllerPort === undefined) throw new Error('no port for the controller')
   const controllerAt = { id: firstVoter, host: options.controllerAt?.host ?? '127.0.0.1', port: controllerPort }
   const voters = [controllerAt, ...otherControllers]
+  const initialVoters = voters.map(({ id, host, port }) => `${id}@${host}:${port}:${newClusterId()}`).join()
   const formatArguments = [
     '--cluster-id',
     clusterId,
     ...(elr === undefined ? [] : ['--feature', `${ELR_FEATURE}=${elr ? 1 : 0}`]),
   ]
+  const ofVoters = options.dynamic ? [...formatArguments, '--initial-controllers', initialVoters] : formatArguments
 
   async function layOut(
     name: string,
@@ -108,7 +112,15 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
       ...(voter && combinedSettings(port, voter.port, join(home, options.metadataInLogDir ? 'disk1' : 'metadata'))),
       ...(kind === 'broker' ? options.brokerConfig : options.controllerConfig)?.({ id, port }),
     }
-    const layout = { id, port, logDirs, controller: controllerAt, otherControllers, config: { ...config, ...own } }
+    const layout = {
+      id,
+      port,
+      logDirs,
+      controller: controllerAt,
+      otherControllers,
+      dynamic: options.dynamic === true,
+      config: { ...config, ...own },
+    }
     const properties = join(home, 'server.properties')
     await writeFile(properties, kind === 'broker' ? brokerProperties(layout) : controllerProperties(layout))
     const uid = kind === 'broker' ? options.uid : undefined
@@ -138,13 +150,13 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
     const id = index + 1
     const dirs = Array.from({ length: logDirsPerBroker }, (_, dir) => `disk${dir + 1}`)
     const { logDirs, process } = await layOut(`broker${id}`, id, port, dirs, 'broker')
-    brokers.push(new TestBroker(id, port, logDirs, process, formatArguments))
+    brokers.push(new TestBroker(id, port, logDirs, process, combined ? ofVoters : formatArguments))
     controller ??= process
   }
   if (controller === undefined) throw new Error('a cluster needs a controller')
   const cluster = new TestCluster(version, clusterId, folder, controller, brokers, controllers)
   try {
-    for (const { process } of controllers) await process.launch('format-and-start', formatArguments)
+    for (const { process } of controllers) await process.launch('format-and-start', ofVoters)
     for (const broker of brokers) await broker.launch({ format: true })
     for (const { process } of controllers) await process.untilAnswering()
     for (const broker of brokers) await broker.untilStarted()

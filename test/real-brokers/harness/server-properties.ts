@@ -39,6 +39,7 @@ export interface NodeLayout {
   readonly controller: { readonly id: number; readonly host: string; readonly port: number }
   /** The other voters, on loopback. */
   readonly otherControllers?: readonly { readonly id: number; readonly port: number }[]
+  readonly dynamic?: boolean
   readonly config: Settings
 }
 
@@ -105,13 +106,15 @@ export function zookeeperProperties(port: number, dataDir: string): string {
   })
 }
 
-function shared({ id, logDirs, controller, otherControllers = [] }: NodeLayout): Settings {
+function shared({ id, logDirs, controller, otherControllers = [], dynamic }: NodeLayout): Settings {
   const voters = [controller, ...otherControllers.map((other) => ({ ...other, host: '127.0.0.1' }))]
   return {
     ...COMMON,
     'node.id': String(id),
     'log.dirs': logDirs.join(','),
-    'controller.quorum.voters': voters.map((voter) => `${voter.id}@${voter.host}:${voter.port}`).join(','),
+    ...(dynamic
+      ? { 'controller.quorum.bootstrap.servers': voters.map(({ host, port }) => `${host}:${port}`).join(',') }
+      : { 'controller.quorum.voters': voters.map((voter) => `${voter.id}@${voter.host}:${voter.port}`).join(',') }),
   }
 }
 

@@ -30,6 +30,8 @@ export interface MetadataCopy {
   readonly id: number
   /** Whether its node has the controller role. */
   readonly isController: boolean
+  /** Of the directory that holds the copy. Null if it is unknown. */
+  readonly directoryId: string | null
   readonly isWhole: boolean
   readonly log: MetadataLineage
 }
@@ -101,12 +103,12 @@ export function bestCopyOf<Copy extends MetadataCopy>(copies: readonly Copy[]): 
  * would elect itself. Example: one of three voters was formatted with --standalone.
  */
 export function hasRivalVoters(
-  id: number,
+  { id, directoryId }: Pick<MetadataCopy, 'id' | 'directoryId'>,
   own: MetadataLineage['voters'],
   voters: readonly (Partial<VoterEntry> & { readonly id: number })[],
 ): boolean {
   const directory = own?.find((voter) => voter.id === id)?.directoryId ?? null
-  if (directory === null) return false
+  if (directory === null || directory !== (directoryId ?? directory)) return false
   const isListed = voters.some((voter) => voter.id === id && (voter.directoryId ?? directory) === directory)
   return !isListed || (own?.length === 1 && voters.length > 1)
 }
@@ -122,6 +124,6 @@ export function standingOf(
   const where = parting === null ? {} : { partsAt: parting.offset }
   if (copy.isWhole && wouldLoseTopics(copy, best)) return { ...where, standing: 'fork' }
   const isOther = parting !== null && (parting.isForeign || (copy.isWhole && byLogEnd(copy.log.end, best.log.end) > 0))
-  const isRival = isOther || (copy.isController && hasRivalVoters(copy.id, copy.log.voters, voters))
+  const isRival = isOther || (copy.isController && hasRivalVoters(copy, copy.log.voters, voters))
   return { ...where, ...(isRival && { standing: 'rival' }) }
 }

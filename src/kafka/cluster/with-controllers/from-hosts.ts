@@ -76,10 +76,7 @@ export function readOnDisks({
   const voters = nodes.filter(({ isVoter }) => isVoter)
   const unread = voters.filter(({ process }) => process === null)
   const name = 'if the controllers run, name them with --bootstrap-controller'
-  if (
-    unread.length === voters.length ||
-    (unread.length >= majorityOf(nodes) && voters.every(({ isBroker }) => !isBroker))
-  )
+  if (unread.length === voters.length && nodes.every(({ controller }) => controller === undefined))
     return `the host of controller ${unread[0]?.id} cannot be read (${unread[0]?.problem}); ${name}`
   const hasMajority = hasMajorityRunning(nodes)
   if (image === null && hasMajority && nodes.length > 1) return `the metadata log on the disks cannot be read; ${name}`
@@ -139,6 +136,13 @@ function withEachBroker(image: MetadataImage, nodes: readonly NodeOnHost[]): Met
     isBroker ? (image.brokers.find((one) => one.id === id) ?? { id, listeners: [], rack: null, fenced: true }) : [],
   )
   return { ...image, brokers }
+}
+
+/** Whether most voters are dedicated controllers whose hosts cannot be read, so that they may well run. */
+export function hasUnreadControllers(nodes: readonly NodeOnHost[]): boolean {
+  const voters = nodes.filter(({ isVoter }) => isVoter)
+  const unread = voters.filter(({ process }) => process === null)
+  return unread.length >= majorityOf(nodes) && voters.every(({ isBroker }) => !isBroker)
 }
 
 /** The quorum as the disks show it, if a majority of the voters appends to the metadata log. Otherwise null. */

@@ -11,6 +11,7 @@ import type { ClusterSession, Silence } from '../session.js'
 import { type Broker, type ClusterSnapshot, INTERNAL_TOPICS, type Quorum } from '../snapshot.js'
 import { type ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
 import {
+  hasUnreadControllers,
   type NodesRead,
   type ReadElections,
   type ReadNodes,
@@ -144,8 +145,10 @@ export class Sources {
     const asked = (await this.reads?.read(this.#brokersId)) ?? null
     if (typeof asked === 'object' && asked !== null && showsEveryNode(asked)) return asked
     const onDisks = await this.#hosts(session)
-    if (onDisks !== null && typeof onDisks !== 'string') return onDisks
-    if (asked !== null && typeof asked !== 'string') return asked
+    const isAnswered = asked !== null && typeof asked !== 'string'
+    if (onDisks !== null && typeof onDisks !== 'string' && !(isAnswered && hasUnreadControllers(onDisks.nodes)))
+      return onDisks
+    if (isAnswered) return asked
     return [asked, onDisks].filter(Boolean).join('; ')
   }
 

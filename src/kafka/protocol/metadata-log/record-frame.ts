@@ -93,6 +93,21 @@ const VOTERS = {
   }),
 }
 
+/** The ControlRecordType of a VotersRecord. */
+export const VOTERS_RECORD = 6
+
+/** The control record that makes this node the only voter of a dynamic quorum. */
+export function onlyVoterRecord(
+  voter: Omit<OutputOf<typeof VOTERS>['voters'][number], 'kraftVersions'>,
+): ControlRecord {
+  const voters = [{ ...voter, kraftVersions: { min: 0, max: 1 } }]
+  const value = compileStruct(VOTERS, 0, true, 'ignore').encode({ version: 0, voters })
+  return { key: Buffer.from([0, 0, 0, VOTERS_RECORD]), value }
+}
+
+/** A NoOpRecord, as an idle quorum appends it: its type is 20, and it has no field. */
+export const NO_OP_RECORD = { key: null, value: Buffer.from([FRAME_VERSION, 20, 0, 0]) }
+
 /** @throws MalformedMessageError */
 export function decodeVoters(value: Buffer): OutputOf<typeof VOTERS>['voters'] {
   return (compileStruct(VOTERS, 0, true, 'ignore').decode(value) as OutputOf<typeof VOTERS>).voters

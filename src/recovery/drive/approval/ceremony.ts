@@ -94,6 +94,7 @@ export function stepConfirmationPhrase(
   if (kind === 'stop' || kind === 'start')
     return `${command?.name ?? kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
   if (kind === 'restoreQuorum') return `start node ${step.broker}${isRepeated ? ' again' : ''}`
+  if (kind === 'rebuildQuorum') return `rebuild on node ${step.broker}`
   if (kind === 'remedy') return `remedy broker ${step.broker}`
   if (!writesToClusterOrBrokerDisk(step)) return `accept ${counted(accept.length, 'risk')}`
   return electText(partitions.length, savedAs, VERBS[kind] ?? kind)

@@ -8,6 +8,7 @@ import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { faultCausesText } from '../../../incident/state/start-faults.js'
 import { someNames } from '../../../kafka/cluster/snapshot.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
+import { capitalized } from '../../../lib/text/wording.js'
 import type { QuestionReply, StepQuestion } from '../ports/operator.js'
 
 /** What the operator states about a broker's disks. */
@@ -111,7 +112,8 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
       }
       return {
         ...asked,
-        subject: logDir === null ? `Broker ${broker}` : `${logDir} on broker ${broker}`,
+        subject:
+          logDir === null ? `${capitalized(action.ofQuorum ?? 'broker')} ${broker}` : `${logDir} on broker ${broker}`,
         choices: DISK_STATE_ANSWERS[question],
         paths: paths[question],
         advice: question === 'down' ? downAdvice(step, broker, assessment) : ADVICE[question],

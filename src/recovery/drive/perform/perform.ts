@@ -24,6 +24,7 @@ import { performCopy } from './perform-copy.js'
 import { performDeletion } from './perform-deletion.js'
 import { performElect, performRestoreAssignments } from './perform-elect.js'
 import { performReplay } from './perform-produce.js'
+import { performRebuild } from './perform-rebuild.js'
 import { performRemedy, verifyManualFix } from './perform-remedy.js'
 import { performReplicaRepair } from './perform-replica-repair.js'
 import { performLinkSegments, performSaveSegments } from './perform-rescue.js'
@@ -110,6 +111,7 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
   if (action.kind === 'inspect' && action.look !== undefined)
     return (await local.looked) ?? inspectAndDeclareHostDisks(assessment, action.broker, action.look.logDir, local)
   if (action.kind === 'remedy') return performRemedy({ ...job, action }, local)
+  if (action.kind === 'rebuildQuorum') return performRebuild({ ...job, action }, local)
   if (action.kind === 'fix') return verifyManualFix({ ...job, action }, local)
   if (action.kind === 'inspect') return performInspect(assessment, action, local)
   if (action.kind === 'copy') return performCopy({ ...job, action }, local)

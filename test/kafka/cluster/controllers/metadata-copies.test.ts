@@ -18,7 +18,7 @@ function copy(id: number, epochs: readonly Epoch[], topics: string, voters = [10
     topics: new Map([...topics].map((topic) => [topic, 'exists' as const])),
     voters: voters.map(entry),
   }
-  return { id, isController: id > 100, isWhole: last !== undefined, log }
+  return { id, directoryId: `dir-${id}`, isController: id > 100, isWhole: last !== undefined, log }
 }
 
 /** Such as "1 best, 101 rival at 40". The order of the copies must not matter. */

@@ -1,0 +1,142 @@
+import { brokerDisksLookup } from '../../incident/disks/disks.js'
+import {
+  byLogEnd,
+  hasMajorityRunning,
+  hasWholeLog,
+  isRunning,
+  isStalled,
+  majorityOf,
+  type NodeOnHost,
+  withoutMetadata,
+} from '../../kafka/cluster/nodes.js'
+import { isDynamic } from '../../kafka/cluster/voter-set.js'
+import { isDeclaredLost } from './host-rules.js'
+import { stopControllers } from './restart-rules.js'
+import type { ProposedStep, QuorumRebuild, QuorumRestoreBlocker } from './step.js'
+import type { World } from './world.js'
+
+/**
+ * The steps that give one controller the best copy of the metadata log, if no start alone brings a quorum with that copy.
+ * They end with the rebuild, after which the usual rules start that controller. Empty if no rebuild is needed, or none
+ * would help.
+ *
+ * A node that does not answer may have a later copy, or may vote at this moment, and an empty directory may be a volume
+ * that is not mounted. So unless a majority of the voters has whole logs, the operator has to declare each such node.
+ */
+export function rebuildSteps(
+  world: World,
+  nodes: readonly NodeOnHost[],
+): readonly ProposedStep[] | QuorumRestoreBlocker {
+  const source = nodes.find(({ standing }) => standing === 'best')
+  const cause = source && causeOfRebuild(world, nodes, source)
+  if (source?.log == null || cause == null) return []
+  const silent = isProven(nodes) ? [] : nodes.filter((node) => isSilent(node) && !isDeclaredLost(world, node.id))
+  const questions = silent.flatMap((node) => questionAbout(world, node) ?? [])
+  if (questions.length > 0) return questions
+  if (silent.length > 0) return silent.some(({ process }) => process === null) ? 'unreadVoter' : []
+  if (nodes.some(({ partsAt }) => partsAt !== undefined)) return 'forked'
+
+  const isDynamicQuorum = isDynamic(nodes.flatMap(({ entry }) => entry ?? []))
+  const voters = nodes.filter(({ isVoter }) => isVoter)
+  const usable = nodes.filter(
+    (node) => canReturn(world, node) && node.controller !== undefined && node.metadataDir !== null,
+  )
+  const candidates = usable.filter(({ isVoter, controller }) => (isDynamicQuorum ? controller?.listener : isVoter))
+  const [target] = candidates.toSorted(byFitness)
+  // The members of a static quorum are in every node's settings, so a majority of them has to return.
+  if (target === undefined || (!isDynamicQuorum && candidates.length < majorityOf(nodes))) return []
+  const cleared = voters.filter(
+    (node) =>
+      node !== target && node.log !== null && (node.log.isDamaged || (isDynamicQuorum && node.problem === null)),
+  )
+  const stops = stopControllers(world, [target, ...cleared], () => STOP_REASON)
+  if (stops.length > 0) return stops
+  const rebuild: QuorumRebuild = {
+    cause,
+    source: { id: source.id, end: source.log },
+    isDynamic: isDynamicQuorum,
+    cleared: cleared.map(({ id }) => id),
+    formatted: usable.flatMap(({ id, disk }) => (disk === 'blank' ? id : [])),
+    unreached: voters.flatMap(({ id, process }) => (process === null ? id : [])),
+  }
+  const accept = cause === 'moved' ? [] : (['staleMetadata'] as const)
+  return [{ action: { kind: 'rebuildQuorum', broker: target.id, ...rebuild }, partitions: [], accept }]
+}
+
+const STOP_REASON =
+  'The quorum has to be rebuilt, which changes the metadata log of this node. If it is a broker too, the partitions that it leads are offline until the quorum is back.'
+
+/** Whether a majority of the voters has whole logs, so that one of them has every committed record. */
+function isProven(nodes: readonly NodeOnHost[]): boolean {
+  return nodes.filter(hasWholeLog).length >= majorityOf(nodes)
+}
+
+function causeOfRebuild(world: World, nodes: readonly NodeOnHost[], source: NodeOnHost): QuorumRebuild['cause'] | null {
+  const [voters, needed] = [nodes.filter(({ isVoter }) => isVoter), majorityOf(nodes)]
+  const whole = voters.filter(hasWholeLog)
+  // A copy on a disk that names no cluster was not compared.
+  if (whole.some(({ log }) => byLogEnd(log, source.log) > 0)) return null
+  const isAhead = whole.every(({ log }) => byLogEnd(source.log, log) > 0)
+  if (source.hasNewerTopics || (isAhead && !isProven(nodes))) return 'betterCopy'
+  if (!isDynamic(voters.flatMap(({ entry }) => entry ?? []))) {
+    const sound = voters.filter((node) => node.log?.isDamaged !== true && canReturn(world, node))
+    const hasDamage = voters.some(({ log }) => log?.isDamaged)
+    return hasDamage && sound.length < needed ? 'lostVoters' : null
+  }
+  const voting = whole.filter((node) => canReturn(world, node))
+  if (voting.length < needed) return 'lostVoters'
+  // A voter at a new address can still ask the others for their votes, and its leader then records that address.
+  const reachable = voting.filter(({ controller }) => controller?.movedFrom === undefined)
+  const works = hasMajorityRunning(nodes) && !isStalled(nodes)
+  return reachable.length < needed - 1 && !works ? 'moved' : null
+}
+
+function isSilent({ process, disk, isVoter }: NodeOnHost): boolean {
+  return process === null || (isVoter && disk !== undefined)
+}
+
+/** A blank disk is taken only on the operator's word, and no step changes the cluster id of a disk. */
+function canReturn(world: World, { id, process, disk }: NodeOnHost): boolean {
+  const isOwnDisk = disk === undefined || (disk === 'blank' && isDeclaredLost(world, id))
+  return process !== null && isOwnDisk && brokerDisksLookup(world.incident)(id).returns
+}
+
+/** Null if the node runs as a broker, or the operator has answered. */
+function questionAbout(world: World, { id, isBroker }: NodeOnHost): ProposedStep | null {
+  const action = {
+    kind: 'declare',
+    broker: id,
+    question: 'down',
+    logDir: null,
+    ofQuorum: isBroker ? 'node' : 'controller',
+  } as const
+  const isAnswered = brokerDisksLookup(world.incident)(id).pending.some(({ by }) => by === 'operator')
+  return isAnswered || world.hosts.get(id)?.state === 'up' ? null : { action, partitions: [] }
+}
+
+/**
+ * The brokers find a new leader only at their bootstrap addresses. Among those, a node that serves as a broker and need
+ * not stop goes last, and one that has the log goes first.
+ */
+function byFitness(a: NodeOnHost, b: NodeOnHost): number {
+  const isFound = ({ controller }: NodeOnHost): number => Number(controller?.isBootstrap === true)
+  const serves = (node: NodeOnHost): number => Number(node.isBroker && isRunning(node) && !hasWholeLog(node))
+  const wholeLogOf = ({ log }: NodeOnHost) => (log?.isDamaged ? null : log)
+  return isFound(b) - isFound(a) || serves(a) - serves(b) || byLogEnd(wholeLogOf(b), wholeLogOf(a)) || a.id - b.id
+}
+
+/** A node as the forecast expects it after the rebuild on `target`. */
+export function nodeAfterRebuild(
+  { standing: _, hasNewerTopics: __, disk, ...node }: NodeOnHost,
+  target: number,
+  { source, isDynamic: isAlone, cleared, formatted }: QuorumRebuild,
+): NodeOnHost {
+  if (node.id === target) {
+    const log = { epoch: source.end.epoch + 1, offset: source.end.offset + 1, isDamaged: false }
+    const controller = { listener: node.controller?.listener ?? null }
+    return { ...node, isVoter: true, log, isCurrent: true, problem: null, standing: 'best', controller }
+  }
+  const left = cleared.includes(node.id) ? withoutMetadata(node) : node
+  const stillBlank = disk !== undefined && !formatted.includes(node.id) && { disk }
+  return { ...left, ...stillBlank, isVoter: node.isVoter && !isAlone, isCurrent: false }
+}

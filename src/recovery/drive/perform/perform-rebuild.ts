@@ -1,0 +1,198 @@
+import { randomBytes } from 'node:crypto'
+import { basename, join } from 'node:path'
+import { throughHold, withHold } from '../../../disks/copy/held-dirs.js'
+import { METADATA_FOLDER, type MetadataLog, readMetadataLog } from '../../../disks/inspection/metadata-log.js'
+import { asideFolderOf, parentStateOf } from '../../../disks/log-dir/aside-folder.js'
+import { ownershipIn } from '../../../disks/log-dir/entries.js'
+import { META_PROPERTIES, metaIn } from '../../../disks/log-dir/mounted-log-dir.js'
+import type { Change } from '../../../disks/remedy/changes.js'
+import { buildMetadataLog, EPOCH_JUMP, saveMetadataLog } from '../../../disks/remedy/metadata-folder.js'
+import { applyRemedy } from '../../../disks/remedy/remedy.js'
+import type { Disks } from '../../../hosts/disks.js'
+import { type Ownership, unusable } from '../../../hosts/files.js'
+import { record } from '../../../incident/incident-stores.js'
+import { byLogEnd, type NodeOnHost } from '../../../kafka/cluster/nodes.js'
+import { pathOnHost } from '../../../lib/files/host-path.js'
+import { RefusedError } from '../../../lib/refused.js'
+import { counted } from '../../../lib/text/wording.js'
+import type { StepOutcome } from '../ports/operator.js'
+import {
+  brokerDiskAccess,
+  type StepJob,
+  type StepPortsWithOptionalCluster,
+  suggestedCommandLine,
+} from '../ports/performing.js'
+import { timestampedFolderPath } from './perform-save.js'
+
+/** What the parts of one rebuild share. `folder` is on this machine, and takes the saved copies and the journals. */
+interface Rebuild {
+  readonly disks: Disks
+  readonly clusterId: string
+  readonly folder: string
+}
+
+/**
+ * Saves every copy of the metadata log, and gives one controller the best. Each node's part is a remedy with a journal of
+ * its own, and the order makes every interruption safe. Blank disks are formatted first, which loses nothing. The other
+ * voters' copies are moved out last, when the rebuilt log has all that they have. If a kill comes before that, the next
+ * reading finds them to be rivals of the rebuilt log.
+ */
+export async function performRebuild(
+  { assessment, action }: StepJob<'rebuildQuorum'>,
+  performer: StepPortsWithOptionalCluster,
+): Promise<StepOutcome> {
+  const { clusterId, nodes = [] } = assessment.reading.snapshot
+  const { clock, stop } = performer
+  const disks = brokerDiskAccess(performer.hosts, assessment)
+  const folder = timestampedFolderPath(performer.folders.salvages, 'remedy', clock.now())
+  const rebuild = { disks, clusterId, folder }
+  const saved = await saveCopies(rebuild, nodes, performer)
+  const [source, target] = [saved.get(action.source.id), nodes.find(({ id }) => id === action.broker)]
+  const isWhole = source !== undefined && (source.damage?.of ?? 'end') === 'end'
+  if (!isWhole || byLogEnd(source.end, action.source.end) !== 0 || target?.metadataDir == null)
+    throw new RefusedError(
+      'step',
+      `The copy of node ${action.source.id} has changed or cannot be saved. Nothing was changed.`,
+    )
+  // A saved copy has no index, so it may show damage before its snapshot that the reading has skipped.
+  const grown = nodes.find(
+    ({ id, log }) =>
+      saved.get(id)?.damage === null && log?.isDamaged === false && byLogEnd(saved.get(id)?.end ?? null, log) !== 0,
+  )
+  if (grown !== undefined)
+    throw new RefusedError('step', `The copy of node ${grown.id} has changed or cannot be saved. Nothing was changed.`)
+  stop.throwIfAborted()
+
+  const changed = [...new Set([target.id, ...action.cleared, ...action.formatted])]
+  const leaving = nodes.flatMap(({ id, isVoter, controller, entry }) =>
+    action.isDynamic && isVoter && id !== target.id
+      ? { id, listeners: controller?.listener ? [controller.listener] : (entry?.listeners ?? []) }
+      : [],
+  )
+  await record(
+    performer,
+    clusterId,
+    { type: 'votersLeaving', voters: leaving, at: clock.now() },
+    ...changed.map((broker) => ({ type: 'hostChanged', broker, at: clock.now() }) as const),
+  )
+  for (const id of action.formatted) await format(rebuild, id, action.isDynamic)
+
+  const epoch = Math.max(...[...saved.values()].map(({ seenEpoch }) => seenEpoch)) + EPOCH_JUMP
+  const voter = action.isDynamic ? await voterOf(disks, target, target.metadataDir) : null
+  const best = { dir: copyFolderOf(rebuild, action.source.id), end: action.source.end, intactBytes: source.intactBytes }
+  const built = await buildMetadataLog(best, join(folder, 'rebuilt'), { epoch, voter })
+  if (built.damage !== null || byLogEnd(built.end, { epoch, offset: best.end.offset + 1 }) !== 0)
+    throw new RefusedError('step', `The rebuilt log in ${folder} does not read back whole, and was not installed.`)
+  const from = join(folder, 'rebuilt', METADATA_FOLDER)
+  const journal = await changeMetadata(rebuild, target, saved, (path, owner, replaces) => [
+    { kind: 'install', path, from, replaces, owner },
+  ])
+  const others: string[] = []
+  for (const node of nodes.filter(({ id }) => action.cleared.includes(id)))
+    others.push(await changeMetadata(rebuild, node, saved, (path) => [{ kind: 'aside', path }]))
+  return {
+    isDone: true,
+    text: `Saved ${counted(saved.size, 'copy', 'copies')} of the metadata log in ${folder}, and rebuilt the quorum on node ${target.id}. Until that node starts, undo-remedy can reverse this with the journals in ${[journal, ...others].join(', ')}.`,
+    notes: ['The saved copies hold ACLs, SCRAM credentials and settings. Delete them once the quorum works.'],
+    undo: suggestedCommandLine(performer, 'undo-remedy', journal),
+  }
+}
+
+function copyFolderOf({ folder }: Rebuild, node: number): string {
+  return join(folder, `copy-${node}`)
+}
+
+async function saveCopies(
+  rebuild: Rebuild,
+  nodes: readonly NodeOnHost[],
+  { stop, onEvent }: StepPortsWithOptionalCluster,
+): Promise<Map<number, MetadataLog>> {
+  const held = nodes.flatMap(({ id, log, metadataDir }) =>
+    log === null || metadataDir === null ? [] : { id, metadataDir },
+  )
+  const saved = new Map<number, MetadataLog>()
+  for (const { id, metadataDir } of held) {
+    stop.throwIfAborted()
+    saved.set(id, await saveMetadataLog(rebuild.disks, metadataDir, copyFolderOf(rebuild, id)))
+    onEvent({ type: 'count', done: saved.size, total: held.length, unit: 'file' })
+  }
+  return saved
+}
+
+async function voterOf(disks: Disks, { id, controller }: NodeOnHost, dir: string) {
+  const directoryId = (await metaIn(throughHold(disks), dir))?.directoryId
+  if (directoryId == null || controller?.listener == null)
+    throw new RefusedError('step', `${dir} has no directory.id. Format node ${id} with --no-initial-controllers.`)
+  return { id, directoryId, endpoints: [controller.listener] }
+}
+
+/** Gives each blank directory of a node a meta.properties, which is all that Kafka needs to join an existing quorum. */
+async function format(rebuild: Rebuild, node: number, hasDirectoryIds: boolean): Promise<void> {
+  const { disks, clusterId } = rebuild
+  const { logDirs } = await disks.layoutOf(node)
+  await remedy(rebuild, node, `format-${node}`, logDirs, async () => {
+    const changes: Change[] = []
+    for (const dir of logDirs) {
+      if ((await throughHold(disks).list(dir)).some((name) => !BLANK_ENTRY.test(name)))
+        throw new RefusedError('step', `${pathOnHost(dir)} on node ${node} is not empty, so it was not formatted.`)
+      // Kafka's tools would take an id that begins with a dash for an option.
+      const id = hasDirectoryIds ? `directory.id=${randomBytes(16).toString('base64url').replace(/^-/, 'K')}\n` : ''
+      const text = `cluster.id=${clusterId}\nnode.id=${node}\nversion=1\n${id}`
+      changes.push({
+        kind: 'write',
+        path: join(dir, META_PROPERTIES),
+        text,
+        owner: { ...(await ownerOf(disks, node, dir)), mode: 0o644 },
+      })
+    }
+    return changes
+  })
+}
+
+/** What a new file system, a failed start or an interrupted format leaves in a directory. */
+const BLANK_ENTRY = /^(lost\+found|\.lock|meta\.properties.*)$/
+
+async function ownerOf(disks: Disks, node: number, dir: string): Promise<Ownership> {
+  const { uid, gid } = (await disks.layoutOf(node)).user ?? (await ownershipIn(disks, dir))
+  return { uid, gid, mode: (await disks.stat(dir)).mode }
+}
+
+/** Changes a node's metadata folder, unless its log has changed since it was saved. @returns the journal's folder */
+async function changeMetadata(
+  rebuild: Rebuild,
+  { id, metadataDir }: NodeOnHost,
+  saved: ReadonlyMap<number, MetadataLog>,
+  changesOf: (path: string, owner: Ownership, exists: boolean) => Change[],
+): Promise<string> {
+  const { disks } = rebuild
+  const dir = metadataDir ?? ''
+  return remedy(rebuild, id, `node-${id}`, [dir], async () => {
+    const { end } = await readMetadataLog(disks, dir, 'recent')
+    const before = saved.get(id)
+    if (byLogEnd(end, before?.end ?? null) !== 0 && (before?.damage ?? null) === null)
+      throw new RefusedError('step', `The metadata log of node ${id} has changed since it was saved.`)
+    const path = join(dir, METADATA_FOLDER)
+    return changesOf(path, await ownerOf(disks, id, dir), (await disks.stat(path).catch(unusable)) !== null)
+  })
+}
+
+/** Holds a node down, and makes the changes that `plan` then gives. @returns the journal's folder @throws RefusedError */
+async function remedy(
+  { disks, clusterId, folder }: Rebuild,
+  broker: number,
+  part: string,
+  dirs: readonly string[],
+  plan: () => Promise<Change[]>,
+): Promise<string> {
+  const asides = dirs.map(async (dir) => {
+    const real = await disks.realPath(dir)
+    return [dir, asideFolderOf(real, await parentStateOf(disks, real), new Set())] as const
+  })
+  const places = { clusterId, broker, name: basename(folder), dirs: new Map(await Promise.all(asides)), faults: [] }
+  const journal = join(folder, part)
+  const problem = await withHold(disks, { broker, dirs }, async (held) =>
+    applyRemedy(held, { ...places, changes: await plan() }, journal, () => {}),
+  )
+  if (problem !== null) throw new RefusedError('step', `${problem}. The journal is in ${journal}.`)
+  return journal
+}

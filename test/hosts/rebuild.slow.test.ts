@@ -1,0 +1,171 @@
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
+import { localDisks } from '../../src/hosts/hosts.js'
+import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
+import { count } from '../../src/lib/text/wording.js'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { played, unwrapped } from '../cli/played.js'
+import { votersBatch } from './metadata-log.js'
+import { contentsOf } from './on-hosts.js'
+
+const NODES = [1, 2, 3]
+
+/** Three combined nodes have lost power. The simulator writes their disks, and never runs on a rebuilt log. */
+async function blackout(quorum: 'static' | 'dynamic') {
+  const night = await played(loadNamedScenario('blackout'))
+  const dirOf = (node: number) => join(night.folder, String(node), 'a')
+  const metadataOf = (node: number) => join(dirOf(node), '__cluster_metadata-0')
+  const settingsOf = (node: number) => join(night.folder, `server-${node}.properties`)
+  const directoryOf = (node: number) =>
+    /directory\.id=(.*)/.exec(readFileSync(join(dirOf(node), 'meta.properties'), 'utf8'))![1]!
+  const fileOf = (node: number, suffix: string) =>
+    join(metadataOf(node), readdirSync(metadataOf(node)).findLast((name) => name.endsWith(suffix))!)
+  const logOf = (node: number) => readMetadataLog(localDisks, dirOf(node), 'whole')
+  const append = async (node: number, leaderEpoch: number) => {
+    const records = [{ offset: (await logOf(node)).end!.offset, timestamp: 1, key: null, value: null, headers: [] }]
+    appendFileSync(fileOf(node, '.log'), encodeBatch({ records, leaderEpoch }))
+  }
+  for (const node of NODES) {
+    appendFileSync(settingsOf(node), `controller.listener.names=CONTROLLER\nlisteners=CONTROLLER://ctl-${node}:9093\n`)
+    if (quorum === 'static') continue
+    appendFileSync(fileOf(node, '.log'), votersBatch((await logOf(node)).end!.offset, NODES, directoryOf))
+  }
+  /** Does what needs no command on a host, and returns the step that is next. */
+  const next = async (...accepted: string[]) => {
+    const { stdout } = await night.run('recover', '--yes', '--json', ...accepted.flatMap((code) => ['--accept', code]))
+    const { steps, performed } = JSON.parse(stdout)
+    return { ...steps.find(({ state }: { state: string }) => state === 'ready'), performed }
+  }
+  const disks = () => NODES.map((node) => contentsOf(dirOf(node)))
+  const gone = (node: number) => night.run('declare', '--broker', String(node), '--disks', 'gone')
+  return { ...night, dirOf, directoryOf, metadataOf, settingsOf, fileOf, logOf, append, next, disks, gone }
+}
+
+const journalIn = (performed: readonly { undo?: string[] }[]) =>
+  performed.findLast(({ undo }) => undo)!.undo!.find((word) => word.includes('/node-'))!
+
+describe('a dynamic quorum that has lost its majority', () => {
+  test('is rebuilt only once the silent voters are declared and the risk is accepted', async () => {
+    const { next, gone, settingsOf, disks, logOf, run, directoryOf } = await blackout('dynamic')
+    for (const node of [2, 3]) rmSync(settingsOf(node))
+    const [before, { end }] = [disks(), await logOf(1)]
+    await gone(2)
+    expect(await next('staleMetadata')).toMatchObject({ kind: 'declare', broker: 3 })
+    await gone(3)
+    expect(await next()).toMatchObject({
+      kind: 'rebuildQuorum',
+      broker: 1,
+      reason: expect.stringContaining('second quorum'),
+    })
+    await run('recover', '--yes', '--accept', 'staleMetadata', '--read-only').catch(() => {})
+    expect(disks()).toEqual(before)
+
+    const { id, performed } = await next('staleMetadata')
+    expect(id).toBe('restoreQuorum-1')
+    const listeners = [{ name: 'CONTROLLER', host: 'ctl-1', port: 9093 }]
+    expect(await logOf(1)).toMatchObject({
+      damage: null,
+      end: { epoch: end!.epoch + 1_000_000, offset: end!.offset + 1 },
+      voters: [{ id: 1, directoryId: directoryOf(1), listeners }],
+    })
+    const saved = await readMetadataLog(localDisks, join(dirname(journalIn(performed)), 'copy-1'), 'whole')
+    expect(saved.end).toEqual(end)
+
+    expect((await run('undo-remedy', journalIn(performed), '--yes')).exit).toBe(0)
+    expect(disks()).toEqual(before)
+  })
+
+  test('takes the best copy without its torn end, clears the others, and cannot be undone after a start', async () => {
+    const { next, run, append, fileOf, metadataOf, logOf } = await blackout('dynamic')
+    await append(3, 1)
+    const { end } = await logOf(3)
+    appendFileSync(fileOf(3, '.log'), Buffer.alloc(30))
+    rmSync(metadataOf(1), { recursive: true })
+    truncateSync(fileOf(2, '.checkpoint'), 100)
+    const { id, performed } = await next('staleMetadata')
+    expect([id, existsSync(metadataOf(2))]).toEqual(['restoreQuorum-3', false])
+    expect(await logOf(3)).toMatchObject({ damage: null, end: { offset: end!.offset + 1 } })
+    writeFileSync(join(metadataOf(3), 'quorum-state'), '{}')
+    await expect(run('undo-remedy', journalIn(performed), '--yes')).rejects.toThrow('has run since')
+  })
+
+  test('moves out the copy of a former voter that returns, before anything starts', async () => {
+    const { next, gone, run, settingsOf, metadataOf } = await blackout('dynamic')
+    const settings = readFileSync(settingsOf(2))
+    for (const node of [2, 3]) rmSync(settingsOf(node))
+    for (const node of [2, 3]) await gone(node)
+    expect(await next('staleMetadata')).toMatchObject({ id: 'restoreQuorum-1' })
+    writeFileSync(settingsOf(2), settings)
+    await run('declare', '--broker', '2', '--disks', 'intact')
+    expect(await next('unprovenRemedy')).toMatchObject({ id: 'restoreQuorum-1' })
+    expect(existsSync(metadataOf(2))).toBe(false)
+  })
+
+  test('formats a blank disk only once it is declared emptied', async () => {
+    const { next, run, dirOf, metadataOf } = await blackout('dynamic')
+    rmSync(metadataOf(2), { recursive: true })
+    rmSync(dirOf(3), { recursive: true })
+    mkdirSync(dirOf(3))
+    expect(await next('staleMetadata')).toMatchObject({ kind: 'declare', broker: 3 })
+    await run('declare', '--broker', '3', '--disks', 'emptied')
+    expect(await next('staleMetadata')).toMatchObject({ id: 'restoreQuorum-1' })
+    expect(readFileSync(join(dirOf(3), 'meta.properties'), 'utf8')).toMatch(
+      /SIMULATED-blackout\nnode.id=3\n.*\ndirectory.id=/,
+    )
+  })
+
+  test('is not rebuilt if the copies part, and the step says where', async () => {
+    const { next, gone, append, metadataOf, logOf, disks } = await blackout('dynamic')
+    const { offset } = (await logOf(1)).end!
+    await append(1, 1)
+    await append(2, 2)
+    rmSync(metadataOf(3), { recursive: true })
+    await gone(1)
+    const before = disks()
+    expect((await next('staleMetadata')).reason).toContain(`node 1 parts from it at offset ${count(offset)}.`)
+    expect(disks()).toEqual(before)
+  })
+})
+
+test('a static quorum with a damaged majority keeps its voters, and starts from the whole copy', async () => {
+  const { next, fileOf, metadataOf, logOf } = await blackout('static')
+  for (const node of [1, 2]) truncateSync(fileOf(node, '.checkpoint'), 100)
+  expect(await next('staleMetadata')).toMatchObject({ id: 'restoreQuorum-3' })
+  expect([1, 2].map((node) => existsSync(metadataOf(node)))).toEqual([false, false])
+  const { damage, voters, image } = await logOf(3)
+  expect([damage, voters, image?.partitions.length]).toEqual([null, null, 2])
+})
+
+test('a node that would elect itself is named by inspect, and its copy is moved out before any start', async () => {
+  const { next, run, metadataOf, directoryOf } = await blackout('static')
+  rmSync(metadataOf(1), { recursive: true })
+  mkdirSync(metadataOf(1))
+  writeFileSync(join(metadataOf(1), `${'0'.repeat(20)}.log`), votersBatch(0, [1], directoryOf))
+  expect((await run('status')).stdout).toMatch(/1 .*OTHER/)
+  expect(unwrapped((await run('inspect', '--broker', '1')).stdout)).toContain('another history or voter set')
+  expect(await next()).toMatchObject({ kind: 'remedy', broker: 1, accept: ['unprovenRemedy'] })
+  expect(await next('unprovenRemedy')).toMatchObject({ id: 'restoreQuorum-2' })
+  expect(existsSync(metadataOf(1))).toBe(false)
+})
+
+test('no role is changed while most voters repeat an error about votes, until their settings change', async () => {
+  const { next, folder, settingsOf } = await blackout('static')
+  const error = '[2026-01-05 10:00:00,000] ERROR [RaftManager id=1] Unexpected error NOVEL in VOTE response\n'
+  for (const node of [1, 2]) writeFileSync(join(folder, `server-${node}.log`), error.repeat(20))
+  expect(await next()).toMatchObject({ id: 'noElection', optional: true, reason: expect.stringContaining('NOVEL') })
+  const later = new Date(Date.now() + 5_000)
+  utimesSync(settingsOf(1), later, later)
+  expect(await next()).toMatchObject({ id: 'restoreQuorum-1' })
+})
