@@ -169,3 +169,16 @@ test('no role is changed while most voters repeat an error about votes, until th
   utimesSync(settingsOf(1), later, later)
   expect(await next()).toMatchObject({ id: 'restoreQuorum-1' })
 })
+
+test('a disk of another cluster is to be formatted only if it has no log', async () => {
+  const { run, dirOf } = await blackout('static')
+  const meta = readFileSync(join(dirOf(3), 'meta.properties'), 'utf8').replace('SIMULATED-blackout', 'SIMULATED-other')
+  const advice = async () => {
+    writeFileSync(join(dirOf(3), 'meta.properties'), meta)
+    return unwrapped((await run('inspect', '--broker', '3')).stdout)
+  }
+  expect(await advice()).toContain('Do not edit the id or format')
+  rmSync(dirOf(3), { recursive: true })
+  mkdirSync(dirOf(3))
+  expect(await advice()).toContain('kafka-storage format --cluster-id SIMULATED-blackout')
+})

@@ -1,6 +1,6 @@
 import { controllersBesideQuorum, nodeStateOf } from '../../incident/nodes/node-state.js'
 import { lastStopOrStartOf, pendingChangesOf, restartHoldId } from '../../incident/nodes/restart-holds.js'
-import { nodeRecordOf } from '../../incident/state/node-records.js'
+import { nodeRecordOf, nodesWith } from '../../incident/state/node-records.js'
 import { followsQuorum } from '../../kafka/cluster/voters.js'
 import { inspectStoppedNode, manualFixBeforeStart, nextRemedyOf, stoppedControllerOf } from './host-rules.js'
 import { lastKnownHostname } from './inspect-rules.js'
@@ -36,15 +36,20 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
 }
 
 /** The nodes that follow a dynamic quorum without a vote: on a replaced disk, or since a step has taken them out. */
-function votersToAdd({ reading, incident }: World): ProposedStep[] {
+function votersToAdd({ reading, incident, isForecast, settled, hosts }: World): ProposedStep[] {
   const { quorum, nodes } = reading.snapshot
-  return [...((nodes === undefined && quorum?.joinable) || [])].flatMap(([id, directoryId]) => {
-    const voter = quorum?.voters.find((one) => one.id === id)
+  if (nodes !== undefined || quorum?.joinable === undefined) return []
+  const following = [...quorum.joinable].flatMap(([id, directoryId]) => {
+    const voter = quorum.voters.find((one) => one.id === id)
     const { listeners = [] } = voter ?? nodeRecordOf(incident.progress, id).formerVoter ?? {}
     if (listeners.length === 0 || voter?.caughtUp === true || voter?.directoryId === directoryId) return []
-    const change = { id, directoryId, listeners, replaces: voter?.directoryId ?? null }
-    return { action: { kind: 'addVoter', broker: id, change }, partitions: [] }
+    return { broker: id, change: { id, directoryId, listeners, replaces: voter?.directoryId ?? null } }
   })
+  const isStarted = (id: number): boolean => settled.has(`restoreQuorum-${id}`) || hosts.get(id)?.state === 'up'
+  const expected = (isForecast ? nodesWith(incident.progress, 'formerVoter') : []).flatMap((broker) =>
+    isStarted(broker) ? { broker, change: null } : [],
+  )
+  return [...following, ...expected].map((one) => ({ action: { kind: 'addVoter', ...one }, partitions: [] }))
 }
 
 /** Whether the controller is down, or a step has begun to deal with it. One whose hold was skipped is left alone. */

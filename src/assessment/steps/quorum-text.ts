@@ -77,10 +77,12 @@ export function rebuildWords(
   return { title: `Rebuild the quorum on node ${target}.`, reason: reasons.filter(Boolean).join(' ') }
 }
 
-export function addVoterWords({ id, directoryId, listeners, replaces }: VoterChange): Words {
+export function addVoterWords(id: number, change: VoterChange | null): Words {
+  const title = `Add node ${id} to the voters.`
+  if (change === null) return { title, reason: 'It can vote again once it has copied the metadata.' }
+  const { directoryId, listeners, replaces } = change
   const where = `directory ${directoryId} at ${listeners.map(formatAddress).join(', ')}`
-  if (replaces === null)
-    return { title: `Add node ${id} to the voters.`, reason: `It has the metadata again, and joins with ${where}.` }
+  if (replaces === null) return { title, reason: `It has the metadata again, and joins with ${where}.` }
   return {
     title: `Replace voter ${id} in the voter set.`,
     reason: `The quorum knows it by directory ${replaces}, so its vote from a new disk does not count. This step removes that entry, and adds ${where}.`,

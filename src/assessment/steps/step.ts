@@ -162,7 +162,8 @@ export type Action =
       }
     }
   | ({ readonly kind: 'rebuildQuorum'; readonly broker: number } & QuorumRebuild)
-  | { readonly kind: 'addVoter'; readonly broker: number; readonly change: VoterChange }
+  /** `change` is null in a forecast, until the node runs and shows its directory id. */
+  | { readonly kind: 'addVoter'; readonly broker: number; readonly change: VoterChange | null }
   | { readonly kind: 'restoreAssignments' | 'linkSegments' | 'saveSegments' }
   /** `hasHostAccess`: earlier steps rescue the truncated segments. */
   | { readonly kind: 'acknowledgeWiped'; readonly hasHostAccess: boolean }
@@ -413,6 +414,9 @@ export interface RecoveryAdvice {
   readonly cutShort?: ForecastCut
 }
 
+/** The key of the wait for voters that run without a leader. It can be skipped, since an idle quorum looks the same. */
+export const STALLED_QUORUM_KEY = 'wait-fenced-stalled'
+
 /** The key by which a step is recognized as already forecast or skipped, so that the rules do not propose it again. */
 export function stepKey(action: Action): string {
   if (action.kind === 'declare' && action.question === 'copy') return 'copyTarget'
@@ -432,6 +436,7 @@ export function stepKey(action: Action): string {
   if (action.kind === 'fix') return `fix-${action.broker}${action.faults.some(canDestroyRecords) ? '-records' : ''}`
   if (action.kind === 'inspect' && action.look !== undefined) return `look-${action.broker}-${action.look.logDir}`
   if (action.kind === 'restoreQuorum' && action.start !== undefined) return `restoreQuorum-${action.start.node.id}`
+  if (action.kind === 'wait' && 'problem' in action) return STALLED_QUORUM_KEY
   if (action.kind === 'wait' && action.until === 'notRestarted') return `notRestarted-${action.broker}`
   if (action.kind === 'wait') return `${action.until === 'held' ? 'hold' : 'wait'}-${action.broker ?? action.until}`
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind

@@ -30,7 +30,7 @@ export function stepTitleAndReason(
     case 'rebuildQuorum':
       return rebuildWords(action.broker, action)
     case 'addVoter':
-      return addVoterWords(action.change)
+      return addVoterWords(action.broker, action.change)
     case 'fixRecord':
       return { title: 'Fix the incident state.', reason: asSentence(action.problem) }
     case 'chooseLeader':

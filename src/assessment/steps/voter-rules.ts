@@ -24,7 +24,7 @@ import { stallText } from './quorum-text.js'
 import { rebuildSteps } from './rebuild-rules.js'
 import { stopControllers } from './restart-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
-import { type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
+import { type ProposedStep, type QuorumRestoreBlocker, STALLED_QUORUM_KEY, stepKey } from './step.js'
 import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
 
 /** The faults of a metadata directory that also keep a controller from starting. Faults of partition logs do not. */
@@ -107,7 +107,8 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     return [fix ?? blockedQuorumStep(world, nodes, next)]
   }
   // The restart of a voter as a broker interrupts the quorum for a moment.
-  const problem = atWork === undefined && isStalled(nodes) ? stallText(nodes) : undefined
+  const problem =
+    atWork === undefined && isStalled(nodes) && !world.settled.has(STALLED_QUORUM_KEY) ? stallText(nodes) : undefined
   const wait: ProposedStep = {
     action: { kind: 'wait', until: 'fenced', broker: null, ...(problem && { problem }) },
     partitions: [],

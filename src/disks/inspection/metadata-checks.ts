@@ -80,7 +80,7 @@ export const METADATA_CHECKS = {
       if (!isRival(metadata, facts)) return []
       const topics = [...(metadata.topics ?? [])].filter(([, fate]) => fate === 'exists')
       const isCovered = metadata.topics !== null && topics.every(([id]) => facts.topicIds.has(id))
-      const isProven = isCovered && facts.hasAllPartitions && !facts.hasRivalMetadata
+      const isProven = isCovered && facts.hasAllPartitions && !hasRivalHistory(metadata, facts)
       return faultIf(true, metadata.path, remedyAutomaticIfProven(isProven, [moveAsideChange(metadata.path)]))
     }),
   },
@@ -190,14 +190,16 @@ function logsWithRecords({ dirs }: BrokerFacts): LogFacts[] {
 }
 
 /** A rival copy on a node without the controller role harms only that node, and is the fault `metadataAhead`. */
-function isRival(
-  { voters: own }: MetadataFacts,
-  { broker, layout, voters, hasRivalMetadata, metadataDir }: BrokerFacts,
-): boolean {
+function isRival(metadata: MetadataFacts, facts: BrokerFacts): boolean {
+  const { broker, layout, voters, metadataDir } = facts
   if (layout?.config?.isController !== true) return false
   const node = { id: broker, directoryId: metadataDir?.meta?.directoryId ?? null }
   const entries = voters?.map((id) => ({ id }))
-  return hasRivalMetadata || (entries !== undefined && hasRivalVoters(node, own, entries))
+  return hasRivalHistory(metadata, facts) || (entries !== undefined && hasRivalVoters(node, metadata.voters, entries))
+}
+
+function hasRivalHistory({ epochs }: MetadataFacts, { hasRivalMetadata, quorumEpochs }: BrokerFacts): boolean {
+  return hasRivalMetadata || isOfOtherHistory(epochs, quorumEpochs)
 }
 
 function isMetadataAhead(facts: BrokerFacts): boolean {
@@ -205,7 +207,7 @@ function isMetadataAhead(facts: BrokerFacts): boolean {
   if (metadata?.end == null || facts.role !== 'broker' || meta?.clusterId !== facts.clusterId) return false
   if (isRival(metadata, facts)) return false
   // Without the controllers' log, only a partition's log can show it.
-  return facts.hasRivalMetadata || isOfOtherHistory(metadata.epochs, facts.quorumEpochs) || hasNewerEpoch(facts)
+  return hasRivalHistory(metadata, facts) || hasNewerEpoch(facts)
 }
 
 function isMetadataLost(metadata: MetadataFacts | null, facts: BrokerFacts): boolean {

@@ -29,7 +29,7 @@ export interface StartCheckContext {
   readonly brokers: readonly number[] | null
   /** The directory ids that the broker last registered. The list is empty if they are unknown. */
   readonly directoryIds: readonly string[]
-  /** Those of the running controllers. It is empty if their log was not read. */
+  /** Those of the running controllers. It has only the present epoch if their log was not read, and is empty without a quorum. */
   readonly quorumEpochs: QuorumEpochs
   /** Whether the comparison of all nodes' metadata logs has shown that this one must not be used. */
   readonly hasRivalMetadata: boolean

@@ -62,6 +62,7 @@ export async function readQuorum(link: BrokerLink, timeoutMs: number): Promise<Q
     behind: new Set(replicas.flatMap((replica) => (isCaughtUp(replica) ? [] : replica.replicaId))),
     quorum: {
       leader: partition.leaderId,
+      leaderEpoch: partition.leaderEpoch,
       highWatermark,
       voters,
       observers: new Map(observers.map((one) => [one.replicaId, offsetFromWire(one.logEndOffset)])),

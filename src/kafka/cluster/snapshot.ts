@@ -140,6 +140,8 @@ export interface QuorumVoter extends Partial<VoterEntry> {
 export interface Quorum {
   /** Null: no controller leads. Unknown: a majority of the voters runs, but only their disks were read. */
   readonly leader: number | 'unknown' | null
+  /** Absent if only the disks were read. */
+  readonly leaderEpoch?: number
   readonly highWatermark: number
   readonly voters: readonly QuorumVoter[]
   /** Broker id to the metadata offset that it has applied: how stale its view is. */

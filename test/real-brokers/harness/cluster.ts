@@ -89,7 +89,7 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   if (controllerPort === undefined) throw new Error('no port for the controller')
   const controllerAt = { id: firstVoter, host: options.controllerAt?.host ?? '127.0.0.1', port: controllerPort }
   const voters = [controllerAt, ...otherControllers]
-  const initialVoters = voters.map(({ id, host, port }) => `${id}@${host}:${port}:${newClusterId()}`).join()
+  const initialVoters = voters.map(({ id, port }) => `${id}@127.0.0.1:${port}:${newClusterId()}`).join()
   const formatArguments = [
     '--cluster-id',
     clusterId,

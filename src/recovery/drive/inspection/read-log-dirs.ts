@@ -74,6 +74,7 @@ function startCheckContextFromAssessment(
 ): StartCheckContext {
   const { snapshot, isLive } = reading
   const { partitions: watched } = incident.progress
+  const leaderEpoch = snapshot.nodes === undefined ? snapshot.quorum?.leaderEpoch : undefined
   const voters = votersOf({ reading, incident })
   return {
     broker,
@@ -84,7 +85,8 @@ function startCheckContextFromAssessment(
     topicConfigs: snapshot.topicConfigs,
     brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
     directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
-    quorumEpochs: snapshot.controllers?.history?.epochs ?? new Map(),
+    quorumEpochs:
+      snapshot.controllers?.history?.epochs ?? new Map(leaderEpoch === undefined ? [] : [[leaderEpoch, null]]),
     hasRivalMetadata: snapshot.nodes?.some(({ id, standing }) => id === broker && standing === 'rival') === true,
     voters: voters.length === 0 ? null : voters,
     ranToTheEnd:

@@ -214,6 +214,7 @@ async function addVoter(
   performer: ConfirmedStepPorts,
 ): Promise<StepOutcome> {
   const { change } = action
+  if (change === null) throw new TypeError(`the directory of node ${action.broker} is only forecast`)
   const leaving = { type: 'votersLeaving', voters: [change], at: performer.clock.now() } as const
   await record(performer, assessment.reading.snapshot.clusterId, leaving)
   await performer.cluster.addVoter(change, performer.requestTimeoutMs)
