@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { METADATA_FOLDER } from '../../src/disks/inspection/metadata-log.js'
+import { METADATA_FOLDER } from '../../src/disks/log-dir/folder-names.js'
 import { hostPath } from '../../src/lib/files/host-path.js'
 import { madeDisk } from '../disks/log-dir/made-disk.js'
 import { hostsBehind } from './prefixes.js'

@@ -1,6 +1,5 @@
-import { controllersBesideQuorum, nodeStateOf } from '../../incident/nodes/node-state.js'
+import { controllersBesideQuorum, formerVotersOf, nodeStateOf } from '../../incident/nodes/node-state.js'
 import { lastStopOrStartOf, pendingChangesOf, restartHoldId } from '../../incident/nodes/restart-holds.js'
-import { nodeRecordOf, nodesWith } from '../../incident/state/node-records.js'
 import { followsQuorum } from '../../kafka/cluster/voters.js'
 import { inspectStoppedNode, manualFixBeforeStart, nextRemedyOf, stoppedControllerOf } from './host-rules.js'
 import { lastKnownHostname } from './inspect-rules.js'
@@ -39,14 +38,15 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
 function votersToAdd({ reading, incident, isForecast, settled, hosts }: World): ProposedStep[] {
   const { quorum, nodes } = reading.snapshot
   if (nodes !== undefined || quorum?.joinable === undefined) return []
+  const former = formerVotersOf(incident.progress)
   const following = [...quorum.joinable].flatMap(([id, directoryId]) => {
     const voter = quorum.voters.find((one) => one.id === id)
-    const { listeners = [] } = voter ?? nodeRecordOf(incident.progress, id).formerVoter ?? {}
+    const { listeners = [] } = voter ?? former.find((one) => one.id === id) ?? {}
     if (listeners.length === 0 || voter?.caughtUp === true || voter?.directoryId === directoryId) return []
     return { broker: id, change: { id, directoryId, listeners, replaces: voter?.directoryId ?? null } }
   })
   const isStarted = (id: number): boolean => settled.has(`restoreQuorum-${id}`) || hosts.get(id)?.state === 'up'
-  const expected = (isForecast ? nodesWith(incident.progress, 'formerVoter') : []).flatMap((broker) =>
+  const expected = (isForecast ? former : []).flatMap(({ id: broker }) =>
     isStarted(broker) ? { broker, change: null } : [],
   )
   return [...following, ...expected].map((one) => ({ action: { kind: 'addVoter', ...one }, partitions: [] }))

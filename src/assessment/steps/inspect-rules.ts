@@ -1,4 +1,4 @@
-import { nodeRecordOf } from '../../incident/state/node-records.js'
+import { formerVotersOf } from '../../incident/nodes/node-state.js'
 import type { Reading } from '../../incident/state/reading.js'
 import type { Progress } from '../../incident/state/record.js'
 import { hasInspection } from '../../incident/updates/disk-reads.js'
@@ -64,11 +64,12 @@ export function lastKnownHostname(
 ): string | null {
   const found = foundHosts?.get(broker)
   if (found !== undefined) return found
-  const former = { id: broker, ...nodeRecordOf(progress, broker).formerVoter }
-  const voters = [...(snapshot.quorum?.voters ?? []), ...configuredVoters, former].map(({ id, listeners }) => ({
-    id,
-    host: listeners?.[0]?.host ?? null,
-  }))
+  const voters = [...(snapshot.quorum?.voters ?? []), ...configuredVoters, ...formerVotersOf(progress)].map(
+    ({ id, listeners }) => ({
+      id,
+      host: listeners?.[0]?.host ?? null,
+    }),
+  )
   return (
     [...snapshot.brokers, ...progress.brokers, ...(snapshot.nodes ?? []), ...voters].find(
       ({ id, host }) => id === broker && host !== null,

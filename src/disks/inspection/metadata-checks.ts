@@ -1,8 +1,9 @@
 import { join } from 'node:path'
-import { hasRivalVoters } from '../../kafka/cluster/controllers/metadata-copies.js'
 import { isOfOtherHistory } from '../../kafka/cluster/controllers/quorum-epochs.js'
+import { hasRivalVoters } from '../../kafka/cluster/metadata-copies.js'
 import { isUnreachedEpoch } from '../../kafka/cluster/snapshot.js'
 import { parseJson } from '../../lib/json.js'
+import { METADATA_FOLDER, QUORUM_STATE_FILE } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import {
@@ -15,7 +16,6 @@ import {
   type StartCheck,
   salvageCommandText,
 } from './check.js'
-import { METADATA_FOLDER, QUORUM_STATE_FILE } from './metadata-log.js'
 import {
   type BrokerFacts,
   hasOtherTopicId,

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { type Files, readEnd, unusable } from '../../hosts/files.js'
-import type { EpochSpan, MetadataLineage, TopicFate } from '../../kafka/cluster/controllers/metadata-copies.js'
 import { type QuorumEpochs, withEpochOf } from '../../kafka/cluster/controllers/quorum-epochs.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import { MetadataReplay } from '../../kafka/cluster/controllers/replay/replay.js'
+import type { EpochSpan, MetadataLineage, TopicFate } from '../../kafka/cluster/metadata-copies.js'
 import type { LogEnd } from '../../kafka/cluster/nodes.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import { decodeMetadataRecord, decodeVoters, VOTERS_RECORD } from '../../kafka/protocol/metadata-log/record-frame.js'
@@ -14,11 +14,9 @@ import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
 import { recordsOf } from '../../kafka/records/read-records.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { DiskFile, PAGE_BYTES, WINDOW_BYTES } from '../log-dir/disk-file.js'
+import { METADATA_FOLDER, QUORUM_STATE_FILE } from '../log-dir/folder-names.js'
 import { headerAt, type Tail, tailFrom } from '../log-dir/intact-batches.js'
 import { searchIndexBackwards } from '../log-dir/segment-index.js'
-
-export const METADATA_FOLDER = '__cluster_metadata-0'
-export const QUORUM_STATE_FILE = 'quorum-state'
 
 const SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
 const SEGMENT = /^\d{20}\.log$/

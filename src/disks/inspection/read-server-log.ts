@@ -59,3 +59,9 @@ export async function outputOf(
   const said = quotableLogLine(String(stderr).trim().split('\n').at(-1) ?? '')
   return `The log command failed (${commandExitText(result)})${said ? `: "${said}"` : ''}.`
 }
+
+/** The end of a broker's server log, a string that says why it cannot be read, or null if no source is configured. */
+export async function readServerLogEnd(files: Files, sources: LogSources): Promise<Buffer | string | null> {
+  const streams = await readStreams(files, sources)
+  return Array.isArray(streams) ? Buffer.concat(streams) : streams
+}

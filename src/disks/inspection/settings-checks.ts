@@ -2,9 +2,10 @@ import { join } from 'node:path'
 import type { NodeConfig } from '../../hosts/layout.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isDynamic } from '../../kafka/cluster/voter-set.js'
+import { METADATA_FOLDER } from '../log-dir/folder-names.js'
 import { nearbyLogDirsText } from '../log-dir/nearby-log-dirs.js'
 import { faultIf, reactionOnlyInKraft, type StartCheck, sameReactionInAllKafkaVariants } from './check.js'
-import { METADATA_FOLDER, type MetadataLog } from './metadata-log.js'
+import type { MetadataLog } from './metadata-log.js'
 import { type BrokerFacts, endOffsetOfLog, isCurrentLogWithRecords } from './scene.js'
 
 /**

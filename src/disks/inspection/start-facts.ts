@@ -11,7 +11,7 @@ import {
   parseCheckpoint,
 } from '../log-dir/checkpoints.js'
 import { CHECKPOINT, type Entry, entriesIn, isLogFolder, mapEntries } from '../log-dir/entries.js'
-import { isAsideName, parseFolder } from '../log-dir/folder-names.js'
+import { isAsideName, METADATA_FOLDER, parseFolder, QUORUM_STATE_FILE } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { type Identity, META_PROPERTIES, metaIn } from '../log-dir/mounted-log-dir.js'
@@ -20,13 +20,7 @@ import { isSoundCachedIndex } from '../log-dir/segment-index.js'
 import { isDraft } from '../remedy/changes.js'
 import { findFormerLogDirs } from './former-dirs.js'
 import type { InspectedDirectory, InspectedLog, Inspection } from './inspection.js'
-import {
-  isIntactMetadataSnapshot,
-  METADATA_FOLDER,
-  type MetadataLog,
-  QUORUM_STATE_FILE,
-  readMetadataLog,
-} from './metadata-log.js'
+import { isIntactMetadataSnapshot, type MetadataLog, readMetadataLog } from './metadata-log.js'
 import { type BrokerOsUser, detectBrokerOsUser } from './node.js'
 
 export const BOOTSTRAP_CHECKPOINT_FILE = 'bootstrap.checkpoint'

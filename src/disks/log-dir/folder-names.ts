@@ -1,6 +1,8 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 export const METADATA_TOPIC = '__cluster_metadata'
+export const METADATA_FOLDER = '__cluster_metadata-0'
+export const QUORUM_STATE_FILE = 'quorum-state'
 
 /** Kafka shortens the topic in a suffixed folder name to stay within this length. */
 const MAX_NAME_LENGTH = 255

@@ -10,6 +10,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
+import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
 import { type Hold, nodeRecordOf, nodesWith, type Voter } from '../state/node-records.js'
 import type { Reading } from '../state/reading.js'
 import { brokerAskedToStart, type Incident, type Progress } from '../state/record.js'
@@ -114,6 +115,11 @@ export function nodeStatesOf(evidence: Evidence): NodeState[] {
 /** The voters of the controller quorum, also while it is lost. Empty: they are unknown, or this is ZooKeeper mode. */
 export function votersOf({ reading, incident }: Evidence): number[] {
   return votersShownBy(reading.snapshot) ?? nodesWith(incident.progress, 'voter')
+}
+
+/** The nodes that a step has taken out of a dynamic quorum, and that are to join it again. */
+export function formerVotersOf({ nodes }: Progress): Pick<VoterEntry, 'id' | 'listeners'>[] {
+  return nodes.flatMap(({ id, formerVoter }) => (formerVoter ? { id, ...formerVoter } : []))
 }
 
 /** Whether the node has no broker role, and is a voter or is to become one again. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { METADATA_FOLDER } from '../../disks/inspection/metadata-log.js'
 import { DiskFile } from '../../disks/log-dir/disk-file.js'
+import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
 import { searchIndexBackwards } from '../../disks/log-dir/segment-index.js'
 import type { Disks } from '../../hosts/disks.js'
 import type { Hosts } from '../../hosts/hosts.js'

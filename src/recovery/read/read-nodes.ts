@@ -1,8 +1,9 @@
 import { join } from 'node:path'
 import { throughHold } from '../../disks/copy/held-dirs.js'
 import { lostIdentityAdvice } from '../../disks/inspection/lost-identity.js'
-import { METADATA_FOLDER, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
+import { type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
 import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
+import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
 import { type Identity, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
 import { canSetRoles } from '../../hosts/controller-only.js'
 import type { Disks } from '../../hosts/disks.js'
@@ -19,14 +20,9 @@ import {
   type NodeSettings,
 } from '../../hosts/layout.js'
 import { boundHostOf, controllerAddressesIn, isLoopback, parseListener, protocolOf } from '../../hosts/listeners.js'
-import {
-  bestCopyOf,
-  hasTopicsBeyond,
-  type MetadataCopy,
-  standingOf,
-} from '../../kafka/cluster/controllers/metadata-copies.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
+import { bestCopyOf, hasTopicsBeyond, type MetadataCopy, standingOf } from '../../kafka/cluster/metadata-copies.js'
 import {
   byLogEnd,
   type ControllerOnHost,

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
-import { METADATA_FOLDER } from '../../disks/inspection/metadata-log.js'
+import { readServerLogEnd } from '../../disks/inspection/read-server-log.js'
 import { electionComplaintIn } from '../../disks/inspection/repeated-error.js'
+import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
 import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { type ControllerOnHost, hasMajorityRunning, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
-import { readServerLogEnd } from '../drive/inspection/read-last-start.js'
 
 /**
  * Adds why the voters elect no leader. A majority that runs is no quorum yet: only a metadata log that grows proves one.

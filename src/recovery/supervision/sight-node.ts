@@ -1,9 +1,10 @@
 import { join } from 'node:path'
-import { METADATA_FOLDER } from '../../disks/inspection/metadata-log.js'
+import { readServerLogEnd } from '../../disks/inspection/read-server-log.js'
 import { lastStartInServerLog } from '../../disks/inspection/server-log.js'
 import type { StartFailure } from '../../disks/inspection/start-failure.js'
 import { type LoggedRun, runsInServerLog } from '../../disks/inspection/start-history.js'
 import { entriesIn } from '../../disks/log-dir/entries.js'
+import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
 import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { hangOnHost, SUSPENDED_TEXT } from '../../hosts/hung-process.js'
@@ -13,7 +14,7 @@ import { SILENCE_MS } from '../../incident/nodes/node-state.js'
 import type { NodeProcess } from '../../kafka/cluster/nodes.js'
 import { LAUNCH_MS, markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
 import { failureOfStoppedNode } from '../drive/inspection/last-failure.js'
-import { readLastStartFromServerLog, readServerLogEnd } from '../drive/inspection/read-last-start.js'
+import { readLastStartFromServerLog } from '../drive/inspection/read-last-start.js'
 
 /** What a node's supervisor and its host show at one moment. */
 export interface NodeSighting {

@@ -23,12 +23,6 @@ export async function readLastStartFromServerLog(
   return lastStartInServerLog(streams, after) ?? unknownFormatText(streams.join('\n'))
 }
 
-/** The end of a broker's server log, a string that says why it cannot be read, or null if no source is configured. */
-export async function readServerLogEnd(files: Files, sources: LogSources): Promise<Buffer | string | null> {
-  const streams = await readStreams(files, sources)
-  return Array.isArray(streams) ? Buffer.concat(streams) : streams
-}
-
 function unknownFormatText(log: string): string {
   const { output } = parseServerLog(log)
   const quote = output.length === 0 ? '' : ` ${quotedOutputText(output)}`

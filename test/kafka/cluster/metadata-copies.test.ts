@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { bestCopyOf, type MetadataCopy, standingOf } from '../../../../src/kafka/cluster/controllers/metadata-copies.js'
+import { bestCopyOf, type MetadataCopy, standingOf } from '../../../src/kafka/cluster/metadata-copies.js'
 
 /** An epoch, the offset at which it ends, and when it began. */
 type Epoch = readonly [epoch: number, end: number, at?: number]

@@ -9,13 +9,8 @@ import { encodeBatch } from '../../kafka/records/encode-batch.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { copyFile } from '../copy/owned-files.js'
 import { METADATA_TOPIC_ID } from '../inspection/metadata-checks.js'
-import {
-  METADATA_FOLDER,
-  type MetadataLog,
-  metadataFilesIn,
-  QUORUM_STATE_FILE,
-  readMetadataLog,
-} from '../inspection/metadata-log.js'
+import { type MetadataLog, metadataFilesIn, readMetadataLog } from '../inspection/metadata-log.js'
+import { METADATA_FOLDER, QUORUM_STATE_FILE } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 
 /**

@@ -1,6 +1,6 @@
-import { byLogEnd, type LogEnd, type NodeOnHost } from '../nodes.js'
-import type { VoterEntry } from '../voter-set.js'
-import { type QuorumEpochs, reusesEpoch } from './quorum-epochs.js'
+import { type QuorumEpochs, reusesEpoch } from './controllers/quorum-epochs.js'
+import { byLogEnd, type LogEnd, type NodeOnHost } from './nodes.js'
+import type { VoterEntry } from './voter-set.js'
 
 /** `internal` is a topic that exists, and that Kafka creates by itself in any new cluster. */
 export type TopicFate = 'exists' | 'internal' | 'deleted'
