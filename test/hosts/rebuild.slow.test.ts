@@ -182,3 +182,47 @@ test('a disk of another cluster is to be formatted only if it has no log', async
   mkdirSync(dirOf(3))
   expect(await advice()).toContain('kafka-storage format --cluster-id SIMULATED-blackout')
 })
+
+test("beside running brokers, a lost dedicated controller is formatted and gets a broker's copy", async () => {
+  const [brokers, voters] = [
+    [1, 2],
+    [101, 102, 103],
+  ]
+  const { simulator, folder, run } = await played({
+    clusterId: 'SIMULATED-controllers',
+    brokers: brokers.map((id) => ({ id, logDirs: ['/a'] })),
+    topics: [],
+    quorum: { voters, leader: -1, requestTimeoutMs: 50 },
+  })
+  const dirOf = (node: number) => join(folder, `node-${node}`)
+  const writeSettings = (node: number, ...lines: string[]) =>
+    writeFileSync(
+      join(folder, `${node}.properties`),
+      [`node.id=${node}`, `log.dirs=${dirOf(node)}`, 'controller.listener.names=CONTROLLER', ...lines].join('\n'),
+    )
+  for (const id of brokers) {
+    writeSettings(id, 'process.roles=broker')
+    await simulator.writeDisk(id, '/a', dirOf(id))
+    await simulator.writeMetadataLog(dirOf(id))
+    const { end } = await readMetadataLog(localDisks, dirOf(id), 'copy')
+    const metadata = join(dirOf(id), '__cluster_metadata-0')
+    appendFileSync(
+      join(metadata, readdirSync(metadata).find((name) => name.endsWith('.log'))!),
+      votersBatch(end!.offset, voters),
+    )
+  }
+  writeSettings(101, 'process.roles=controller', 'listeners=CONTROLLER://ctl-1:9093')
+  mkdirSync(dirOf(101))
+  const onHosts = (...args: string[]) =>
+    run(...args, '--host-prefix', 'env', '--server-properties', join(folder, '{broker}.properties'))
+  const before = brokers.map((id) => contentsOf(dirOf(id)))
+  for (const id of voters) {
+    const { stdout } = await onHosts('declare', '--broker', String(id), '--disks', id === 101 ? 'emptied' : 'gone')
+    expect(stdout).toContain(`the disks of controller ${id}`)
+  }
+  const { stdout } = await onHosts('recover', '--yes', '--accept', 'staleMetadata')
+  expect(unwrapped(stdout)).toMatch(/rebuilt the quorum on node 101.+Start controller 101/)
+  const { voters: now } = await readMetadataLog(localDisks, dirOf(101), 'whole')
+  expect(readFileSync(join(dirOf(101), 'meta.properties'), 'utf8')).toContain(`directory.id=${now![0]!.directoryId}`)
+  expect(brokers.map((id) => contentsOf(dirOf(id)))).toEqual(before)
+})

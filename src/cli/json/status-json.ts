@@ -93,7 +93,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
           endOffset: log.offset,
           damaged: log.isDamaged,
           best: isCurrent,
-          standing: standing ?? 'prefix',
+          standing: standing ?? ('prefix' as const),
           partsAt: partsAt ?? null,
         },
         problem,

@@ -6,6 +6,7 @@ import { documentText } from '../../../src/views/render.js'
 const linesFor = (...granted: readonly (boolean | null)[]) =>
   documentText(
     checkReport({
+      snapshot: { quorum: null },
       capabilities: { mode: 'kraft', elr: true, method: 'reorder', brokers: [] },
       permissions: granted.map((one, index) => ({
         name: `right ${index}`,
