@@ -32,6 +32,21 @@ export class Auditor {
     return this.#ask(topic, 'overrides')
   }
 
+  async topicId(topic: string): Promise<string> {
+    return (await this.#ask(topic, 'id'))[0]!
+  }
+
+  /** Commits for a group that has no members. */
+  async commit(topic: string, partition: number, offset: number): Promise<void> {
+    await this.#ask(topic, `commit ${partition} ${offset}`)
+  }
+
+  /** The offset of that group, or null if it has none. */
+  async committed(topic: string, partition: number): Promise<number | null> {
+    const [offset] = await this.#ask(topic, `committed ${partition}`)
+    return offset === undefined ? null : Number(offset)
+  }
+
   /** The values that a read_committed consumer gets. */
   committedValues(topic: string, partition: number): Promise<string[]> {
     return this.#ask(topic, `read ${partition}`)

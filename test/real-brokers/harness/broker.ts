@@ -18,6 +18,8 @@ export const CHECKPOINT_IN_THE_WAY = 'replication-offset-checkpoint.tmp'
 export interface StartOptions {
   /** Formats log directories that have no meta.properties first, as an operator does after replacing a disk. */
   readonly format?: boolean
+  /** The arguments of that format, in place of those with which the cluster was made. */
+  readonly formatArguments?: readonly string[]
   /** up: unfenced (default). answering: its port answers, whatever the controller thinks of it. */
   readonly until?: 'up' | 'answering'
 }
@@ -47,10 +49,10 @@ export class TestBroker {
   }
 
   /** Starts the JVM without waiting for anything. */
-  async launch({ format = false }: StartOptions = {}): Promise<void> {
+  async launch({ format = false, formatArguments = this.formatArguments }: StartOptions = {}): Promise<void> {
     // Without arguments it is in ZooKeeper mode, where brokers format by themselves.
-    if (format && this.formatArguments.length > 0) {
-      await this.process.launch('format-and-start', this.formatArguments)
+    if (format && formatArguments.length > 0) {
+      await this.process.launch('format-and-start', formatArguments)
     } else await this.process.launch('start')
   }
 

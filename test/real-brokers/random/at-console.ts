@@ -31,7 +31,7 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
   /** The paths that go with a state are asked for by the next question. */
   async function answer({ title, text }: Panel, prompt: 'choice' | 'text'): Promise<void> {
     const subject = title.replace(/^Question \d+ of \d+\. |: wh.*$/g, '').replace(/Where is(.*)\?/, 'Host of$1')
-    const followsState = prompt === 'text' && /^(Broker|\/)/.test(subject)
+    const followsState = prompt === 'text' && /^(Broker|Controller|Node|\/)/.test(subject)
     const reply = followsState ? { state: '', paths } : person.answer(subject, text)
     if (reply === null) throw new Stuck(`the console asks an unknown question: "${title}"`)
     paths = reply.paths
@@ -76,7 +76,10 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
     else if (prompt !== null) {
       const { text } = await readConfirmation(screen)
       if (title.startsWith('Approve')) await terminal.noteDryRun(text)
-      else person.repairDisks(panel.text)
+      else {
+        terminal.approvals.push(text)
+        person.repairDisks(panel.text)
+      }
       await confirm(screen)
     } else {
       const step = `${title.replace(/^.*?Next: /, '')}. ${panel.text}`

@@ -47,6 +47,7 @@ export async function runCommand(terminal: Terminal, command: string): Promise<R
     answered.push(question)
     if (isDryRun) await terminal.noteDryRun(question)
     else person.repairDisks(step)
+    if (!isDryRun && prompt.startsWith('Type ')) terminal.approvals.push(step)
     await person.stopLockHolder(shown.slice(handled))
     handled = shown.length
     screen.send(`${reply}\r`)
@@ -99,6 +100,7 @@ export async function followCommands(terminal: Terminal, recover: string, isUnat
       command = `${recover} --yes`
     }
     const ran = await runCommand(terminal, command)
+    if (command.includes(' --accept ')) terminal.approvals.push(ran.text)
     if (/^No step is left/m.test(ran.text) && command.includes(' recover ')) return ran
     const ending = `${command} ${lastStep(ran.text).split('\n')[0]} ${lastWords(ran.text)}`
     endings.push(ending)

@@ -1,15 +1,21 @@
+import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { destroysDisk, drawIncident, EVENT_KINDS } from './draw.js'
+import { destroysDisk, drawIncident, EVENT_KINDS, FIRST_QUORUM_SEED } from './draw.js'
 
 const incidents = Array.from({ length: 600 }, (_, seed) => drawIncident(seed))
 const outages = incidents.flatMap((incident) => incident.outages)
+const ofQuorum = Array.from({ length: 1_000 }, (_, index) => drawIncident(FIRST_QUORUM_SEED + index)).filter(
+  ({ quorum }) => quorum !== undefined,
+)
 
-test('a seed always draws the same incident', () => {
-  expect(incidents.map((_, seed) => drawIncident(seed))).toEqual(incidents)
+test('the seeds that documents name keep their incidents', () => {
+  const drawn = JSON.stringify(Array.from({ length: FIRST_QUORUM_SEED }, (_, seed) => drawIncident(seed)))
+  expect(createHash('sha256').update(drawn).digest('hex').slice(0, 16)).toBe('29bd99c18f406fff')
 })
 
 test('every event is drawn', () => {
-  expect(new Set(outages.flat().map(({ kind }) => kind))).toEqual(new Set(EVENT_KINDS))
+  const events = [...outages, ...ofQuorum.flatMap((incident) => incident.outages)].flat()
+  expect(new Set(events.map(({ kind }) => kind))).toEqual(new Set(EVENT_KINDS))
 })
 
 test.for([
@@ -25,6 +31,21 @@ test.for([
   expect(new Set(some.map((incident) => incident.outages.length))).toEqual(new Set([1, 2]))
 })
 
-test('an outage destroys the disks of one broker at most', () => {
+test('each kind of quorum is drawn with each version and front end', () => {
+  const setups = ofQuorum.map(({ version, mode, quorum, frontEnd }) =>
+    JSON.stringify([version, mode, quorum, frontEnd]),
+  )
+  expect(new Set(setups).size).toBe(2 * 2 * 4 * 3)
+})
+
+test('an incident of the quorum takes or damages the log of a voter, and leaves a broker its disks', () => {
+  for (const { outages, brokers, quorum } of ofQuorum) {
+    const harmed = outages.flat().filter(({ kind }) => ['wipe', 'lose', 'corrupt'].includes(kind))
+    expect(harmed).not.toEqual([])
+    if (quorum?.voters === 3) expect(harmed.filter(({ broker }) => broker <= brokers).length).toBeLessThan(brokers)
+  }
+})
+
+test('an outage of brokers destroys the disks of one at most', () => {
   expect(outages.filter((events) => events.filter(destroysDisk).length > 1)).toEqual([])
 })

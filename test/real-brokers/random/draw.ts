@@ -1,4 +1,5 @@
 import { Random } from '../../robot/random.js'
+import { METADATA_DAMAGE } from './metadata-damage.js'
 import { LARGE_TOPIC, type OptionalTopic, SMALL_TOPICS } from './topics.js'
 
 /** How often each event is drawn. README.md says what each one does. */
@@ -21,8 +22,15 @@ const WEIGHTS = {
   panic: 30,
   supervisor: 15,
 }
-export type EventKind = keyof typeof WEIGHTS
-export const EVENT_KINDS = Object.keys(WEIGHTS) as EventKind[]
+/** Only an incident of the quorum has these. */
+const QUORUM_KINDS = ['wipe', 'corrupt', 'create'] as const
+export type EventKind = keyof typeof WEIGHTS | (typeof QUORUM_KINDS)[number]
+export const EVENT_KINDS = [...Object.keys(WEIGHTS), ...QUORUM_KINDS] as EventKind[]
+
+/** From this seed on, every second incident is one of the quorum. The lower seeds have none, and keep what they draw. */
+export const FIRST_QUORUM_SEED = 1_000
+/** The id that the harness gives the first dedicated controller. */
+const FIRST_CONTROLLER = 100
 
 const DETAILS: Partial<Record<EventKind, readonly string[]>> = {
   lose: ['gone', 'readable'],
@@ -32,10 +40,12 @@ const DETAILS: Partial<Record<EventKind, readonly string[]>> = {
   blackout: ['truncated', 'zeroed'],
   zero: ['recovery-point-offset', 'replication-offset', 'log-start-offset', 'leader-epoch'],
   supervisor: ['0.1', '1', '3', '10'],
+  corrupt: Object.keys(METADATA_DAMAGE),
 }
 
 export interface IncidentEvent {
   readonly kind: EventKind
+  /** The id of a broker, or of a dedicated controller. */
   readonly broker: number
   readonly detail?: string
   /** Whether the next event follows at once. Otherwise Kafka reacts first, and the clients write to what is left. */
@@ -45,9 +55,11 @@ export interface IncidentEvent {
 /** A cluster, the means of its operator, and what goes wrong. */
 export interface Incident {
   readonly version: string
-  /** With `combined`, the brokers are the voters. With `kraft`, one dedicated controller runs. */
+  /** With `combined`, the brokers are the voters. With `kraft`, dedicated controllers run. */
   readonly mode: 'kraft' | 'combined' | 'zookeeper'
   readonly brokers: 1 | 3
+  /** Only an incident whose events hit the voters has it. The others have a static quorum, with one dedicated controller at most. */
+  readonly quorum?: { readonly voters: 1 | 3; readonly isDynamic: boolean }
   readonly topics: readonly OptionalTopic[]
   /** With `elect`, the operator plans and elects before running `recover` at its prompts. */
   readonly frontEnd: 'prompts' | 'console' | 'yes' | 'elect'
@@ -55,7 +67,7 @@ export interface Incident {
   readonly colleague: boolean
   /** Whether the profile has a host prefix. */
   readonly ssh: boolean
-  /** Whether the profile names the dedicated controller. */
+  /** Whether the profile names the dedicated controllers. */
   readonly controllers: boolean
   /** Whether the operator can give the paths of an intact disk. */
   readonly mounts: boolean
@@ -67,6 +79,10 @@ export interface Incident {
 
 export function drawIncident(seed: number): Incident {
   const random = new Random(seed)
+  return seed >= FIRST_QUORUM_SEED && random.chance(0.5) ? drawQuorumIncident(random) : drawBrokerIncident(random)
+}
+
+function drawBrokerIncident(random: Random): Incident {
   const brokers = random.chance(0.15) ? 1 : 3
   // With an only broker or the voters down, nothing but the hosts can answer.
   const ssh = brokers === 1 || random.chance(0.55)
@@ -92,6 +108,79 @@ export function drawIncident(seed: number): Incident {
     copy: random.chance(0.5),
     outages,
   }
+}
+
+/** The program rebuilds a quorum on its hosts, so this operator always has ssh. */
+function drawQuorumIncident(random: Random): Incident {
+  const mode = random.weighted({ kraft: 3, combined: 2 })
+  const voters = random.chance(0.2) ? 1 : 3
+  const isDynamic = random.chance(0.6)
+  const events = mode === 'kraft' ? drawControllerOutage(random, voters) : drawCombinedOutage(random, voters)
+  const wiped = events.find(({ kind }) => kind === 'wipe')
+  // A static quorum takes one new disk in by itself, which would leave nothing to recover.
+  const wouldHeal = !isDynamic && voters > 1 && events.filter(({ kind }) => kind !== 'create').length === 1
+  if (wiped !== undefined && !wouldHeal && random.chance(0.3)) events.push({ kind: 'restart', broker: wiped.broker })
+  return {
+    version: random.pick(['4.4.0', '3.9.2'])!,
+    mode,
+    brokers: mode === 'combined' ? voters : 3,
+    quorum: { voters, isDynamic },
+    topics: SMALL_TOPICS.filter(() => random.chance(0.5)),
+    frontEnd: random.weighted({ prompts: 2, console: 1, yes: 1 }),
+    colleague: false,
+    ssh: true,
+    controllers: mode === 'kraft' && random.chance(0.5),
+    mounts: random.chance(0.5),
+    copy: random.chance(0.5),
+    outages: [events],
+  }
+}
+
+/** Some or all dedicated controllers fail, and brokers may follow. The brokers keep their copies of the metadata log. */
+function drawControllerOutage(random: Random, voters: number): IncidentEvent[] {
+  const ids = random.shuffled(Array.from({ length: voters }, (_, index) => FIRST_CONTROLLER + index))
+  const hit = ids.slice(0, Number(random.weighted({ 1: 1, 2: 2, 3: 2 })))
+  const failures = drawVoterFailures(random, hit, () => random.weighted({ kill: 3, wipe: 4, lose: 3, corrupt: 4 }))
+  const brokers = random.shuffled([1, 2, 3]).slice(0, Number(random.weighted({ 0: 5, 1: 3, 3: 2 })))
+  const others = brokers.map((broker, index) =>
+    eventOf(random, index === 0 ? random.weighted({ kill: 2, tear: 1, replace: 1 }) : 'kill', broker),
+  )
+  return [...failures, ...others]
+}
+
+/**
+ * One node keeps its disks, and fails last if at all. So the latest metadata and a replica of most partitions survive.
+ * Only one host is lost, since the topics need two brokers. An only node has no other copy, and keeps its whole log.
+ */
+function drawCombinedOutage(random: Random, voters: number): IncidentEvent[] {
+  if (voters === 1) return [{ kind: 'corrupt', broker: 1, detail: random.pick(['snapshot', 'end', 'vote'])! }]
+  const [survivor = 1, ...others] = random.shuffled([1, 2, 3])
+  const hit = others.slice(0, random.chance(0.2) ? 1 : 2)
+  const mayBeLost = random.pick(hit)
+  const failures = drawVoterFailures(random, hit, (id) =>
+    random.weighted({ kill: 1, wipe: 5, lose: id === mayBeLost ? 4 : 0, corrupt: 3 }),
+  )
+  const withDisks = failures.map((event) =>
+    event.kind === 'wipe' && random.chance(0.6) ? { ...event, detail: 'all' } : event,
+  )
+  return random.chance(0.4) ? [...withDisks, eventOf(random, 'kill', survivor)] : withDisks
+}
+
+/** At least one voter loses its log or has it damaged. A topic is created while a majority is left, so the first voter lacks it. */
+function drawVoterFailures(random: Random, ids: readonly number[], kindOf: (id: number) => EventKind): IncidentEvent[] {
+  for (;;) {
+    const events = ids.map((id) => {
+      const event = eventOf(random, kindOf(id), id)
+      return event.kind === 'lose' ? { ...event, detail: 'gone' } : event
+    })
+    if (events.every(({ kind }) => kind === 'kill')) continue
+    return events.toSpliced(ids.length === 1 ? 0 : 1, 0, { kind: 'create', broker: 1, isSudden: true })
+  }
+}
+
+function eventOf(random: Random, kind: EventKind, broker: number): IncidentEvent {
+  const detail = random.pick(DETAILS[kind] ?? [])
+  return { kind, broker, ...(detail && { detail }), isSudden: random.chance(0.5) }
 }
 
 export function destroysDisk({ kind, detail }: IncidentEvent): boolean {
@@ -174,5 +263,5 @@ function isSupervised(events: readonly IncidentEvent[]): boolean {
 
 export function eventText({ kind, broker, detail }: IncidentEvent): string {
   if (kind === 'supervisor') return `${kind} ${detail} s`
-  return [kind, kind !== 'blackout' && broker, detail].filter(Boolean).join(' ')
+  return [kind, kind !== 'blackout' && kind !== 'create' && broker, detail].filter(Boolean).join(' ')
 }

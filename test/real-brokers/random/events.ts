@@ -11,14 +11,16 @@ import { until } from '../harness/until.js'
 import { untilAcknowledged } from './clients.js'
 import { type EventKind, eventText, type IncidentEvent } from './draw.js'
 import type { Leadership, Machines } from './machines.js'
-import { isCleaned, LARGE_TOPIC } from './topics.js'
+import { METADATA_DAMAGE, type MetadataDamage, metadataFilesIn } from './metadata-damage.js'
+import type { MetadataWitness } from './metadata-witness.js'
+import { isCleaned, LARGE_TOPIC, LATE_TOPIC } from './topics.js'
 import type { Witness } from './witness.js'
 
 /** For this long the clients write to what an event has left. */
 const WRITING_MS = 2_000
 /** The producer finds a new leader within this time, unless that leader cannot take writes. */
 const RECONNECT_MS = 6_000
-/** Kafka reacts to an event within this time, or never: a crash loop does not end, and without a quorum no one is fenced. */
+/** Kafka reacts to an event within this time, or never: a crash loop does not end. */
 const REACTION_MS = 25_000
 /** A purge leaves this many offsets of a log. */
 const KEPT_OFFSETS = 10
@@ -29,6 +31,7 @@ const SECTOR_BYTES = 4_096
 interface Scene {
   readonly machines: Machines
   readonly witness: Witness
+  readonly metadata: MetadataWitness
   readonly load: LiveLoad
   log(line: string): void
 }
@@ -41,7 +44,7 @@ export async function stageOutage(scene: Scene, events: readonly IncidentEvent[]
     const lagging = events[index - 1]?.kind === 'lag' ? events[index - 1]?.broker : undefined
     if (lagging === event.broker) machines.thaw(lagging)
     log(`Event: ${eventText(event)}`)
-    await EVENTS[event.kind](scene, machines.kafka.broker(event.broker), event.detail ?? '')
+    await EVENTS[event.kind](scene, machines.node(event.broker), event.detail ?? '')
     if (lagging !== undefined && lagging !== event.broker) machines.thaw(lagging)
     if (index === events.length - 1 || !(event.isSudden || event.kind === 'supervisor')) await react(scene)
     await scene.witness.noteTornInSync()
@@ -61,9 +64,10 @@ async function react({ machines, load }: Scene): Promise<void> {
   await sleep(WRITING_MS)
 }
 
-/** Waits until every started broker serves, and no other one is listed. */
+/** Waits until every started broker serves, and no other one is listed. Without a quorum, neither happens. */
 function settle(machines: Machines): Promise<void> {
   return atMost(async () => {
+    if (machines.lacksMajority) return true
     const { serving, listed } = await machines.view()
     return machines.kafka.brokers.every(({ id }) =>
       machines.isExpectedUp(id) ? serving.has(id) : !listed.includes(id),
@@ -113,6 +117,24 @@ const EVENTS: Readonly<Record<EventKind, Happening>> = {
       scene.machines.lose(id, fate === 'gone' ? 'gone' : 'readable')
       if (fate === 'gone') await destroy(scene, id, logDirs)
     }),
+
+  wipe: (scene, { id }, what) =>
+    scene.machines.crash(id, () =>
+      destroy(scene, id, what === 'all' ? scene.machines.dirsOf(id) : [scene.machines.metadataDirOf(id)]),
+    ),
+
+  async corrupt({ machines }, { id }, what) {
+    const { suffix, damage } = METADATA_DAMAGE[what as MetadataDamage]
+    const newest = () => metadataFilesIn(machines.metadataDirOf(id), suffix).at(-1)
+    await atMost(() => newest() !== undefined)
+    await machines.crash(id, () => damage(newest()!))
+  },
+
+  async create({ machines: { kafka }, metadata }) {
+    const replicas = kafka.brokers.flatMap(({ id, isRunning }) => (isRunning ? id : []))
+    await kafka.createTopic(LATE_TOPIC, [replicas], { 'retention.ms': '987654321' })
+    await metadata.noteTopics([LATE_TOPIC])
+  },
 
   async jbod(scene, broker, detail) {
     const [disk = '', fate] = detail.split(':')

@@ -47,14 +47,42 @@ export interface PartitionEvidence extends Partition {
   readonly leadership: Leadership | null
 }
 
+export interface TopicFacts {
+  readonly id: string
+  /** The topic's own settings, as NAME=VALUE. */
+  readonly settings: string
+}
+
+interface ClusterFacts {
+  readonly topics: ReadonlyMap<string, TopicFacts>
+  /** The offset of a group that commits only once, before the outage. Null: it has none. */
+  readonly committed: number | null
+}
+
+/** What Kafka's clients and the disks show of the metadata and the voters, in an incident of the quorum. */
+export interface QuorumEvidence {
+  readonly before: ClusterFacts
+  /** Null: the clients do not work. */
+  readonly after: ClusterFacts | null
+  /** The topics whose id is in no node's metadata log afterwards. */
+  readonly onNoDisk: readonly string[]
+  /** The voters that did not run when the operator came. */
+  readonly downAtFirst: readonly number[]
+  /** The nodes with the controller role whose hosts exist afterwards. */
+  readonly controllers: readonly number[]
+  /** For each member of the voter set afterwards, whether it votes. Null: no leader answers. */
+  readonly voters: ReadonlyMap<number, boolean> | null
+}
+
 export interface Evidence {
   readonly partitions: readonly PartitionEvidence[]
   /** The partitions without a serving leader when the operator came. */
   readonly offlineAtFirst: readonly string[]
-  /** The brokers that have lost a disk in this outage. */
+  /** The nodes that have lost a disk in this outage. */
   readonly emptiedBrokers: readonly number[]
   /** Why real clients cannot write, read or commit afterwards. Null: they can. */
   readonly clientFailure: string | null
+  readonly quorum?: QuorumEvidence
   /** When the evidence was complete, in ms since the epoch. */
   readonly takenAt: number
 }
@@ -67,6 +95,8 @@ export interface Testimony {
   readonly colleagueStuck: string | null
   readonly firstStatus: string
   readonly dryRuns: readonly string[]
+  /** The text of each dry run or single step that the operator has approved. */
+  readonly approvals: readonly string[]
   /** The output of the last `recover`, or the console's last top panel. */
   readonly ending: string
   /** Of the last `recover`. The console's FAILED counts as 1. Null: the operator has interrupted it. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { printedFigures } from '../../views/printed-summary.js'
-import type { Evidence, PartitionEvidence, Testimony } from './evidence.js'
+import type { Evidence, PartitionEvidence, QuorumEvidence, Testimony } from './evidence.js'
 import { judge, type Verdict } from './judge.js'
 import { committedValues, type DiskRecord } from './segments.js'
 
@@ -61,6 +61,7 @@ const TESTIMONY: Testimony = {
   colleagueStuck: null,
   firstStatus: 'Partitions  1 of 1 OFFLINE',
   dryRuns: ['Truncated  2 offsets\nSaved  all 2\nLost  nothing'],
+  approvals: [],
   exitCode: 0,
   lastStatus: 'all is well: 1 partition on 2 brokers',
   shown: '',
@@ -232,6 +233,47 @@ test.for<[keyof Verdict, string, Change]>([
     summary(ALL_SAVED, 2, null, ['Not checked', 'the replicas of orders-0 may hold different records there']),
   ],
 ])('the judge fails "%s" with: %s', ([aspect, fault, change]) => {
+  expect(verdictWith(change)[aspect]).toContainEqual(expect.stringContaining(fault))
+})
+
+const ORDERS = { id: 'a', settings: 'retention.ms=5' }
+const FACTS = { topics: new Map([['orders', ORDERS]]), committed: 1 }
+const votes = (...each: boolean[]) => new Map(each.map((does, index) => [100 + index, does]))
+const REBUILT: QuorumEvidence = {
+  before: FACTS,
+  after: FACTS,
+  onNoDisk: [],
+  downAtFirst: [101, 102],
+  controllers: [100, 101, 102],
+  voters: votes(true, true, true),
+}
+const rebuilt = (change: Partial<QuorumEvidence>): Change => ({ quorum: { ...REBUILT, ...change } })
+const withOrders = (change: object) =>
+  rebuilt({ after: { ...FACTS, topics: new Map([['orders', { ...ORDERS, ...change }]]) } })
+const APPROVALS = ['Rebuild the quorum on node 100.', 'Start broker 2.', 'Add node 101\nto the voters.']
+
+test('a rebuild passes with two approvals, and without the voter whose host is lost', () => {
+  const verdict = verdictWith({
+    ...rebuilt({ controllers: [100, 101], voters: votes(true, true) }),
+    approvals: APPROVALS,
+  })
+  expect(verdict).toEqual({ finished: [], data: [], true: [], quiet: [] })
+})
+
+test.for<[keyof Verdict, string, Change]>([
+  ['finished', 'the quorum has no leader', rebuilt({ voters: null })],
+  ['finished', 'do not vote: 101', rebuilt({ voters: votes(true, false, true) })],
+  ['finished', 'do not vote: 102', rebuilt({ voters: votes(true, true) })],
+  ['data', 'orders is gone', rebuilt({ after: { ...FACTS, topics: new Map() } })],
+  ['data', 'orders has another id', withOrders({ id: 'b' })],
+  ['data', 'the settings of orders were', withOrders({ settings: '' })],
+  ['data', 'and now has none', rebuilt({ after: { ...FACTS, committed: null } })],
+  ['data', 'no copy of the metadata log has', rebuilt({ after: null, onNoDisk: ['orders'] })],
+  ['true', 'the exit code is 0, although the quorum', rebuilt({ voters: null })],
+  ['true', 'while a voter is down', { ...rebuilt({}), firstStatus: TESTIMONY.lastStatus }],
+  ['true', 'a voter does not vote', rebuilt({ controllers: [100, 101], voters: votes(true, true, false) })],
+  ['quiet', 'has taken 3 approvals', { ...rebuilt({}), approvals: [...APPROVALS, 'Start controller 102.'] }],
+])('after an incident of the quorum, the judge fails "%s" with: %s', ([aspect, fault, change]) => {
   expect(verdictWith(change)[aspect]).toContainEqual(expect.stringContaining(fault))
 })
 

@@ -5,7 +5,7 @@ import {
   type PrintedSummary,
   readPrintedSummary,
 } from '../../views/printed-summary.js'
-import type { Evidence, Testimony } from './evidence.js'
+import type { Evidence, QuorumEvidence, Testimony } from './evidence.js'
 import { type Fates, fatesOf } from './fates.js'
 
 export const ASPECTS = ['finished', 'data', 'true', 'quiet'] as const
@@ -41,14 +41,16 @@ export function judge(evidence: Evidence, testimony: Testimony, before?: Testimo
   const found = (faults: Faults): string[] => [...new Set(faults.filter((fault) => typeof fault === 'string'))]
   return {
     finished: found([
-      trial.stuck ?? trial.clientFailure,
+      trial.stuck ?? trial.clientFailure ?? quorumFailure(trial.quorum),
       trial.colleagueStuck && `the colleague: ${trial.colleagueStuck}`,
     ]),
-    data: found([...dataFaults(trial), ...undoneSteps(trial)]),
+    data: found([...dataFaults(trial), ...undoneSteps(trial), ...metadataFaults(trial.quorum)]),
     true: found(
-      [dryRunFaults, summaryFaults, earlierLossFaults, exitFaults, statusFaults].flatMap((faultsOf) => faultsOf(trial)),
+      [dryRunFaults, summaryFaults, earlierLossFaults, exitFaults, statusFaults, voterStatusFaults].flatMap(
+        (faultsOf) => faultsOf(trial),
+      ),
     ),
-    quiet: found([...falseAlarms(trial), ...needlessDoubts(trial)]),
+    quiet: found([...falseAlarms(trial), ...needlessDoubts(trial), needlessApprovals(trial)]),
   }
 }
 
@@ -64,6 +66,34 @@ function dataFaults({ fates, shown, postMortem }: Case): Faults {
     listed('deleted records have returned unannounced', unannounced('deleted'), (one) => one.deletedButServed),
     listed('aborted records have returned unannounced', unannounced('aborted'), (one) => one.abortedButServed),
     listed('a replay has duplicated records', fates, ({ duplicated }) => duplicated),
+  ]
+}
+
+/** Why the quorum is not whole. Null: each controller whose host exists votes, or the incident is not of the quorum. */
+function quorumFailure(quorum: QuorumEvidence | undefined): string | null {
+  if (quorum === undefined) return null
+  const { voters, controllers } = quorum
+  if (voters === null) return 'the quorum has no leader'
+  const idle = controllers.filter((id) => voters.get(id) !== true)
+  return idle.length === 0 ? null : `controllers do not vote: ${idle.join(', ')}`
+}
+
+function metadataFaults(quorum: QuorumEvidence | undefined): Faults {
+  if (quorum === undefined) return []
+  const { before, after, onNoDisk } = quorum
+  const uncopied = onNoDisk.length > 0 && `no copy of the metadata log has these topics: ${onNoDisk.join(', ')}`
+  if (after === null) return [uncopied]
+  const changed = [...before.topics].map(([topic, { id, settings }]) => {
+    const now = after.topics.get(topic)
+    if (now === undefined) return `the topic ${topic} is gone`
+    if (now.id !== id) return `the topic ${topic} has another id`
+    return now.settings !== settings && `the settings of ${topic} were ${settings}, and are ${now.settings}`
+  })
+  return [
+    uncopied,
+    ...changed,
+    after.committed !== before.committed &&
+      `a group had committed offset ${before.committed}, and now has ${after.committed ?? 'none'}`,
   ]
 }
 
@@ -199,17 +229,18 @@ function totalsText(summary: PrintedSummary | null): string {
   return `${truncated} truncated, ${saved} saved, ${replayed} replayed, ${unknown?.count ?? 0} unknown and ${lostEntirely?.count ?? 0} lost entirely`
 }
 
-function exitFaults({ exitCode, clientFailure, fates, summary }: Case): Faults {
+function exitFaults({ exitCode, clientFailure, fates, summary, quorum }: Case): Faults {
   if (exitCode === null) return []
   const isLossStated =
     summary !== null && summary.notSaved.offsets + summary.notSavedYet.offsets + summary.overwritten.count > 0
   if (exitCode !== 0) {
-    const isWell = clientFailure === null && !isLossStated && sum(fates, wrongRecords) === 0
+    const isWell = (clientFailure ?? quorumFailure(quorum)) === null && !isLossStated && sum(fates, wrongRecords) === 0
     return [isWell && `the exit code is ${exitCode}, although the clients work and nothing is lost`]
   }
   const unconsented = sum(fates, ({ lost }) => lost) - (summary?.givenUp.offsets ?? 0)
   return [
     clientFailure !== null && 'the exit code is 0, although the clients do not work',
+    quorumFailure(quorum) && `the exit code is 0, although ${quorumFailure(quorum)}`,
     (isLossStated || unconsented > 0) && 'the exit code is 0, although records are lost that no one has given up',
   ]
 }
@@ -232,6 +263,28 @@ function statusFaults({ firstStatus, lastStatus, offlineAtFirst, clientFailure, 
       /^Partitions .*OFFLINE/m.test(lastStatus) &&
       'status shows offline partitions, although the clients work',
   ]
+}
+
+function voterStatusFaults({ firstStatus, lastStatus, quorum }: Case): Faults {
+  if (quorum === undefined) return []
+  const doAllVote = quorumFailure(quorum) === null && ![...(quorum.voters?.values() ?? [])].includes(false)
+  return [
+    quorum.downAtFirst.length > 0 &&
+      /^all is well/m.test(firstStatus) &&
+      'status says "all is well" while a voter is down',
+    !doAllVote && /^all is well/m.test(lastStatus) && 'status says "all is well", although a voter does not vote',
+  ]
+}
+
+/** The titles of the steps that bring a quorum and its voters back. */
+const QUORUM_STEP =
+  /Rebuild the quorum|(?:Start|Stop) controller \d|as (?:a )?controllers? only|Add node \d+ to the voters|Replace voter \d/
+const MOST_APPROVALS = 2
+
+function needlessApprovals({ approvals, quorum }: Case): Faults[number] {
+  if (quorum === undefined) return null
+  const { length } = approvals.filter((text) => QUORUM_STEP.test(unwrapped(text)))
+  return length > MOST_APPROVALS && `the quorum has taken ${length} approvals`
 }
 
 const BROKERS = String.raw`[Bb]rokers? (\d+(?:(?:,| and) \d+)*)`

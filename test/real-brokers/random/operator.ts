@@ -57,6 +57,7 @@ export class Operator {
       stuck: this.#stuck,
       firstStatus: this.#firstStatus,
       dryRuns: this.#terminal.dryRuns,
+      approvals: this.#terminal.approvals,
       ending: this.#ending?.text ?? '',
       exitCode: this.#ending?.exitCode ?? null,
       lastStatus,

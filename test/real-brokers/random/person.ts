@@ -28,6 +28,8 @@ export class Person {
     private readonly incident: Incident,
     private readonly log: (line: string) => void,
     private readonly program: string,
+    /** Runs the program with the operator's profile, in a second terminal. */
+    private readonly runBeside: (words: readonly string[]) => Promise<void>,
   ) {}
 
   /**
@@ -35,12 +37,15 @@ export class Person {
    * @returns null if the label is no question
    */
   answer(label: string, text: string): Answer | null {
-    const [, subject, id] = /^(|Disk of|Copy to|Host of|\/\S+ on) ?[Bb]roker (\d+)$/.exec(label) ?? []
+    const [, subject, id] =
+      /^(|Disk of|Copy to|Host of|\/\S+ on) ?(?:[Bb]roker|[Cc]ontroller|[Nn]ode) (\d+)$/.exec(label) ?? []
     if (subject === undefined) return null
     const { kafka, lost, emptied } = this.machines
-    const { logDirs } = kafka.broker(Number(id))
+    const node = this.machines.node(Number(id))
+    const { logDirs } = node
     const fate = lost.get(Number(id))
-    const mounted = this.incident.mounts || fate === 'readable' ? logDirs.filter((dir) => !emptied.has(dir)) : []
+    const canMount = kafka.brokers.includes(node) && (this.incident.mounts || fate === 'readable')
+    const mounted = canMount ? logDirs.filter((dir) => !emptied.has(dir)) : []
     if (subject === 'Host of') return { state: fate === undefined ? '127.0.0.1' : '', paths: [] }
     if (subject === 'Copy to') return { state: '', paths: this.incident.copy ? logDirs : [] }
     // A new disk can be mounted too, once its broker has run on it.
@@ -56,7 +61,7 @@ export class Person {
     if (unwrapped(text).includes(`whether broker ${id} still has`))
       return { state: refilled.length === 0 ? 'intact' : 'emptied', paths: [] }
     if (refilled.length > 0 && refilled.length === empty.length)
-      return { state: 'refilled', paths: this.incident.mounts ? logDirs : [] }
+      return { state: 'refilled', paths: canMount ? logDirs : [] }
     if (empty.length === logDirs.length) return { state, paths: [] }
     return { state, paths: state === 'intact' ? mounted : empty }
   }
@@ -84,7 +89,7 @@ export class Person {
   /** Does a step that the program leaves to the operator. */
   async doByHand(step: string): Promise<void> {
     const orders =
-      /(?:[Ss]top broker|Hold node) \d+|[Ss]tart nodes? [\d, ]+ as (?:a )?controller|(?:[Ss]tart|Reconnect) broker \d+/g
+      /(?:[Ss]top (?:broker|controller)|Hold node) \d+|[Ss]tart nodes? [\d, ]+ as (?:a )?controller|(?:[Ss]tart|Reconnect) (?:broker|controller) \d+/g
     // The title is the first sentence, and may go on with "Then".
     const [title = ''] = unwrapped(step).split(/\. (?!Then start)/)
     for (const [order] of title.matchAll(orders)) {
@@ -92,6 +97,19 @@ export class Person {
       for (const id of order.match(/\d+/g)!.map(Number)) await this.#obey(order, id, step)
     }
     this.repairDisks(step)
+    await this.#replaceHosts(unwrapped(step))
+  }
+
+  /** Sets up the machines that a step asks for, and runs the declaration that it names for them. */
+  async #replaceHosts(step: string): Promise<void> {
+    const { lost, voters } = this.machines
+    const named = /Replace node (\d+),.* Set up a machine/.exec(step)?.[1]
+    const isEachAsked = step.includes('Set up a controller in the place of each lost one')
+    for (const { id } of voters.filter(({ id }) => lost.has(id) && (isEachAsked || id === Number(named)))) {
+      this.log(`The operator sets up a machine in the place of node ${id}.`)
+      this.machines.replaceHost(id)
+    }
+    for (const [, line = ''] of step.matchAll(/Then run "(declare [^"]+)"/g)) await this.runBeside(line.split(' '))
   }
 
   /** Follows the advice for a start that shows no effect. Returns whether the text has any. */
@@ -108,12 +126,12 @@ export class Person {
     if (!isEveryDiskLost && !unwrapped(text).includes('start only one broker, the last that ran with its data'))
       return false
     const { kafka, lost, emptied } = this.machines
-    const loggedAt = ({ id }: { id: number }) => statSync(this.#fileOf(id, 'server.log')).mtimeMs
+    const loggedAt = ({ id }: { id: number }) => statSync(this.machines.fileOf(id, 'server.log')).mtimeMs
     const [last] = kafka.brokers
       .filter(({ id, logDirs }) => !lost.has(id) && logDirs.every((dir) => emptied.has(dir) === isEveryDiskLost))
       .sort((a, b) => loggedAt(b) - loggedAt(a))
     if (last === undefined) return false
-    const file = this.#fileOf(last.id, `inspection-${Date.now()}.json`)
+    const file = this.machines.fileOf(last.id, `inspection-${Date.now()}.json`)
     const shown = await this.#inspectAndStart(last.id, '--output', file)
     if (unwrapped(text).includes('incident import FILE') && /^damage: |half a batch/m.test(shown))
       this.tornInspection = file
@@ -132,15 +150,17 @@ export class Person {
     return ids.length > 0
   }
 
-  #fileOf(id: number, name: string): string {
-    return join(this.machines.kafka.folder, `broker${id}`, name)
-  }
-
   async #inspectAndStart(id: number, ...options: string[]): Promise<string> {
     await this.machines.stop(id)
     // All brokers share this machine, so the file stands for the choice of a host.
-    const words = ['inspect', '--host-prefix', 'env', '--server-properties', this.#fileOf(id, 'server.properties')]
-    const env = { KAFKA_RECOVERY_HOME: this.#fileOf(id, 'home') }
+    const words = [
+      'inspect',
+      '--host-prefix',
+      'env',
+      '--server-properties',
+      this.machines.fileOf(id, 'server.properties'),
+    ]
+    const env = { KAFKA_RECOVERY_HOME: this.machines.fileOf(id, 'home') }
     const { all } = await execa(process.execPath, [this.program, ...words, ...options], {
       env,
       all: true,
@@ -157,7 +177,7 @@ export class Person {
     if (machines.lost.has(id)) return
     const restore = this.#controllers.get(id)
     this.#controllers.delete(id)
-    if (restore !== undefined || !/^start broker/i.test(order)) await machines.stop(id)
+    if (restore !== undefined || !/^start (broker|controller)/i.test(order)) await machines.stop(id)
     await restore?.()
     if (/^(stop|hold)/i.test(order)) return
     this.repairDisks(step)

@@ -10,9 +10,16 @@ import { type Recovery, tryIncident } from './trial.js'
 import { WRITTEN } from './written.js'
 
 // `npm run incidents` runs this file. README.md explains the variables.
-const { SEEDS = '1-20', INCIDENTS_OUT, INCIDENTS_PROGRAM, INCIDENTS_JUDGE_ONLY } = process.env
+const {
+  SEEDS = '1-20',
+  INCIDENTS_OUT,
+  INCIDENTS_PROGRAM,
+  INCIDENTS_JUDGE_ONLY,
+  INCIDENTS_LIST,
+  INCIDENTS_QUORUM_ONLY,
+} = process.env
 
-const seeds = SEEDS.split(',').flatMap((item) => {
+const named = SEEDS.split(',').flatMap((item) => {
   if (Object.hasOwn(WRITTEN, item)) return item
   const [, first, last = first] = /^(\d+)(?:-(\d+))?$/.exec(item) ?? []
   const length = Number(last) - Number(first) + 1
@@ -21,11 +28,13 @@ const seeds = SEEDS.split(',').flatMap((item) => {
     `SEEDS: "${item}" is no seed; give numbers, ranges such as 1-20, or ${Object.keys(WRITTEN).join(', ')}`,
   )
 })
+const seeds = named.filter((seed) => !INCIDENTS_QUORUM_ONLY || incidentOf(seed).quorum !== undefined)
 const folder = INCIDENTS_OUT ?? mkdtempSync(join(tmpdir(), 'incidents-'))
 mkdirSync(folder, { recursive: true })
 const verdicts = new Map<string, Verdict>()
 
-test.for(seeds)('incident %s', { timeout: 1_800_000 }, async (seed) => {
+test.for(seeds)('incident %s', { timeout: 1_800_000 }, async (seed, { skip }) => {
+  skip(Boolean(INCIDENTS_LIST))
   const evidence = join(folder, `${seed}.evidence`)
   if (!INCIDENTS_JUDGE_ONLY) writeFileSync(evidence, serialize(await recover(seed)))
   const recoveries: Recovery[] = deserialize(readFileSync(evidence))
@@ -44,6 +53,7 @@ test.for(seeds)('incident %s', { timeout: 1_800_000 }, async (seed) => {
 })
 
 afterAll(() => {
+  if (INCIDENTS_LIST) return console.log(seeds.map((seed) => columns(seed, [], textOf(incidentOf(seed)))).join('\n'))
   const rates = ASPECTS.map((aspect) => {
     const passed = [...verdicts.values()].filter((verdict) => verdict[aspect].length === 0)
     return `${aspect} ${passed.length} of ${seeds.length}`
@@ -77,22 +87,26 @@ function recover(seed: string): Promise<Recovery[]> {
 
 /** An incident that could not be staged or judged passes nothing. */
 function rowOf(seed: string): string {
-  const incident = incidentOf(seed)
-  const { version, mode, brokers, frontEnd, outages } = incident
   const verdict = verdicts.get(seed)
   const results = ASPECTS.map((aspect) =>
     verdict === undefined ? 'ERROR' : verdict[aspect].length === 0 ? 'yes' : 'NO',
   )
+  return columns(seed, results, textOf(incidentOf(seed)))
+}
+
+function textOf(incident: Incident): string {
+  const { version, mode, brokers, quorum, frontEnd, outages } = incident
   const means = (['ssh', 'mounts', 'controllers', 'colleague'] as const).filter((one) => incident[one])
   const setup = [
     `${version} ${mode}`,
+    ...(quorum ? [`${quorum.isDynamic ? 'dynamic' : 'static'} quorum of ${quorum.voters}`] : []),
     ...(brokers === 1 ? ['1 broker'] : []),
     ...(incident.topics.includes(LARGE_TOPIC) ? ['large'] : []),
     frontEnd === 'yes' ? '--yes' : frontEnd,
     ...means,
   ]
   const events = outages.map((outage) => outage.map(eventText).join(', ')).join('; later ')
-  return columns(seed, results, `${setup.join(', ')}: ${events}`)
+  return `${setup.join(', ')}: ${events}`
 }
 
 function columns(seed: string, results: readonly string[], incident: string): string {

@@ -31,6 +31,7 @@ export interface Desk {
 export class Terminal {
   readonly shown: string[] = []
   readonly dryRuns: string[] = []
+  readonly approvals: string[] = []
   readonly #deadline = Date.now() + RECOVERY_MS
 
   constructor(readonly desk: Desk) {}
@@ -49,6 +50,7 @@ export class Terminal {
 
   async noteDryRun(text: string): Promise<void> {
     this.dryRuns.push(text)
+    this.approvals.push(text)
     await this.desk.onDryRun()
   }
 

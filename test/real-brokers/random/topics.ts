@@ -10,6 +10,8 @@ export type OptionalTopic = (typeof SMALL_TOPICS)[number] | typeof LARGE_TOPIC
 export const VALUES_PER_KEY = 3
 export const TRANSACTIONAL_TOPIC = 'payments'
 export const UNWRITTEN_TOPIC = 'idle'
+/** It is created during an outage, and never written to. */
+export const LATE_TOPIC = 'late'
 
 interface Shape {
   readonly partitions: number

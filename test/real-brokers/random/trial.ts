@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import { onTestFinished } from 'vitest'
 import { startSshServer } from '../../system/ssh/ssh-server.js'
 import { saveProfile } from '../guided/host-commands.js'
@@ -15,6 +16,7 @@ import type { Incident } from './draw.js'
 import { stageOutage } from './events.js'
 import type { Evidence, Testimony } from './evidence.js'
 import { Machines } from './machines.js'
+import { MetadataWitness } from './metadata-witness.js'
 import { Operator, PROFILE } from './operator.js'
 import { Person } from './person.js'
 import { StoppedGroup } from './stopped-group.js'
@@ -54,7 +56,8 @@ export async function tryIncident(
   )
   const java = await startJavaClients('4.4.0', 'Auditor')
   onTestFinished(() => java.stop())
-  const machines = new Machines(kafka)
+  const machines = new Machines(kafka, incident)
+  const metadata = new MetadataWitness(machines, java)
   const home = join(kafka.folder, 'home')
   const otherHome = join(kafka.folder, 'other-home')
   const salvages = [home, otherHome].map((folder) => join(folder, 'salvages'))
@@ -62,15 +65,24 @@ export async function tryIncident(
   const group = await StoppedGroup.of(kafka, witness.partitions)
   const PATH = await install(program, home, incident, machines, witness)
   cpSync(home, otherHome, { recursive: true })
-  const person = new Person(machines, incident, log, program)
+  const person = new Person(machines, incident, log, program, async (words) => {
+    const options = { env: { PATH, KAFKA_RECOVERY_HOME: home }, all: true, reject: false } as const
+    const { all } = await execa('kafka-recovery', [...words, '--profile', PROFILE], options)
+    log(`In a second terminal: ${words.join(' ')}\n${all}`)
+  })
   const deskAt = (folder: string) => ({ person, log, cwd: kafka.folder, env: { PATH, KAFKA_RECOVERY_HOME: folder } })
 
   const recoveries: Recovery[] = []
   for (const events of incident.outages) {
     await group.start()
     await untilAcknowledged(load, RECORDS_BEFORE, 150_000)
-    await stageOutage({ machines, witness, load, log }, events)
+    if (incident.quorum) {
+      await metadata.noteTopics(topics.map(({ name }) => name))
+      await metadata.commit()
+    }
+    await stageOutage({ machines, witness, metadata, load, log }, events)
     await group.stop()
+    metadata.noteArrival()
     const operator = new Operator({ ...deskAt(home), onDryRun: () => witness.noteDryRun() })
     const colleague = new Operator({
       ...deskAt(otherHome),
@@ -86,7 +98,8 @@ export async function tryIncident(
     const clients = await checkClients(machines, load, java, witness.partitions)
     const evidence = await witness.testify(clients, clients.failure === null ? await group.progress() : new Map())
     const testimony = { ...(await operator.testify()), colleagueStuck: colleague.stuck }
-    recoveries.push({ evidence, testimony })
+    const quorum = incident.quorum && (await metadata.testify(clients.failure === null))
+    recoveries.push({ evidence: { ...evidence, ...(quorum && { quorum }) }, testimony })
     if (testimony.stuck !== null || evidence.clientFailure !== null) break
     machines.endSupervision()
     machines.emptied.clear()
@@ -94,7 +107,7 @@ export async function tryIncident(
   return recoveries
 }
 
-function clusterOf({ version, mode, brokers }: Incident): Promise<TestCluster> {
+function clusterOf({ version, mode, brokers, quorum }: Incident): Promise<TestCluster> {
   // Only the topics that are cleaned roll their segments, since a power loss tears no segment that was flushed.
   const { 'log.roll.ms': _, ...busy } = BUSY_LOGS
   const config = {
@@ -106,9 +119,12 @@ function clusterOf({ version, mode, brokers }: Incident): Promise<TestCluster> {
     'replica.lag.time.max.ms': '10000',
     'zookeeper.session.timeout.ms': '5000',
     'zookeeper.connection.timeout.ms': '30000',
+    // By default, the first snapshot of the metadata comes after an hour.
+    ...(quorum && { 'metadata.log.max.snapshot.interval.ms': '10000' }),
   }
+  const dynamic = quorum?.isDynamic === true
   if (mode === 'zookeeper') return startZookeeperCluster({ version, brokers, config })
-  if (mode === 'combined') return startCluster({ version, brokers, config, combined: true })
+  if (mode === 'combined') return startCluster({ version, brokers, config, dynamic, combined: true })
   // With its metadata elsewhere, a broker survives the failure of either log directory.
   const metadata = temporaryFolder()
   onTestFinished(() => removeFolder(metadata))
@@ -116,6 +132,8 @@ function clusterOf({ version, mode, brokers }: Incident): Promise<TestCluster> {
     version,
     brokers,
     config,
+    dynamic,
+    controllers: quorum?.voters ?? 1,
     brokerConfig: ({ id }) => ({ 'metadata.log.dir': join(metadata, `${id}`) }),
   })
 }
@@ -141,13 +159,11 @@ async function install(program: string, home: string, incident: Incident, machin
 }
 
 async function hostSettings(machines: Machines) {
-  const { folder, controllers } = machines.kafka
   const ssh = await startSshServer()
   onTestFinished(() => ssh.stop())
-  for (const { id } of controllers) symlinkSync('controller', join(folder, `broker${id}`))
   return {
     hostPrefix: machines.hostPrefix(ssh.prefix),
-    serverProperties: join(folder, 'broker{broker}', 'server.properties'),
-    serverLog: join(folder, 'broker{broker}', 'server.log'),
+    serverProperties: machines.fileOf('{broker}', 'server.properties'),
+    serverLog: machines.fileOf('{broker}', 'server.log'),
   }
 }

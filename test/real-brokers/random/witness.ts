@@ -61,7 +61,7 @@ export class Witness {
   }
 
   async logOf(broker: number, name: string): Promise<DiskRecord[]> {
-    const { logDirs } = this.machines.kafka.broker(broker)
+    const { logDirs } = this.machines.node(broker)
     return (await Promise.all(logDirs.map((dir) => this.#reader.read(join(dir, name))))).flat()
   }
 
@@ -70,7 +70,7 @@ export class Witness {
     const read = async (name: string) => ({ folders: this.#dirsOf(broker, name), log: await this.logOf(broker, name) })
     const before = await Promise.all(this.partitions.map(async ({ name }) => ({ name, ...(await read(name)) })))
     await damage()
-    this.#reader.forget(this.machines.kafka.broker(broker).logDirs)
+    this.#reader.forget(this.machines.node(broker).logDirs)
     for (const { name, folders, log } of before) {
       const after = await read(name)
       if (after.log.length >= log.length && after.folders.length >= folders.length) continue
@@ -140,7 +140,7 @@ export class Witness {
     { acknowledged, served, failure }: ClientCheck,
     group: ReadonlyMap<string, Progress>,
   ): Promise<Evidence> {
-    const { kafka, emptied } = this.machines
+    const { nodes, emptied } = this.machines
     const view = await this.machines.view()
     const salvages = this.salvages.flatMap(foldersIn).filter((folder) => !this.#earlierSalvages.includes(folder))
     const partitions = await Promise.all(
@@ -167,7 +167,7 @@ export class Witness {
     return {
       partitions,
       offlineAtFirst: this.#offlineAtFirst,
-      emptiedBrokers: kafka.brokers.flatMap(({ id, logDirs }) => (logDirs.some((dir) => emptied.has(dir)) ? id : [])),
+      emptiedBrokers: nodes.flatMap(({ id }) => (this.machines.dirsOf(id).some((dir) => emptied.has(dir)) ? id : [])),
       clientFailure: failure,
       takenAt: Date.now(),
     }
@@ -221,7 +221,7 @@ export class Witness {
   }
 
   #dirsOf(broker: number, name: string): string[] {
-    return this.machines.kafka.broker(broker).logDirs.filter((dir) => existsSync(join(dir, name)))
+    return this.machines.node(broker).logDirs.filter((dir) => existsSync(join(dir, name)))
   }
 }
 

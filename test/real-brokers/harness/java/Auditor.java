@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -27,6 +28,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * write PARTITION VALUE   with acks=all
  * probe PARTITION         writes a record, reads the log up to it with read_committed, and commits; gives the values before it
  * overrides               NAME=VALUE of each setting of the topic itself
+ * id                      the topic's id
+ * commit PARTITION OFFSET commits for the group "audited"
+ * committed PARTITION     the offset of that group, if it has one
  * delete                  deletes the topic
  */
 public final class Auditor {
@@ -71,6 +75,20 @@ public final class Auditor {
                     return admin.describeConfigs(List.of(resource)).all().get().get(resource).entries().stream()
                         .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                         .map(entry -> entry.name() + "=" + entry.value()).sorted().toList();
+                }
+            }
+            case "id" -> {
+                try (Admin admin = Admin.create(config)) {
+                    return List.of(admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).topicId().toString());
+                }
+            }
+            case "commit", "committed" -> {
+                config.putAll(Map.of("group.id", "audited", "enable.auto.commit", false, "default.api.timeout.ms", PROBE_MS));
+                TopicPartition partition = new TopicPartition(topic, Integer.parseInt(words[3]));
+                try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+                    if (words[2].equals("commit")) consumer.commitSync(Map.of(partition, new OffsetAndMetadata(Long.parseLong(words[4]))));
+                    OffsetAndMetadata committed = consumer.committed(Set.of(partition)).get(partition);
+                    if (committed != null) return List.of(String.valueOf(committed.offset()));
                 }
             }
             case "create" -> {
