@@ -23,6 +23,7 @@ export function buildCluster(scenario: Scenario, clock: Timers): SimulatedCluste
   const voters = scenario.quorum?.voters ?? [DEFAULT_CONTROLLER]
   const stopped = scenario.brokers.filter(({ state, controllerOnly }) => state === 'down' && controllerOnly !== true)
   const running = new Set(voters.filter((id) => personality === 'zookeeper' || !stopped.some((one) => one.id === id)))
+  for (const id of scenario.quorum?.emptied ?? []) running.delete(id)
   const leader = scenario.quorum?.leader ?? voters[0] ?? DEFAULT_CONTROLLER
   const brokers = scenario.brokers.map(
     (broker) =>

@@ -90,8 +90,8 @@ export class Events {
     this.#due.set(broker, this.#cluster.clock.after(ms, run))
   }
 
-  /** Starts or stops the controller of a combined node. The quorum may gain or lose its majority as a result. */
-  async #setVoter({ id }: SimulatedBroker, runs: boolean): Promise<void> {
+  /** Starts or stops a node's controller. The quorum may gain or lose its majority as a result. */
+  async #setVoter({ id }: Pick<SimulatedBroker, 'id'>, runs: boolean): Promise<void> {
     const { quorum, controllerNodes } = this.#cluster
     const node = controllerNodes.find((voter) => voter.id === id)
     if (node === undefined || quorum.running.has(id) === runs) return
@@ -102,7 +102,9 @@ export class Events {
     if (leader !== quorum.leader) this.#controller.setLeader(leader)
   }
 
-  async #applyToProcess({ controllerOnly, supervise }: ScenarioEvent): Promise<void> {
+  async #applyToProcess({ controllerOnly, controllerUp, supervise }: ScenarioEvent): Promise<void> {
+    if (typeof controllerUp === 'number' && !this.#cluster.brokers.has(controllerUp))
+      await this.#setVoter({ id: controllerUp }, true)
     if (controllerOnly !== undefined) {
       const host = this.#broker(typeof controllerOnly === 'object' ? controllerOnly.broker : controllerOnly)
       await this.#stop(host, true, 0)

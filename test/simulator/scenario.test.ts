@@ -229,7 +229,7 @@ describe('named scenarios', () => {
     // There is something to do at once, or something fails while one looks on.
     const offline = [...running.inspect().partitions()].some(({ leader }) => leader === -1)
     const fails = scenario.events?.some(({ failLogDir }) => failLogDir !== undefined) === true
-    expect(offline || fails).toBe(true)
+    expect(offline || fails || running.inspect().controller === -1).toBe(true)
   })
 
   test('no timer acts behind the reader: only a failure that the lesson announces is timed', () => {

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { appendFile, mkdtemp, open, rm, writeFile } from 'node:fs/promises'
+import { appendFile, cp, mkdir, mkdtemp, open, rm, writeFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { basename, join } from 'node:path'
 import type { Step } from '../../assessment/steps/step.js'
 import type { DemoHands } from '../../console/model/services.js'
+import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
@@ -44,8 +45,10 @@ export function demoHands(stage: Stage): DemoHands {
   }
 }
 
+/** An id that no broker has is that of a dedicated controller. */
 function brokerOf({ scenario }: Stage, id: number): ScenarioBroker {
-  return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: [] }
+  const disks = scenario.quorum?.emptied?.includes(id) ? 'emptied' : 'intact'
+  return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: ['/metadata'], disks }
 }
 
 async function truePaths(stage: Stage, { action }: StepQuestion, disks: DiskAnswer | null): Promise<string[]> {
@@ -79,16 +82,24 @@ function trueState({ id, disks }: ScenarioBroker, asked: StepQuestion): DiskAnsw
 }
 
 export function reachesHosts(scenario: Scenario): boolean {
-  return scenario.brokers.some(({ startFaults }) => startFaults !== undefined)
+  return scenario.quorum?.emptied !== undefined || scenario.brokers.some(({ startFaults }) => startFaults !== undefined)
 }
 
 /** Makes this machine the host of every broker, if the scenario asks for it. @returns the options that reach them */
 export async function demoHosts(stage: Stage): Promise<HostOptions> {
   if (!reachesHosts(stage.scenario)) return {}
+  const { emptied = [] } = stage.scenario.quorum ?? {}
   for (const { id, state, disks = 'intact' } of stage.scenario.brokers) {
     await writeProperties(stage, id, isVoter(stage, id) ? 'broker,controller' : 'broker')
-    await writeFile(hostFile(stage, id, 'log'), '')
     if (state === 'down' && disks === 'intact') await writeHostDisks(stage, id)
+    else if (state !== 'down' && emptied.length > 0) {
+      await writeHostDisks(stage, id)
+      await imitateProcess(stage, id)
+    }
+  }
+  for (const id of emptied) {
+    await writeProperties(stage, id, 'controller')
+    await mkdir(firstDisk(stage, id), { recursive: true })
   }
   const serverProperties = hostFile(stage, '{broker}', 'properties')
   return { hostPrefix: 'env', serverProperties, serverLog: hostFile(stage, '{broker}', 'log') }
@@ -104,15 +115,21 @@ async function writeProperties(stage: Stage, id: number, roles: string): Promise
   const voters = (stage.scenario.quorum?.voters ?? []).map((voter, index) => `${voter}@${addresses[index]}`)
   const settings = `process.roles=${roles}\nnode.id=${id}\ncontroller.quorum.voters=${voters}\nlog.dirs=${dirs}\n`
   await writeFile(hostFile(stage, id, 'properties'), settings)
+  await appendFile(hostFile(stage, id, 'log'), '')
 }
 
-/**
- * Imitates a running controller, which the host checks recognize as a process with the lock file open. The process
- * exits with the demo.
- */
+/** A controller without a metadata log copies that of the controller which has started before it. */
 async function runAsController(stage: Stage, id: number): Promise<void> {
   await writeProperties(stage, id, 'controller')
-  const lock = await open(join(hostDisk(stage, id, brokerOf(stage, id).logDirs[0] ?? ''), '.lock'), 'w')
+  const logOf = (node: number): string => join(firstDisk(stage, node), METADATA_FOLDER)
+  const source = [...stage.simulator.inspect().runningVoters].map(logOf).find(existsSync)
+  if (source !== undefined && !existsSync(logOf(id))) await cp(source, logOf(id), { recursive: true })
+  await imitateProcess(stage, id)
+}
+
+/** The host checks recognize a running node as a process with the lock file open. This one exits with the demo. */
+async function imitateProcess(stage: Stage, id: number): Promise<void> {
+  const lock = await open(join(firstDisk(stage, id), '.lock'), 'w')
   const holder = spawn('cat', { stdio: ['pipe', lock.fd, 'ignore'] })
   for (const handle of [holder, holder.stdin as Socket]) handle.unref()
   await lock.close()
@@ -127,13 +144,18 @@ function hostDisk({ folder }: Stage, broker: number, path: string): string {
   return join(folder, String(broker), path)
 }
 
+/** The directory that has the node's metadata log, its lock and its start faults. */
+function firstDisk(stage: Stage, id: number): string {
+  return hostDisk(stage, id, brokerOf(stage, id).logDirs[0] ?? '')
+}
+
 /** Writes the broker's directories as they are now. @returns their paths */
 async function writeHostDisks(stage: Stage, broker: number): Promise<string[]> {
   const { logDirs } = brokerOf(stage, broker)
   await rm(hostDisk(stage, broker, ''), { recursive: true, force: true })
   for (const path of logDirs) await stage.simulator.writeDisk(broker, path, hostDisk(stage, broker, path))
-  if (isVoter(stage, broker) && reachesHosts(stage.scenario))
-    await stage.simulator.writeMetadataLog(hostDisk(stage, broker, logDirs[0] ?? ''))
+  const hasCopy = isVoter(stage, broker) || stage.scenario.quorum?.emptied !== undefined
+  if (hasCopy && reachesHosts(stage.scenario)) await stage.simulator.writeMetadataLog(firstDisk(stage, broker))
   return logDirs.map((path) => hostDisk(stage, broker, path))
 }
 
@@ -145,7 +167,7 @@ async function loadHostDisks(stage: Stage, broker: number): Promise<void> {
   if (!existsSync(hostDisk(stage, broker, ''))) return
   const { logDirs } = brokerOf(stage, broker)
   for (const path of logDirs) await stage.simulator.loadDisk(broker, path, hostDisk(stage, broker, path))
-  const [found] = startFaultsIn(hostDisk(stage, broker, logDirs[0] ?? ''))
+  const [found] = startFaultsIn(firstDisk(stage, broker))
   if (found === undefined) return rm(hostDisk(stage, broker, ''), { recursive: true })
   const at = new Date().toISOString().replace('T', ' ').replace('.', ',').slice(0, -1)
   const exit = `[${at}] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\n${found.error}\n`
@@ -163,7 +185,11 @@ async function onHost(stage: Stage, { action }: Step): Promise<void> {
     await simulator.apply({ controllerOnly: node })
     if (existsSync(hostDisk(stage, node, '')) && reachesHosts(stage.scenario)) await runAsController(stage, node)
   }
-  if (action.kind === 'restoreQuorum') return simulator.apply({ controllerUp: true })
+  if (action.kind === 'restoreQuorum') {
+    const dedicated = stage.scenario.quorum?.emptied?.find((id) => id === action.start?.node.id)
+    if (dedicated !== undefined) await runAsController(stage, dedicated)
+    return simulator.apply({ controllerUp: dedicated ?? true })
+  }
   if (action.kind !== 'start') return
   const { broker, changed } = action
   const { logDirs, state } = brokerOf(stage, broker)

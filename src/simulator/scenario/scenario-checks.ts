@@ -33,6 +33,9 @@ export function firstMistake(scenario: Scenario, apiNames: ReadonlySet<string>):
   if (leader !== undefined && leader >= 0 && voters !== undefined && !voters.includes(leader)) {
     report('quorum.leader', `${leader} is not one of the voters`)
   }
+  for (const id of scenario.quorum?.emptied ?? []) {
+    if (voters?.includes(id) !== true || brokers.has(id)) report('quorum.emptied', `${id} is not a dedicated voter`)
+  }
   checkTopics(scenario.topics, brokers, report)
   const topics = new Map(scenario.topics.map((topic) => [topic.name, topic]))
   checkCoordinated(scenario, topics, report)

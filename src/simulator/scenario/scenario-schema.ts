@@ -154,6 +154,7 @@ export const eventSchema = z.strictObject({
   controllerDown: z.literal(true).optional(),
   /**
    * Makes a voter the active controller, if a majority runs. `true` picks the first voter, and an id picks that one.
+   * A dedicated voter that is down starts first.
    */
   controllerUp: z.union([z.literal(true), id]).optional(),
   deleteTopic: name.optional(),
@@ -262,6 +263,8 @@ export const scenarioSchema = z.strictObject({
     .strictObject({
       /** Defaults to [3000], a dedicated controller. A voter with a broker's id stops with that broker. */
       voters: idList.min(1).optional(),
+      /** Dedicated voters that are down with a blank disk, until `controllerUp` names them. `demo` then reaches the hosts. */
+      emptied: idList.optional(),
       /** The active controller, or -1 for none. Defaults to the first voter. */
       leader: z.int().min(-1).optional(),
       /** How long a broker tries to reach a controller before REQUEST_TIMED_OUT. Defaults to Kafka's 60000. */

@@ -15,6 +15,7 @@ import {
   slowAndSilent,
   waitForTheReturn,
 } from './lessons.js'
+import { lostQuorum } from './lost-quorum.js'
 import { nightShift } from './night-shift.js'
 import type { NamedScenario } from './parts.js'
 import { willNotStart } from './will-not-start.js'
@@ -28,6 +29,7 @@ const NAMED: readonly NamedScenario[] = [
   allBrokersDown,
   willNotStart,
   blackout,
+  lostQuorum,
   waitForTheReturn,
   emptiedLeader,
   failingDirectory,

@@ -18,6 +18,7 @@ const LESSONS: Readonly<Record<string, RegExp>> = {
     /comes from the controllers.*Start broker 2\..*Elect broker 2 .*Start broker 3 with its empty disks/,
   'will-not-start': /^(?!.*(Declare|: Elect)).*The disks of broker 1 .*have faults.*Made 2 changes.*Start broker 1\./,
   blackout: /Start node 1 as a controller only.*Start node 3 as a controller only.*Start broker 1, by restarting/,
+  'lost-quorum': /^(?!.*Stop broker).*Saved 3 copies .*rebuilt the quorum on node 101.*Start controller 103/,
   'wait-for-the-return': /^(?!.*: Elect).*Start broker 1\./,
   'emptied-leader': /Stop broker 1\..*Elect .*Start broker 1.*Broker 4 holds no replica/,
   'failing-directory': /fails now.*Elect broker 2 for clicks-0.*Start broker 1 with an empty disk at \/data\/b/,

@@ -1,0 +1,31 @@
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
+import { EPOCH_JUMP } from '../../src/disks/rebuild/metadata-folder.js'
+import { localDisks } from '../../src/hosts/hosts.js'
+import type { ConfirmationRequest } from '../../src/recovery/drive/ports/operator.js'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { played } from '../cli/played.js'
+import { contentsOf } from './on-hosts.js'
+
+test("the demo rebuilds the quorum from a broker's copy with one approval, and leaves the brokers alone", async () => {
+  const { simulator, folder, auto, run } = await played(loadNamedScenario('lost-quorum'))
+  const logOf = (dir: string) => readMetadataLog(localDisks, join(folder, dir), 'whole')
+  const brokers = () => ['1', '2', '3'].map((id) => contentsOf(join(folder, id)))
+  const [before, { end }] = [brokers(), await logOf('1/data/a')]
+  expect((await run('status')).stdout).toContain('NO CONTROLLER')
+
+  const asked: ConfirmationRequest['kind'][] = []
+  const confirm = async ({ kind, phrase }: ConfirmationRequest & { phrase?: string | null }) => {
+    if (phrase != null) asked.push(kind)
+    return 'yes' as const
+  }
+  const { turn } = await auto({ takesTimeToAnswer: true, confirm })
+  expect([turn, asked]).toEqual(['next', ['dryRun']])
+  const rebuilt = await logOf('101/metadata')
+  expect(rebuilt.end).toEqual({ epoch: end!.epoch + EPOCH_JUMP, offset: end!.offset + 1 })
+  expect(rebuilt.image?.partitions).toHaveLength(2)
+  expect(simulator.inspect().runningVoters).toEqual(new Set([101, 102, 103]))
+  expect(brokers()).toEqual(before)
+  expect((await run('status', '--exit-code')).exit).toBe(0)
+})
