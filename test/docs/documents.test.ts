@@ -37,14 +37,21 @@ it('every file that the documents name is there', () => {
   }
 })
 
-it('every source that the architecture names is there', () => {
+it('every source that the architecture and the list of rules name is there', () => {
   const sources = ['src', 'test', 'build'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true }).map((name) => `/${folder}/${name}`),
   )
-  const named =
-    readFileSync(join(root, 'docs/architecture.md'), 'utf8').match(/(?<![\w*/-])[a-z][\w/.-]*\.tsx?\b/g) ?? []
+  const named = ['docs/architecture.md', 'docs/contributing/rules.md'].flatMap(
+    (page) => readFileSync(join(root, page), 'utf8').match(/(?<![\w*/-])[a-z][\w/.-]*\.tsx?\b/g) ?? [],
+  )
   expect(named.length).toBeGreaterThan(50)
   expect(named.filter((path) => !sources.some((source) => source.endsWith(`/${path}`)))).toEqual([])
+})
+
+it('the README and the pages directly in docs/ have at most 14,000 words, as wc counts them', () => {
+  const pages = documents.filter((path) => path === 'README.md' || dirname(path) === 'docs')
+  const words = pages.flatMap((page) => readFileSync(join(root, page), 'utf8').match(/\S+/g) ?? [])
+  expect(words.length).toBeLessThanOrEqual(14_000)
 })
 
 /** The anchors that GitHub gives the headings of a document. */

@@ -6,7 +6,6 @@ import { demoHosts } from '../../src/cli/tasks/demo-operator.js'
 import { startControl } from '../../src/simulator/control/control-server.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
-import { unwrapped } from '../cli/played.js'
 import { bin } from '../cli/run-main.js'
 import { startProgram } from '../terminal/harness/screen-program.js'
 import { installIn, root } from './documents.js'
@@ -16,12 +15,9 @@ import { fenced } from './reference/markdown.js'
 
 const PAGE = join(root, 'docs/emptied-leader.md')
 
-/** An `sh` block, and the region with its output if the page shows it. The marker may list `{"prompt": "answer"}`. */
-const BLOCK = /^(```sh\n([^`]+)```\n)(?:(\n<!-- printed(?: (\{.*\}))? -->\n)[\s\S]*?^<!-- end -->$)?/gm
+/** An `sh` block, followed by the region with its output, or by the `{"prompt": "answer"}` pairs to type. */
+const BLOCK = /^(```sh\n([^`]+)```\n)(?:(\n<!-- printed -->\n)[\s\S]*?^<!-- end -->$|\n<!-- typed (\{.*\}) -->$)?/gm
 const SIMULATE = /^kafka-recovery simulate --scenario (\S+) --port (\d+) --control-port (\d+)$/m
-
-/** As long as the test's own folder, so that lines wrap at the same words. */
-const SHOWN_HOME = '/tmp/tmp.Hq3xZk81Lw'
 
 /** Runs a script to its end, answers its prompts in order, and returns what stays on the terminal. */
 async function typed(script: string, answers: Record<string, string>, env: Record<string, string>): Promise<string> {
@@ -36,19 +32,9 @@ async function typed(script: string, answers: Record<string, string>, env: Recor
   return terminal.text().trim()
 }
 
-/** Replaces what differs between two runs: times, durations, generated names, free room, the user and the host. */
+/** Replaces the date and the time, which differ between two runs. */
 function steady(text: string): string {
-  return text
-    .replace(/\d{4}-\d\d-\d\d/g, '2026-03-14')
-    .replace(/\b\d\d:\d\d:\d\d\b/g, '03:12:00')
-    .replace(/\d{8}T\d{6}Z(-\w+)?/g, '20260314T031200Z')
-    .replace(/(?<=after\s)[\d.]+(?=\ss\b)/g, '5')
-    .replace(
-      /(?<=salvages)\s+\([\d.,]+\s+\w+\s+free\)\.(\s+Unread[^.]+\.)?/g,
-      (_, more = '') => `\n(40 GiB free).${unwrapped(more)}`,
-    )
-    .replace(/(?<=read on )\S+\s+at\s+(\S+)\s+(\S+)\s+/, 'laptop at $1 $2 ')
-    .replace(/Election \w{8} by\s+\S+\s+on\s+\S+:\s+(\d+)\s+/g, 'Election 86bc9ca9 by you on laptop: $1 ')
+  return text.replace(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/g, '2026-03-14 03:12:00')
 }
 
 /** Runs a page's commands, which have to recover the cluster. Each pair of `standIns` is a text of the page and the test's own. */
@@ -86,7 +72,6 @@ it('the incident with a replaced disk prints what its page shows', async () => {
   const standIns = [
     ...simulator.bootstrapServers.split(',').map((own, index) => [`127.0.0.1:${Number(port) + index}`, own] as const),
     [`127.0.0.1:${controlPort}`, control.address] as const,
-    [SHOWN_HOME, home] as const,
   ]
   const env = { PATH: `${installIn(home, bin)}:${process.env.PATH}`, KAFKA_RECOVERY_HOME: home }
 
@@ -102,7 +87,7 @@ const HOST_PROGRAMS = {
     'cd "$KAFKA_RECOVERY_HOME" && [ "$1" = start ] && touch starting && while [ -e starting ]; do sleep 0.1; done',
 }
 
-it('the incident with a dead broker prints what its page shows', async () => {
+it('the commands for a dead broker recover it', async () => {
   const scenario = loadNamedScenario('will-not-start')
   const simulator = await startSimulator(scenario)
   onTestFinished(() => simulator.stop())
@@ -121,11 +106,15 @@ it('the incident with a dead broker prints what its page shows', async () => {
     await rm(join(home, 'starting'))
   })
   onTestFinished(() => watcher.close())
-  const standIns = [
-    ...[...simulator.ports.values()].map((port, index) => [`127.0.0.1:${19091 + index}`, `127.0.0.1:${port}`] as const),
-    [SHOWN_HOME, home] as const,
-    ['/srv/brokers', folder] as const,
-  ]
-  const env = { PATH: `${installed}:${process.env.PATH}`, KAFKA_RECOVERY_HOME: home }
+  // A simulated host has no process or unit that would show the broker's settings and how it starts.
+  const prefix = "--host-prefix 'ssh {host} sudo -n'"
+  const settings = `--server-properties '${folder}/server-{broker}.properties'`
+  const start = "--repair-start 'ssh {host} sudo -n systemctl start kafka'"
+  const standIns = [[prefix, `${prefix} ${settings} ${start}`] as const]
+  const env = {
+    PATH: `${installed}:${process.env.PATH}`,
+    KAFKA_RECOVERY_HOME: home,
+    SERVERS: simulator.bootstrapServers,
+  }
   await expectPrinted(join(root, 'docs/dead-broker.md'), simulator, standIns, env)
 })

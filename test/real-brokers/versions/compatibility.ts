@@ -14,7 +14,7 @@ export type Proven = Readonly<Record<Column, string>>
 export async function recordCompatibility(results: ReadonlyMap<KafkaLine, Proven>): Promise<void> {
   const text = await readFile(DOCUMENT, 'utf8')
   const lines = text.split('\n')
-  const first = lines.findIndex((line) => line.startsWith('| ---')) + 1
+  const first = lines.findIndex((line) => line.startsWith('| Kafka | mode')) + 2
   const after = lines.findIndex((line, index) => index >= first && !line.startsWith('|'))
   const rows = new Map(lines.slice(first, after).map((row) => [keyOf(cellsOf(row)), cellsOf(row)]))
   const today = new Date().toISOString().slice(0, 10)
