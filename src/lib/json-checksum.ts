@@ -5,5 +5,14 @@ import { isJsonObject } from './strict-json.js'
 export function jsonChecksum(value: unknown): string {
   const sorted = (_key: string, part: unknown): unknown =>
     isJsonObject(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part
-  return createHash('sha256').update(JSON.stringify(value, sorted)).digest('hex')
+  return sha256(JSON.stringify(value, sorted))
+}
+
+/** Like `jsonChecksum`, for stored formats whose checksum depends on the order of keys. */
+export function orderedJsonChecksum(value: unknown): string {
+  return sha256(JSON.stringify(value))
+}
+
+function sha256(text: string): string {
+  return createHash('sha256').update(text).digest('hex')
 }

@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { verifiedContents } from '../disks/sealed-file.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { replaceFile } from '../lib/files/cluster-file.js'
 import { readRegularFile } from '../lib/files/input-file.js'
+import { orderedJsonChecksum } from '../lib/json-checksum.js'
 import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import { manifestSchema, type SalvagedFile, type SalvageManifest } from './manifest.js'
 
@@ -31,7 +31,7 @@ export function manifestText({ files, takenAt, ...head }: SalvageManifest): stri
     '{',
     ...Object.entries(before).map(([key, value]) => `  ${JSON.stringify(key)}: ${JSON.stringify(value)},`),
     `  "files": [${lines === '' ? '' : `\n${lines}\n  `}],`,
-    `  "checksum": "${checksumOf(written)}"`,
+    `  "checksum": "${orderedJsonChecksum(written)}"`,
     '}\n',
   ].join('\n')
 }
@@ -39,7 +39,7 @@ export function manifestText({ files, takenAt, ...head }: SalvageManifest): stri
 /** @throws InputFileError in one line: what is damaged, edited or of another format */
 export function manifestOf(bytes: Uint8Array, name: string): SalvageManifest {
   const document = readStrictJson(bytes, name)
-  const read = verifiedContents(document, manifestSchema, 'salvage', checksumOf)
+  const read = verifiedContents(document, manifestSchema, 'salvage', orderedJsonChecksum)
   refuseUnexpectedPaths(document, read.files)
   return { ...read, takenAt: new Date(read.takenAt) }
 }
@@ -53,10 +53,6 @@ export async function readManifest(folder: string): Promise<SalvageManifest> {
 /** Replaces the manifest, whole or not at all, synced. The folder has to exist. @throws the system's error */
 export async function writeManifest(folder: string, written: SalvageManifest): Promise<void> {
   await replaceFile(join(folder, MANIFEST_NAME), manifestText(written))
-}
-
-function checksumOf(value: unknown): string {
-  return createHash('sha256').update(JSON.stringify(value)).digest('hex')
 }
 
 function refuseUnexpectedPaths(document: JsonDocument, files: readonly SalvagedFile[]): void {

@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { startFaultSchema } from '../../incident/state/start-faults.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { isoTime } from '../../lib/iso-time.js'
+import { orderedJsonChecksum } from '../../lib/json-checksum.js'
 import { tooLargeText } from '../../lib/limits.js'
 import { isJsonObject, pathText, readStrictJson } from '../../lib/strict-json.js'
 import { decodeText } from '../../lib/text/decode.js'
@@ -136,7 +136,8 @@ export const MAX_INSPECTION_FILE_BYTES = 128 * 1024 * 1024
 /** Builds the JSON contents of an inspection file, with its format number and checksum. */
 export function inspectionFileJson(inspection: Inspection): object {
   const checked = inspectionSchema.parse(inspection)
-  return { kind: KIND, format: FORMAT, sha256: checksumOf(checked), ...checked }
+  // The schema puts the keys in a fixed order, so a reformatted file has the same checksum.
+  return { kind: KIND, format: FORMAT, sha256: orderedJsonChecksum(checked), ...checked }
 }
 
 /**
@@ -167,16 +168,8 @@ export function parseInspection(bytes: Uint8Array, file: string): Inspection {
     const path = (parsed.error.issues[0]?.path ?? []).filter((key) => typeof key !== 'symbol')
     throw damaged(path.length === 0 ? 'it has an unknown key' : `at ${pathText(path)}`)
   }
-  if (sha256 !== checksumOf(parsed.data)) throw damaged('its checksum does not match')
+  if (sha256 !== orderedJsonChecksum(parsed.data)) throw damaged('its checksum does not match')
   return parsed.data
-}
-
-/**
- * Computes the checksum. `checked` must be the output of the schema, which puts the keys in a fixed order, so that a
- * reformatted file has the same checksum.
- */
-function checksumOf(checked: Inspection): string {
-  return createHash('sha256').update(JSON.stringify(checked)).digest('hex')
 }
 
 /** Whether the log may have gone further than its readable batches. */
