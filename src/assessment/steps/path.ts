@@ -1,3 +1,4 @@
+import { areDisksUndeclared } from '../../incident/disks/disks.js'
 import { nodeStateOf } from '../../incident/nodes/node-state.js'
 import { brokersToFence } from '../../kafka/cluster/nodes.js'
 import { hasReplicas } from '../../kafka/cluster/snapshot.js'
@@ -32,8 +33,7 @@ export function neededDownOrFencedBrokers({ hosts, reading, incident }: World): 
 /** The needed brokers that are down, and whose disks the operator has yet to be asked about. */
 export function downBrokersToAskAbout(world: World): BrokerWithDisks[] {
   return neededDownOrFencedBrokers(world).filter(
-    ({ id, state, disks }) =>
-      state === 'down' && disks.pending.length === 0 && !world.settled.has(`declare-${id}-down`),
+    ({ id, state, disks }) => areDisksUndeclared(state, disks) && !world.settled.has(`declare-${id}-down`),
   )
 }
 

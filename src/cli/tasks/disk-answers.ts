@@ -1,7 +1,7 @@
-import { inspectsHost } from '../../assessment/steps/step.js'
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
-import { brokerDisksLookup } from '../../incident/disks/disks.js'
+import { areDisksUndeclared, brokerDisksLookup } from '../../incident/disks/disks.js'
 import { record } from '../../incident/incident-stores.js'
+import { isController } from '../../incident/nodes/node-state.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
 import { update } from '../../incident/update.js'
 import { declarationOf } from '../../recovery/drive/declarations/declare.js'
@@ -19,7 +19,7 @@ export interface BrokerAnswer {
 /**
  * Declares what `recover --disks` answers, and returns a reading that has it. A dry run does not store it.
  *
- * An answer counts only while a step asks about that broker's stopped disks or its failed directory, because the same
+ * An answer counts only for a stopped broker's disks or a failed directory of which nothing is declared, because the same
  * command is run again after each interruption. Example: broker 3 was declared emptied, has started, and has copied the
  * records back. Declaring it emptied again would give those up.
  */
@@ -34,7 +34,7 @@ export async function withDiskAnswers(
   const events: IncidentEvent[] = []
   const texts: string[] = []
   for (const [index, { broker, disks }] of answers.entries()) {
-    if (!brokers.some(({ id }) => id === broker))
+    if (!brokers.some(({ id }) => id === broker) && !isController(assessment, broker))
       throw new CliError(EXIT.usage, `--disks: the cluster has no broker ${broker}`)
     if (answers.findIndex((other) => other.broker === broker) < index)
       throw new CliError(EXIT.usage, `--disks: broker ${broker} is given twice`)
@@ -42,13 +42,8 @@ export async function withDiskAnswers(
       ({ action }) =>
         action.kind === 'declare' && action.broker === broker && ['down', 'directory'].includes(action.question),
     )
-    const { pending } = brokerDisksLookup(assessment.incident)(broker)
-    // With host access, a look at the stopped broker's disks comes first, and the question only if that shows nothing.
-    const isAskedLater =
-      pending.length === 0 &&
-      assessment.reading.planning.brokers.get(broker) === 'down' &&
-      assessment.steps.some((step) => step.broker === broker && inspectsHost(step.action))
-    if (asked.length > 0 || isAskedLater) {
+    const known = brokerDisksLookup(assessment.incident)(broker)
+    if (asked.length > 0 || areDisksUndeclared(assessment.reading.planning.brokers.get(broker), known)) {
       const stated = await declarationOf(
         assessment,
         { broker, disks, logDirs: [], isOldDiskBack: false },
@@ -57,9 +52,9 @@ export async function withDiskAnswers(
       )
       events.push(...stated.events)
       texts.push(stated.text)
-    } else if (!pending.some((fact) => fact.disks === disks)) {
+    } else if (!known.pending.some((fact) => fact.disks === disks)) {
       output.note(
-        `warning: --disks ${broker}=${disks} is not used, since no step asks for it. To state it anyway, use declare`,
+        `warning: --disks ${broker}=${disks} is not used, since the broker runs or its disks are declared already. To state it anyway, use declare`,
       )
     }
   }

@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { type BrokerState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { type Declaration, type DiskState, declarationAppliesToNextStart } from '../detectors/declarations.js'
@@ -58,6 +58,11 @@ export interface BrokerDisks {
   wasOnline(partition: TopicPartition): boolean
   /** What becomes of a replica's records. `seen` is its log as last read, which shows its directory. */
   fateOf(partition: TopicPartition, seen: SeenLog | undefined): ReplicaDataFate
+}
+
+/** Whether the broker is down, and neither the operator nor a look at its disks has said what became of them. */
+export function areDisksUndeclared(state: BrokerState | undefined, { pending }: BrokerDisks): boolean {
+  return state === 'down' && pending.length === 0
 }
 
 /** Builds a cached lookup of what the incident state knows about each broker's disks. */
