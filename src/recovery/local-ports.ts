@@ -7,7 +7,9 @@ import { nodeDirectoriesStore } from '../incident/files/seen-placements-file.js'
 import type { DiskDeclarationPorts } from './drive/declarations/statement.js'
 import { brokerDiskAccess } from './drive/ports/performing.js'
 import { migratingProgressStore } from './history/migrating-store.js'
+import { HistoryStartReader } from './read/history-starts.js'
 import { HostFinder } from './read/host-finder.js'
+import { LeaderStarts } from './read/leader-starts.js'
 import { LeftOutDirSearch } from './read/left-out-dirs.js'
 import { hasSalvageOnDisk } from './read/missing-salvages.js'
 import type { RecordPorts } from './read/read-assessment.js'
@@ -39,8 +41,9 @@ export function localPorts({
     progress: migratingProgressStore(folder),
     directories,
     leftOutDirs: new LeftOutDirSearch({ directories }, hosts),
+    leaderStarts: new LeaderStarts(),
     servers,
-    ...(hosts && { hosts, strayFolders: new StrayFolderReader(hosts) }),
+    ...(hosts && { hosts, strayFolders: new StrayFolderReader(hosts), historyStarts: new HistoryStartReader(hosts) }),
     ...(finder && { findHosts: finder.complete.bind(finder), nameHost: finder.name.bind(finder) }),
     async leftByElections(clusterId) {
       // That the journals cannot be read is said when a command starts, and refuses every election.

@@ -1,16 +1,14 @@
 import { join } from 'node:path'
 import { listLogFiles } from '../../disks/log-dir/log-files.js'
+import type { Disks } from '../../hosts/disks.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Reading } from '../../incident/state/reading.js'
 import type { Progress } from '../../incident/state/record.js'
-import type { PartitionEvidence, ReplicaRead } from '../../kafka/cluster/replica-log.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { answeredWithin } from '../../lib/deadline.js'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hostPath } from '../../lib/files/host-path.js'
+import { groupBy } from '../../lib/groups.js'
 import { disksOnHosts } from './disks-on-hosts.js'
-
-/** How long a host is waited for. */
-const ANSWER_MS = 5_000
+import { HostListings } from './host-listings.js'
 
 /**
  * Reads on the hosts where the epoch histories start that their brokers do not report.
@@ -18,34 +16,40 @@ const ANSWER_MS = 5_000
  * Example: broker 3 is killed just after DeleteRecords up to offset 284, and returns with offsets 0-355. Its
  * leader-epoch-checkpoint has "epoch 0 from 284", which is how far the deletion went. No request shows where epoch 0 starts.
  */
-export async function withHistoryStarts(
-  reading: Reading,
-  progress: Progress,
-  hosts: Hosts | undefined,
-): Promise<Reading> {
-  const hidden = [...reading.logs.values()].filter(({ replicas }) => replicas.some(hidesHistoryStart))
-  if (hosts?.key == null || hidden.length === 0) return reading
-  const disks = disksOnHosts(hosts, reading, progress)
-  const completed = async (evidence: PartitionEvidence): Promise<[string, PartitionEvidence]> => {
-    const name = partitionName(evidence.state)
-    const replicas = evidence.replicas.map(async (log) => {
-      if (log.kind !== 'read' || !hidesHistoryStart(log) || log.logDir === null) return log
-      const folder = join(hostPath(log.broker, log.logDir), name)
-      const [first] =
-        (
-          await answeredWithin(
-            ANSWER_MS,
-            listLogFiles(disks, folder, () => {}),
-          )
-        )?.epochs ?? []
-      const isWithinLog = first && first.startOffset > log.logStartOffset && first.startOffset <= log.logEndOffset
-      return isWithinLog ? { ...log, historyStart: first.startOffset } : log
+export class HistoryStartReader {
+  readonly #listings = new HostListings<Map<string, number | undefined>>()
+
+  constructor(private readonly hosts: Hosts) {}
+
+  async complete(reading: Reading, progress: Progress): Promise<Reading> {
+    if (this.hosts.key === null) return reading
+    const hidden = [...reading.logs].flatMap(([name, { replicas }]) =>
+      replicas.flatMap((log) => (log.kind === 'read' && log.historyStart === null ? { name, log } : [])),
+    )
+    if (hidden.length === 0) return reading
+    const disks = disksOnHosts(this.hosts, reading, progress)
+    const logs = new Map(reading.logs)
+    const byBroker = [...groupBy(hidden, ({ log }) => log.broker)].map(async ([broker, own]) => {
+      const starts = await this.#listings.of(broker, () => historyStartsOnHost(disks, own))
+      for (const { name, log } of own) {
+        const [historyStart = -1, evidence] = [starts?.get(name), logs.get(name)]
+        if (evidence === undefined || historyStart <= log.logStartOffset || historyStart > log.logEndOffset) continue
+        const replicas = evidence.replicas.map((other) => (other === log ? { ...log, historyStart } : other))
+        logs.set(name, { ...evidence, replicas })
+      }
     })
-    return [name, { ...evidence, replicas: await Promise.all(replicas) }]
+    await Promise.all(byBroker)
+    return { ...reading, logs }
   }
-  return { ...reading, logs: new Map([...reading.logs, ...(await Promise.all(hidden.map(completed)))]) }
 }
 
-function hidesHistoryStart(log: ReplicaRead): boolean {
-  return log.kind === 'read' && log.historyStart === null
+async function historyStartsOnHost(
+  disks: Disks,
+  logs: readonly { readonly name: string; readonly log: ReplicaLog }[],
+): Promise<Map<string, number | undefined>> {
+  const starts = logs.map(async ({ name, log: { broker, logDir } }) => {
+    const files = logDir === null ? null : await listLogFiles(disks, join(hostPath(broker, logDir), name), () => {})
+    return [name, files?.epochs[0]?.startOffset] as const
+  })
+  return new Map(await Promise.all(starts))
 }

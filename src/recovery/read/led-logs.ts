@@ -1,14 +1,20 @@
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { unavailableReplicasOf } from '../../incident/detectors/led-to-read.js'
 import type { Incident } from '../../incident/state/record.js'
+import type { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import type { LogStart } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, partitionName, passedOverIn } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 
 /**
  * The partitions with a leader whose logs are read: those that may have lost records since the incident state last saw
- * them, and those that may lose records when an unavailable replica returns.
+ * them, those that may lose records when an unavailable replica returns, and those that may serve deleted records.
  */
-export function ledToRead(snapshot: ClusterSnapshot, { remembered, progress }: Incident): PartitionState[] {
+export function ledToRead(
+  snapshot: ClusterSnapshot,
+  { remembered, progress }: Incident,
+  starts?: Pick<PartitionMap<LogStart>, 'get'>,
+): PartitionState[] {
   const { brokers } = clusterContext(snapshot)
   const watched = new Map(progress.partitions.map((partition) => [partitionName(partition), partition]))
   const { emptied } = groupBrokersByDeclaration(remembered.declarations)
@@ -32,5 +38,9 @@ export function ledToRead(snapshot: ClusterSnapshot, { remembered, progress }: I
       passedOverIn(snapshot, state).length > 0
     )
   }
-  return snapshot.partitions.filter((state) => state.leader !== null && (mayHaveLost(state) || mayLose(state)))
+  // A deletion that a kill has undone leaves an epoch history that does not reach back to the log start.
+  const mayServeDeleted = (state: PartitionState): boolean => starts?.get(state)?.epoch === null
+  return snapshot.partitions.filter(
+    (state) => state.leader !== null && (mayHaveLost(state) || mayLose(state) || mayServeDeleted(state)),
+  )
 }

@@ -10,8 +10,8 @@ import type { Reading } from '../../incident/state/reading.js'
 import type { Incident } from '../../incident/state/record.js'
 import type { SeenCluster, SeenDirectory } from '../../incident/state/seen-placements.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { byPartition } from '../../kafka/cluster/partition-map.js'
-import { reportedLog } from '../../kafka/cluster/replica-log.js'
+import { byPartition, type PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { type LogStart, reportedLog } from '../../kafka/cluster/replica-log.js'
 import {
   type ClusterSnapshot,
   hasRole,
@@ -22,6 +22,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { HostListings } from './host-listings.js'
+import type { LeaderStarts } from './leader-starts.js'
 import { loadOrNothing } from './read-directories.js'
 
 type LeftOutCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'topicConfigs'>
@@ -50,7 +51,12 @@ export class LeftOutDirSearch {
   ) {}
 
   /** Adds `leftOutDirs` to a reading. Leaders are checked only once no partition is offline, so that they delay no election. */
-  async complete(cluster: LeftOutCluster, reading: Reading, incident: Incident): Promise<Reading> {
+  async complete(
+    cluster: LeftOutCluster,
+    starts: LeaderStarts,
+    reading: Reading,
+    incident: Incident,
+  ): Promise<Reading> {
     const { snapshot } = reading
     const isOnline = snapshot.partitions.every(({ leader }) => leader !== null)
     const epochs = snapshot.partitions.reduce((sum, { leaderEpoch }) => sum + leaderEpoch, 0)
@@ -58,7 +64,12 @@ export class LeftOutDirSearch {
     const hosts = this.hosts?.key == null ? null : this.hosts
     const missing = isOnline ? unreportedDirs(snapshot, await loadOrNothing(this.stores, snapshot, [])) : []
     const mayFind = hosts !== null || missing.length > 0
-    const logs = !mayFind ? [] : isOnline ? await lateLogsOfLeaders(cluster, snapshot) : emptyOfflineLogs(reading)
+    const logs = !mayFind
+      ? []
+      : isOnline
+        ? lateLogsOfLeaders(snapshot, await starts.read(cluster, snapshot))
+        : emptyOfflineLogs(reading)
+    let isEveryHostListed = true
     const found = snapshot.brokers
       .filter(({ id, state }) => state === 'up' && mayHaveLeftOutDirs(id, incident.remembered.declarations))
       .filter(({ id }) => !isStrayStepSkipped(incident, { broker: id, isKnown: true, leftOutDirs: [] }))
@@ -66,6 +77,7 @@ export class LeftOutDirSearch {
         const own = logs.filter(({ brokers }) => brokers.includes(id))
         const disks = own.length === 0 ? undefined : hosts?.disks(() => host, snapshot.clusterId)
         const onHost = disks && (await this.#listings.of(id, () => dirsOnHost(disks, id, snapshot.clusterId, own)))
+        if (onHost === null) isEveryHostListed = false
         const remembered = missing.filter(({ broker }) => broker === id)
         const dirs = onHost?.length
           ? onHost
@@ -74,7 +86,7 @@ export class LeftOutDirSearch {
       })
     const leftOutDirs = new Map((await Promise.all(found)).filter(([, dirs]) => dirs.length > 0))
     if (leftOutDirs.size > 0) return { ...reading, leftOutDirs }
-    if (isOnline) this.#epochsWithAllDirs = epochs
+    if (isOnline && isEveryHostListed) this.#epochsWithAllDirs = epochs
     return reading
   }
 }
@@ -96,10 +108,8 @@ function emptyOfflineLogs({ logs }: Reading): NewLog[] {
 }
 
 /** The partitions whose leader's log starts at offset 0, in a leader epoch that an emptied log can have. */
-async function lateLogsOfLeaders(cluster: LeftOutCluster, { partitions }: ClusterSnapshot): Promise<NewLog[]> {
-  const led = partitions.filter(({ leaderEpoch }) => isLateEnoughToBeEmptied(leaderEpoch))
-  const starts = await cluster.leaderStarts(led, ANSWER_MS)
-  return led.flatMap((state) => {
+function lateLogsOfLeaders({ partitions }: ClusterSnapshot, starts: Pick<PartitionMap<LogStart>, 'get'>): NewLog[] {
+  return partitions.flatMap((state) => {
     const { offset, epoch = null } = starts.get(state) ?? {}
     const isLate = offset === 0 && epoch !== null && isLateEnoughToBeEmptied(epoch)
     return isLate ? { ...state, brokers: state.replicas, firstEpoch: epoch } : []

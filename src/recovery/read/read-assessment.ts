@@ -1,7 +1,7 @@
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { withClosingSteps } from '../../assessment/closing/closing-steps.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
-import { electionsBy } from '../../assessment/plan/election-method.js'
+import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
 import { areChoicesFromEarlierIncident, NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
 import { withInspectableBrokers } from '../../assessment/steps/inspect-rules.js'
 import { nodesToHoldOrRunAsController } from '../../assessment/steps/safeguards.js'
@@ -42,7 +42,8 @@ import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { type CheckedCluster, withCheckedReplicas } from './check-replicas.js'
 import { configuredVoters } from './configured-voters.js'
 import { GroupFollower } from './group-follower.js'
-import { withHistoryStarts } from './history-starts.js'
+import type { HistoryStartReader } from './history-starts.js'
+import { LeaderStarts } from './leader-starts.js'
 import { ledToRead } from './led-logs.js'
 import type { LeftOutDirSearch } from './left-out-dirs.js'
 import { withLoggedTears } from './logged-tears.js'
@@ -97,7 +98,10 @@ export interface RecordPorts extends IncidentStores {
   readonly findHosts?: (reading: Reading, progress: Progress) => Promise<Reading>
   /** Absent: no host is searched for the stray logs of KRaft brokers. */
   readonly strayFolders?: StrayFolderReader
+  readonly historyStarts?: HistoryStartReader
   readonly leftOutDirs?: LeftOutDirSearch
+  /** Absent: each reading asks the leaders by itself. */
+  readonly leaderStarts?: LeaderStarts
   /** Absent where no node is stopped, started or shown, so that no host is waited for. */
   readonly supervision?: Supervision
   /** Absent in commands that do not say whether the cluster is well. */
@@ -112,6 +116,8 @@ export interface ReadOptions extends LogOptions {
   /** This run's last assessment. Its unchanged partitions are not kept twice, and facts that it could not store still count. */
   readonly previous?: Assessment
   readonly capabilities?: Capabilities
+  /** The method with which the steps elect. The default is `auto`. */
+  readonly electionMethod?: MethodChoice
   /** Reject if the pending reassignments cannot be read. The steps do without them, and a plan for Kafka's tools cannot. */
   readonly needsMoves?: boolean
   /** Leaves the consumer groups unread, for an assessment that is not stored. */
@@ -147,12 +153,16 @@ export async function readAssessment(
   }
   // Before the logs: the check of leaders that follows them has to be the last request.
   const early = await readMoves(cluster, first, facts.before, options)
+  const { leaderStarts = new LeaderStarts() } = ports
+  const isIncident =
+    isOpen(stored.progress) || first.partitions.some(({ isr, replicas }) => isr.length < replicas.length)
+  const starts = isIncident ? await leaderStarts.read(cluster, first) : undefined
   const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
     ...options,
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
     holdsNothing: (broker, state, leaderLog) => hasNothingToWipe(stored.progress, state, broker, leaderLog),
     alsoRead: (snapshot) => [
-      ...ledToRead(snapshot, { remembered: facts.before, progress: stored.progress }),
+      ...ledToRead(snapshot, { remembered: facts.before, progress: stored.progress }, starts),
       ...(options.alsoRead?.(snapshot) ?? []),
     ],
   })
@@ -175,7 +185,10 @@ export async function readAssessment(
     doubts: unsure,
     planning: {
       ...clusterContext(snapshot),
-      elections: capabilities === null || offline.length === 0 ? 'stock' : electionsBy('auto', capabilities),
+      elections:
+        capabilities === null || offline.length === 0
+          ? 'stock'
+          : electionsBy(options.electionMethod ?? 'auto', capabilities),
       strategy: 'rank',
       accepted: new Set(),
       reassigning: new Set(moves.keys()),
@@ -190,9 +203,9 @@ export async function readAssessment(
     missingFolders,
   }
   const before = { remembered, progress: stored.progress }
-  const completed = await withHistoryStarts(reading, stored.progress, ports.hosts)
+  const completed = (await ports.historyStarts?.complete(reading, stored.progress)) ?? reading
   const assessed = await observeAndAssess(
-    (await ports.leftOutDirs?.complete(cluster, completed, before)) ?? completed,
+    (await ports.leftOutDirs?.complete(cluster, leaderStarts, completed, before)) ?? completed,
     before,
     ports,
     stored.trouble,

@@ -247,9 +247,7 @@ async function readLedLogs(
   const suspects = new Map<string, PartitionState>()
   for (const state of unasked) {
     const start = firstRecordEpochKindOfLeader(state, starts?.get(state))
-    // An epoch history that does not reach back to the log start is left by a deletion that a kill has undone.
-    const hasShortHistory = starts?.get(state)?.epoch === null
-    if (hasShortHistory || needsAllLogsRead(state, start)) suspects.set(partitionName(state), state)
+    if (needsAllLogsRead(state, start)) suspects.set(partitionName(state), state)
     else if (start === 'older') well.add(state)
   }
   const doubtful = suspects.size > 0

@@ -113,3 +113,19 @@ test.each([0, 20])('an undone deletion is found in an online partition whose log
   await night.run('recover', '--disks', '3=gone', '--yes', '--accept', 'unprovenDeletion')
   expect(startOf(night)).toBe(80)
 })
+
+test('an undone deletion is found in a partition whose replicas have all returned during the incident', async () => {
+  const log = deleted(90, { 3: 0 }, 0)
+  const night = await onePartition(
+    { 1: log, 2: log, 3: log },
+    { down: {}, state: { leader: 1, isr: [1, 2, 3], elr: [], lastKnownElr: [] } },
+  )
+  await night.simulator.apply({ deleteRecords: { topic: 't', partition: 0, offset: 80 } })
+  await night.simulator.apply({ brokerDown: { broker: 3, kill: true } })
+  await night.run('declare', '--broker', '3', '--disks', 'intact')
+  for (const broker of [2, 1]) await night.simulator.apply({ brokerDown: { broker, kill: true } })
+  for (const broker of [1, 2, 3]) await night.simulator.apply({ brokerUp: broker })
+  expect([night.simulator.inspect().partition('t', 0)?.isr.length, startOf(night)]).toEqual([3, 0])
+  await night.run('recover', '--yes', '--accept', 'unprovenDeletion')
+  expect(startOf(night)).toBe(80)
+})
