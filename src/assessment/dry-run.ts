@@ -21,6 +21,8 @@ import { STEP_RISK_CODES, type Step, type StepEffect, type StepRiskCode } from '
 interface Amounts extends LedgerDifference {
   /** Of `truncated`. */
   readonly committed: number
+  /** Whether every log was read, so that the figures are more than lower bounds. */
+  readonly isExact: boolean
 }
 
 /** A step's effect on one partition, set against what is saved. */
@@ -130,7 +132,7 @@ export function truncationOf(assessment: Assessment, partition: TopicPartition):
   })
   if (effects.length === 0) return null
   const atLeast = effects.reduce((sum, { truncated }) => sum + truncated, 0)
-  const isExact = effects.every(({ unknownOn, shownByCommits }) => unknownOn.length + shownByCommits === 0)
+  const isExact = effects.every((effect) => effect.isExact)
   return { atLeast, known: isExact ? atLeast : null, ...(effects.some((one) => one.isLostEntirely) && { all: true }) }
 }
 
@@ -190,6 +192,7 @@ function entered(
     isOfflineNow: findPartition(reading.snapshot.partitions, state)?.leader === null,
     committed,
     shownByCommits,
+    isExact: unknownOn.length + shownByCommits === 0,
     risksCommitted:
       committed > 0 || (truncated > 0 && commonRanges(ranges, presumedCommittedIn(state, logs)).length > 0),
     // A log that is read later may still have the consumed offsets.
@@ -210,7 +213,8 @@ export function worstFirst(a: PartitionEffect, b: PartitionEffect): number {
 
 function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Totals {
   const effects = steps.flatMap((forecast) => forecast.effects)
-  const sum = (key: keyof Amounts): number => effects.reduce((total, effect) => total + effect[key], 0)
+  const sum = (key: Exclude<keyof Amounts, 'isExact'>): number =>
+    effects.reduce((total, effect) => total + effect[key], 0)
   const partitions = (has: (effect: PartitionEffect) => boolean): PartitionEffect[] => {
     const seen = new PartitionMap<true>()
     return effects.filter((effect) => {
@@ -223,7 +227,12 @@ function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Tot
   const causes = new Map<string, UnknownLoss>()
   for (const { unknownOn } of effects.filter(isUnknown))
     for (const loss of unknownOn) causes.set(`${loss.broker} ${loss.cause}`, loss)
+  const unread = unreadAtStarts(
+    steps.map(({ step }) => step),
+    partitions(isUnknown),
+  )
   return {
+    isExact: unread.unread.length === 0 && effects.every(({ isExact, isLostEntirely }) => isExact || isLostEntirely),
     truncated: sum('truncated'),
     committed: sum('committed'),
     countedBefore: sum('countedBefore'),
@@ -238,10 +247,7 @@ function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Tot
     unknowable: partitions((one) => isUnknown(one) && !one.unknownOn.every(canReadingSettle)),
     unsettled: partitions((one) => isUnknown(one) && one.unknownOn.some(canReadingSettle)),
     unknownOn: [...causes.values()],
-    ...unreadAtStarts(
-      steps.map(({ step }) => step),
-      partitions(isUnknown),
-    ),
+    ...unread,
   }
 }
 

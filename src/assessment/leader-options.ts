@@ -1,5 +1,4 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import type { PlanningContext } from '../kafka/replication/planning-context.js'
 import type { ShownLoss } from '../lib/text/wording.js'
 import { type Assessment, assessing } from './assessment.js'
 import { truncationOf } from './dry-run.js'
@@ -29,7 +28,6 @@ export interface LeaderOptions {
 export function* leaderOptions(
   assessment: Assessment,
   partitions: readonly TopicPartition[],
-  planning: PlanningContext,
 ): Generator<void, LeaderOptions> {
   const { reading, incident, choices } = assessment
   const draft = forget({ clusterId: reading.snapshot.clusterId, entries: choices.entries }, partitions)
@@ -41,7 +39,7 @@ export function* leaderOptions(
     const plans: PlannedPartition[] = []
     const refused: LeaderOption['refused'][number][] = []
     for (const { topic, partition, evidence } of verdicts) {
-      const one = evidence && chooseLeader(emptyDraft(draft.clusterId), evidence, broker, planning)
+      const one = evidence && chooseLeader(emptyDraft(draft.clusterId), evidence, broker, assessment.reading.planning)
       if (one?.kind === 'draft') plans.push(one.planned)
       else refused.push({ topic, partition, reason: one?.reason ?? 'its logs have not been read' })
       yield

@@ -17,6 +17,18 @@ export function idleBrokers({ reading, incident, steps }: Assessment): number[] 
     .filter((id) => !hasReplicas(reading.snapshot, id))
 }
 
+/** The brokers that are down and will return, but that no ready step starts yet. */
+export function brokersKeptStopped(assessment: Assessment): number[] {
+  const { steps, reading, incident } = assessment
+  if (steps.length === 0) return []
+  const [disks, idle] = [brokerDisksLookup(incident), idleBrokers(assessment)]
+  const mayStart = (id: number): boolean =>
+    idle.includes(id) || steps.some(({ kind, state, broker }) => kind === 'start' && state === 'ready' && broker === id)
+  return reading.snapshot.brokers.flatMap(({ id, state }) =>
+    state === 'down' && disks(id).returns && !mayStart(id) ? id : [],
+  )
+}
+
 /** What to do about the brokers that are still down after the last step. Null: nothing is known to do. */
 export function leftBrokersText(assessment: Assessment): string | null {
   const { brokers } = assessment.reading.snapshot

@@ -75,9 +75,7 @@ export async function runCommandLine(
     exit = interruption.exit ?? exit
   } catch (error) {
     exit = interruption.exit ?? exitOfError(error)
-    const reported = messageOf(error)
-    // A refusal comes before anything that writes: it says so.
-    const message = exit === EXIT.refused && !/\bnothing\b/.test(reported) ? `${reported}; nothing was sent` : reported
+    const message = messageOf(error)
     if (!output.json) output.note(`${program}: ${message}`)
     else if (!output.hasDocument) output.document({ error: { exit, message } })
     else output.note(`${program}: ${message}`)

@@ -79,11 +79,11 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
   }
 
   function chooseLeader(): void {
-    const { assessment = null, planning = null, problems = [] } = data.outage ?? {}
+    const { assessment = null, problems = [] } = data.outage ?? {}
     const partitions = list.targets()
     if (partitions.length === 0) tell('Select or mark a partition that is offline.')
-    else if (assessment === null || planning === null) tell(problems.at(-1) ?? 'The logs are being read.')
-    else setDialog(<ChooseLeader {...{ assessment, planning, partitions }} onClose={close} onChosen={tell} />)
+    else if (assessment === null) tell(steps.problem ?? problems.at(-1) ?? 'The logs are being read.')
+    else setDialog(<ChooseLeader {...{ assessment, partitions }} onClose={close} onChosen={tell} />)
   }
 
   // A dialog that was opened during a run must not hide what the run needs next, or how it has ended.

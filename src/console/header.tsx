@@ -1,5 +1,5 @@
 import { useContext, useMemo } from 'react'
-import { isBlackout } from '../kafka/cluster/snapshot.js'
+import { offlineCount } from '../kafka/cluster/snapshot.js'
 import { count, counted } from '../lib/text/wording.js'
 import { type Line, lineWidth, type Span, span, withRight } from '../views/layout/line.js'
 import { isFailed, isUnreported } from '../views/log-dirs.js'
@@ -22,10 +22,7 @@ export function Header({ tab, marked }: { readonly tab: Tab; readonly marked: nu
   const { width } = useContext(Room)
   const { snapshot, failure } = watched
   const directories = useDirectories()
-  const offline = useMemo(
-    () => snapshot?.partitions.filter(({ leader }) => leader === null).length ?? 0,
-    [snapshot?.partitions],
-  )
+  const offline = useMemo(() => (snapshot === null ? 0 : offlineCount(snapshot)), [snapshot])
 
   const figures: Span[] = []
   let online: Line = ''
@@ -45,7 +42,7 @@ export function Header({ tab, marked }: { readonly tab: Tab; readonly marked: nu
       )
     if (failed > 0) figures.push(span('offline', `${counted(failed, 'disk')} failed`))
     else if (snapshot.logDirs !== null && directories.some(isUnreported)) figures.push(span('unknown', 'disks unknown'))
-    const led = isBlackout(snapshot) ? 0 : partitions.length - offline
+    const led = partitions.length - offline
     if (led < partitions.length) figures.push(span('danger', `${count(partitions.length - led)} offline`))
     const bar = progressBar(partitions.length === 0 ? 0 : led / partitions.length, width < 100 ? 8 : 20, look, 'ok')
     online = [span('muted', 'Online '), ...bar, ` ${count(led)}/${count(partitions.length)}`]

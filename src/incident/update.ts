@@ -1,4 +1,4 @@
-import { isCountedOn, isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
+import { isCountedOn, isZookeeperBlackout, offlineCount, partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
@@ -225,7 +225,7 @@ export function* observing(
   const { nodes, brokers, partitions } = reading.snapshot
   const isAllDown = nodes !== undefined && brokers.every(({ state }) => state !== 'up')
   const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
-  const offline = isAllDown ? partitions.length : partitions.filter(({ leader }) => leader === null).length
+  const offline = offlineCount(reading.snapshot)
   const text = isZookeeperBlackout(reading.snapshot)
     ? 'No broker answers.'
     : `Partitions offline: ${offline} of ${partitions.length}.`

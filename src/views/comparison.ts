@@ -2,6 +2,7 @@ import type { Assessment } from '../assessment/assessment.js'
 import type { Candidate, ComparedReplica, Comparison } from '../assessment/comparison/comparison.js'
 import { replacedDiskText } from '../assessment/comparison/replica-history.js'
 import type { StartCheck } from '../assessment/comparison/starts.js'
+import { brokersKeptStopped } from '../assessment/left-brokers.js'
 import { isPlanned } from '../assessment/plan/plan.js'
 import { NOT_WHOLE, unknownLossText } from '../assessment/plan/unknown-loss-text.js'
 import { emptiedBrokersUnsafeToStart } from '../incident/detectors/seen-empty.js'
@@ -56,16 +57,15 @@ export interface NoteOptions {
   /** The leader whose election is explained. Defaults to the chosen one. */
   readonly leader?: number | null
   readonly starts: readonly StartCheck[]
-  /** The brokers that the steps do not start yet. */
-  readonly keptStopped?: readonly number[]
 }
 
 /** The notes on what the bars do not show, most important first. */
 export function comparisonNotes(
   comparison: Comparison,
   assessment: Assessment,
-  { leader = comparison.chosen, starts, keptStopped = [] }: NoteOptions,
+  { leader = comparison.chosen, starts }: NoteOptions,
 ): Document {
+  const keptStopped = brokersKeptStopped(assessment)
   const { state, candidates, parting, whyFirst } = comparison
   const warnings = [
     ...sentences(seenEmptyTexts(comparison, assessment), 'danger'),

@@ -324,9 +324,8 @@ function figure(cell: (totals: Totals) => Cell): (row: Row) => Cell {
   return ({ steps: [{ totals, effects }] }) => (effects.length + totals.unread.length === 0 ? '' : cell(totals))
 }
 
-function amountCell(offsets: number, { unknown, unread, lostEntirely }: Totals, token: 'plain' | 'danger'): Cell {
+function amountCell(offsets: number, { isExact, lostEntirely }: Totals, token: 'plain' | 'danger'): Cell {
   if (lostEntirely.some(({ saved }) => saved === 0)) return span('danger', 'ALL')
-  const isExact = unknown.length + unread.length === 0
   if (offsets === 0) return isExact ? '0' : span('unknown', '?')
   return span(token, `${count(offsets)}${isExact ? '' : ' + ?'}`)
 }

@@ -87,7 +87,8 @@ function costText(effects: readonly PartitionEffect[]): string {
   if (truncated === 0)
     return unknown.length === 0 ? 'That truncates nothing.' : `What that truncates is unknown: ${why}.`
   const known = `That truncates ${offsetsText(truncated)}, ${lost === 0 ? 'which the steps save' : `and loses ${offsetsText(lost)} unsaved`}.`
-  return unknown.length === 0 ? known : `${known} It may truncate more: ${why}.`
+  if (effects.every(({ isExact }) => isExact)) return known
+  return `${known} It may truncate more${unknown.length === 0 ? '' : `: ${why}`}.`
 }
 
 function takenOutTexts({ steps, assessment: { choices, verdicts } }: DryRun): string[] {

@@ -1,115 +1,51 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { codeWords } from '../assessment/plan/code-words.js'
-import { type DraftChoice, plannedByHand } from '../assessment/plan/draft.js'
+import { isPlanned, type SkipCode } from '../assessment/plan/plan.js'
 import type { Step } from '../assessment/steps/step.js'
-import {
-  type ClusterSnapshot,
-  type PartitionState,
-  partitionName,
-  type TopicPartition,
-} from '../kafka/cluster/snapshot.js'
-import { type LedStanding, ledStanding } from '../kafka/replication/in-sync.js'
+import type { Verdict } from '../assessment/steps/verdicts.js'
+import type { ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
+import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
-import { count, lossText, type ShownLoss } from '../lib/text/wording.js'
-import type { OfflinePartition, VerdictSummary } from '../recovery/watch/outage.js'
-import type { Column } from './layout/columns.js'
-import { type Span, span, type Token } from './layout/line.js'
+import { count, counted, type ShownLoss } from '../lib/text/wording.js'
+import type { OfflinePartition } from '../recovery/watch/outage.js'
+import { type Span, span } from './layout/line.js'
 import { notReadWords } from './log-bars.js'
 import { stepNumbers } from './step-numbers.js'
 
-export type OfflineRow = TopicPartition & VerdictSummary & Pick<OfflinePartition, 'state' | 'evidence'>
+export type OfflineRow = TopicPartition & Pick<OfflinePartition, 'state' | 'evidence'>
 
 /** A partition with a leader is its state alone: a list may have 200,000. */
 export type PartitionRow = OfflineRow | PartitionState
 
-export const isOffline = (row: PartitionRow): row is OfflineRow => 'group' in row
+export const isOffline = (row: PartitionRow): row is OfflineRow => 'evidence' in row
 export const stateOf = (row: PartitionRow): PartitionState => (isOffline(row) ? row.state : row)
-
-/** What the cells need beside the rows. */
-export interface RowContext {
-  readonly snapshot: Pick<ClusterSnapshot, 'brokers' | 'topicConfigs'>
-  /** The brokers that may start now. */
-  readonly starts: readonly number[]
-  /** The names of the partitions whose leader does not serve them. Absent: none. */
-  readonly unserved?: ReadonlySet<string>
-  choiceOf(row: TopicPartition): DraftChoice | undefined
-}
-
-/** What an offline partition needs, the worst first. `words` follow a count of partitions. */
-const VERDICTS = {
-  noCopy: { words: 'with no copy', token: 'danger' },
-  stop: { words: 'waiting for a broker to stop', token: 'danger' },
-  decision: { words: 'waiting for your decision', token: 'warning' },
-  blocked: { words: 'blocked', token: 'warning' },
-  copy: { words: 'waiting for a copy', token: 'warning' },
-  start: { words: 'waiting for a broker to start', token: 'plain' },
-  elect: { words: 'ready to elect', token: 'ok' },
-  reading: { words: 'being read', token: 'muted' },
-} as const satisfies Record<string, { words: string; token: Token }>
-
-type VerdictClass = keyof typeof VERDICTS
-
-function verdictClass({ group, stepKind }: VerdictSummary): VerdictClass {
-  if (stepKind === 'recreate') return 'noCopy'
-  if (stepKind === 'stop' || stepKind === 'copy') return stepKind
-  return ({ A: 'elect', B: 'start', C: 'decision', D: 'blocked', reading: 'reading' } as const)[group]
-}
-
-const STANDING_WORDS: Readonly<Record<LedStanding, string>> = {
-  underMinIsr: 'under min ISR',
-  outOfSync: 'out of sync',
-  inSync: 'in sync',
-}
 
 function asksAboutDisks({ action }: Step): boolean {
   return action.kind === 'declare' && ['down', 'directory', 'mount'].includes(action.question)
 }
 
-export function startsOf(assessment: Assessment | null): number[] {
-  return (assessment?.steps ?? []).flatMap(({ kind, state, broker }) =>
-    kind === 'start' && state === 'ready' ? (broker ?? []) : [],
-  )
+/** What the steps do for an offline partition: "elect broker 4", "start broker 3", "your decision", "no copy". */
+export function verdictCell(row: OfflineRow, { verdicts }: Assessment): Span {
+  const verdict = row.evidence === null ? undefined : verdicts.of(row)
+  if (verdict === undefined) return span('muted', 'being read')
+  const { kind, step, choice, leader } = verdict
+  if (choice?.kind === 'leader') return span('marked', `elect ${choice.broker}, by hand`)
+  if (choice?.kind === 'takenOut') return span('marked', 'left offline by hand')
+  if (step?.kind === 'recreate') return span('danger', 'no copy')
+  if (step?.kind === 'stop') return span('danger', `stop broker ${step.broker} first`)
+  if (step?.kind === 'copy') return span('warning', 'copy from a disk')
+  if (kind === 'ready') return span('ok', leader === null ? 'elect' : `elect broker ${leader}`)
+  // A start before its turn can delete records, so only a ready one reads as an instruction.
+  if (kind === 'waiting') return `${step?.state === 'ready' ? 'start' : 'waits for'} broker ${step?.broker}`
+  const doubt = doubtOf(verdict)
+  if (kind === 'held') return span('warning', doubt === undefined ? 'no step elects it' : codeWords(doubt))
+  return span('warning', doubt === undefined ? 'your decision' : `your decision: ${codeWords(doubt)}`)
 }
 
-/** "elect broker 4", "start broker 3", "your decision", "no copy". */
-export function verdictCell(row: PartitionRow, { snapshot, starts, unserved, choiceOf }: RowContext): Span {
-  if (!isOffline(row)) {
-    if (unserved?.size && unserved.has(partitionName(row))) return span('danger', 'not served')
-    const standing = ledStanding(row, snapshot) ?? 'inSync'
-    return span(standing === 'inSync' ? 'muted' : 'warning', STANDING_WORDS[standing])
-  }
-  const choice = choiceOf(row)
-  if (choice?.kind === 'takenOut') return span('marked', 'taken out')
-  if (choice !== undefined) {
-    return span(
-      'marked',
-      `elect ${choice.planned.designatedLeader}, ${choice.kind === 'leader' ? 'by hand' : 'accepted'}`,
-    )
-  }
-  const kind = verdictClass(row)
-  return span(VERDICTS[kind].token, verdictWords(kind, row, starts))
-}
-
-function verdictWords(kind: VerdictClass, { stepBroker, code, best }: OfflineRow, starts: readonly number[]): string {
-  switch (kind) {
-    case 'noCopy':
-      return 'no copy'
-    case 'stop':
-      return `stop broker ${stepBroker} first`
-    case 'decision':
-      return code === null ? 'your decision' : `your decision: ${codeWords(code)}`
-    case 'blocked':
-      return code === null ? 'no step elects it' : codeWords(code)
-    case 'copy':
-      return 'copy from a disk'
-    case 'start':
-      // A start before its turn can delete records, so only a ready one reads as an instruction.
-      return `${starts.some((broker) => broker === stepBroker) ? 'start' : 'waits for'} broker ${stepBroker}`
-    case 'elect':
-      return best === null ? 'elect' : `elect broker ${best.broker}`
-    case 'reading':
-      return 'being read'
-  }
+/** Why no election can be planned, or the doubt that the operator has to overrule. */
+function doubtOf({ plan, kind, accept }: Verdict): SkipCode | undefined {
+  if (plan !== null && !isPlanned(plan)) return plan.code
+  return kind === 'undecided' ? ACCEPTABLE_CODES.find((code) => accept.includes(code)) : undefined
 }
 
 /** The step that decides an offline partition, and its reason. An open question about its broker comes first. */
@@ -129,14 +65,17 @@ export function verdictSentences(assessment: Assessment, partition: TopicPartiti
   ].flat()
 }
 
-function lossCell(loss: ShownLoss | null): Span {
-  if (loss === null) return span('muted', '-')
-  const isTotal = loss.all === true || loss.allIn !== undefined
-  return span(isTotal ? 'danger' : loss.known === null ? 'unknown' : 'plain', lossText(loss, 'cell'))
+/** "nothing", "61", "at least 61", "unknown", "ALL records". `loss` null: no step gives the partition a leader. */
+export function truncationCell(loss: ShownLoss | null): Span {
+  if (loss === null) return span('unknown', 'not known yet')
+  if (loss.all === true) return span('danger', 'ALL records')
+  if (loss.allIn !== undefined) return span('danger', `ALL records of ${counted(loss.allIn, 'partition')}`)
+  if (loss.known === null) return span('unknown', loss.atLeast === 0 ? 'unknown' : `at least ${count(loss.atLeast)}`)
+  return loss.known === 0 ? span('ok', 'nothing') : span('warning', count(loss.known))
 }
 
 /** "7 down, 2, 4 empty": a replica that was read, or is in sync, stands alone. */
-export function replicasText(row: PartitionRow, { brokers }: RowContext['snapshot']): string {
+export function replicasText(row: PartitionRow, { brokers }: Pick<ClusterSnapshot, 'brokers'>): string {
   const { replicas, isr, offlineReplicas } = stateOf(row)
   const wordsFor = (broker: number): string | null => {
     const read = isOffline(row) ? row.evidence?.replicas.find((one) => one.broker === broker) : undefined
@@ -147,22 +86,4 @@ export function replicasText(row: PartitionRow, { brokers }: RowContext['snapsho
     return isOffline(row) || isr.includes(broker) ? null : 'catching up'
   }
   return replicas.map((broker) => `${broker} ${wordsFor(broker) ?? ''}`.trimEnd()).join(', ')
-}
-
-/** The columns that Partitions and `status --all` share. */
-export function partitionColumns(
-  context: RowContext,
-): Record<'name' | 'verdict' | 'loss' | 'replicas' | 'best', Column<PartitionRow>> {
-  // A leader that was just chosen by hand counts before the next assessment does.
-  const loss = (row: OfflineRow): Span =>
-    row.evidence === null ? '?' : lossCell(plannedByHand(context.choiceOf(row))?.loss ?? row.loss)
-  const best = ({ best: log, evidence }: OfflineRow): string =>
-    evidence === null ? '?' : log === null ? 'none' : `${log.broker}, ends at ${count(log.logEndOffset)}`
-  return {
-    name: { title: 'PARTITION', cut: 'middle', cell: partitionName },
-    verdict: { title: 'VERDICT', cut: 'end', cell: (row) => verdictCell(row, context) },
-    loss: { title: 'LOSS', align: 'right', cell: (row) => (isOffline(row) ? loss(row) : '') },
-    replicas: { title: 'REPLICAS', cut: 'end', drop: 1, cell: (row) => replicasText(row, context.snapshot) },
-    best: { title: 'BEST KNOWN REPLICA', drop: 3, cell: (row) => (isOffline(row) ? best(row) : '') },
-  }
 }

@@ -1,55 +1,27 @@
 import type { Assessment } from '../assessment/assessment.js'
-import { leftBrokersText } from '../assessment/left-brokers.js'
 import { stalledStartAdvice } from '../assessment/steps/starting-brokers.js'
 import { type Action, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
 import { brokerDisksLookup } from '../incident/disks/disks.js'
-import { count, counted } from '../lib/text/wording.js'
 import { copyTargetAdvice, suggestHostPrefixOption } from '../recovery/drive/declarations/statement.js'
 import type { DriverStopReason } from '../recovery/drive/drive-session.js'
 import type { ConnectionOptions } from './command-line.js'
 import { formatCommand } from './command-line.js'
-import { earlierIncidentLine, totalLossLine } from './cost-facts.js'
+import { endingView } from './ending.js'
 import type { IncidentSummary } from './incident-summary.js'
-import { closingSummary } from './incident-summary-parts.js'
 import { plainText } from './lines.js'
-import { NO_TOPICS } from './new-cluster.js'
 import { documentText } from './render.js'
 import { riskText } from './risks.js'
-import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } from './service.js'
+import { waitCauseTexts } from './service.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
 import { heldSentences } from './supervised-nodes.js'
 
-/** The state of the cluster once no step is left, and what the incident has cost. */
+/** The ending of `recover`. A folder's path must stay whole, so its sentences are not wrapped as a document's are. */
 export function endLines(assessment: Assessment, summary: IncidentSummary, width: number): string[] {
-  const { partitions } = assessment.reading.snapshot
-  const offline = partitions.filter(({ leader }) => leader === null).length
-  const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
-  const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
-  const led = `${all} a leader${behind === 0 ? '' : `. ${counted(behind, 'partition is', 'partitions are')} still under-replicated`}.`
-  const state =
-    offline > 0
-      ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
-      : `No step is left. ${partitions.length === 0 ? NO_TOPICS : led}`
-  const cost = (assessment.incident.progress.id === null ? [] : closingSummary(summary)).flatMap((block) =>
-    // A folder's path must stay whole, and a document would break it.
+  return endingView(assessment, summary).flatMap((block) =>
     'sentence' in block
       ? labelled('', block.sentence, 0, width)
       : documentText([block], { width, all: true }).map(plainText),
   )
-  const lines = [
-    totalLossLine(summary.totals.lostEntirely),
-    state,
-    ...serviceFaultTexts(assessment),
-    ...serviceNoteTexts(assessment),
-    nearlyFullText(assessment.reading.snapshot),
-    leftBrokersText(assessment),
-  ]
-  const wrapped = (line: string | null): string[] => (line === null ? [] : labelled('', line, 0, width))
-  return [
-    ...lines.flatMap(wrapped),
-    ...cost,
-    ...summary.earlier.flatMap((one) => ['', ...wrapped(earlierIncidentLine(one))]),
-  ]
 }
 
 /** How to run `recover` again. */

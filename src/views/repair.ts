@@ -8,14 +8,16 @@ import { type Document, type Fact, facts, section, sentences, table } from './do
 import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 import { gauge } from './log-dirs.js'
+import { stepNumbers } from './step-numbers.js'
 import { hostAdvice } from './steps-text.js'
 
 /** The steps up to the broker's last one. Its own steps have their reasons, and the work on its host. */
 export function repairSteps(assessment: Assessment, broker: number): Document {
-  const rows = stepsUpTo(assessment, broker).flatMap((step, index): Fact[] => {
+  const numberOf = stepNumbers(assessment)
+  const rows = stepsUpTo(assessment, broker).flatMap((step): Fact[] => {
     const own = [step.reason, ...diskWorkTexts(step, assessment), hostAdvice(step, assessment)].filter(Boolean)
     const details = step.broker === broker ? own.map((text): Fact => ['', text]) : []
-    return [[String(assessment.done.length + index + 1), step.title], ...details]
+    return [[numberOf(step), step.title], ...details]
   })
   if (rows.length === 0) return sentences([`No step of the recovery is about broker ${broker}.`])
   return section(`Steps of the recovery, up to the last for broker ${broker}`, facts(...rows))

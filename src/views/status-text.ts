@@ -1,4 +1,5 @@
-import { type Assessment, rankedEvidenceOf } from '../assessment/assessment.js'
+import type { Assessment } from '../assessment/assessment.js'
+import { truncationOf } from '../assessment/dry-run.js'
 import type { ClusterStatus } from '../assessment/status.js'
 import { replacedDisks, replacedDiskText } from '../incident/detectors/replaced-disks.js'
 import type { SeenFailure } from '../incident/state/directories.js'
@@ -9,12 +10,12 @@ import {
   controllerRole,
   fromControllersText,
   isBlackout,
+  offlineCount,
   partitionName,
 } from '../kafka/cluster/snapshot.js'
 import { failedVotersOf } from '../kafka/cluster/voters.js'
 import { addTo } from '../lib/groups.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
-import { NO_VERDICT, summaryOf } from '../recovery/watch/outage.js'
 import { alarmText } from './advice-text.js'
 import { table } from './document.js'
 import { byTopic, namesText } from './grouping.js'
@@ -22,7 +23,7 @@ import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { allIsWellText, shownOutcomeLines } from './outcome.js'
-import { type OfflineRow, partitionColumns, startsOf } from './partitions.js'
+import { type OfflineRow, replicasText, truncationCell, verdictCell } from './partitions.js'
 import { documentText } from './render.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from './service.js'
 import { allSupervisedSentences } from './supervised-nodes.js'
@@ -101,26 +102,15 @@ function brokerLines(snapshot: ClusterSnapshot, width: number | null): TextLine[
 function offlineLines({ offline, snapshot }: ClusterStatus, assessment: Assessment, width: number | null): TextLine[] {
   if (offline.length === 0 && isBlackout(snapshot)) return ['offline partitions: all, since no broker runs']
   if (offline.length === 0) return [`offline partitions: none of ${count(snapshot.partitions.length)}`]
-  const { reading, verdicts, choices } = assessment
   const rows = offline.map((state): OfflineRow => {
-    const [verdict, evidence = null] = [verdicts.of(state), rankedEvidenceOf(assessment, state)]
-    const summary =
-      verdict === undefined || evidence === null ? NO_VERDICT : summaryOf(verdict, evidence, reading.planning)
-    return { topic: state.topic, partition: state.partition, state, evidence, ...summary }
-  })
-  const { name, verdict, loss, replicas } = partitionColumns({
-    snapshot,
-    starts: startsOf(assessment),
-    choiceOf(row) {
-      const kind = verdicts.of(row)?.choice?.kind
-      return kind === 'leader' || kind === 'takenOut' ? choices.entries.get(partitionName(row))?.choice : undefined
-    },
+    const evidence = assessment.reading.logs.get(partitionName(state)) ?? null
+    return { topic: state.topic, partition: state.partition, state, evidence }
   })
   const columns: Column<OfflineRow>[] = [
-    name,
-    verdict,
-    { ...loss, drop: 2 },
-    replicas,
+    { title: 'PARTITION', cut: 'middle', cell: partitionName },
+    { title: 'VERDICT', cut: 'end', cell: (row) => verdictCell(row, assessment) },
+    { title: 'TRUNCATES', drop: 2, cell: (row) => truncationCell(truncationOf(assessment, row)) },
+    { title: 'REPLICAS', cut: 'end', drop: 1, cell: (row) => replicasText(row, snapshot) },
     { title: 'ISR', cell: ({ state }) => ids(state.isr) },
     { title: 'ELR', cell: ({ state }) => ids(state.elr) },
     { title: 'LAST KNOWN ELR', drop: 3, cell: ({ state }) => ids(state.lastKnownElr) },
@@ -218,7 +208,7 @@ function summaryLines(
   const silent = failedVotersOf(snapshot).length
   const some = (number: number, what: string): string[] => (number === 0 ? [] : [`${count(number)} ${what}`])
   const parts = [
-    `${times((isBlackout(snapshot) ? snapshot.partitions : offline).length, 'partition')} OFFLINE`,
+    `${times(offlineCount(snapshot), 'partition')} OFFLINE`,
     ...some(unserved.length + faultyPartitionsOf(assessment.reading.service).length, 'whose leader cannot serve'),
     ...some(ledByUnreachable.length, 'whose leader does not answer'),
     ...some(notOnListener.length, 'led on another listener'),

@@ -110,9 +110,9 @@ const EFFECT_COLUMNS: readonly Column<PartitionEffect>[] = [
   {
     title: 'TRUNCATED',
     align: 'right',
-    cell: ({ truncated, isLostEntirely, unknownOn }) => {
+    cell: ({ truncated, isLostEntirely, isExact }) => {
       if (isLostEntirely) return span('danger', 'ALL')
-      if (unknownOn.length === 0) return count(truncated)
+      if (isExact) return count(truncated)
       return span('unknown', truncated === 0 ? 'unknown' : `${count(truncated)} + ?`)
     },
   },

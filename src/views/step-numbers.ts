@@ -1,10 +1,12 @@
 import type { Assessment } from '../assessment/assessment.js'
-import type { Step } from '../assessment/steps/step.js'
+import type { StepSummary } from '../incident/state/record.js'
 
-/** Numbers the remaining steps, counting on from those that are done. A verdict holds its own copy of a step, so the id counts. */
-export function stepNumbers({ done, steps }: Assessment): (step: Step) => string {
-  return (step) => {
-    const index = steps.findIndex(({ id }) => id === step.id)
-    return index < 0 ? '?' : String(done.length + index + 1)
-  }
+/**
+ * Numbers the steps: first those that are done, and then the remaining ones. A verdict holds its own copy of a remaining
+ * step, so such a step is found by its id.
+ */
+export function stepNumbers({ done, steps }: Pick<Assessment, 'done' | 'steps'>): (step: StepSummary) => string {
+  const doneNumbers = new Map<StepSummary, number>(done.map((step, index) => [step, index + 1]))
+  const numbers = new Map(steps.map(({ id }, index) => [id, done.length + index + 1]))
+  return (step) => String(doneNumbers.get(step) ?? numbers.get(step.id) ?? '?')
 }

@@ -14,6 +14,7 @@ import type { ConnectionOptions } from './command-line.js'
 import { formatCommand } from './command-line.js'
 import type { TextLine } from './lines.js'
 import { wrapLine } from './lines.js'
+import { stepNumbers } from './step-numbers.js'
 
 /** The steps are laid out for a terminal of this size, also in a pipe. */
 export const SCREEN = { columns: 80, rows: 24 } as const
@@ -39,26 +40,19 @@ function gainText({ action, partitions }: Step): string {
     : ''
 }
 
-interface Row {
-  readonly first: number
-  readonly steps: Step[]
-}
-
 /** Lists the steps in at most `most` rows. Consecutive questions share a row. */
-export function pathLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, width: number, most: number): string[] {
-  const rows: Row[] = []
-  for (const [index, step] of steps.entries()) {
+export function pathLines(path: Pick<Assessment, 'done' | 'steps'>, width: number, most: number): string[] {
+  const rows: Step[][] = []
+  for (const step of path.steps) {
     const last = rows.at(-1)
-    if (step.kind === 'declare' && last?.steps[0]?.kind === 'declare' && last.steps[0].state === step.state)
-      last.steps.push(step)
-    else rows.push({ first: done.length + index + 1, steps: [step] })
+    if (step.kind === 'declare' && last?.[0]?.kind === 'declare' && last[0].state === step.state) last.push(step)
+    else rows.push([step])
   }
   const shown = rows.length <= most ? rows : rows.slice(0, Math.max(1, most - 1))
-  const numbers = shown.map(({ first, steps: same }) =>
-    same.length === 1 ? `${first}` : `${first}-${first + same.length - 1}`,
-  )
+  const numberOf = stepNumbers(path)
+  const numbers = shown.map((same) => [...same.slice(0, 1), ...same.slice(1).slice(-1)].map(numberOf).join('-'))
   const numberWidth = Math.max(...numbers.map(({ length }) => length))
-  const lines = shown.map(({ steps: same }, index) => {
+  const lines = shown.map((same, index) => {
     const [step] = same
     const brokers = [...new Set(same.flatMap(({ broker }) => broker ?? []))].sort((a, b) => a - b)
     const title =
@@ -71,17 +65,18 @@ export function pathLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, w
     if (gain !== '' && gap >= 2) return `${head}${' '.repeat(gap)}${gain}`
     return displayWidth(head) <= width ? head : `${wrapLine(head, width - 4)[0]} ...`
   })
-  const hidden = rows.slice(shown.length).reduce((sum, row) => sum + row.steps.length, 0)
+  const hidden = rows.slice(shown.length).flat().length
   return hidden === 0 ? lines : [...lines, `  ${' '.repeat(numberWidth)}  and ${counted(hidden, 'more step')}`]
 }
 
 /** Every step with its reason, and the --accept codes that it needs. */
 export function wholePathLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, width: number): string[] {
-  const indent = String(done.length + steps.length).length + 2
+  const numberOf = stepNumbers({ done, steps })
+  const indent = Math.max(0, ...[...done, ...steps].map((step) => numberOf(step).length)) + 2
   return [
-    ...done.flatMap(({ title }, index) => labelled(`${index + 1}`, `Done: ${title}`, indent, width)),
-    ...steps.flatMap((step, index) => [
-      ...labelled(`${done.length + index + 1}`, step.title, indent, width),
+    ...done.flatMap((step) => labelled(numberOf(step), `Done: ${step.title}`, indent, width)),
+    ...steps.flatMap((step) => [
+      ...labelled(numberOf(step), step.title, indent, width),
       ...labelled(
         '',
         `${step.reason}${step.accept.length === 0 ? '' : ` With --yes, this step needs --accept ${step.accept.join()}.`}`,

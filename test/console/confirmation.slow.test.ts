@@ -27,7 +27,7 @@ test('a wrong phrase, a paste and Ctrl-C send nothing, and the typed phrase elec
   expect([night.writes, screen.terminal.quit.mock.calls]).toEqual([[], []])
   screen.send('r')
   await confirm(screen)
-  await screen.waitFor('No partition is offline')
+  await screen.waitFor('No step is left. ')
   expect(night.writes).toContain('ElectLeaders')
 })
 

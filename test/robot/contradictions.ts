@@ -10,7 +10,6 @@ import { type Declaration, declarationAppliesToNextStart } from '../../src/incid
 import type { BrokerSeenEmpty } from '../../src/incident/detectors/seen-empty.js'
 import { partitionName, type TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../../src/kafka/replication/planning-context.js'
-import { summaryOf } from '../../src/recovery/watch/outage.js'
 import { notNowText } from '../../src/views/plan.js'
 
 /** What one view says of an offline partition. It says nothing of what is left out. */
@@ -23,8 +22,6 @@ interface Claim {
   /** Brokers that it says must not start as they are. */
   readonly blocked?: readonly number[]
 }
-
-const VERDICT_OF_GROUP: Record<string, string> = { A: 'ready', B: 'waiting', C: 'undecided', D: 'held' }
 
 /** Where a view of `shown` contradicts the steps of `advised`, one line each. The two differ only to test this check. */
 export function contradictions(advised: Assessment, draft: Draft, shown = advised): string[] {
@@ -88,14 +85,13 @@ function choiceClaims({ state, choice }: Verdict, draft: Draft): Claim[] {
 
 function claimsOf(assessment: Assessment, verdict: Verdict): Claim[] {
   const { state, kind, leader, waitsFor, replicas } = verdict
-  const { planning, capabilities } = assessment.reading
+  const { capabilities } = assessment.reading
   // A partition may wait for an emptied broker, if no other can bring it back.
   const hasOther = replicas.some(({ access, log }) => access === 'live' && log !== null && log.logEndOffset > 0)
   const own = { view: 'the verdict', verdict: kind, leader, awaited: waitsFor !== null && hasOther ? [waitsFor] : [] }
   const { evidence } = verdict
   if (evidence === undefined || capabilities == null) return [own]
 
-  const summary = summaryOf(verdict, evidence, planning)
   const compared = { comparison: comparisonIn(assessment, evidence), starts: checkStarts(assessment, state) }
   const isAsDeclared = (broker: number, disk: string) =>
     disk === 'old' || compared.starts.filter((start) => start.broker === broker).length === 1
@@ -108,7 +104,6 @@ function claimsOf(assessment: Assessment, verdict: Verdict): Claim[] {
   const isElectedNow = plan.partitions.length > 0 && notNowText(plan.partitions) === null
   return [
     own,
-    { view: 'the group', verdict: VERDICT_OF_GROUP[summary.group] },
     {
       view: 'Compare',
       leader: compared.comparison.chosen,

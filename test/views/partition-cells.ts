@@ -1,12 +1,13 @@
-import type { OfflinePartition } from '../../src/recovery/watch/outage.js'
-import { plainText, spansOf } from '../../src/views/layout/line.js'
-import { partitionColumns } from '../../src/views/partitions.js'
-
-const NOTHING_READ = { snapshot: { brokers: [], topicConfigs: new Map() }, starts: [], choiceOf: () => undefined }
+import { truncationOf } from '../../src/assessment/dry-run.js'
+import type { OfflinePartition, Outage } from '../../src/recovery/watch/outage.js'
+import { textOf } from '../../src/views/layout/line.js'
+import { replicasText, truncationCell, verdictCell } from '../../src/views/partitions.js'
 
 /** The texts of a partition's row, by column. */
-export function cellsOf(partition: OfflinePartition) {
-  const columns = partitionColumns(NOTHING_READ)
-  const text = (name: keyof typeof columns): string => plainText(spansOf(columns[name].cell(partition, null)))
-  return { verdict: text('verdict'), loss: text('loss'), replicas: text('replicas'), best: text('best') }
+export function cellsOf(partition: OfflinePartition, { assessment }: Outage) {
+  return {
+    verdict: textOf(verdictCell(partition, assessment!)),
+    truncates: textOf(truncationCell(truncationOf(assessment!, partition))),
+    replicas: replicasText(partition, assessment!.reading.snapshot),
+  }
 }

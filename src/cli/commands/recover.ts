@@ -139,14 +139,13 @@ async function drive(
   return recoverExit(run, options)
 }
 
-/** Rewords an error in the middle of a run. The usual "nothing was sent" would be untrue of the earlier steps. */
+/** Rewords an error in the middle of a run, where a refusal's "nothing was sent" is true only of the last step. */
 function errorDuringRun({ interruption }: CommandContext, { performed }: Driver<SessionRead>, error: unknown): unknown {
   if (interruption.exit !== null) {
     return new CliError(interruption.exit, `${messageOf(interruption.signal.reason)}; run recover again to go on`)
   }
   if (performed.length === 0 || exitOfError(error) !== EXIT.refused) return error
-  const refusal = messageOf(error).replace(/; nothing was sent$/, '')
-  return new CliError(EXIT.refused, `${refusal}; nothing was sent for this step`)
+  return new CliError(EXIT.refused, `the earlier steps stay done, but the next one was refused: ${messageOf(error)}`)
 }
 
 function closingLines(

@@ -72,7 +72,7 @@ export class StepPrinter {
   readonly approved = new Set<string>()
   #shown: Shown | null = null
   #begunMs = 0
-  #lastResult = ''
+  #lastPerformed: Step | undefined
   /** Whether the last lines stand below a title. */
   #isIndented = false
   /** The step that is being performed. Null between steps, and for work that belongs to no step. */
@@ -299,9 +299,10 @@ export class StepPrinter {
   #reason(): void {
     if (this.#shown?.hasReason !== false) return
     this.#shown.hasReason = true
-    const { kind, reason } = this.#shown.step
+    const { kind, broker, reason } = this.#shown.step
+    const last = this.#lastPerformed
     // The inspection before a remedy has just named the same faults.
-    if (kind === 'remedy' && this.#lastResult.includes(reason)) this.#title()
+    if (kind === 'remedy' && last?.kind === 'inspect' && last.broker === broker) this.#title()
     else this.#tell(reason)
   }
 
@@ -362,7 +363,7 @@ export class StepPrinter {
       this.#line(`Done: ${isTitled ? title : text}`)
     } else this.#tell(`${isDone ? 'Done' : 'Not done'}: ${text}`)
     if (undo !== undefined && !isCompact) say(output, '  Only to undo it, run:', ...commandLines(undo, this.#width))
-    this.#lastResult = text
+    this.#lastPerformed = this.#shown?.step
     this.leaveStep()
   }
 

@@ -1,8 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { idleBrokers } from '../../assessment/left-brokers.js'
+import { brokersKeptStopped } from '../../assessment/left-brokers.js'
 import { endsByItself, type Step } from '../../assessment/steps/step.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
-import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { viewIsOld } from '../../kafka/replication/reachability.js'
 import { groupBy } from '../../lib/groups.js'
 import { brokerList } from '../../lib/text/wording.js'
@@ -18,6 +17,8 @@ export interface Warning {
   readonly label: string
   readonly text: string
   readonly token: Token
+  /** The id of the urgent step that it announces. */
+  readonly stepId?: string
 }
 
 /** All that the operator must know whatever is on the screen, the gravest first. */
@@ -36,12 +37,16 @@ export function warningsOf({ watched, steps, outage, choicesProblem }: ConsoleDa
   )
   return [
     ...all('NOT CONNECTED', 'danger', [failure && `${since ?? ''}${failure}`]),
-    ...all('DANGER', 'danger', [urgent && `${urgent.title} ${urgent.reason}`]),
+    ...(urgent === undefined ? [] : [dangerOf(urgent)]),
     ...all('ALARM', 'danger', alarmTexts(alarms)),
     ...all('NO STEPS', 'warning', [problem]),
     ...all('', 'offline', assessment === null ? [] : ofAssessment(assessment)),
     ...all('', 'warning', [choicesProblem, snapshot && viewIsOld(snapshot), ...doubts.map(({ text }) => text)]),
   ]
+}
+
+function dangerOf({ id, title, reason }: Step): Warning {
+  return { label: 'DANGER', text: `${title} ${reason}`, token: 'danger', stepId: id }
 }
 
 /** Each frame asks, and these sentences count all partitions. */
@@ -71,16 +76,10 @@ function alarmTexts(alarms: readonly Alarm[]): string[] {
   })
 }
 
-/** "Do NOT start broker 6 yet.", of the brokers that will return and that no ready step starts. Null: there are none. */
+/** "Do NOT start broker 6 yet." Null: no broker has to stay stopped. */
 export function keepStoppedText(assessment: Assessment): string | null {
-  const { steps, reading, incident } = assessment
-  const [disks, idle] = [brokerDisksLookup(incident), idleBrokers(assessment)]
-  const mayStart = (id: number): boolean =>
-    idle.includes(id) || steps.some(({ kind, state, broker }) => kind === 'start' && state === 'ready' && broker === id)
-  const down = reading.snapshot.brokers.filter(
-    ({ id, state }) => state === 'down' && disks(id).returns && !mayStart(id),
-  )
-  return down.length === 0 || steps.length === 0 ? null : `Do NOT start ${brokerList(down.map(({ id }) => id))} yet.`
+  const brokers = brokersKeptStopped(assessment)
+  return brokers.length === 0 ? null : `Do NOT start ${brokerList(brokers)} yet.`
 }
 
 /** Whose turn it is. The Steps tab says that itself. */
@@ -111,7 +110,7 @@ export function bannerLines(
 ): Line[] {
   const all = warningsOf(data)
   // A question needs the room, and the Steps tab has the losses in its figures.
-  const grave = all.filter(({ label, text }) => label !== '' && !isAskedAbout(text, data))
+  const grave = all.filter((warning) => warning.label !== '' && !isAskedAbout(warning, data))
   const ended = data.steps.assessment?.steps.length === 0 && isOnSteps
   const warnings = isCovered || ended ? grave : isOnSteps ? all : [...all, ...turnOf(data)]
   const lines = warnings.flatMap(({ label, text, token }) =>
@@ -124,6 +123,6 @@ export function bannerLines(
   return [...lines.slice(0, rows - 1), [' ', span('key', `${glyphs.ellipsis} i shows all warnings in full`)]]
 }
 
-function isAskedAbout(text: string, { question, work }: ConsoleData): boolean {
-  return question?.kind === 'confirmation' && work?.step?.isUrgent === true && text.startsWith(work.step.title)
+function isAskedAbout({ stepId }: Warning, { question, work }: ConsoleData): boolean {
+  return question?.kind === 'confirmation' && stepId !== undefined && stepId === work?.step?.id
 }

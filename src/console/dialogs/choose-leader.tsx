@@ -4,22 +4,20 @@ import { type LeaderOption, type LeaderOptions, leaderOptions } from '../../asse
 import { chooseLeaders, type Draft, forget, takeOut } from '../../assessment/plan/draft.js'
 import { partitionsText } from '../../assessment/steps/words.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { groupBy } from '../../lib/groups.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { asSentence, count, counted, type ShownLoss } from '../../lib/text/wording.js'
 import { type Document, sentences } from '../../views/document.js'
 import type { Column } from '../../views/layout/columns.js'
 import { type Span, span } from '../../views/layout/line.js'
+import { truncationCell } from '../../views/partitions.js'
 import { Pager } from '../components/pager.js'
 import { Select } from '../components/select.js'
 import { useAsync } from '../hooks/use-async.js'
 import { useConsole } from '../hooks/use-console.js'
-import { truncationCell } from '../tabs/partitions.js'
 
 interface ChooseLeaderProps {
   readonly assessment: Assessment
-  readonly planning: PlanningContext
   readonly partitions: readonly TopicPartition[]
   readonly onClose: () => void
   readonly onChosen: (notice: string) => void
@@ -41,13 +39,10 @@ const COLUMNS: readonly Column<Option>[] = [
 ]
 
 /** Offers the recommendation and each broker, with what it costs. A choice changes the steps, and sends nothing. */
-export function ChooseLeader({ assessment, planning, partitions, onClose, onChosen }: ChooseLeaderProps) {
+export function ChooseLeader({ assessment, partitions, onClose, onChosen }: ChooseLeaderProps) {
   const { model } = useConsole()
   const { value, problem } = useAsync(
-    useCallback(
-      () => runInSlices(leaderOptions(assessment, partitions, planning), sharedSlices),
-      [assessment, partitions, planning],
-    ),
+    useCallback(() => runInSlices(leaderOptions(assessment, partitions), sharedSlices), [assessment, partitions]),
   )
   const options = useMemo(() => value && optionsOf(value, partitions), [value, partitions])
   const title = `Leader of ${partitionsText(partitions)}`

@@ -1,7 +1,6 @@
 import { throttle } from 'es-toolkit'
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import type { Draft } from '../../assessment/plan/draft.js'
-import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
 import type { Selection } from '../../assessment/plan/select-partitions.js'
 import { areChoicesFromEarlierIncident, NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/steps/save-rate.js'
@@ -105,7 +104,7 @@ export class ConsoleModel {
 
   /** The steps with what each truncates. `isChecked`: with the room for saves and the permissions, which takes requests. */
   async dryRun(whole: Assessment, selection: Selection | null, isChecked = false): Promise<DryRunPreview> {
-    const assessment = await narrowed(whole, selection, this.services.method)
+    const assessment = await narrowed(whole, selection)
     const [session, isDemo] = [this.#session(null), this.services.demo !== null]
     return isChecked
       ? previewDryRun(assessment, session, session.portsAt({ assessment }), isDemo)
@@ -114,7 +113,7 @@ export class ConsoleModel {
 
   /** Hands the steps to the driver. Resolves to whether none of them is left. `selection` null: all of them. */
   recover(selection: Selection | null): Promise<boolean> {
-    return this.#drive(selection, (run) => run.recover(selection !== null))
+    return this.#drive(selection, (run) => run.recover(selection))
   }
 
   skip(step: Step, assessment: Assessment): Promise<boolean> {
@@ -151,7 +150,7 @@ export class ConsoleModel {
       pollMs: POLL_MS,
       read: async () => {
         await this.#draftWork
-        return { assessment: await narrowed(await this.#watch.assessNow(), selection, this.services.method) }
+        return { assessment: await narrowed(await this.#watch.assessNow(), selection) }
       },
       portsAt: ({ assessment }) => ({
         ...recordPorts,
@@ -159,6 +158,7 @@ export class ConsoleModel {
         journals,
         folders,
         replayRate,
+        electionMethod: this.services.method,
         requestTimeoutMs,
         readOnly: place.readOnly,
         clock: systemClock,
@@ -205,17 +205,9 @@ export class ConsoleModel {
   }
 }
 
-/** The steps for the marked partitions, and with the election method that the command line has named. */
-async function narrowed(
-  assessment: Assessment,
-  selection: Selection | null,
-  method: MethodChoice,
-): Promise<Assessment> {
+/** The steps for the marked partitions. */
+async function narrowed(assessment: Assessment, selection: Selection | null): Promise<Assessment> {
   const { reading, incident, choices } = assessment
-  const { capabilities, planning, snapshot } = reading
-  const elects = method !== 'auto' && capabilities != null && snapshot.partitions.some(({ leader }) => leader === null)
-  const elections = elects ? electionsBy(method, capabilities) : planning.elections
-  if (selection === null && elections === planning.elections) return assessment
-  const read = { ...reading, planning: { ...planning, elections } }
-  return runInSlices(assessing(read, incident, { ...choices, ...(selection && { selection }) }), sharedSlices)
+  if (selection === null) return assessment
+  return runInSlices(assessing(reading, incident, { ...choices, selection }), sharedSlices)
 }

@@ -1,5 +1,6 @@
 import { salvageFoldersIn } from '../../incident/ledger/ledger.js'
 import { hasLeader } from '../../kafka/cluster/partition-map.js'
+import { offlineCount } from '../../kafka/cluster/snapshot.js'
 import { count, counted } from '../../lib/text/wording.js'
 import { type Document, sentences } from '../../views/document.js'
 import { clockText } from '../../views/layout/amounts.js'
@@ -13,7 +14,7 @@ export function farewellOf({ place, watched, steps: { assessment } }: ConsoleDat
   const snapshot = newest && watched.snapshot && newest.readAt > watched.snapshot.readAt ? newest : watched.snapshot
   if (snapshot === null) return sentences([`${place.name}: closed before the cluster was read`])
   const { simulated, clusterId, partitions, readAt } = snapshot
-  const offline = partitions.filter(({ leader }) => leader === null).length
+  const offline = offlineCount(snapshot)
   const age = watched.failure === null ? '' : ` at ${clockText(readAt)}; the connection was lost after that`
   const state = `${simulated ? 'SIMULATED ' : ''}${place.name} (${clusterId}): ${count(offline)} of ${counted(partitions.length, 'partition')} offline${age}`
   if (assessment === null || !place.filesKept) return sentences([state])

@@ -1,5 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { type Selection, selectPartitions } from '../../assessment/plan/select-partitions.js'
 import type { Step } from '../../assessment/steps/step.js'
+import { partitionsText } from '../../assessment/steps/words.js'
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../lib/deadline.js'
@@ -74,11 +76,14 @@ export class RecoveryRun {
     })
   }
 
-  /** Resolves to whether no step is left. `isOfSome`: the session has only the steps of the marked partitions. */
-  recover(isOfSome: boolean): Promise<boolean> {
+  /** Resolves to whether no step is left. With a `selection`, the session has only the steps of those partitions. */
+  recover(selection: Selection | null): Promise<boolean> {
     return this.#run(async () => {
-      const { turn } = await this.#driver.runAuto(await untilStopped(this.session.read(), this.#abort.signal))
-      if (turn === 'next') return { kind: 'done', texts: isOfSome ? ['The marked partitions have a leader.'] : [] }
+      const { turn, lastAssessed } = await this.#driver.runAuto(
+        await untilStopped(this.session.read(), this.#abort.signal),
+      )
+      if (turn === 'next')
+        return selection === null ? { kind: 'done', texts: [] } : endOfMarked(selection, lastAssessed)
       const [kind, text] = ENDS[turn]
       return { kind, texts: [...(kind === 'failed' ? this.#failure() : []), text] }
     })
@@ -241,4 +246,12 @@ export class RecoveryRun {
     // The answer to Ctrl-C stays until the work has stopped.
     if (work !== null && !this.#abort.signal.aborted) this.store.update({ work: { ...work, ...change } })
   }
+}
+
+/** No step is left either if a marked partition was left offline by hand, or its step was skipped. */
+function endOfMarked(selection: Selection, { assessment }: AssessedCluster): RunEnd {
+  const offline = selectPartitions(selection, assessment.reading.snapshot).found.filter(({ leader }) => leader === null)
+  return offline.length === 0
+    ? { kind: 'done', texts: ['The marked partitions have a leader.'] }
+    : { kind: 'paused', texts: [`Still offline: ${partitionsText(offline)}.`] }
 }

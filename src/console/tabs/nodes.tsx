@@ -3,14 +3,16 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { replacedDisks, replacedDiskText } from '../../incident/detectors/replaced-disks.js'
 import { type Broker, type ClusterSnapshot, controllerRole, SHOWN_WITH_BROKERS } from '../../kafka/cluster/snapshot.js'
 import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
+import { type VoterState, voterStateOf } from '../../kafka/cluster/voters.js'
 import { replicationCounts } from '../../kafka/replication/in-sync.js'
 import { count, counted } from '../../lib/text/wording.js'
 import { type Document, type Fact, facts, sentences } from '../../views/document.js'
 import type { Column } from '../../views/layout/columns.js'
 import { type Span, span } from '../../views/layout/line.js'
 import { type DirectoryRow, isFailed } from '../../views/log-dirs.js'
+import { stepNumbers } from '../../views/step-numbers.js'
 import { supervisedLabel, supervisedSentences } from '../../views/supervised-nodes.js'
-import { votersTable } from '../../views/voters.js'
+import { votersView } from '../../views/voters.js'
 import { DetailsTab } from '../components/details-tab.js'
 import { useConsole } from '../hooks/use-console.js'
 import { useDirectories } from '../hooks/use-directories.js'
@@ -21,8 +23,8 @@ interface NodeRow {
   /** Null: it is only a controller. */
   readonly broker: Broker | null
   readonly controller: ReturnType<typeof controllerRole>
-  /** Of a voter. Undefined: the quorum does not report it. */
-  readonly isCaughtUp: boolean | undefined
+  /** Null: the quorum does not report it as a voter. */
+  readonly voter: VoterState | null
   readonly leads: number
   readonly directories: readonly DirectoryRow[]
   readonly supervised: SupervisedNode | undefined
@@ -40,6 +42,7 @@ export function NodesTab({ show }: { readonly show: (title: string, document: Do
     if (snapshot === null) return []
     const { brokers, quorum, nodes = [] } = snapshot
     const { ledBy } = replicationCounts(snapshot)
+    const voters = new Map(quorum?.voters.map((voter) => [voter.id, voterStateOf(voter, quorum)]))
     const ids = [...brokers, ...(quorum?.voters ?? []), ...nodes]
       .map(({ id }) => id)
       .concat([...(supervised?.keys() ?? [])])
@@ -50,7 +53,7 @@ export function NodesTab({ show }: { readonly show: (title: string, document: Do
           id,
           broker: brokers.find((broker) => broker.id === id) ?? null,
           controller: controllerRole(id, snapshot),
-          isCaughtUp: quorum?.voters.find((voter) => voter.id === id)?.caughtUp,
+          voter: voters.get(id) ?? null,
           leads: ledBy.get(id) ?? 0,
           directories: directories.filter(({ broker }) => broker === id),
           supervised: supervised?.get(id),
@@ -87,8 +90,16 @@ const COLUMNS: readonly Column<NodeRow>[] = [
   { title: 'LEADS', align: 'right', drop: 1, cell: ({ broker, leads }) => (broker === null ? '-' : count(leads)) },
 ]
 
-function stateCell({ broker, isCaughtUp, supervised }: NodeRow): Span {
-  const state = broker?.state ?? (isCaughtUp === undefined ? 'unknown' : isCaughtUp ? 'up' : 'behind')
+const VOTER_STATES: Readonly<Record<VoterState, string>> = {
+  leader: 'up',
+  follower: 'up',
+  behind: 'behind',
+  replaced: 'cannot vote',
+  down: 'down',
+}
+
+function stateCell({ broker, voter, supervised }: NodeRow): Span {
+  const state = broker?.state ?? (voter === null ? 'unknown' : VOTER_STATES[voter])
   const words = [state === 'up' ? state : state.toUpperCase(), supervisedLabel(supervised)].filter(Boolean).join(', ')
   return span(state === 'up' ? 'ok' : state === 'down' ? 'offline' : 'warning', words)
 }
@@ -132,7 +143,7 @@ function detailsOf({ id, broker, controller, supervised }: NodeRow, { watched, o
       replaced ? ['Replaced', replacedDiskText(replaced), 'warning'] : null,
       ...stepsOfNode(id, steps.assessment),
     ),
-    ...(controller === null ? [] : votersTable(snapshot.nodes)),
+    ...(controller === null ? [] : votersView(snapshot)),
     ...sentences(
       [...new Set([...unread, ...(outage?.problems ?? [])])].map((text) => `Not read: ${text}`),
       'warning',
@@ -142,9 +153,11 @@ function detailsOf({ id, broker, controller, supervised }: NodeRow, { watched, o
 
 /** The remaining steps about a node. Only a ready one reads as an instruction, since an early start can delete records. */
 export function stepsOfNode(id: number, assessment: Assessment | null): Fact[] {
-  const { done = [], steps = [] } = assessment ?? {}
-  return steps.flatMap(({ broker, state, title }, index): Fact[] => {
-    const label = `Step ${done.length + index + 1}`
+  if (assessment === null) return []
+  const numberOf = stepNumbers(assessment)
+  return assessment.steps.flatMap((step): Fact[] => {
+    const { broker, state, title } = step
+    const label = `Step ${numberOf(step)}`
     return broker !== id ? [] : [state === 'ready' ? [label, title] : [label, `Not yet: ${title}`, 'muted']]
   })
 }

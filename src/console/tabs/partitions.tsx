@@ -2,7 +2,7 @@ import { useContext, useMemo } from 'react'
 import type { Assessment } from '../../assessment/assessment.js'
 import { truncationOf } from '../../assessment/dry-run.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { count, counted, durationText, type ShownLoss } from '../../lib/text/wording.js'
+import { count, counted, durationText } from '../../lib/text/wording.js'
 import type { OfflinePartition } from '../../recovery/watch/outage.js'
 import { type Document, sentences } from '../../views/document.js'
 import type { Column } from '../../views/layout/columns.js'
@@ -12,8 +12,8 @@ import {
   isOffline,
   type PartitionRow,
   replicasText,
-  startsOf,
   type stateOf,
+  truncationCell,
   verdictCell,
 } from '../../views/partitions.js'
 import { Hints } from '../components/hints.js'
@@ -180,13 +180,7 @@ function columnsOf(list: PartitionList, data: ConsoleData, widest: { readonly na
 
 /** What the steps do for the partition, and who leads it. */
 function nextCell(row: PartitionRow, assessment: Assessment): Span {
-  const starts = startsOf(assessment)
-  if (isOffline(row)) {
-    const choice = assessment.choices.entries.size === 0 ? null : assessment.verdicts.of(row)?.choice
-    if (choice?.kind === 'leader') return span('marked', `elect ${choice.broker}, by hand`)
-    if (choice?.kind === 'takenOut') return span('marked', 'left offline by hand')
-    return verdictCell(row, { snapshot: assessment.reading.snapshot, starts, choiceOf: () => undefined })
-  }
+  if (isOffline(row)) return verdictCell(row, assessment)
   const isMissing = (broker: number | null): boolean =>
     broker !== null && row.replicas.includes(broker) && !row.isr.includes(broker)
   const start = assessment.steps.find(({ kind, broker }) => kind === 'start' && isMissing(broker))
@@ -194,13 +188,4 @@ function nextCell(row: PartitionRow, assessment: Assessment): Span {
   const next = start === undefined ? null : `${start.state === 'ready' ? 'start' : 'awaits'} ${start.broker}`
   if (row.leader === null) return next ?? ''
   return next === null ? `broker ${row.leader} leads` : `${row.leader} leads; ${next}`
-}
-
-/** "nothing", "61", "at least 61", "unknown", "ALL records". `loss` null: no step gives the partition a leader. */
-export function truncationCell(loss: ShownLoss | null): Span {
-  if (loss === null) return span('unknown', 'not known yet')
-  if (loss.all === true) return span('danger', 'ALL records')
-  if (loss.allIn !== undefined) return span('danger', `ALL records of ${counted(loss.allIn, 'partition')}`)
-  if (loss.known === null) return span('unknown', loss.atLeast === 0 ? 'unknown' : `at least ${count(loss.atLeast)}`)
-  return loss.known === 0 ? span('ok', 'nothing') : span('warning', count(loss.known))
 }

@@ -1,5 +1,5 @@
 import { useContext, useMemo } from 'react'
-import type { Assessment } from '../../assessment/assessment.js'
+import { type Assessment, rankedEvidenceOf } from '../../assessment/assessment.js'
 import { type Comparison, comparisonIn } from '../../assessment/comparison/comparison.js'
 import { checkStarts } from '../../assessment/comparison/starts.js'
 import { type ClusterSnapshot, leaderText, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -46,7 +46,8 @@ function barsOf(rows: readonly BarRow[], { isSpoken }: Look): Document {
 }
 
 function comparisonOf(row: PartitionRow, assessment: Assessment | null): Comparison | null {
-  return isOffline(row) && row.evidence !== null && assessment !== null ? comparisonIn(assessment, row.evidence) : null
+  if (!isOffline(row) || row.evidence === null || assessment === null) return null
+  return comparisonIn(assessment, rankedEvidenceOf(assessment, row) ?? row.evidence)
 }
 
 function remark({ state, kafkaTakes, chosen }: Comparison, { verdicts }: Assessment): Document {

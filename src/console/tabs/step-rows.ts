@@ -9,13 +9,14 @@ import type { Document } from '../../views/document.js'
 import type { Column } from '../../views/layout/columns.js'
 import { cutLine, lineWidth, type Span, span, spansOf, textOf, tokenOf } from '../../views/layout/line.js'
 import { wrapSentence } from '../../views/layout/wrap.js'
+import { stepNumbers } from '../../views/step-numbers.js'
 import { progressBar } from '../components/progress-bar.js'
 import type { Work } from '../model/console-data.js'
 import type { Look } from '../terminal/look.js'
 
 /** A row of the one list that is the dry run, the approval, the progress and the result. */
 export interface StepRow {
-  readonly number: number
+  readonly number: string
   readonly step: StepSummary
   /** Null: the step is done. */
   readonly forecast: ForecastStep | null
@@ -28,7 +29,8 @@ export function stepRows({ dryRun, onHosts }: DryRunPreview): StepRow[] {
     const { step } = forecast
     return { step, forecast, isByHand: onHosts.get(step.id) === 'hand' }
   })
-  return [...done, ...left].map((row, index) => ({ ...row, number: index + 1 }))
+  const numberOf = stepNumbers(dryRun.assessment)
+  return [...done, ...left].map((row) => ({ ...row, number: numberOf(row.step) }))
 }
 
 /** `work`: its step shows the progress in the place of its forecast. */
@@ -36,7 +38,7 @@ export function stepColumns(look: Look, work: Work | null): Column<StepRow>[] {
   const isRunning = ({ step, forecast }: StepRow): boolean => forecast !== null && step.id === work?.step?.id
   const { ok, current } = look.isSpoken ? { ok: 'done', current: 'running' } : look.glyphs
   return [
-    { title: '', align: 'right', cell: ({ number }) => String(number) },
+    { title: '', align: 'right', cell: ({ number }) => number },
     {
       title: '  STEP AND ITS EFFECTS',
       min: 20,
@@ -64,7 +66,7 @@ export function stepColumns(look: Look, work: Work | null): Column<StepRow>[] {
 
 /** The steps for an approval, where nothing may be cut. Effects that do not fit beside their title stand below it. */
 export function wholeSteps(rows: readonly StepRow[], width: number): Document {
-  const indent = String(rows.at(-1)?.number ?? 0).length + 2
+  const indent = Math.max(0, ...rows.map(({ number }) => number.length)) + 2
   const room = width - indent
   return rows.flatMap((row): Document => {
     const [title, effects] = [titleOf(row), listed(effectsOf(row))]
@@ -108,8 +110,7 @@ export function titleOf({ step }: StepRow): string {
 function effectsOf({ forecast, isByHand }: StepRow): Span[] {
   if (forecast === null) return []
   const { totals, risks, replays, step } = forecast
-  const { lostEntirely, lost, truncated, recovers } = totals
-  const isExact = totals.unknown.length + totals.unread.length === 0
+  const { lostEntirely, lost, truncated, recovers, isExact } = totals
   const offline = 'outage' in step.action ? step.action.outage.offline.length : 0
   const replayed = replays.reduce((sum, { offsets }) => sum + offsets, 0)
   const effects: (Span | false)[] = [

@@ -1,6 +1,5 @@
 import { useCallback, useContext, useMemo } from 'react'
 import type { Assessment } from '../../assessment/assessment.js'
-import { leftBrokersText } from '../../assessment/left-brokers.js'
 import type { Selection } from '../../assessment/plan/select-partitions.js'
 import { endsByItself } from '../../assessment/steps/step.js'
 import { type Shortfall, shortfallOf, shownOutcomes } from '../../incident/outcome/outcome.js'
@@ -8,13 +7,12 @@ import { counted } from '../../lib/text/wording.js'
 import { canSkipStep } from '../../recovery/drive/perform/perform.js'
 import { stepProgressText } from '../../recovery/drive/ports/meter.js'
 import { commandLinesOf, type DryRunPreview } from '../../recovery/drive/ports/operator.js'
-import { earlierIncidentLine, totalLossLine } from '../../views/cost-facts.js'
 import { type Document, sentences } from '../../views/document.js'
 import { dryRunView } from '../../views/dry-run.js'
+import { endingView } from '../../views/ending.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
-import { closingSummary } from '../../views/incident-summary-parts.js'
 import { span, type Token } from '../../views/layout/line.js'
-import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } from '../../views/service.js'
+import { waitCauseTexts } from '../../views/service.js'
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice } from '../../views/steps-text.js'
 import { heldSentences } from '../../views/supervised-nodes.js'
@@ -59,7 +57,7 @@ export function StepsTab({ selection, show }: StepsProps) {
 
   const left = rows.filter(({ forecast }) => forecast !== null)
   const current = left.find(({ step }) => step.id === work?.step?.id) ?? left[0]
-  const cursor = useCursor(rows, { keyOf, follows: (current?.number ?? rows.length) - 1 })
+  const cursor = useCursor(rows, { keyOf, follows: current === undefined ? rows.length - 1 : rows.indexOf(current) })
   const isBrowsing = cursor.row !== undefined && cursor.row !== (current ?? rows.at(-1))
   const now = (isBrowsing ? null : stateOf(data, ending, current, look)) ?? aboutStep(cursor.row, path, loaded.problem)
   const details = (): Document => [...(isBrowsing ? [] : now.body), ...stepDetails(cursor.row, path, isBrowsing)]
@@ -213,31 +211,13 @@ const SHORTFALLS: Readonly<Record<Shortfall, string>> = {
   workLeft: 'Online, but work is left',
 }
 
-/** The state of the cluster once no step is left, and what the incident has cost. */
 function endingOf(assessment: Assessment): Now {
   const { reading, incident, done } = assessment
-  const { partitions } = reading.snapshot
-  const { current, earlier } = shownOutcomes(assessment)
   const shortfall = shortfallOf(assessment)
-  const wasIncident = done.length > 0 || current.kind !== 'recovered'
-  const offline = partitions.filter(({ leader }) => leader === null).length
-  const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
-  const state =
-    offline > 0
-      ? `No step recovers ${counted(offline, 'offline partition')}.`
-      : `No partition is offline${behind === 0 ? '' : `, and ${counted(behind, 'is', 'are')} under-replicated`}.`
+  const wasIncident = done.length > 0 || shownOutcomes(assessment).current.kind !== 'recovered'
   return {
     ...(wasIncident && { turn: shortfall === null ? (['label.green', ' FINISHED '] as const) : FAILED }),
     heading: shortfall === null ? (wasIncident ? 'Recovered' : 'Nothing to recover') : SHORTFALLS[shortfall],
-    body: [
-      ...sentences([totalLossLine(current.totals.lostEntirely)], 'danger'),
-      ...sentences([state], shortfall === 'unserved' || behind > 0 ? 'warning' : 'ok'),
-      ...sentences(serviceFaultTexts(assessment), 'offline'),
-      ...sentences([...serviceNoteTexts(assessment), nearlyFullText(reading.snapshot)], 'warning'),
-      ...(wasIncident
-        ? closingSummary({ ...incidentSummaryOf(incident.progress, reading.missingFolders), folders: [] })
-        : []),
-      ...sentences([leftBrokersText(assessment), ...earlier.map(earlierIncidentLine)]),
-    ],
+    body: endingView(assessment, { ...incidentSummaryOf(incident.progress, reading.missingFolders), folders: [] }),
   }
 }

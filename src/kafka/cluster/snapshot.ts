@@ -267,6 +267,12 @@ export function isBlackout({ nodes, brokers }: Pick<ClusterSnapshot, 'nodes' | '
   return nodes !== undefined && brokers.every(({ state }) => state === 'down')
 }
 
+/** How many partitions are offline. In a blackout that is all of them, whichever leaders the metadata names. */
+export function offlineCount(snapshot: Pick<ClusterSnapshot, 'nodes' | 'brokers' | 'partitions'>): number {
+  const { partitions } = snapshot
+  return isBlackout(snapshot) ? partitions.length : partitions.filter(({ leader }) => leader === null).length
+}
+
 /** Whether no broker answers in ZooKeeper mode. The disks then show the brokers, and no partition is known. */
 export function isZookeeperBlackout({
   nodes,

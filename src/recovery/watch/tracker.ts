@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
@@ -10,7 +9,7 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
-import { NO_VERDICT, type OfflinePartition, type OfflineSince, type Outage, summaryOf } from './outage.js'
+import type { OfflinePartition, OfflineSince, Outage } from './outage.js'
 
 /** An offline partition, and whether its logs and its verdict have kept up with it. */
 export interface Tracked extends TopicPartition {
@@ -47,7 +46,7 @@ export class Tracker {
   listed(): Listed {
     if (this.#listed !== null) return this.#listed
     const partitions = this.#all.map(({ shown }) => shown)
-    const notRead = partitions.filter(({ group }) => group === 'reading').length
+    const notRead = partitions.filter(({ evidence }) => evidence === null).length
     this.#listed = { partitions, notRead, outdated: partitions.filter(({ outdated }) => outdated).length }
     return this.#listed
   }
@@ -110,30 +109,15 @@ export class Tracker {
     return known
   }
 
-  /** `hasSameGround`: only their own logs and steps can have changed the verdicts since the last assessment. */
-  async takeVerdicts({ reading, verdicts }: Assessment, hasSameGround: boolean): Promise<void> {
-    await eachInSlices(this.#all, sharedSlices, 8, (tracked) => {
+  /** Shows the logs that an assessment rests on. */
+  async takeAssessed({ reading }: Assessment): Promise<void> {
+    await eachInSlices(this.#all, sharedSlices, 256, (tracked) => {
       const { shown } = tracked
-      const verdict = verdicts.of(shown)
-      const logs = reading.logs.get(partitionName(shown))
-      if (verdict === undefined || logs?.state.topicId !== shown.state.topicId) return
-      const outdated = tracked.assessedVersion !== tracked.version || !sameState(logs.state, shown.state)
-      const isSame = outdated === shown.outdated && shown.evidence !== null && sameLogs(shown.evidence, logs)
-      const { step, leader } = verdict
-      const isAsDecided =
-        shown.stepKind === step?.kind &&
-        shown.stepBroker === step.broker &&
-        (leader === null ? !shown.overridesRank : leader === shown.best?.broker)
-      if (isSame && hasSameGround && isAsDecided) return
-      const { evidence = logs } = verdict
-      const next = {
-        ...shown,
-        ...summaryOf(verdict, evidence, reading.planning),
-        outdated,
-        evidence: isSame && sameEvidence(shown.evidence, evidence) ? shown.evidence : evidence,
-      }
-      if (isSame && isDeepStrictEqual(next, shown)) return
-      tracked.shown = next
+      const evidence = reading.logs.get(partitionName(shown))
+      if (evidence?.state.leader !== null || evidence.state.topicId !== shown.state.topicId) return
+      const outdated = tracked.assessedVersion !== tracked.version || !sameState(evidence.state, shown.state)
+      if (outdated === shown.outdated && shown.evidence !== null && sameLogs(shown.evidence, evidence)) return
+      tracked.shown = { ...shown, outdated, evidence }
       this.#listed = null
     })
   }
@@ -141,7 +125,7 @@ export class Tracker {
 
 function newlyTracked(state: PartitionState, since: OfflineSince): Tracked {
   const { topic, partition } = state
-  const shown = { topic, partition, state, since, evidence: null, outdated: false, ...NO_VERDICT }
+  const shown = { topic, partition, state, since, evidence: null, outdated: false }
   return { topic, partition, shown, logs: null, version: 0, readVersion: null, assessedVersion: null }
 }
 

@@ -1,13 +1,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import pLimit from 'p-limit'
 import type { Assessment } from '../../assessment/assessment.js'
-import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
+import type { MethodChoice } from '../../assessment/plan/election-method.js'
 import { NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Watcher } from '../../kafka/cluster/watcher.js'
-import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { pendingStopOrStartCommand } from '../drive/nodes/host-command.js'
@@ -96,8 +95,6 @@ export class Watch {
   #problem: string | null = null
   /** The last assessment for which brokers answered. */
   #live: Assessment | null = null
-  #planning: PlanningContext | null = null
-  #methodProblem: string | null = null
 
   #due: Urgency | null = null
   /** Null: no rest is in progress. */
@@ -414,11 +411,11 @@ export class Watch {
   }
 
   async #read(known: Partial<ReadOptions>, stores: IncidentStores = this.#record): Promise<Assessment> {
-    const { cluster, requestTimeoutMs: durationMs } = this.sources
+    const { cluster, requestTimeoutMs: durationMs, method: electionMethod } = this.sources
     const ports = { ...this.sources.ports, ...stores, choices: async () => this.#choices }
     const previous = this.#live === null ? {} : { previous: this.#live }
     try {
-      const assessment = await readAssessment(cluster, ports, { durationMs, ...known, ...previous })
+      const assessment = await readAssessment(cluster, ports, { durationMs, electionMethod, ...known, ...previous })
       // The incident state must not see an older snapshot after a newer one, or it would detect the same wipe again.
       this.#isSnapshotOld ||= assessment.reading.snapshot.readAt !== known.snapshot?.readAt
       return assessment
@@ -444,37 +441,20 @@ export class Watch {
   }
 
   async #takeAssessment(assessment: Assessment): Promise<void> {
-    const hasSameInputs = this.#live !== null && isDeepStrictEqual(planInputsOf(this.#live), planInputsOf(assessment))
-    await this.#tracker.takeVerdicts(assessment, hasSameInputs && this.#live?.choices === assessment.choices)
+    await this.#tracker.takeAssessed(assessment)
     this.#note(await this.#alarms.update(assessment.reading))
     this.#live = assessment
-    if (!hasSameInputs) this.#planning = null
-  }
-
-  #plannedWith(): PlanningContext | null {
-    const { capabilities } = this.#logSchedule
-    if (capabilities === null || this.#live === null) return null
-    try {
-      const elections = electionsBy(this.sources.method, capabilities)
-      this.#methodProblem = null
-      return this.#planning?.elections === elections ? this.#planning : { ...this.#live.reading.planning, elections }
-    } catch (error) {
-      this.#methodProblem = errorText(error)
-      return null
-    }
   }
 
   #publish(): void {
     const { snapshot } = this.#seen
     const before = this.#shown.outage
-    this.#planning = this.#plannedWith()
-    const problems = [...this.#logSchedule.problems, ...(this.#methodProblem === null ? [] : [this.#methodProblem])]
+    const problems = [...this.#logSchedule.problems]
     const outage = snapshot && {
       clusterId: snapshot.clusterId,
       ...this.#tracker.listed(),
       assessment: this.#live,
       alarms: this.#live?.reading.alarms ?? NONE,
-      planning: this.#planning,
       reading: this.#logSchedule.reading,
       problems: before !== null && isDeepStrictEqual(problems, before.problems) ? before.problems : problems,
     }
@@ -515,9 +495,4 @@ function surroundingsOf({
     refused,
     stalledLeaders,
   ]
-}
-
-/** What the plan of a partition depends on, beside its own logs. */
-function planInputsOf({ reading, incident }: Assessment): unknown {
-  return [reading.planning, reading.alarms, incident.remembered]
 }

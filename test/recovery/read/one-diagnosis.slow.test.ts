@@ -119,14 +119,11 @@ describe.each(withoutSilent(scenarios, 'slow-and-silent', 'no quorum'))('%s', (_
       connect(servers).then((cluster) => readStatus(cluster, DURATION_MS)),
     ])
     const spread = { ...leadershipOf(plan.snapshot), placement: NO_PLACEMENT }
-    // Where Kafka insists on another replica, `plan` reports that as an obstacle, and the console shows Kafka's pick.
-    const byRank = { ...outage, partitions: outage.partitions.map((one) => ({ ...one, overridesRank: false })) }
-    expect(planned(planOfAll(byRank, { spread }))).toEqual(planned(plan.plan))
+    expect(planned(planOfAll(outage, { spread }))).toEqual(planned(plan.plan))
     expect(alarmsOf(status.alarms)).toEqual(alarmsOf(plan.assessment.reading.alarms))
     expect(alarmsOf(outage.alarms)).toEqual(alarmsOf(plan.assessment.reading.alarms))
-    const groups = { ready: 'A', waiting: 'B', undecided: 'C', held: 'D' }
-    expect(outage.partitions.map(({ group }) => group)).toEqual(
-      plan.assessment.verdicts.all.map(({ kind }) => groups[kind]),
+    expect(outage.assessment?.verdicts.all.map(({ kind }) => kind)).toEqual(
+      plan.assessment.verdicts.all.map(({ kind }) => kind),
     )
     expect(outage.partitions.map(partitionName)).toEqual(status.offline.map(partitionName))
   }, 60_000)

@@ -44,7 +44,7 @@ describe('the groups', () => {
   it.each(scenarioNames())('never call a partition of %s ready that a plan leaves to the operator', (name) => {
     const { evidences, context, expected } = scenarioCase(name)
     const groups = inGroups(outageOf(evidences, context))
-    const ready = groups.A ?? []
+    const ready = groups.ready ?? []
     const left = expected.filter(({ left: codes }) => codes.some((code) => code !== 'blocked'))
     expect(names(left).filter((one) => ready.includes(one))).toEqual([])
     expect(Object.values(groups).flat().sort()).toEqual(names(expected).sort())
@@ -52,23 +52,19 @@ describe('the groups', () => {
 })
 
 describe('a row of the list', () => {
-  it('tells its step, its replicas, the best log read, and what is lost at least', () => {
-    const [one] = outageOf([partition('orders', 31, 7, [7])], CONTEXT).partitions
-    expect(cellsOf(one!)).toMatchObject({
+  it('tells its step and its replicas', () => {
+    const outage = outageOf([partition('orders', 31, 7, [7])], CONTEXT)
+    expect(cellsOf(outage.partitions[0]!, outage)).toMatchObject({
       verdict: 'waits for broker 7',
       replicas: '7 down, 1, 2',
-      best: '1, ends at 100',
-      loss: '0 + ?',
     })
   })
 
-  it('never has a bare number for a loss while a replica is unread, and says why unless it is ready', () => {
+  it('says why it is not elected, unless it is ready', () => {
     fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
-        const one = outageOf([evidence], context).partitions[0]!
-        if (evidence.replicas.some(({ kind }) => kind !== 'read')) expect(one.loss?.known ?? null).toBeNull()
-        expect(one.loss === null).toBe(one.best === null)
-        expect(/^elect\b/.test(cellsOf(one).verdict)).toBe(one.group === 'A')
+        const outage = outageOf([evidence], context)
+        expect(/^elect\b/.test(cellsOf(outage.partitions[0]!, outage).verdict)).toBe('ready' in inGroups(outage))
       }),
     )
   })

@@ -1,4 +1,4 @@
-import { assess } from '../../../src/assessment/assessment.js'
+import { assess, rankedEvidenceOf } from '../../../src/assessment/assessment.js'
 import { makePlan } from '../../../src/assessment/plan/make-plan.js'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
 import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
@@ -10,7 +10,7 @@ import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.j
 import { byTopicPartition, partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { groupBy } from '../../../src/lib/groups.js'
-import { type Outage, summaryOf } from '../../../src/recovery/watch/outage.js'
+import type { Outage } from '../../../src/recovery/watch/outage.js'
 import { UNCLEAN_OFF } from '../../console/steps-on.js'
 
 /** What a watcher would show of a cluster with these logs, no alarm and no incident record. */
@@ -65,27 +65,25 @@ export function outageOf(
       since,
       evidence,
       outdated: false,
-      ...summaryOf(verdict, evidence, reading.planning),
     }
   })
   const progress = { notRead: 0, outdated: 0, reading: null, problems: [] }
-  return { clusterId: 'here', partitions, assessment, alarms: [], planning, ...progress, ...differing }
+  return { clusterId: 'here', partitions, assessment, alarms: [], ...progress, ...differing }
 }
 
 /** The election of the best replicas, from what the watcher shows. */
 export function planOfAll(
-  { partitions, planning, assessment, clusterId }: Outage,
+  { partitions, assessment, clusterId }: Outage,
   made: Partial<Parameters<typeof makePlan>[0]> = {},
 ): Plan {
-  const decided = partitions.flatMap(({ evidence, outdated, best, overridesRank }) =>
-    evidence === null || outdated || planning === null
-      ? []
-      : planPartition(evidence, planning, overridesRank ? { designatedLeader: best!.broker, by: 'hand' } : undefined),
+  const { planning } = assessment!.reading
+  const decided = partitions.flatMap((one) =>
+    one.evidence === null || one.outdated ? [] : planPartition(rankedEvidenceOf(assessment!, one)!, planning),
   )
   const plan = makePlan({
     clusterId,
     decided,
-    context: planning ?? assessment!.reading.planning,
+    context: planning,
     planId: 'p',
     now: new Date(0),
     ...made,
@@ -93,8 +91,8 @@ export function planOfAll(
   return { ...plan, partitions: plan.partitions.map(wordedBy(assessment!)) }
 }
 
-/** The names of the partitions, by the group of their verdict. */
-export function inGroups({ partitions }: Outage): Record<string, string[]> {
-  const groups = groupBy(partitions, ({ group }) => group)
+/** The names of the partitions, by the kind of their verdict. */
+export function inGroups({ partitions, assessment }: Outage): Record<string, string[]> {
+  const groups = groupBy(partitions, (one) => (one.evidence && assessment?.verdicts.of(one)?.kind) ?? 'reading')
   return Object.fromEntries([...groups].map(([id, own]) => [id, own.map(partitionName)]))
 }

@@ -54,7 +54,10 @@ describe.each([
     expect(after.alarms).toEqual([])
     expect(seenEmptyIn(after)).toMatchObject([{ broker: 1, partitions: [{ topic: 'a', partition: 0 }] }])
     // Its old log is gone: nothing waits for it.
-    expect(after.partitions.map((one) => cellsOf(one).verdict)).toEqual(['waits for broker 9', 'waits for broker 9'])
+    expect(after.partitions.map((one) => cellsOf(one, after).verdict)).toEqual([
+      'waits for broker 9',
+      'waits for broker 9',
+    ])
     const warnings = planOfAll(after).partitions.flatMap((one) =>
       one.warnings.map(({ code, text }) => [one.topic, code, text]),
     )

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { chooseLeader, type Draft, emptyDraft } from '../../../src/assessment/plan/draft.js'
 import { recordDiskDeclaration } from '../../../src/recovery/drive/declarations/declare.js'
 import { memoryPorts, UNCLEAN_OFF } from '../../console/steps-on.js'
+import { cellsOf } from '../../views/partition-cells.js'
 import { held, settled, WatchedNight } from './watched-night.js'
 
 /** Advising takes `tookMs`, and its rests end when the test says so. */
@@ -125,19 +126,18 @@ describe('the steps of a watched cluster', () => {
     night.brokers.set(3, 'up')
     night.add('a', 0, { 1: 50, 2: 40, 3: 20 }, { elr: [1], lastKnownElr: [1] }).show()
     await expect.poll(() => live.current().outage?.partitions[0]?.evidence?.replicas.length).toBe(3)
-    const { partitions, planning } = live.current().outage!
-    const chosen = chooseLeader(emptyDraft('night'), partitions[0]!.evidence!, 3, planning!)
+    const { partitions, assessment } = live.current().outage!
+    const chosen = chooseLeader(emptyDraft('night'), partitions[0]!.evidence!, 3, assessment!.reading.planning)
     if (chosen.kind !== 'draft') throw new Error(chosen.reason)
     const shown = async (draft: Draft) => {
       live.choose(draft)
       expect(live.current().steps.isCurrent).toBe(false)
       await current()
       const { outage, steps } = live.current()
-      const [shown] = outage?.partitions ?? []
-      return [shown?.group, shown?.loss?.atLeast, steps.assessment?.verdicts.all[0]?.leader]
+      return [cellsOf(outage!.partitions[0]!, outage!).verdict, steps.assessment?.verdicts.all[0]?.leader]
     }
-    expect(await shown(chosen.draft)).toEqual(['A', 20, 3])
-    expect(await shown(emptyDraft('night'))).toEqual(['B', 0, null])
+    expect(await shown(chosen.draft)).toEqual(['elect 3, by hand', 3])
+    expect(await shown(emptyDraft('night'))).toEqual([expect.stringMatching(/^(waits for|start) broker/), null])
   })
 
   it('write nothing to the record once they are stopped, also from a reading in progress', async () => {

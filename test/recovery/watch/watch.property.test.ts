@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { summaryOf } from '../../../src/recovery/watch/outage.js'
+import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { Watched } from '../../../src/recovery/watch/watch.js'
 import { runs } from '../../runs.js'
 import { WatchedNight } from './watched-night.js'
@@ -99,11 +99,9 @@ describe('whatever happens', () => {
             })),
           ),
         ).toEqual(timeless(offline.map((state) => night.evidenceOf(state))))
-        const { verdicts, reading } = steps.assessment!
-        const fresh = verdicts.all.map((one) => summaryOf(one, one.evidence!, reading.planning))
-        expect(partitions).toMatchObject(fresh)
+        const { logs } = steps.assessment!.reading
         expect(timeless(partitions.map(({ evidence }) => evidence!))).toEqual(
-          timeless(verdicts.all.map(({ evidence }) => evidence!)),
+          timeless(partitions.map((one) => logs.get(partitionName(one))!)),
         )
       }),
       { numRuns: runs(150) },

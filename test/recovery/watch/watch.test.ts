@@ -37,7 +37,7 @@ describe('a watcher', () => {
     })
     release()
     await settled()
-    expect(inGroups(live.current().outage!)).toEqual({ A: ['a-0'], B: ['a-1'], D: ['b-0'] })
+    expect(inGroups(live.current().outage!)).toEqual({ ready: ['a-0'], waiting: ['a-1'], held: ['b-0'] })
     expect(live.current().outage).toMatchObject({ notRead: 0, reading: null })
     expect(planOfAll(live.current().outage!).partitions.map(({ designatedLeader }) => designatedLeader)).toEqual([1, 1])
     await live.stop()
@@ -224,7 +224,7 @@ describe('a watcher', () => {
     await live.stop()
   })
 
-  it('plans nothing while it does not know how elections are made', async () => {
+  it('says that it does not know how elections are made, and asks again', async () => {
     const cluster = night()
     cluster.failCapabilities = 'not allowed'
     const live = cluster.watch()
@@ -232,13 +232,11 @@ describe('a watcher', () => {
     await settled()
     expect(live.current().outage).toMatchObject({
       problems: ['what the brokers offer: not allowed'],
-      planning: null,
     })
-    expect(planOfAll(live.current().outage!)).toMatchObject({ partitions: [], skipped: [] })
     cluster.failCapabilities = null
     cluster.show()
     await settled()
-    expect(planOfAll(live.current().outage!).partitions).toHaveLength(2)
+    expect(live.current().outage?.problems).toEqual([])
     expect(cluster.logReads.length).toBe(1)
     await live.stop()
   })
@@ -248,8 +246,7 @@ describe('a watcher', () => {
     const live = cluster.watch({ method: 'designated' })
     cluster.show()
     await settled()
-    expect(live.current().outage?.problems).toEqual([expect.stringContaining('designated')])
-    expect(planOfAll(live.current().outage!).partitions).toEqual([])
+    expect(live.current().steps).toMatchObject({ assessment: null, problem: expect.stringContaining('designated') })
     await live.stop()
   })
 
@@ -327,12 +324,11 @@ describe('a watcher', () => {
     await settled()
     expect(live.current().outage?.partitions[0]).toMatchObject({
       evidence: null,
-      group: 'reading',
       since: { kind: 'at' },
     })
     release()
     await settled()
-    expect(live.current().outage?.partitions[0]?.group).toBe('A')
+    expect(inGroups(live.current().outage!).ready).toContain('a-0')
     await live.stop()
   })
 

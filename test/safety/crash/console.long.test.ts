@@ -99,7 +99,7 @@ describe.each(Object.keys(MIDDLES))('killed at %s', (middle) => {
     const next = await night.open({ firstScreen: null })
     await next.waitFor('Next step: Restore')
     await recoverAll(next)
-    await next.waitFor('No partition is offline')
+    await next.waitFor('No step is left. ')
     expectAsBefore(night, before)
     expect(toldByJournals(home.journals).left).toEqual(new Set())
   })

@@ -53,7 +53,7 @@ export async function performElect(
     // one, a restoreAssignments step would precede this election. If one has appeared since, creating this election's
     // journal is refused.
     unfinished: [],
-    method: 'auto',
+    method: performer.electionMethod ?? 'auto',
     terms: { refused: [], wanted: [], isAccepted: () => false },
     saving: null,
     savedEarlier: await savedForElection(plan, assessment.incident.progress, reading),

@@ -1,4 +1,5 @@
 import type { Assessment } from '../../../assessment/assessment.js'
+import type { MethodChoice } from '../../../assessment/plan/election-method.js'
 import type { Action, Step } from '../../../assessment/steps/step.js'
 import type { JournalPlace } from '../../../election/journal/journal.js'
 import type { Disks } from '../../../hosts/disks.js'
@@ -35,6 +36,8 @@ export interface DrivePorts extends IncidentStores {
   readonly maxBytesPerSecond: number | null
   /** Limits the bytes per second that a replay sends. Absent or 0 means no limit. */
   readonly replayRate?: number | undefined
+  /** The election method that the operator has named. The default is `auto`. */
+  readonly electionMethod?: MethodChoice
 }
 
 /** The folder below which this incident's records are saved: the one that the operator chose, or else the default. */
