@@ -33,7 +33,7 @@ import type { FactEvent, IncidentEvent } from './state/event.js'
 import { changedNodes } from './state/node-records.js'
 import { observeDirectories } from './state/observe-directories.js'
 import type { Reading } from './state/reading.js'
-import type { Incident, Progress, StepSummary } from './state/record.js'
+import type { Incident, Progress, StepSummary, TimelineEntry } from './state/record.js'
 import { mergePlacements } from './state/seen-placements.js'
 import { detected, sighted } from './updates/detect.js'
 import { applyDiskRead, withLogsMarkedRead, withoutUnknownLossOnBroker } from './updates/disk-reads.js'
@@ -138,6 +138,17 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return withLogsGivenUp(incident, event.broker, event.partitions)
     case 'givingUpTakenBack':
       return withGivingUpTakenBack(incident, event.at)
+    case 'skipsTakenBack': {
+      // The entry of a skip stays as text, and no longer counts as a step's result.
+      const isMeant = ({ step }: TimelineEntry): boolean => step?.result === 'skipped' && event.ids.includes(step.id)
+      const { timeline } = progress
+      const added = timeline
+        .filter(isMeant)
+        .map(({ step }) => ({ at: event.at, text: `Taken up again: ${step?.title}`, step: null }))
+      return withProgress({
+        timeline: [...timeline.map((entry) => (isMeant(entry) ? { ...entry, step: null } : entry)), ...added],
+      })
+    }
     case 'optionsChosen':
       // Without an incident, the options would pass to the next one, perhaps months later.
       return progress.id === null ? incident : withProgress({ options: event.options })

@@ -1,5 +1,6 @@
 import type { Progress } from '../../incident/state/record.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { Draft, DraftChoice } from '../plan/draft.js'
 import type { Selection } from '../plan/select-partitions.js'
@@ -13,6 +14,10 @@ export interface OperatorChoices extends Pick<Draft, 'entries'> {
   readonly savedAt?: Date
   /** Limits the steps to those that bring these partitions online, and what has to precede them. It is never saved. */
   readonly selection?: Selection
+  /** Whether a partition comes online, takes writes and gets its replicas before the others. It is never saved. */
+  readonly isFirst?: ((partition: TopicPartition) => boolean) | undefined
+  /** The bytes per second that each broker copies for full replication. 0 means no limit. It is never saved. */
+  readonly moveRate?: number | undefined
   /** Makes the forecast assume a kill wherever the kind of a stop is unknown. By default it assumes a clean stop. */
   readonly assumesKills?: true
 }

@@ -18,6 +18,7 @@ import {
   isTornOrDamaged,
   type Progress,
   type SeenLog,
+  type StepSummary,
   type WatchedPartition,
 } from '../../incident/state/record.js'
 import { isUnknownOn } from '../../incident/state/unknown-loss-list.js'
@@ -66,6 +67,7 @@ export interface World {
   readonly settled: ReadonlySet<string>
   /** Why the operator's saved choices of leaders could not be read. Null if they could. */
   readonly choicesProblem: string | null
+  readonly isFirst: OperatorChoices['isFirst']
   readonly settings: Progress['settings']
   readonly copies: readonly CopyTarget[]
   /** The topics of the saves that the forecast expects to be truncated, so that they need a replay. */
@@ -164,6 +166,7 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
     classes,
     settled: skippedStepBaseIds(incident),
     choicesProblem: choices.problem ?? null,
+    isFirst: choices.isFirst,
     settings: progress.settings,
     copies: progress.copies ?? NONE,
     topicsWithSavedTruncation: new Set(),
@@ -178,17 +181,22 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
   }
 }
 
+/** The steps that the operator has skipped. Skipping a save gives up only its records, and later saves are still needed. */
+export function skippedStepsOf({ progress }: Incident): StepSummary[] {
+  return progress.timeline.flatMap(({ step }) => (step?.result === 'skipped' && step.kind !== 'save' ? step : []))
+}
+
+/** A step's id without a repetition suffix such as ".2". */
+export function baseIdOf(id: string): string {
+  return id.split('.')[0] ?? ''
+}
+
 /**
- * The id of each step that the operator has skipped, without a repetition suffix such as ".2". Such an id equals the
- * step's `stepKey` (see `idWithoutNumber` in advise.ts), except for an inspection, whose rule looks for the id itself.
- * Saves are left out: skipping a save gives up only the records of that save, and later saves are still needed.
+ * The base id of each skipped step. It equals the step's `stepKey` (see `idWithoutNumber` in advise.ts), except for an
+ * inspection, whose rule looks for the id itself.
  */
-export function skippedStepBaseIds({ progress }: Incident): ReadonlySet<string> {
-  return new Set(
-    progress.timeline.flatMap(({ step }) =>
-      step?.result === 'skipped' && step.kind !== 'save' ? [step.id.split('.')[0] ?? ''] : [],
-    ),
-  )
+export function skippedStepBaseIds(incident: Incident): ReadonlySet<string> {
+  return new Set(skippedStepsOf(incident).map(({ id }) => baseIdOf(id)))
 }
 
 interface Facts extends Pick<World, 'classes' | 'origins'> {

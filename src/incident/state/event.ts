@@ -155,6 +155,7 @@ export type IncidentEvent = { readonly at: Date } & (
   /** Recorded before these nodes are taken out of the voter set, so that later steps add them again. */
   | { readonly type: 'votersLeaving'; readonly voters: readonly Pick<VoterEntry, 'id' | 'listeners'>[] }
   | { readonly type: 'givingUpTakenBack' }
+  | { readonly type: 'skipsTakenBack'; readonly ids: readonly string[] }
   | { readonly type: 'optionsChosen'; readonly options: RecoveryOptions }
   | { readonly type: 'copyNamed'; readonly target: Omit<CopyTarget, 'phase'> }
   /** Recorded before a copy, or its undo, changes these logs of a stopped broker. */
