@@ -1,13 +1,20 @@
+import type { FailureCosts } from '../assessment/failure-costs.js'
 import { whyNotDesignated } from '../assessment/plan/election-method.js'
 import type { SupervisorPermission } from '../hosts/supervisors/deployment.js'
 import type { ReplicaLogInfoState } from '../kafka/cluster/answers.js'
 import type { Capabilities } from '../kafka/cluster/cluster.js'
 import { groupBy } from '../lib/groups.js'
+import { displayWidth } from '../lib/text/display-width.js'
+import { count, counted, shareText } from '../lib/text/wording.js'
 import type { ClusterCheck, PermissionCheck } from '../recovery/read/check-cluster.js'
 import type { HostCheck } from '../recovery/read/check-hosts.js'
-import { type Document, facts, section, sentences, table } from './document.js'
+import { type Document, type Fact, facts, section, sentences, table } from './document.js'
+import { failureCostsView } from './failure-costs.js'
+import { listText } from './grouping.js'
 import type { Column } from './layout/columns.js'
-import { votersView } from './voters.js'
+import { plainText, type TextLine } from './lines.js'
+import { documentText, type Page } from './render.js'
+import { quorumSummary, votersView } from './voters.js'
 
 const STATES: Readonly<Record<ReplicaLogInfoState, string>> = {
   notConfigured: 'not configured',
@@ -25,25 +32,74 @@ const COLUMNS: readonly Column<PermissionCheck>[] = [
   { title: 'NEEDED', cut: 'middle', cell: ({ needed }) => needed },
 ]
 
-/** What the cluster offers, each permission, and the commands that add the missing ones. */
-export function checkReport({ snapshot, capabilities, permissions, problems }: ClusterCheck): Document {
+/** A screen of 80 by 24, whose last line is the shell's prompt. */
+const SCREEN = { columns: 80, lines: 23 }
+/** The failures that are listed however little room is left, and the most. */
+const ROWS = { least: 3, most: 10 }
+/** The most lines about problems, and about hosts. They can be as many as there are brokers. */
+const LISTED = 2
+const NODES_NAMED = 5
+
+interface Checked {
+  readonly heading: string
+  readonly costs: FailureCosts
+  readonly checked: ClusterCheck
+  readonly kubernetes: readonly SupervisorPermission[] | undefined
+  readonly hosts: readonly HostCheck[]
+  readonly closing: readonly TextLine[]
+}
+
+/** The output of `check`. Without `all`, what is in order takes one line, and the failures get the rest of one screen. */
+export function checkLines(
+  { heading, costs, checked, kubernetes, hosts, closing }: Checked,
+  { width, all }: Omit<Page, 'glyphs'>,
+): TextLine[] {
+  const tests = [...checkReport(checked, all), ...kubernetesReport(kubernetes), ...hostsReport(hosts, all)]
+  const linesWith = (rows: number | null, columns: number | null): TextLine[] => [
+    heading,
+    ...documentText([...failureCostsView(costs, rows), { line: '' }, ...tests], { width: columns, all: true }),
+    ...closing,
+  ]
+  if (all) return linesWith(null, width)
+  const used = linesWith(ROWS.least, SCREEN.columns)
+    .map((line) => Math.max(1, Math.ceil(displayWidth(plainText(line)) / SCREEN.columns)))
+    .reduce((sum, lines) => sum + lines, 0)
+  return linesWith(Math.min(ROWS.most, ROWS.least + Math.max(0, SCREEN.lines - used)), width)
+}
+
+/** What the cluster offers, the permissions, and the commands that add the missing ones. */
+export function checkReport({ snapshot, capabilities, permissions, problems }: ClusterCheck, all: boolean): Document {
   const { mode, elr, brokers, method } = capabilities
-  const voters = votersView(snapshot)
-  const fixes = permissions.flatMap(({ granted, fix }) => (granted === false ? { line: `  ${fix}` } : []))
+  const voters = all ? votersView(snapshot) : []
+  const quorum = all ? '' : quorumSummary(snapshot)
+  const answering = brokers.length === 0 ? 'no broker' : all ? idsOf(brokers) : counted(brokers.length, 'broker')
+  const missing = permissions.filter(({ granted }) => granted === false)
+  const isGranted = permissions.every(({ granted }) => granted === true)
+  const problemTexts = [...new Set(problems.map(({ text }) => `problem: ${text}`))]
   return [
     ...sentences([
-      `mode ${mode}, ELR ${elr ? 'on' : 'off'}, answered by ${brokers.length === 0 ? 'no broker' : idsOf(brokers)}`,
+      `mode ${mode}, ELR ${elr ? 'on' : 'off'}, answered by ${answering}`,
       `election method: ${method ?? 'none is detected (not known to be KRaft mode): name one with --election-method'}`,
       ...replicaLogTexts(capabilities),
+      quorum && `controllers: ${quorum}`,
+      isGranted && !all ? `permissions: all ${count(permissions.length)} are granted` : null,
     ]),
-    { line: '' },
+    ...(all ? [{ line: '' }] : []),
     ...(voters.length === 0 ? [] : [...voters, { line: '' }]),
-    ...table(COLUMNS, permissions),
+    ...table(COLUMNS, all ? permissions : missing),
     ...sentences([unknownText(permissions)], 'unknown'),
     ...sentences(permissions.map(optionalText), 'warning'),
-    ...section('To add what is missing:', fixes),
-    ...sentences([...new Set(problems.map(({ text }) => `problem: ${text}`))], 'warning'),
+    ...section(
+      'To add what is missing:',
+      missing.map(({ fix }) => ({ line: `  ${fix}` })),
+    ),
+    ...sentences(all ? problemTexts : problemTexts.slice(0, LISTED), 'warning'),
+    ...moreOf(all ? 0 : problemTexts.length, 'problem'),
   ]
+}
+
+function moreOf(total: number, kind: string): Document {
+  return sentences([total > LISTED ? `--all lists ${counted(total - LISTED, `more ${kind}`)}.` : null])
 }
 
 export function missingPermissionText({ name, purpose }: SupervisorPermission): string {
@@ -57,15 +113,46 @@ export function kubernetesReport(permissions?: readonly SupervisorPermission[]):
   return section('Kubernetes:', sentences([...missing, last]))
 }
 
-/** Brokers with the same result share a line. */
-export function hostsReport(checks: readonly HostCheck[]): Document {
+function hostsReport(checks: readonly HostCheck[], all: boolean): Document {
   if (checks.length === 0) return sentences([NO_HOSTS])
-  const lines = [...groupBy(checks, ({ name }) => name)].flatMap(([name, all]) =>
+  if (all)
+    return section('Hosts, by node:', facts(...resultFacts(checks)), sentences(['No start or stop command was run.']))
+  const failed = checks.filter(({ works }) => works === false)
+  const nodesOf = (some: readonly HostCheck[]): number[] => [...new Set(some.map(({ broker }) => broker))]
+  const unreached = nodesOf(failed.filter(({ name }) => name === 'shell'))
+  const untested = [...new Set(checks.flatMap(({ name, works }) => (works === null ? name : [])))]
+  const state = [
+    `hosts: ${shareText(nodesOf(checks).length - nodesOf(failed).length, nodesOf(checks).length, 'node')} passed`,
+    ...(unreached.length === 0 ? [] : [`NOT REACHED: ${listText(unreached, NODES_NAMED)}`]),
+    ...(untested.length === 0 ? [] : [`not tested: ${untested.join(', ')} (--all says why)`]),
+  ]
+  // A failure that decides the exit code comes first.
+  const results = resultFacts(
+    failed.toSorted((a, b) => Number(a.optional ?? false) - Number(b.optional ?? false)),
+    NODES_NAMED,
+  )
+  return [
+    ...sentences([state.join('; ')]),
+    ...facts(...results.slice(0, LISTED)),
+    ...moreOf(results.length, 'failed test'),
+  ]
+}
+
+/** Nodes with the same result share a line. */
+function resultFacts(checks: readonly HostCheck[], limit = checks.length): Fact[] {
+  return [...groupBy(checks, ({ name }) => name)].flatMap(([name, all]) =>
     [
       ...groupBy(all, ({ works, detail }) => `${works ? 'ok' : works === null ? 'not tested' : 'FAILS'}: ${detail}`),
-    ].map(([text, alike]) => [`${name} ${alike.map(({ broker }) => broker).join(',')}`, text] as const),
+    ].map(
+      ([text, alike]): Fact => [
+        `${name} ${listText(
+          alike.map(({ broker }) => broker),
+          limit,
+        ).replaceAll(', ', ',')}`,
+        text,
+      ],
+    ),
   )
-  return section('Hosts, by node:', facts(...lines), sentences(['No start or stop command was run.']))
 }
 
 function idsOf(brokers: Capabilities['brokers']): string {
@@ -99,6 +186,6 @@ function unknownText(permissions: readonly PermissionCheck[]): string | null {
   const why =
     unknown.length === permissions.length
       ? 'The brokers reported no permissions (no authorizer, or an old version of Kafka)'
-      : `The cluster reported the others, but not ${unknown.length === 1 ? 'this one' : 'these'}`
+      : `The cluster reported the other permissions, but not ${unknown.map(({ name }) => name).join(', ')}`
   return `unknown: ${why}. This is not a refusal: everything may work.`
 }

@@ -28,6 +28,12 @@ export function namesText(partitions: readonly TopicPartition[], all = false, li
   return [...shown.map(partitionName), ...(rest === 0 ? [] : [`and ${counted(rest, 'more', 'more')}`])].join(' ')
 }
 
+/** `orders, payments and 12 more`. */
+export function listText(names: readonly (string | number)[], limit: number): string {
+  const rest = names.length - limit
+  return `${names.slice(0, limit).join(', ')}${rest > 0 ? ` and ${count(rest)} more` : ''}`
+}
+
 /** Remarks are grouped if there are many, or if some share a reason. With --all they never are. */
 export function isGrouped(reported: readonly Remark[], all: boolean): boolean {
   if (all) return false

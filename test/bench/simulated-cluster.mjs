@@ -13,11 +13,11 @@ const TOPICS = Number(process.env.BENCH_TOPICS ?? 400)
 const PARTITIONS = 500
 
 /**
- * A large cluster, three of its brokers down, on a simulator in a process of its own: topics of 500 partitions, a share of them offline. Unless
+ * A large cluster, by default with three brokers down, on a simulator in a process of its own: topics of 500 partitions, a share of them offline. Unless
  * BENCH_TOPICS and BENCH_BROKERS say otherwise there are 400 topics on 30 brokers. `stop` ends it, and takes away its folder, which is for the
  * caller's files, too.
  */
-export async function startLargeCluster({ offlineShare }) {
+export async function startLargeCluster({ offlineShare, brokersDown = BROKERS_DOWN, racks = 0, config = {} }) {
   const folder = mkdtempSync(join(tmpdir(), 'bench-'))
   const requestLog = join(folder, 'requests.jsonl')
   const scenario = {
@@ -25,13 +25,15 @@ export async function startLargeCluster({ offlineShare }) {
     personality: 'stock',
     brokers: Array.from({ length: BROKERS }, (_, i) => ({
       id: i + 1,
-      state: i < BROKERS_DOWN ? 'down' : 'up',
+      state: i < brokersDown ? 'down' : 'up',
+      ...(racks > 0 && { rack: `rack-${i % racks}` }),
       logDirs: ['/data/a', '/data/b'],
     })),
     topics: Array.from({ length: TOPICS }, (_, i) => ({
       name: `topic-${String(i).padStart(3, '0')}`,
       partitionCount: PARTITIONS,
       replicationFactor: 3,
+      config,
       offlineShare,
       seed: i + 1,
     })),

@@ -20,7 +20,7 @@ async function running({ isLocked = true } = {}) {
   const stop = await host.java(['kafka.Kafka', file, '--override', `log.dirs=${dir}`], { lock })
   const failing = async (...args: string[]) => {
     const { exit, stdout } = await night.run('check', '--json', ...args)
-    const failed = JSON.parse(stdout).hosts.filter(({ works }: HostCheck) => works === false)
+    const failed = JSON.parse(stdout).hosts.filter(({ works, optional }: HostCheck) => works === false && !optional)
     expect(exit).toBe(failed.length === 0 ? 0 : 1)
     return failed.map(({ name, detail }: HostCheck) => `${name}: ${detail}`).join('\n')
   }
@@ -30,8 +30,17 @@ async function running({ isLocked = true } = {}) {
 it('check passes with only a host prefix, and explains its benefit if none is given', async () => {
   const { id, file, night, failing } = await running()
   expect(await failing(...ENV)).toBe('')
-  expect((await night.run('check', ...ENV)).stdout).toMatch(new RegExp(`settings ${id} +ok: ${file}, --override of`))
+  expect((await night.run('check', '--all', ...ENV)).stdout).toMatch(
+    new RegExp(`settings ${id} +ok: ${file}, --override of`),
+  )
   expect((await night.run('check')).stdout).toContain('With --host-prefix')
+})
+
+it('check names a dedicated controller whose host it cannot reach, and passes', async () => {
+  const { night } = await running()
+  const onlyBrokers = ['--host-prefix', JSON.stringify(['sh', '-c', 'test {broker} != 3000 && exec "$@"', 'sh'])]
+  const { exit, stdout } = await night.run('check', ...onlyBrokers)
+  expect([exit, stdout]).toEqual([0, expect.stringMatching(/^hosts: 1 of 2 nodes passed; NOT REACHED: 3000;/m)])
 })
 
 it('check reports a failure of each of its host tests', async () => {

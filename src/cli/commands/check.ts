@@ -1,21 +1,22 @@
+import { failureCostsOf } from '../../assessment/failure-costs.js'
+import { voterRunModesOf } from '../../assessment/steps/quorum-rules.js'
 import { brokerDiskAccess } from '../../recovery/drive/ports/performing.js'
 import { checkCluster } from '../../recovery/read/check-cluster.js'
 import { checkHost, nodesToCheck } from '../../recovery/read/check-hosts.js'
 import { readAssessment } from '../../recovery/read/read-assessment.js'
 import { closingLines } from '../../views/advice-text.js'
-import { checkReport, hostsReport, kubernetesReport, missingPermissionText } from '../../views/check.js'
+import { checkLines, missingPermissionText } from '../../views/check.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { documentText } from '../../views/render.js'
-import { checkToJson } from '../json/check-json.js'
-import type { JsonOption } from '../options/connection.js'
+import { checkToJson, failureCostsToJson } from '../json/check-json.js'
+import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
 import { deploymentOf } from '../tasks/deployment.js'
 import { recordPortsOf } from '../tasks/session.js'
 
-export const check: CommandHandler<ConnectionOptions & JsonOption> = async (context, options) => {
+export const check: CommandHandler<ConnectionOptions & JsonOption & AllOption> = async (context, options) => {
   const deployment = await deploymentOf(context, options)
   const permissions =
     deployment?.checkPermissions && (await context.interruption.whileReading(deployment.checkPermissions()))
@@ -25,12 +26,14 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = async (cont
     const { output } = context
     const cluster = forWholeRead()
     const checked = await context.interruption.whileReading(checkCluster(cluster))
-    const assessment = await context.interruption.whileReading(
-      readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, snapshot: checked.snapshot }),
+    const { snapshot, configuredVoters } = checked
+    const read = await context.interruption.whileReading(
+      readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, snapshot }),
     )
-    const { snapshot } = checked
+    const assessment = { ...read, reading: { ...read.reading, configuredVoters } }
+    const costs = failureCostsOf({ ...checked, voters: voterRunModesOf(assessment) })
     const disks = brokerDiskAccess(connected.hosts, assessment)
-    const nodes = connected.hosts.key === null ? [] : await nodesToCheck(snapshot, connected.hosts.supervisor)
+    const nodes = connected.hosts.key === null ? [] : await nodesToCheck(assessment, connected.hosts.supervisor)
     const onHosts = nodes.map((node) =>
       checkHost(disks, assessment, node, connected.repairCommands, connected.hosts.supervisor, readOnly),
     )
@@ -38,22 +41,21 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = async (cont
     if (output.json)
       output.document({
         ...checkToJson(checked, assessment.reading.alarms),
+        failureCosts: failureCostsToJson(costs),
         hosts,
         ...(permissions && { kubernetesPermissions: permissions }),
       })
     else {
-      output.text([
-        clusterHeading(checked.snapshot, name, readOnly),
-        ...documentText([...checkReport(checked), ...kubernetesReport(permissions), ...hostsReport(hosts)], {
-          width: output.columns,
-          all: true,
-        }),
-        ...closingLines(assessment, connected.connection, output.columns),
-      ])
+      const page = { width: output.columns, all: options.all === true }
+      const heading = clusterHeading(snapshot, name, readOnly)
+      const closing = closingLines(assessment, connected.connection, output.columns)
+      output.text(checkLines({ heading, costs, checked, kubernetes: permissions, hosts, closing }, page))
     }
     const isSound = checked.permissions.every(({ granted, optional }) => optional || granted !== false)
     const isPermitted = missing.every(({ access }) => readOnly && access === 'write')
-    return isSound && isPermitted && hosts.every(({ works }) => works !== false) ? EXIT.done : EXIT.failed
+    return isSound && isPermitted && hosts.every(({ works, optional }) => optional || works !== false)
+      ? EXIT.done
+      : EXIT.failed
   }).catch((error: unknown) => {
     // A missing permission may be why no broker was reached.
     for (const permission of missing) context.output.note(missingPermissionText(permission))

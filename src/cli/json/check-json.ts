@@ -1,4 +1,6 @@
+import type { FailureCosts } from '../../assessment/failure-costs.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
+import { partitionsByTopic } from '../../kafka/cluster/snapshot.js'
 import type { ClusterCheck } from '../../recovery/read/check-cluster.js'
 import { alarmToJson, votersToJson } from './status-json.js'
 
@@ -24,5 +26,19 @@ export function checkToJson({ snapshot, capabilities, permissions, problems }: C
     permissions,
     alarms: alarms.flatMap(alarmToJson),
     problems,
+  }
+}
+
+export function failureCostsToJson({ failures, ...findings }: FailureCosts) {
+  return {
+    failures: failures.map(({ failure, quorum, offline, electedUncleanly, refusingWrites, unknown }) => ({
+      ...failure,
+      quorum,
+      offline: partitionsByTopic(offline),
+      electedUncleanly: partitionsByTopic(electedUncleanly),
+      refusingWrites: partitionsByTopic(refusingWrites),
+      unknown: partitionsByTopic(unknown),
+    })),
+    ...findings,
   }
 }

@@ -156,8 +156,8 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     async () => (await import('../commands/repair.js')).repair,
   )
   run(
-    withJson(withConnection(program.command('check'))).description(
-      "test your permissions and your access to the brokers' hosts, and show what the cluster supports",
+    withAll(withJson(withConnection(program.command('check')))).description(
+      'show what one failure would cost, and test your permissions and your access to the hosts',
     ),
     async () => (await import('../commands/check.js')).check,
   )

@@ -1,7 +1,18 @@
+import { posix } from 'node:path'
 import { ACL_WORDS, type Permission } from '../../assessment/steps/permission.js'
-import type { AclOperation, AllowedOperations, Permissions } from '../../kafka/cluster/answers.js'
+import type { AclOperation, AllowedOperations, BrokerConfigRead, Permissions } from '../../kafka/cluster/answers.js'
 import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
-import { type ClusterSnapshot, INTERNAL_TOPICS, mayHideTopics, type ReadProblem } from '../../kafka/cluster/snapshot.js'
+import { byPartition } from '../../kafka/cluster/partition-map.js'
+import {
+  type ClusterSnapshot,
+  INTERNAL_TOPICS,
+  mayHideTopics,
+  type PartitionState,
+  type ReadProblem,
+} from '../../kafka/cluster/snapshot.js'
+import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
+import { nullIfUnanswered } from '../../kafka/protocol/transport/transport-error.js'
+import { ledStanding } from '../../kafka/replication/in-sync.js'
 
 export interface PermissionCheck {
   /** `Alter on Cluster` */
@@ -17,7 +28,12 @@ export interface PermissionCheck {
 }
 
 export interface ClusterCheck {
+  /** As in `FailureFacts`. */
   readonly snapshot: ClusterSnapshot
+  /** As in `FailureFacts`. */
+  readonly metadataDirs: ReadonlyMap<number, string | null>
+  /** The voters in the brokers' configuration. Before Kafka 3.9, nothing else names their hosts. */
+  readonly configuredVoters: readonly VoterEntry[]
   readonly capabilities: Capabilities
   readonly permissions: readonly PermissionCheck[]
   readonly problems: readonly ReadProblem[]
@@ -88,10 +104,17 @@ const CONTROLLER_NEEDS: readonly Omit<Need, 'resource'>[] = [
 /** What this cluster offers and allows. Writes nothing. */
 export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
   const [snapshot, capabilities] = await Promise.all([
-    cluster.snapshot({ logDirs: true, elr: true, configs: true, quorum: true }),
+    cluster.snapshot({ logDirs: true, placements: true, elr: true, configs: true, quorum: true }),
     cluster.capabilities(),
   ])
-  const operations = await cluster.permissions([...new Set(snapshot.partitions.map(({ topic }) => topic))])
+  const topics = [...new Set(snapshot.partitions.map(({ topic }) => topic))]
+  const running = snapshot.brokers.filter(({ state }) => state === 'up')
+  const [operations, otherConfigs, partitions, brokerConfigs] = await Promise.all([
+    cluster.permissions(topics),
+    cluster.topicConfigs(topics.filter((topic) => !snapshot.topicConfigs.has(topic))).catch(nullIfUnanswered),
+    capabilities.elr ? withElrUnderMinIsr(cluster, snapshot) : snapshot.partitions,
+    Promise.all(running.map(async ({ id }) => ({ id, read: await cluster.brokerConfig(id) }))),
+  ])
   const hidden = mayHideTopics(snapshot)
   const needs = [
     ...NEEDS,
@@ -99,11 +122,39 @@ export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
     ...(capabilities.brokers.some(({ replicaLogInfo }) => replicaLogInfo) ? [REPLICA_LOG_INFO] : []),
   ]
   return {
-    snapshot,
+    snapshot: { ...snapshot, partitions, topicConfigs: new Map([...snapshot.topicConfigs, ...(otherConfigs ?? [])]) },
+    metadataDirs: metadataDirsIn(brokerConfigs),
+    configuredVoters: brokerConfigs.flatMap(({ read }) => (read.kind === 'read' ? [read.voters ?? []] : []))[0] ?? [],
     capabilities,
     permissions: [...needs.map((need) => permissionCheck(need, operations, hidden)), ...controllerChecks(operations)],
     problems: snapshot.problems,
   }
+}
+
+/** A snapshot has only the ELR of offline partitions. That of the others decides which replica leads after a failure. */
+async function withElrUnderMinIsr(cluster: Cluster, snapshot: ClusterSnapshot): Promise<readonly PartitionState[]> {
+  const wanted = snapshot.partitions.filter(
+    (state) => state.elr === null && ledStanding(state, snapshot) === 'underMinIsr',
+  )
+  const read = wanted.length === 0 ? null : await cluster.readPartitions(wanted).catch(nullIfUnanswered)
+  if (read === null) return snapshot.partitions
+  const fresh = byPartition(read.found.map((state) => ({ state })))
+  return snapshot.partitions.map((state) => {
+    const now = fresh.get(state)?.state
+    return now === undefined ? state : { ...state, elr: now.elr, lastKnownElr: now.lastKnownElr }
+  })
+}
+
+/** DescribeLogDirs reports absolute paths, so a relative one in the settings cannot be matched with them. */
+function metadataDirsIn(
+  configs: readonly { readonly id: number; readonly read: BrokerConfigRead }[],
+): Map<number, string | null> {
+  const dirs = new Map<number, string | null>()
+  for (const { id, read } of configs) {
+    const dir = read.kind === 'read' ? read.config.metadataLogDir : undefined
+    if (dir === null || (dir !== undefined && posix.isAbsolute(dir))) dirs.set(id, dir && posix.resolve(dir))
+  }
+  return dirs
 }
 
 function controllerChecks({ controllers, ...others }: Permissions): PermissionCheck[] {

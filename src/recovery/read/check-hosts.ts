@@ -10,6 +10,7 @@ import { pathWord } from '../../hosts/shell.js'
 import type { Supervisor } from '../../hosts/supervisor.js'
 import { isChange, withCommands } from '../../hosts/supervisors/commands.js'
 import { verifyRecovery } from '../../hosts/supervisors/preflight.js'
+import { controllersBesideQuorum, type Evidence } from '../../incident/nodes/node-state.js'
 import {
   type Broker,
   type ClusterSnapshot,
@@ -27,26 +28,38 @@ export interface HostCheck {
   /** Null: it is not set, or cannot be tested now. */
   readonly works: boolean | null
   readonly detail: string
+  /** As in `CheckedNode`. */
+  readonly optional?: true
 }
 
 type Result = readonly [works: HostCheck['works'], detail: string]
 
-type CheckedNode = Pick<Broker, 'id' | 'state'>
+interface CheckedNode extends Pick<Broker, 'id' | 'state'> {
+  /** A controller that only the quorum names. The prefix may be meant for brokers alone, so the check passes without it. */
+  readonly optional?: true
+}
 
-/** The brokers, and the dedicated controllers that the supervisor lists. No broker reports the hosts of other controllers. */
-export async function nodesToCheck(snapshot: ClusterSnapshot, supervisor: Supervisor): Promise<CheckedNode[]> {
-  const controllers = (await supervisor.findNodes()).filter(({ broker }) => isDedicatedController(broker, snapshot))
-  return [
-    ...snapshot.brokers,
-    ...controllers.map(({ broker: id }): CheckedNode => ({ id, state: isCaughtUpVoter(id, snapshot) ? 'up' : 'down' })),
-  ]
+/** The brokers, and the dedicated controllers that the supervisor lists or the quorum names. */
+export async function nodesToCheck(evidence: Evidence, supervisor: Supervisor): Promise<CheckedNode[]> {
+  const { snapshot } = evidence.reading
+  const listed = (await supervisor.findNodes())
+    .map(({ broker }) => broker)
+    .filter((id) => isDedicatedController(id, snapshot))
+  const controllers = [...new Set([...listed, ...controllersBesideQuorum(evidence)])].map(
+    (id): CheckedNode => ({
+      id,
+      state: isCaughtUpVoter(id, snapshot) ? 'up' : 'down',
+      ...(!listed.includes(id) && { optional: true }),
+    }),
+  )
+  return [...snapshot.brokers, ...controllers]
 }
 
 /** Tests what a recovery needs of a node's host. It writes nothing there, and runs none of the profile's commands. */
 export async function checkHost(
   disks: Disks,
   assessment: Pick<Assessment, 'reading' | 'incident'>,
-  { id: broker, state }: CheckedNode,
+  { id: broker, state, optional }: CheckedNode,
   commands: RepairCommands | null,
   supervisor: Supervisor,
   readOnly = false,
@@ -54,7 +67,7 @@ export async function checkHost(
   const checks: HostCheck[] = []
   const test = async (name: HostCheck['name'], run: () => Promise<Result>): Promise<boolean> => {
     const [works, detail] = await run().catch((error: unknown): Result => [false, errorText(error)])
-    checks.push({ broker, name, works, detail })
+    checks.push({ broker, name, works, detail, ...(optional && { optional }) })
     return works !== false
   }
   const shell = async (): Promise<Result> => [true, `user ${(await disks.shellOf(broker).run('id -u')).output}`.trim()]

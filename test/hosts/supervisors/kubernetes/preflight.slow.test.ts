@@ -9,7 +9,8 @@ import { withOperator } from '../../../../src/cli/tasks/operator.js'
 import { Hosts, localDisks } from '../../../../src/hosts/hosts.js'
 import type { ChangeContext, ChangeKind, NodeChange } from '../../../../src/hosts/supervisor.js'
 import { isChange } from '../../../../src/hosts/supervisors/commands.js'
-import type { ClusterSnapshot } from '../../../../src/kafka/cluster/snapshot.js'
+import type { Evidence } from '../../../../src/incident/nodes/node-state.js'
+import { NO_PROGRESS } from '../../../../src/incident/state/record.js'
 import { checkHost, nodesToCheck } from '../../../../src/recovery/read/check-hosts.js'
 import { blackoutOf } from '../../../assessment/steps/blackout-world.js'
 import { playNamespace, type Scene } from './played-namespace.js'
@@ -49,13 +50,15 @@ test.each(OBSTACLES)('%s is found before the first hold, and by check', async (_
   expect(serving.writes()).toEqual([])
 })
 
-test('check also tests the dedicated controllers that Kubernetes lists', async () => {
+test('check also tests the dedicated controllers that Kubernetes lists or the quorum names', async () => {
   const { supervisor } = await playNamespace({ replicas: 2, variables: COMBINED }).find()
   const voters = [0, 1, 9].map((id) => ({ id, caughtUp: true }))
-  const snapshot = { brokers: [{ id: 0, state: 'down' }], quorum: { voters } } as unknown as ClusterSnapshot
-  expect((await nodesToCheck(snapshot, supervisor)).map(({ id, state }) => `${id} ${state}`)).toEqual([
-    '0 down',
-    '1 up',
+  const snapshot = { brokers: [{ id: 0, state: 'down' }], quorum: { voters }, problems: [] }
+  const evidence = { reading: { snapshot, isLive: true }, incident: { progress: NO_PROGRESS } } as unknown as Evidence
+  expect(await nodesToCheck(evidence, supervisor)).toEqual([
+    { id: 0, state: 'down' },
+    { id: 1, state: 'up' },
+    { id: 9, state: 'up', optional: true },
   ])
 })
 
