@@ -1,5 +1,5 @@
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
-import { type FileHandle, open } from 'node:fs/promises'
+import fs, { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { systemClock } from '../../src/lib/clock.js'
@@ -82,20 +82,22 @@ describe('a save from a broker', () => {
   })
 
   test.each([0, 1, 2])('keeps what it has when the folder fills up at write %i', async (failing) => {
-    const { run, folder } = await outage()
+    const { run } = await outage()
     // A file system of a given size needs the permission to mount one.
-    const handle = await open(folder)
-    const prototype: FileHandle = Object.getPrototypeOf(handle)
-    await handle.close()
-    const { writev } = prototype
+    const write = fs.writeFileSync
     let written = 0
-    const full = vi.spyOn(prototype, 'writev').mockImplementation(async function (this: FileHandle, parts) {
-      if (written++ < failing) return writev.call(this, parts)
-      await this.write('a part')
+    const full = vi.spyOn(fs, 'writeFileSync').mockImplementation((file, bytes, options) => {
+      const isSegment = typeof file === 'number' && Buffer.isBuffer(bytes)
+      if (!isSegment || written++ < failing) return write(file, bytes, options)
+      write(file, 'a part')
       throw Object.assign(new Error('no space'), { code: 'ENOSPC', syscall: 'write' })
     })
-    await expect(run('recover', ...ALWAYS)).rejects.toThrow('the disk is full')
-    full.mockRestore()
+    syncBuiltinESMExports()
+    const saving = run('recover', ...ALWAYS).finally(() => {
+      full.mockRestore()
+      syncBuiltinESMExports()
+    })
+    await expect(saving).rejects.toThrow('the disk is full')
     expect(await nextStep(run)).toMatchObject({ kind: 'save', accept: [], partitions: { length: 3 - failing } })
     expect([(await run('recover', ...ALWAYS)).exit, await totalsOf(run)]).toMatchObject([0, WHOLE])
   })

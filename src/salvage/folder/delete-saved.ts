@@ -1,6 +1,7 @@
-import { rm } from 'node:fs/promises'
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import type { SalvageManifest } from '../manifest.js'
 import { writeManifest } from '../manifest-file.js'
 
@@ -18,7 +19,7 @@ export async function deleteSaved(
   const stays = (entry: TopicPartition): boolean => !names.has(partitionName(entry))
   const [files, missing] = [manifest.files.filter(stays), manifest.missing.filter(stays)]
   await writeManifest(folder, { ...manifest, files, missing })
-  for (const path of files.length === 0 ? [folder] : [...names].map((name) => join(folder, name))) {
-    await rm(path, { recursive: true, force: true })
-  }
+  // Removing a small folder through the thread pool takes a dozen of its turns, and there can be thousands.
+  const paths = [...names].map((name) => join(folder, name)).concat(files.length === 0 ? folder : [])
+  await eachInSlices(paths, sharedSlices, 1, (path) => rmSync(path, { recursive: true, force: true }))
 }

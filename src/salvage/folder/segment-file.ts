@@ -1,25 +1,32 @@
 import { createHash } from 'node:crypto'
-import { existsSync } from 'node:fs'
-import { type FileHandle, open } from 'node:fs/promises'
+import { close, closeSync, existsSync, ftruncateSync, openSync, writeFile, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { promisify } from 'node:util'
 import { makeAnyFolder, makeFolder } from '../../lib/files/make-folder.js'
 import { codeOf } from '../../lib/text/error-text.js'
+
+/**
+ * Up to this many bytes, saved files are read and written synchronously. A salvage can have thousands of small files, and
+ * a turn of the thread pool costs several times as much as the call itself.
+ */
+export const SMALL_PIECE_BYTES = 64 * 1024
 
 /** A new file of record batches, being written. */
 export class SegmentFile {
   private readonly hash = createHash('sha256')
   private size = 0
+  private isClosed = false
 
-  private constructor(private readonly handle: FileHandle) {}
+  private constructor(private readonly descriptor: number) {}
 
   /** Null: the name is taken. @throws the system's error */
-  static async create(folder: string, path: string): Promise<SegmentFile | null> {
+  static create(folder: string, path: string): SegmentFile | null {
     const own = dirname(join(folder, path))
     // The salvage's folder is known to lie in no log directory. Only what is in it already can be a link into one.
     if (existsSync(dirname(own))) makeFolder(own)
     else makeAnyFolder(own)
     try {
-      return new SegmentFile(await open(join(folder, path), 'wx', 0o600))
+      return new SegmentFile(openSync(join(folder, path), 'wx', 0o600))
     } catch (error) {
       if (codeOf(error) === 'EEXIST') return null
       throw error
@@ -38,22 +45,26 @@ export class SegmentFile {
 
   /** After a failure only `close` may follow. @throws the system's error */
   async append(parts: readonly Buffer[]): Promise<void> {
-    const bytes = parts.reduce((sum, part) => sum + part.length, 0)
+    const bytes = Buffer.concat(parts)
     try {
-      const { bytesWritten } = await this.handle.writev(parts)
-      // A disk that fills up takes a part, and refuses only the next write.
-      if (bytesWritten < bytes) await this.handle.appendFile(Buffer.concat(parts).subarray(bytesWritten))
+      if (bytes.length > SMALL_PIECE_BYTES) await promisify(writeFile)(this.descriptor, bytes)
+      else writeFileSync(this.descriptor, bytes)
     } catch (error) {
-      // A replay refuses a file that is longer than the manifest says.
-      await this.handle.truncate(this.size)
+      // A disk that fills up takes a part, and a replay refuses a file that is longer than the manifest says.
+      ftruncateSync(this.descriptor, this.size)
       throw error
     }
-    for (const part of parts) this.hash.update(part)
-    this.size += bytes
+    this.hash.update(bytes)
+    this.size += bytes.length
   }
 
   /** It is synced with all others, once everything was saved (SalvageFolder.finish). */
-  close(): Promise<void> {
-    return this.handle.close()
+  async close(): Promise<void> {
+    // Even a failed close frees the descriptor, and a second one could close another file that has got its number.
+    if (this.isClosed) return
+    this.isClosed = true
+    // A network file system writes the file out when it is closed.
+    if (this.size > SMALL_PIECE_BYTES) await promisify(close)(this.descriptor)
+    else closeSync(this.descriptor)
   }
 }

@@ -9,6 +9,7 @@ import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.j
 import { batchesIn } from '../../kafka/records/read-batches.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { SMALL_PIECE_BYTES } from '../folder/segment-file.js'
 import { NOT_READ_YET, type SalvagedFile, type SalvageManifest } from '../manifest.js'
 import type { OpenedSalvage } from './open-salvage.js'
 import { Transactions } from './transactions.js'
@@ -133,8 +134,6 @@ function byPath(a: SalvagedFile, b: SalvagedFile): number {
 
 /** Read at once; more only for a batch that is larger. Bytes. */
 const PIECE_BYTES = 1024 * 1024
-/** Up to this size, a turn of the thread pool costs more than the read itself. Bytes. */
-const SMALL_PIECE_BYTES = 64 * 1024
 const readInPool = promisify(read)
 
 /** Fills `into` from this position of the file, and returns the number of bytes read. */

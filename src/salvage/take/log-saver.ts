@@ -62,7 +62,7 @@ export class LogSaver {
       if (isFull && (base === undefined || bytes > 0)) {
         await this.append(pending, read)
         await this.finish()
-        this.open = await this.segment(batch.baseOffset)
+        this.open = this.segment(batch.baseOffset)
         pending = []
         bytes = 0
       }
@@ -79,7 +79,7 @@ export class LogSaver {
   async finish(read: readonly LostRange[] = []): Promise<void> {
     const ranges = within(read, this.namedEnd, Number.POSITIVE_INFINITY)
     const [first] = ranges
-    if (first !== undefined) this.open ??= await this.segment(first.from)
+    if (first !== undefined) this.open ??= this.segment(first.from)
     if (this.open === null) return
     const { file, saved } = this.open
     await file.close()
@@ -97,10 +97,10 @@ export class LogSaver {
     return (this.finished.at(-1)?.ranges.at(-1)?.to ?? -1) + 1
   }
 
-  private async segment(baseOffset: number): Promise<OpenSegment> {
+  private segment(baseOffset: number): OpenSegment {
     const { broker, alsoOn } = this.wanted
     const { topic, topicId, partition } = this.partition
-    const { path, file } = await this.createFile(baseOffset)
+    const { path, file } = this.createFile(baseOffset)
     const saved = { topic, topicId, partition, broker, alsoOn, path, ranges: [], batches: 0, bytes: 0, sha256: '' }
     return { file, baseOffset, saved: { ...saved, ...NO_RECORDS } }
   }
@@ -109,11 +109,11 @@ export class LogSaver {
    * Another file may start with the same offset, as when one batch spans the cuts of two elections. The nearest free
    * lower name is then used if there is one, because Kafka's tools expect no batch below a segment's name.
    */
-  private async createFile(baseOffset: number): Promise<{ readonly path: string; readonly file: SegmentFile }> {
+  private createFile(baseOffset: number): { readonly path: string; readonly file: SegmentFile } {
     const replica = { ...this.partition, broker: this.wanted.broker }
     for (let taken = 0; ; taken += 1) {
       const path = salvagedPath(replica, taken <= baseOffset ? baseOffset - taken : taken)
-      const file = await SegmentFile.create(this.folder, path)
+      const file = SegmentFile.create(this.folder, path)
       if (file !== null) return { path, file }
     }
   }

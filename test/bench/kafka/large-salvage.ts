@@ -45,7 +45,7 @@ export async function writeSalvage(folder: string, clusterId: string, topic: str
   const replica = { topic, topicId: null, partition: 0, broker: 2, alsoOn: [] }
   const path = salvagedPath(replica, 1)
   makeFolder(folder)
-  const file = (await SegmentFile.create(folder, path))!
+  const file = SegmentFile.create(folder, path)!
   const unwritten: Buffer[] = []
   let [to, batches, records] = [0, 0, 0]
   for (const bytes of all) {
