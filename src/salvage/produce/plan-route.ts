@@ -65,6 +65,7 @@ interface Preview {
 export interface PlannedRoute extends WantedRoute, Preview {
   /** When the preview saw this leader accept writes, on the monotonic clock. Producers could retry from then on. */
   readonly writable?: { readonly sinceMs: number; readonly leaderEpoch: number }
+  readonly lastRead?: Target['lastRead']
 }
 
 /** Compares a partition's history with its target. Writes nothing. @throws InputFileError for a damaged folder */
@@ -84,6 +85,7 @@ export async function planRoute(
       ...wanted,
       ...(isWritable && { writable }),
       ...(await preview(target, await historyOf(target, wanted, folders, backups), scratch, nowMs)),
+      lastRead: target.lastRead,
     }
   } catch (error) {
     if (error instanceof InputFileError) throw error

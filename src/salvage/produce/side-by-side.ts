@@ -1,10 +1,10 @@
 import pLimit from 'p-limit'
 import type { FetchedRecords, FetchLimits, WantedRecords } from '../../kafka/cluster/records.js'
-import { type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { AT, LENGTH_END } from '../../kafka/records/layout.js'
 import { batched, batchedBy } from '../../lib/batched.js'
 import type { HistoryFolder } from './history-folders.js'
-import type { ClusterToProduce, TargetReads } from './target.js'
+import type { ClusterToProduce, LogToRead, TargetReads } from './target.js'
 
 /** How many partitions are processed at once, by the size of their saved data. Each holds one batch in memory. */
 const LANES = [
@@ -43,11 +43,12 @@ export function sharedReads(cluster: ClusterToProduce, durationMs: number): Targ
     },
     { isSerial: true },
   )
-  const logOf = batchedBy(async (leader: number, states: readonly PartitionState[]) => {
-    const onLeader = states.map((state) => ({ ...state, replicas: [leader] }))
-    const read = await cluster.readReplicaLogs(onLeader, { durationMs, history: true, placements: false })
-    const logs = new Map(read.map(({ state, replicas }) => [partitionName(state), replicas[0]]))
-    return states.map((state) => logs.get(partitionName(state)))
+  const logOf = batchedBy(async (leader: number, wanted: readonly LogToRead[]) => {
+    const onLeader = wanted.map(({ state }) => ({ ...state, replicas: [leader] }))
+    const expected = wanted.flatMap(({ earlier }) => earlier ?? [])
+    const read = await cluster.readReplicaLogs(onLeader, { durationMs, history: true, placements: false, expected })
+    const logs = new Map(read.map((evidence) => [partitionName(evidence.state), evidence]))
+    return wanted.map(({ state }) => logs.get(partitionName(state)))
   })
   const together = batchedBy(async (broker: number, all: readonly (readonly [WantedRecords, FetchLimits])[]) => {
     const [wanted, limits] = [all.map(([one]) => one), all[0]?.[1]]

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { ClusterRecords, ProduceAnswer } from '../../kafka/cluster/records.js'
-import type { ReplicaLog, ReplicaRead } from '../../kafka/cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
@@ -18,7 +18,13 @@ export type ClusterToProduce = Pick<Cluster, 'readPartitions' | 'readReplicaLogs
 export interface TargetReads extends Pick<ClusterToProduce, 'records'> {
   /** Returns the partition's state, or one line that says why it is missing. */
   stateOf(partition: TopicPartition): Promise<PartitionState | string | undefined>
-  logOf(leader: number, state: PartitionState): Promise<ReplicaRead | undefined>
+  /** Reads the leader's log. With an `earlier` reading, the search for its epochs takes one round instead of one for each. */
+  logOf(leader: number, partition: LogToRead): Promise<PartitionEvidence | undefined>
+}
+
+export interface LogToRead {
+  readonly state: PartitionState
+  readonly earlier: PartitionEvidence | undefined
 }
 
 /** A partition was not replayed, or not completely. The message is one line. */
@@ -67,13 +73,20 @@ export class Target {
 
   readonly partition: TopicPartition
   private readonly firstEpoch: number
+  /** The last reading of the log, which the run takes over from the preview. It only shortens the next one. */
+  lastRead: PartitionEvidence | undefined
 
   constructor(
     private readonly cluster: TargetReads,
-    { to, isOwnTopic }: { readonly to: TopicPartition; readonly isOwnTopic: boolean },
+    {
+      to,
+      isOwnTopic,
+      lastRead,
+    }: { readonly to: TopicPartition; readonly isOwnTopic: boolean; readonly lastRead?: PartitionEvidence | undefined },
     private readonly options: ReplicaReadOptions,
   ) {
     this.partition = to
+    this.lastRead = lastRead
     this.firstEpoch = isOwnTopic ? 0 : OTHER_TOPIC_EPOCHS
   }
 
@@ -118,7 +131,8 @@ export class Target {
     if (typeof state === 'string') throw new ProduceError(state)
     const leader = knownLeader(state.leader)
     if (leader === null) throw new ProduceError(`${name} has no leader`)
-    const log = await this.cluster.logOf(leader, state)
+    this.lastRead = await this.cluster.logOf(leader, { state, earlier: this.lastRead })
+    const log = this.lastRead?.replicas[0]
     if (log?.kind !== 'read')
       throw new ProduceError(log?.reason ?? `broker ${leader} did not report the log of ${name}`)
     this.leader = leader
