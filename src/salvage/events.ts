@@ -2,7 +2,7 @@ import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import type { TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
-import { timestamp } from './manifest.js'
+import { type SalvagedFile, timestamp } from './manifest.js'
 
 /** What taking a salvage reports while it runs; front ends only render it. */
 export type SalvageEvent =
@@ -68,7 +68,9 @@ export interface UnsavedReplica extends TopicPartition {
   readonly unread: readonly LostRange[]
 }
 
-/** The report of a take that has just run. Kept reports do not have `unsaved`. */
+/** The report of a take that has just run. Kept reports do not have `unsaved` and `files`. */
 export interface TakeReport extends SalvageReport {
   readonly unsaved: readonly UnsavedReplica[]
+  /** The files that the folder's manifest lists, including those of earlier takes. All are synced. */
+  readonly files: readonly SalvagedFile[]
 }

@@ -116,7 +116,8 @@ export class Take {
       )
       throw this.failure
     }
-    await this.folder.finish(...this.manifest)
+    const [files, missing] = this.manifest
+    await this.folder.finish(files, missing)
     this.emit({ type: 'progress', ...this.progress })
     const partitions = this.partitions.map(({ report }) => report)
     for (const salvaged of partitions) if (salvaged.incomplete !== null) this.emit({ type: 'partition', salvaged })
@@ -127,6 +128,7 @@ export class Take {
         .sort((a, b) => a - b),
       partitions,
       unsaved: this.partitions.flatMap(({ unsaved }) => unsaved),
+      files,
       durationMs: Math.round(this.clock.monotonicMs() - this.startedMs),
     }
   }
