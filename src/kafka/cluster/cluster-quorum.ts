@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { answeredWithin } from '../../lib/deadline.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { BrokerLink } from './broker-link.js'
@@ -10,14 +11,23 @@ const QUORUM_FRESH_MS = 2_000
 const QUORUM_TIMEOUT_MS = 3_000
 /** If the first broker has not described the quorum within this time, other brokers are asked too. */
 export const ASK_OTHERS_AFTER_MS = 500
+/** A quorum that was lost at the last read is taken to be still lost after this time, in which the others are asked too. */
+const STILL_LOST_MS = 2 * ASK_OTHERS_AFTER_MS
 
 /** Brokers that may know the quorum where the one at `link` does not. */
 type OthersToAsk = (link: BrokerLink) => Promise<readonly BrokerLink[]>
 
+interface CachedRead {
+  read: Promise<QuorumRead>
+  /** The monotonic time in milliseconds at which it expires. */
+  until: number
+  /** Its result, once that is known to be no quorum. */
+  lost?: QuorumRead
+}
+
 /** Reads the controller quorum through the brokers, and caches the result briefly. */
 export class ClusterQuorum {
-  /** The cached read, and the monotonic time in milliseconds at which it expires. */
-  #cached: { readonly read: Promise<QuorumRead>; until: number } | null = null
+  #cached: CachedRead | null = null
   #heardAt: Date | null = null
   /** Set once DescribeQuorum has hung. It then gets its own connections, so that no other request queues behind it. */
   #usesOwnConnections = false
@@ -34,15 +44,23 @@ export class ClusterQuorum {
     this.#cached = null
   }
 
-  /** Reads the quorum, unless it was reported within the last two seconds. @throws NoBrokerReachableError */
+  /**
+   * Reads the quorum, unless it was reported within the last two seconds. While it is lost, no reading waits out the
+   * timeout again. The request stays open, so a slow answer counts for the next reading.
+   * @throws NoBrokerReachableError
+   */
   async read(requestTimeoutMs: number, othersToAsk: OthersToAsk): Promise<QuorumRead> {
     const known = this.#cached
     if (known !== null && performance.now() < known.until) return known.read
-    const asked = { read: this.#ask(requestTimeoutMs, othersToAsk), until: Number.POSITIVE_INFINITY }
+    const [answer, lost] = [this.#ask(requestTimeoutMs, othersToAsk), known?.lost]
+    const soon = lost === undefined ? answer : Promise.race([answer, sleep(STILL_LOST_MS, lost, { ref: false })])
+    const asked: CachedRead = { read: soon, until: Number.POSITIVE_INFINITY }
     this.#cached = asked
-    asked.read.then(
+    answer.then(
       (read) => {
         if (read.kind === 'read') this.#heardAt = new Date()
+        if (read.kind === 'noQuorum') asked.lost = read
+        asked.read = answer
         asked.until = performance.now() + QUORUM_FRESH_MS
       },
       // A failure is not cached, because a broker may be reachable a moment later.
