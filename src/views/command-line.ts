@@ -53,6 +53,7 @@ export const CONNECTION_FLAGS = {
   verbose: null,
   readOnly: null,
   ...HOST_FLAGS,
+  metadataCopy: '--metadata-copy',
   ...SUPERVISOR_FLAGS,
 } as const satisfies Record<keyof ConnectionOptions, string | null>
 
@@ -96,6 +97,7 @@ export interface ConnectionOptions extends HostOptions, SupervisorOptions {
   readonly controllerConfig?: string
   readonly profile?: string
   readonly brokerEndpoint?: readonly string[]
+  readonly metadataCopy?: readonly string[]
   readonly verbose?: boolean
   readonly readOnly?: boolean
   readonly requestTimeoutMs?: number

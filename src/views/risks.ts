@@ -1,5 +1,6 @@
 import type { Assessment } from '../assessment/assessment.js'
 import type { ForecastStep } from '../assessment/dry-run.js'
+import { formerVotersText } from '../assessment/steps/quorum-text.js'
 import { unsavedText } from '../assessment/steps/start-text.js'
 import type { StepRiskCode } from '../assessment/steps/step.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
@@ -77,6 +78,11 @@ export function stepRiskText(
     )
     return [RISKS.unreadLog, ...sizes].join(' ')
   }
+  if (code === 'staleMetadata')
+    return [
+      RISKS.staleMetadata,
+      ...steps.flatMap(({ action }) => (action.kind === 'rebuildQuorum' && formerVotersText(action)) || []),
+    ].join(' ')
   const isMeant = ({ topic }: TopicPartition) =>
     code !== 'internalTopic' || isInternal(topic, reading.planning.internalTopics)
   const risk = riskOf(

@@ -4,6 +4,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   truncateSync,
   utimesSync,
@@ -11,7 +12,9 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { ASIDE, SCRATCH, stagingName } from '../../src/disks/copy/machine.js'
 import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
+import { HELD_META, HOLDING_META } from '../../src/disks/log-dir/mounted-log-dir.js'
 import { localDisks } from '../../src/hosts/hosts.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { count } from '../../src/lib/text/wording.js'
@@ -64,11 +67,8 @@ describe('a dynamic quorum that has lost its majority', () => {
     await gone(2)
     expect(await next('staleMetadata')).toMatchObject({ kind: 'declare', broker: 3 })
     await gone(3)
-    expect(await next()).toMatchObject({
-      kind: 'rebuildQuorum',
-      broker: 1,
-      reason: expect.stringContaining('second quorum'),
-    })
+    expect(await next()).toMatchObject({ kind: 'rebuildQuorum', broker: 1 })
+    expect(unwrapped((await run('recover', '--dry-run')).stdout)).toContain('former voters can form a second quorum')
     await run('recover', '--yes', '--accept', 'staleMetadata', '--read-only').catch(() => {})
     expect(disks()).toEqual(before)
 
@@ -111,6 +111,22 @@ describe('a dynamic quorum that has lost its majority', () => {
     await run('declare', '--broker', '2', '--disks', 'intact')
     expect(await next('unprovenRemedy')).toMatchObject({ id: 'restoreQuorum-1' })
     expect(existsSync(metadataOf(2))).toBe(false)
+  })
+
+  test('goes on from the rebuilt log after a power loss between the two renames', async () => {
+    const { next, gone, settingsOf, dirOf, metadataOf, logOf } = await blackout('dynamic')
+    for (const node of [2, 3]) rmSync(settingsOf(node))
+    for (const node of [2, 3]) await gone(node)
+    await next('staleMetadata')
+    const { end } = await logOf(1)
+    const waiting = join(dirOf(1), stagingName('0'.repeat(32)), SCRATCH, ASIDE)
+    mkdirSync(waiting, { recursive: true })
+    renameSync(metadataOf(1), join(waiting, '__cluster_metadata-0'))
+    renameSync(join(dirOf(1), 'meta.properties'), join(dirOf(1), HELD_META))
+    writeFileSync(join(dirOf(1), 'meta.properties'), HOLDING_META)
+    rmSync(process.env.KAFKA_RECOVERY_HOME!, { recursive: true })
+    expect(await next()).toMatchObject({ id: 'restoreQuorum-1' })
+    expect((await logOf(1)).end).toEqual(end)
   })
 
   test('formats a blank disk only once it is declared emptied', async () => {
@@ -183,46 +199,57 @@ test('a disk of another cluster is to be formatted only if it has no log', async
   expect(await advice()).toContain('kafka-storage format --cluster-id SIMULATED-blackout')
 })
 
-test("beside running brokers, a lost dedicated controller is formatted and gets a broker's copy", async () => {
-  const [brokers, voters] = [
-    [1, 2],
-    [101, 102, 103],
-  ]
-  const { simulator, folder, run } = await played({
-    clusterId: 'SIMULATED-controllers',
-    brokers: brokers.map((id) => ({ id, logDirs: ['/a'] })),
-    topics: [],
-    quorum: { voters, leader: -1, requestTimeoutMs: 50 },
-  })
-  const dirOf = (node: number) => join(folder, `node-${node}`)
-  const writeSettings = (node: number, ...lines: string[]) =>
-    writeFileSync(
-      join(folder, `${node}.properties`),
-      [`node.id=${node}`, `log.dirs=${dirOf(node)}`, 'controller.listener.names=CONTROLLER', ...lines].join('\n'),
-    )
-  for (const id of brokers) {
-    writeSettings(id, 'process.roles=broker')
-    await simulator.writeDisk(id, '/a', dirOf(id))
-    await simulator.writeMetadataLog(dirOf(id))
-    const { end } = await readMetadataLog(localDisks, dirOf(id), 'copy')
-    const metadata = join(dirOf(id), '__cluster_metadata-0')
-    appendFileSync(
-      join(metadata, readdirSync(metadata).find((name) => name.endsWith('.log'))!),
-      votersBatch(end!.offset, voters),
-    )
-  }
-  writeSettings(101, 'process.roles=controller', 'listeners=CONTROLLER://ctl-1:9093')
-  mkdirSync(dirOf(101))
-  const onHosts = (...args: string[]) =>
-    run(...args, '--host-prefix', 'env', '--server-properties', join(folder, '{broker}.properties'))
-  const before = brokers.map((id) => contentsOf(dirOf(id)))
-  for (const id of voters) {
-    const { stdout } = await onHosts('declare', '--broker', String(id), '--disks', id === 101 ? 'emptied' : 'gone')
-    expect(stdout).toContain(`the disks of controller ${id}`)
-  }
-  const { stdout } = await onHosts('recover', '--yes', '--accept', 'staleMetadata')
-  expect(unwrapped(stdout)).toMatch(/rebuilt the quorum on node 101.+Start controller 101/)
-  const { voters: now } = await readMetadataLog(localDisks, dirOf(101), 'whole')
-  expect(readFileSync(join(dirOf(101), 'meta.properties'), 'utf8')).toContain(`directory.id=${now![0]!.directoryId}`)
-  expect(brokers.map((id) => contentsOf(dirOf(id)))).toEqual(before)
-})
+test.each(['on their hosts', 'in copies'])(
+  "a lost dedicated controller gets a running broker's log, read %s",
+  async (where) => {
+    const [brokers, voters] = [
+      [1, 2],
+      [101, 102, 103],
+    ]
+    const { simulator, folder, run } = await played({
+      clusterId: 'SIMULATED-controllers',
+      brokers: brokers.map((id) => ({ id, logDirs: ['/a'] })),
+      topics: [],
+      quorum: { voters, leader: -1, requestTimeoutMs: 50 },
+    })
+    const dirOf = (node: number) => join(folder, `node-${node}`)
+    const writeSettings = (node: number, ...lines: string[]) =>
+      writeFileSync(
+        join(folder, `${node}.properties`),
+        [`node.id=${node}`, `log.dirs=${dirOf(node)}`, 'controller.listener.names=CONTROLLER', ...lines].join('\n'),
+      )
+    for (const id of brokers) {
+      writeSettings(id, 'process.roles=broker')
+      await simulator.writeDisk(id, '/a', dirOf(id))
+      await simulator.writeMetadataLog(dirOf(id))
+      const { end } = await readMetadataLog(localDisks, dirOf(id), 'copy')
+      const metadata = join(dirOf(id), '__cluster_metadata-0')
+      appendFileSync(
+        join(metadata, readdirSync(metadata).find((name) => name.endsWith('.log'))!),
+        votersBatch(end!.offset, voters),
+      )
+    }
+    writeSettings(101, 'process.roles=controller', 'listeners=CONTROLLER://ctl-1:9093')
+    mkdirSync(dirOf(101))
+    const onHosts = (...args: string[]) =>
+      run(...args, '--host-prefix', 'env', '--server-properties', join(folder, '{broker}.properties'))
+    const before = brokers.map((id) => contentsOf(dirOf(id)))
+    for (const id of voters) {
+      const { stdout } = await onHosts('declare', '--broker', String(id), '--disks', id === 101 ? 'emptied' : 'gone')
+      expect(stdout).toContain(`the disks of controller ${id}`)
+    }
+    const recover = ['recover', '--yes', '--accept', 'staleMetadata']
+    for (const id of where === 'in copies' ? brokers : []) rmSync(join(folder, `${id}.properties`))
+    for (const id of where === 'in copies' ? brokers : []) {
+      const advice =
+        id === 1 ? /each broker or its --metadata-copy/ : /metadata log of broker 2 readable.+--metadata-copy/
+      expect(unwrapped((await onHosts(...recover)).stdout)).toMatch(advice)
+      recover.push('--metadata-copy', dirOf(id))
+    }
+    const { stdout } = await onHosts(...recover)
+    expect(unwrapped(stdout)).toMatch(/rebuilt the quorum on node 101.+Start controller 101/)
+    const { voters: now } = await readMetadataLog(localDisks, dirOf(101), 'whole')
+    expect(readFileSync(join(dirOf(101), 'meta.properties'), 'utf8')).toContain(`directory.id=${now![0]!.directoryId}`)
+    expect(brokers.map((id) => contentsOf(dirOf(id)))).toEqual(before)
+  },
+)

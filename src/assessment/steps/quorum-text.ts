@@ -9,6 +9,9 @@ import type { Action, QuorumRebuild, Step } from './step.js'
 type Words = Pick<Step, 'title' | 'reason'>
 type Restore = Action & { readonly kind: 'restoreQuorum' }
 
+const REBUILD_OFFER =
+  ' If voters are lost for good, recover can rebuild the quorum. It needs a --host-prefix that reaches a controller, and each broker or its --metadata-copy.'
+
 /** Returns "node 1 as a controller only" or "nodes 1, 2 as controllers only". */
 export function asControllersOnlyText(ids: readonly number[]): string {
   return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
@@ -41,7 +44,7 @@ export function quorumStepTitleAndReason({
       title: isZookeeper
         ? 'Start a majority of the ZooKeeper servers. If they run, check that they do not hang, and that the brokers reach them.'
         : 'Bring the controller quorum back.',
-      reason: `${asSentence(problem)}${keep}`,
+      reason: `${asSentence(problem)}${keep}${isZookeeper ? '' : REBUILD_OFFER}`,
     }
   const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
   return {
@@ -60,10 +63,7 @@ function nodesText(ids: readonly number[]): string {
   return ids.map((id) => `node ${id}`).join(' and ')
 }
 
-export function rebuildWords(
-  target: number,
-  { cause, source, isDynamic, cleared, formatted, unreached }: QuorumRebuild,
-): Words {
+export function rebuildWords(target: number, { cause, source, isDynamic, cleared, formatted }: QuorumRebuild): Words {
   const { epoch, offset } = source.end
   const reasons = [
     REBUILD_CAUSES[cause],
@@ -71,10 +71,14 @@ export function rebuildWords(
     isDynamic && `Node ${target} becomes the only voter, and later steps add the others.`,
     cleared.length > 0 && `The copy of ${nodesText(cleared)} is moved out.`,
     formatted.length > 0 && `The blank disks of ${nodesText(formatted)} are formatted.`,
-    unreached.length > 0 &&
-      `Changes that only ${nodesText(unreached)} had are lost. If such a disk returns, move its __cluster_metadata-0 out before Kafka starts on it, because former voters can form a second quorum.`,
   ]
   return { title: `Rebuild the quorum on node ${target}.`, reason: reasons.filter(Boolean).join(' ') }
+}
+
+/** What the voters that a rebuild cannot reach may cost, and how to keep them out. Null if it reaches all. */
+export function formerVotersText({ unreached }: QuorumRebuild): string | null {
+  if (unreached.length === 0) return null
+  return `Changes that only ${nodesText(unreached)} had are lost. If such a disk returns, move its __cluster_metadata-0 out before Kafka starts on it, because former voters can form a second quorum.`
 }
 
 export function addVoterWords(id: number, change: VoterChange | null): Words {
@@ -139,7 +143,7 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
   })
   const dirs = nodes.flatMap(({ id, isBroker }) => (isBroker ? `--log-dir ${hostPath(id)}` : []))
   const save = `If the metadata is lost for good, start no node. Save the disks with "salvage take ${dirs.join(' ')} --output FOLDER" and the same options as here, and replay them into a new cluster.`
-  const unread = nodes.filter(({ process }) => process === null)
+  const unread = nodes.filter(({ process, log, isVoter }) => process === null && (isVoter || log === null))
   switch (obstacle) {
     case 'metadataLost':
       return {
@@ -154,8 +158,13 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
       }
     }
     case 'unreadVoter':
+      if (!unread.some(({ isVoter }) => isVoter))
+        return {
+          title: `Make the metadata log of ${brokerList(unread.map(({ id }) => id))} readable.`,
+          reason: `The quorum has to be rebuilt from the best copy, which may be a broker's. ${unread.map(({ id, problem }) => `Broker ${id}: ${problem}.`).join(' ')} If no host prefix reaches a broker, copy its meta.properties and __cluster_metadata-0 to a folder here, and add "--metadata-copy FOLDER".`,
+        }
       return {
-        title: `Make the disk of ${names(unread.some(({ isVoter }) => isVoter) ? unread.filter(({ isVoter }) => isVoter) : unread)} readable.`,
+        title: `Make the disk of ${names(unread.filter(({ isVoter }) => isVoter))} readable.`,
         reason: `It may have the only copy of the latest metadata, because the voters with an intact log are not a majority. ${problems.join(' ')} If the disk of such a node is lost, run "declare --broker ID --disks gone". If the controllers run, name them with --bootstrap-controller.`,
       }
     case 'staleMajority':

@@ -91,8 +91,9 @@ function causeOfRebuild(world: World, nodes: readonly NodeOnHost[], source: Node
   return reachable.length < needed - 1 && !works ? 'moved' : null
 }
 
-function isSilent({ process, disk, isVoter }: NodeOnHost): boolean {
-  return process === null || (isVoter && disk !== undefined)
+/** A copy of its log answers for a broker whose host cannot be read. A voter may also still vote. */
+function isSilent({ process, disk, isVoter, log }: NodeOnHost): boolean {
+  return isVoter ? process === null || disk !== undefined : process === null && (log === null || disk !== undefined)
 }
 
 /** A blank disk is taken only on the operator's word, and no step changes the cluster id of a disk. */

@@ -80,13 +80,20 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     .filter((node) => node.isVoter || rivals.includes(node))
     .filter((node) => node.process === 'stopped' && node !== atWork && lastStartOf(world, node) !== 'begun')
     .flatMap((node) => disksOf(world, node) ?? [])
+  const rebuild = rebuildSteps(world, nodes)
+  const isFormattedByRebuild = ({ id }: BrokerWithDisks): boolean =>
+    rebuild.length > 0 && nodes.some((node) => node.id === id && node.disk === 'blank' && !node.isBroker)
   const looks = stopped
+    .filter((host) => !isFormattedByRebuild(host))
     .flatMap((host) => inspectStoppedNode(world, host) ?? [])
     .filter(({ action }) => !world.settled.has(stepKey(action)))
   if (looks.length > 0) return looks
-  const remedies = rivals.flatMap((node) => remedyOf(world, node) ?? fixOfObstacles(world, node) ?? [])
+  // The end of a hold that a power loss has left can put a metadata log back in its place.
+  const isHeld = (node: NodeOnHost): boolean => obstaclesOf(world, node).some(({ code }) => code === 'held')
+  const remedies = nodes
+    .filter((node) => rivals.includes(node) || (node.isVoter && isHeld(node)))
+    .flatMap((node) => remedyOf(world, node) ?? fixOfObstacles(world, node) ?? [])
   if (remedies.length > 0) return remedies
-  const rebuild = rebuildSteps(world, nodes)
   if (typeof rebuild === 'string') return [blockedQuorumStep(world, nodes, rebuild)]
   // The fault of an only voter is its own copy, which the rebuild replaces.
   const held =
@@ -243,7 +250,8 @@ function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly
 function blockedQuorumStep(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumRestoreBlocker): ProposedStep {
   const faults = nodes.flatMap((node) => (node.isVoter ? obstaclesOf(world, node) : []))
   const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
-  const held = { obstacle, nodes, faults }
+  const isAnswered = ({ id }: NodeOnHost): boolean => obstacle === 'unreadVoter' && isDeclaredLost(world, id)
+  const held = { obstacle, nodes: nodes.filter((node) => !isAnswered(node)), faults }
   return {
     action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors, held },
     partitions: [],

@@ -84,7 +84,13 @@ export function withConnection(command: Command): Command {
         integer(1, 2_147_483_647),
       ),
     )
-  withNodeCommands(withHosts(command)).addOption(
+  withHosts(command).addOption(
+    option(
+      '--metadata-copy <dir>',
+      'without a quorum, read this copy of the metadata directory of a node whose host cannot be reached; repeatable',
+    ).argParser(repeatable),
+  )
+  withNodeCommands(command).addOption(
     option('--systemd', 'stop and start brokers through their systemd units, also with --yes; needs --host-prefix'),
   )
   for (const added of command.options.slice(own)) added.helpGroup(CONNECTION_GROUP)

@@ -1,8 +1,10 @@
+import { resolve } from 'node:path'
 import { Hosts } from '../../hosts/hosts.js'
 import type { Deployment } from '../../hosts/supervisors/deployment.js'
 import { openHosts } from '../../hosts/supervisors/open.js'
 import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import { progressAt } from '../../incident/files/store.js'
+import { formerVotersOf } from '../../incident/nodes/node-state.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../kafka/cluster/connect.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
@@ -214,6 +216,7 @@ async function open(
   settings: ConnectionSettings,
   options: ConnectOptions,
   { hosts, recordFolder, servers }: Omit<Target, 'connect'>,
+  metadataCopies: readonly string[],
 ): Promise<ConnectedCluster> {
   const brokers = sessionOptions(settings, options)
   const { controllers } = settings
@@ -221,9 +224,14 @@ async function open(
   const { connectWithControllers } = await import('../../kafka/cluster/with-controllers/connect.js')
   const named = controllers === undefined ? null : sessionOptions({ ...settings, ...controllers }, options)
   if (hosts.key === null) return connectWithControllers(brokers, named)
-  const reader = new (await import('../../recovery/read/read-nodes.js')).NodeReader(hosts)
+  const { leadTo, NodeReader } = await import('../../recovery/read/read-nodes.js')
+  const reader = new NodeReader(hosts, metadataCopies)
   const readNodes: ReadNodes = async (leads) => {
-    const seen = (await progressAt(recordFolder, servers)).flatMap(({ progress }) => progress.brokers)
+    const seen = (await progressAt(recordFolder, servers)).flatMap(({ progress }) => [
+      ...progress.brokers,
+      // No metadata log names these any more, and they may have returned with their old disks.
+      ...formerVotersOf(progress).map(leadTo),
+    ])
     const ofControllers = controllers?.bootstrapServers.map(({ host }) => ({ id: null, host })) ?? []
     return reader.read([...leads, ...ofControllers, ...seen])
   }
@@ -260,6 +268,7 @@ async function connect(
         : {}),
     },
     local,
+    (options.metadataCopy ?? []).map((dir) => resolve(dir)),
   )
   const cluster = await interruption.whileReading(connecting)
   const wholeReadMs = WHOLE_READ_TIMEOUTS * settings.requestTimeoutMs

@@ -127,6 +127,15 @@ async function prepareScratchDir(disks: Disks, dir: string, name: string): Promi
   })
 }
 
+/** The directory that has a log's folder: its log directory, or the place from which the end of a hold will return it. */
+export async function placeOfLog(disks: Disks, dir: string, folder: string): Promise<string> {
+  const has = async (place: string): Promise<boolean> =>
+    (await disks.stat(join(place, folder)).catch(unusable)) !== null
+  const stagings = (await has(dir)) ? [] : ((await stagingFoldersIn(disks, dir).catch(unusable)) ?? [])
+  for (const place of stagings.map((staging) => join(staging, SCRATCH, ASIDE))) if (await has(place)) return place
+  return dir
+}
+
 /** The staging folders in a log directory. The next run removes them before it writes. */
 export async function stagingFoldersIn(disks: Disks, dir: string): Promise<string[]> {
   return (await disks.list(dir)).filter((name) => STAGING.test(name)).map((name) => join(dir, name))

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { HELD_META, HOLDING_LINE, META_PROPERTIES, metaPropertiesText } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import {
   type FaultyPath,
@@ -16,6 +16,7 @@ import {
   expectedClusterIdOf,
   hasCurrentTopicId,
   hasParsableTopicId,
+  isBesideQuorum,
   isCurrentLogWithRecords,
   mayBeAssignedToBroker,
   wasInSyncOrOnlyReplica,
@@ -83,12 +84,19 @@ export const IDENTITY_CHECKS = {
   unformatted: {
     reactions: { kraft: 'exits', earlyKraft: 'exits', zookeeper: 'empty' },
     is: 'has neither meta.properties nor a log',
+    remedy: 'Format it with the id of this cluster; the controller then fetches the metadata from the quorum.',
+    risk: "If the controller's volume is only not mounted, it runs on the disk below the mount point.",
     byHand: (_, { kafkaKind }) =>
       kafkaKind === 'zookeeper'
         ? 'Mount its volume. Skip this step only if it is a new disk.'
         : 'Mount its volume. Only if it is a new disk, format it with "kafka-storage format --ignore-formatted --cluster-id ID --config FILE".',
-    find: (dir) =>
-      faultIf(dir.meta === null && isBlank(dir), dir.path, null, dir.metaText === null ? undefined : 'unknown'),
+    find(dir, facts) {
+      // A dedicated controller has no partition to lose, and a quorum that works without it has all of the metadata.
+      const isDedicated = facts.layout?.config?.isController === true && facts.brokers?.includes(facts.broker) === false
+      const isOffered = isDedicated && isBesideQuorum(facts)
+      const remedy = isOffered ? remedyAutomaticIfProven(false, writeMeta(dir, facts, null)) : null
+      return faultIf(dir.meta === null && isBlank(dir), dir.path, remedy, dir.metaText === null ? undefined : 'unknown')
+    },
   },
   noMeta: {
     reactions: { kraft: 'exits', earlyKraft: 'exits', zookeeper: 'unknown' },
@@ -226,15 +234,9 @@ function recoverDirectoryId({ metaText, isScanned }: LogDirFacts, facts: BrokerF
 }
 
 function writeMeta({ path: dir, metaText }: LogDirFacts, facts: BrokerFacts, directoryId: string | null): Change[] {
-  const path = join(dir, META_PROPERTIES)
-  const node =
-    facts.kafkaKind === 'zookeeper'
-      ? [`broker.id=${facts.broker}`, 'version=0']
-      : [`node.id=${facts.broker}`, 'version=1']
-  const lines = [
-    `cluster.id=${expectedClusterIdOf(facts)}`,
-    ...node,
-    ...(directoryId === null ? [] : [`directory.id=${directoryId}`]),
-  ]
-  return replaceFileChanges(path, `${lines.join('\n')}\n`, metaText !== null, facts)
+  const text = metaPropertiesText(
+    { broker: facts.broker, clusterId: expectedClusterIdOf(facts), directoryId },
+    facts.kafkaKind !== 'zookeeper',
+  )
+  return replaceFileChanges(join(dir, META_PROPERTIES), text, metaText !== null, facts)
 }

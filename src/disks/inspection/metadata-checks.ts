@@ -6,6 +6,7 @@ import { parseJson } from '../../lib/json.js'
 import { METADATA_FOLDER, QUORUM_STATE_FILE } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
+import type { Change } from '../remedy/changes.js'
 import {
   type FaultyPath,
   faultIf,
@@ -16,9 +17,11 @@ import {
   type StartCheck,
   salvageCommandText,
 } from './check.js'
+import { segmentNameAt } from './metadata-log.js'
 import {
   type BrokerFacts,
   hasOtherTopicId,
+  isBesideQuorum,
   isCurrentLogWithRecords,
   isOfDeletedTopic,
   mayBeAssignedToBroker,
@@ -102,13 +105,17 @@ export const METADATA_CHECKS = {
   metadataSnapshot: {
     reactions: reactionOnlyInKraft('unknown'),
     is: 'is damaged',
-    remedy: `Move ${METADATA_FOLDER} out; the broker fetches it from the controllers again.`,
+    remedy: ({ metadata, meta }, facts) =>
+      metadata?.bypassed == null || canFetchAgain(meta, facts)
+        ? `Move ${METADATA_FOLDER} out; the node fetches it from the controllers again.`
+        : 'Move the damaged part out; the rest of the log has all of the metadata.',
     byHand: `On a broker without the controller role, whose controllers have its cluster id, move ${METADATA_FOLDER} out. On a controller it may be the only copy of the metadata.`,
-    find: inMetadata(({ damage, path }, facts, { meta }) => {
-      if (!isDamaged(damage) || mayBeOnlyCopy(facts) || facts.hasRivalMetadata) return []
-      // The broker may fetch the log again only from its own cluster. Other metadata would make every log a stray.
-      const isSafe = facts.role === 'broker' && facts.hasAllPartitions && meta?.clusterId === facts.clusterId
-      return faultIf(true, damage.path, isSafe ? { changes: [moveAsideChange(path)] } : null)
+    find: inMetadata((metadata, facts, { meta }) => {
+      const { damage, bypassed, path } = metadata
+      const damaged = isDamaged(damage) && !mayBeOnlyCopy(facts) ? damage : bypassed
+      if (damaged === null || facts.hasRivalMetadata) return []
+      if (canFetchAgain(meta, facts)) return faultIf(true, damaged.path, { changes: [moveAsideChange(path)] })
+      return faultIf(true, damaged.path, bypassed && { changes: bypassChanges(metadata, bypassed.needless, facts) })
     }),
   },
   quorumState: {
@@ -183,6 +190,28 @@ function mayBeOnlyCopy({ role, hasAllPartitions }: BrokerFacts): boolean {
 /** Whether the metadata log is damaged. Half a batch or zeros at its end do not count, as any crash can leave them. */
 function isDamaged(damage: MetadataFacts['damage']): damage is NonNullable<MetadataFacts['damage']> {
   return damage !== null && damage.of !== 'end'
+}
+
+/**
+ * Whether the node can fetch the log again, which it may only from its own cluster: other metadata would make every log a
+ * stray. A voter's copy is needless only beside a quorum that works without it.
+ */
+function canFetchAgain(meta: LogDirFacts['meta'], facts: BrokerFacts): boolean {
+  const isNeedless = facts.role === 'broker' || (facts.role === 'voter' && isBesideQuorum(facts))
+  return isNeedless && facts.hasAllPartitions && meta?.clusterId === facts.clusterId
+}
+
+/** The needed end of a damaged segment is in place before that segment leaves, so an interruption loses no record. */
+function bypassChanges({ path, basis }: MetadataFacts, needless: readonly string[], { user }: BrokerFacts): Change[] {
+  const [from, owner] = [join(path, basis.segments[0] ?? ''), { uid: user.uid, gid: user.gid, mode: user.mode }]
+  const tail: Change = {
+    kind: 'tail',
+    path: join(path, segmentNameAt(basis.start.offset)),
+    from,
+    skip: basis.start.at,
+    owner,
+  }
+  return [...(needless.includes(from) ? [tail] : []), ...needless.map(moveAsideChange)]
 }
 
 function logsWithRecords({ dirs }: BrokerFacts): LogFacts[] {

@@ -36,6 +36,18 @@ export interface MetadataLog extends MetadataLineage {
    * after a crash.
    */
   readonly damage: { readonly path: string; readonly of: 'snapshot' | 'segment' | 'end' } | null
+  /**
+   * Set if a file is damaged, but `basis` has all of the metadata without it. `damage` is then null, although Kafka must
+   * not start before the `needless` files are gone. A damaged snapshot is needless if the segments reach back to offset
+   * 0, or to an older snapshot. A damaged batch is needless if it lies before the newest snapshot.
+   */
+  readonly bypassed: { readonly path: string; readonly needless: readonly string[] } | null
+  /** The names of the files that were read, and where the reading began in the first segment. */
+  readonly basis: {
+    readonly snapshot: string | null
+    readonly segments: readonly string[]
+    readonly start: BatchPosition
+  }
   /** The cluster's metadata up to the damage. Null if the `ReadScope` is `copy`, or a record could not be replayed. */
   readonly image: MetadataImage | null
   /** The highest epoch that the node has seen, in its log or in an election. */
@@ -60,7 +72,46 @@ type ReadScope = 'whole' | 'copy' | 'recent'
 /** Reads a node's metadata log. */
 export async function readMetadataLog(files: Files, dir: string, reach: ReadScope): Promise<MetadataLog> {
   const folder = join(dir, METADATA_FOLDER)
-  const names = (await files.list(folder).catch(unusable)) ?? []
+  return readBypassingDamage(files, folder, (await files.list(folder).catch(unusable)) ?? [], reach)
+}
+
+/** Whether a log has records, and no damage beyond what a crash leaves at its end. */
+export function isWhole({ damage, end }: Pick<MetadataLog, 'damage' | 'end'>): boolean {
+  return end !== null && (damage === null || damage.of === 'end')
+}
+
+export function segmentNameAt(offset: number): string {
+  return `${String(offset).padStart(20, '0')}.log`
+}
+
+async function readBypassingDamage(
+  files: Files,
+  folder: string,
+  names: readonly string[],
+  reach: ReadScope,
+): Promise<MetadataLog> {
+  const log = await readFiles(files, folder, names, reach)
+  const { damage, snapshotEnd, basis } = log
+  const isOfSnapshot = damage?.of === 'snapshot'
+  if (damage === null || (!isOfSnapshot && (damage.of === 'end' || reach === 'recent' || snapshotEnd === 0))) return log
+  const others = names.filter((name) => name !== basis.snapshot)
+  const rest = await (isOfSnapshot
+    ? readBypassingDamage(files, folder, others, reach)
+    : readFiles(files, folder, names, 'recent'))
+  if (!isWhole(rest) || (rest.end?.offset ?? 0) < snapshotEnd) return log
+  const kept = rest.basis.segments.slice(rest.basis.start.at > 0 ? 1 : 0)
+  const needless = isOfSnapshot
+    ? [damage.path, ...(rest.bypassed?.needless ?? [])]
+    : basis.segments.filter((name) => !kept.includes(name)).map((name) => join(folder, name))
+  return { ...rest, bypassed: { path: damage.path, needless } }
+}
+
+async function readFiles(
+  files: Files,
+  folder: string,
+  names: readonly string[],
+  reach: ReadScope,
+): Promise<MetadataLog> {
   const state = String(await readEnd(files, join(folder, QUORUM_STATE_FILE)).catch(unusable))
   const voters = [...state.matchAll(/"voterId":\s*(\d+)/g)].map(([, id]) => ({
     id: Number(id),
@@ -78,11 +129,22 @@ export async function readMetadataLog(files: Files, dir: string, reach: ReadScop
   const seenEpoch = Math.max(end?.epoch ?? 0, Number(/"leaderEpoch":\s*(\d+)/.exec(state)?.[1] ?? 0))
   const spans = [...(offset > 0 ? [{ epoch, from: offset - 1, to: offset }] : []), ...reader.spans.values()]
   const lineage = { end, epochs, spans, snapshotEnd: offset, topics, voters: reader.voters }
-  return { ...lineage, damage, image: reader.image(), writtenAt, trimmedAt, seenEpoch, intactBytes }
+  const basis = { snapshot: snapshot ?? null, segments, start: reader.start }
+  return {
+    ...lineage,
+    damage,
+    bypassed: null,
+    basis,
+    image: reader.image(),
+    writtenAt,
+    trimmedAt,
+    seenEpoch,
+    intactBytes,
+  }
 }
 
 /** Of the names in a metadata folder: the newest snapshot with the offset and epoch of its end, and the segments to read. */
-export function metadataFilesIn(names: readonly string[], reach: ReadScope) {
+function metadataFilesIn(names: readonly string[], reach: ReadScope) {
   const snapshot = names.toSorted().findLast((name) => SNAPSHOT.test(name))
   const [offset = 0, epoch = 0] = snapshot?.split('-').map((part) => Number.parseInt(part, 10)) ?? []
   const all = names.filter((name) => SEGMENT.test(name)).sort()
@@ -131,6 +193,7 @@ class LogReader {
   end: LogEnd | null = null
   epochs: QuorumEpochs = new Map()
   readonly spans = new Map<number, EpochSpan>()
+  start: BatchPosition = { at: 0, offset: 0 }
   intactBytes = 0
   writtenAt = 0
   trimmedAt: number | null = null
@@ -165,6 +228,7 @@ class LogReader {
       if (base > Math.max(next ?? 0, appliedTo)) return { path, of: 'segment' }
       next = base
       const start = (this.reach === 'recent' && (await this.#before(path, base, appliedTo))) || { at: 0, offset: base }
+      if (path === paths[0]) this.start = start
       const tail = await this.#read(path, start, (batch) => {
         next = batch.lastOffset + 1
         this.epochs = withEpochOf(batch, this.epochs)

@@ -117,6 +117,11 @@ export function expectedClusterIdOf({ clusterId, dirs }: BrokerFacts): string | 
   return clusterId ?? (named.find(({ metadata }) => metadata !== null) ?? named[0])?.meta?.clusterId ?? null
 }
 
+/** Whether a quorum works while this node is stopped. It then has all metadata that is committed. */
+export function isBesideQuorum({ quorumEpochs }: BrokerFacts): boolean {
+  return quorumEpochs.size > 0
+}
+
 export function partitionStateOfLog(log: LogFacts, { partitions }: BrokerFacts): PartitionState | undefined {
   return partitions.get(partitionName(log))
 }

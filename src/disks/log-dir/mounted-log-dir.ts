@@ -282,3 +282,10 @@ export const HOLDING_LINE = `# kafka-recovery holds this broker down; its own fi
  * cluster id.
  */
 export const HOLDING_META = `${HOLDING_LINE}\nversion=0\nbroker.id=-2\ncluster.id=held-by-kafka-recovery\n`
+
+/** The contents of a meta.properties with this identity. */
+export function metaPropertiesText({ broker, clusterId, directoryId }: Identity, isKraft: boolean): string {
+  const node = isKraft ? [`node.id=${broker}`, 'version=1'] : [`broker.id=${broker}`, 'version=0']
+  const lines = [`cluster.id=${clusterId}`, ...node, ...(directoryId === null ? [] : [`directory.id=${directoryId}`])]
+  return `${lines.join('\n')}\n`
+}

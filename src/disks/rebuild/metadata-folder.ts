@@ -1,5 +1,7 @@
-import { copyFile as copyLocalFile, rm, truncate, writeFile } from 'node:fs/promises'
+import { createReadStream, createWriteStream } from 'node:fs'
+import { copyFile as copyLocalFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
 import type { Disks } from '../../hosts/disks.js'
 import { unusable } from '../../hosts/files.js'
 import { localDisks } from '../../hosts/hosts.js'
@@ -9,7 +11,7 @@ import { encodeBatch } from '../../kafka/records/encode-batch.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { copyFile } from '../copy/owned-files.js'
 import { METADATA_TOPIC_ID } from '../inspection/metadata-checks.js'
-import { type MetadataLog, metadataFilesIn, readMetadataLog } from '../inspection/metadata-log.js'
+import { isWhole, type MetadataLog, readMetadataLog, segmentNameAt } from '../inspection/metadata-log.js'
 import { METADATA_FOLDER, QUORUM_STATE_FILE } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 
@@ -20,17 +22,18 @@ import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 export const EPOCH_JUMP = 1_000_000
 
 /**
- * Copies a node's newest snapshot, the segments from there on and its vote to this machine, and reads that copy. A file
- * that cannot be read leaves a copy that is damaged or shorter, which the result shows.
+ * Reads a node's log, and copies the files of that reading and its vote to this machine. A damaged log is saved as far as
+ * its files can be read.
  */
 export async function saveMetadataLog(disks: Disks, dir: string, into: string): Promise<MetadataLog> {
   const [from, to] = [join(dir, METADATA_FOLDER), join(into, METADATA_FOLDER)]
-  const names = (await disks.list(from).catch(unusable)) ?? []
-  const { snapshot, segments } = metadataFilesIn(names, 'recent')
+  const log = await readMetadataLog(disks, dir, 'recent')
+  const copy = (name: string) => copyFile({ disks, owner: null }, join(from, name), join(to, name))
   makeFolder(to)
-  for (const name of [snapshot ?? [], segments, names.filter((one) => one === QUORUM_STATE_FILE)].flat())
-    await copyFile({ disks, owner: null }, join(from, name), join(to, name)).catch(unusable)
-  return readMetadataLog(localDisks, into, 'recent')
+  for (const name of [log.basis.snapshot ?? [], log.basis.segments].flat())
+    await (isWhole(log) ? copy(name) : copy(name).catch(unusable))
+  await copy(QUORUM_STATE_FILE).catch(unusable)
+  return log
 }
 
 interface Continuation {
@@ -40,23 +43,29 @@ interface Continuation {
 }
 
 /**
- * Makes the folder that a controller starts from: a saved copy without its vote and any torn end, and one more batch.
+ * Makes the folder that a controller starts from: the bytes of a saved copy that were read as intact, and one more batch.
  * That batch has a new epoch, so this log wins every election, and no running broker is ahead of it. Kafka builds the
  * indexes and the epoch checkpoint at its start.
  * @returns the new log, as it reads back
  */
 export async function buildMetadataLog(
-  saved: { readonly dir: string; readonly end: LogEnd; readonly intactBytes: number },
+  saved: Pick<MetadataLog, 'basis' | 'intactBytes'> & { readonly dir: string; readonly end: LogEnd },
   into: string,
   { epoch, voter }: Continuation,
 ): Promise<MetadataLog> {
   const [from, to] = [join(saved.dir, METADATA_FOLDER), join(into, METADATA_FOLDER)]
-  const { snapshot, segments } = metadataFilesIn(await localDisks.list(from), 'recent')
+  const { snapshot, segments, start } = saved.basis
   makeFolder(to)
-  for (const name of [snapshot ?? [], segments].flat()) await copyLocalFile(join(from, name), join(to, name))
-  const last = segments.at(-1)
-  if (last !== undefined)
-    await (saved.intactBytes === 0 ? rm(join(to, last)) : truncate(join(to, last), saved.intactBytes))
+  if (snapshot !== null) await copyLocalFile(join(from, snapshot), join(to, snapshot))
+  for (const [index, name] of segments.entries()) {
+    const [first, newName] = index === 0 ? [start.at, segmentNameAt(start.offset)] : [0, name]
+    const last = name === segments.at(-1) ? saved.intactBytes - 1 : Number.POSITIVE_INFINITY
+    if (first <= last)
+      await pipeline(
+        createReadStream(join(from, name), { start: first, end: last }),
+        createWriteStream(join(to, newName)),
+      )
+  }
   const { offset } = saved.end
   const record = {
     offset,
@@ -65,7 +74,7 @@ export async function buildMetadataLog(
     ...(voter === null ? NO_OP_RECORD : onlyVoterRecord(voter)),
   }
   const batch = encodeBatch({ records: [record], leaderEpoch: epoch, isControl: voter !== null })
-  await writeFile(join(to, `${String(offset).padStart(20, '0')}.log`), batch)
+  await writeFile(join(to, segmentNameAt(offset)), batch)
   await writeFile(join(to, TOPIC_ID_FILE), partitionMetadataText(METADATA_TOPIC_ID))
-  return readMetadataLog(localDisks, into, 'recent')
+  return readMetadataLog(localDisks, into, 'copy')
 }

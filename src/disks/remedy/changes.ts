@@ -17,6 +17,8 @@ export const changeSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('own'), path, owner, before: owner }),
   /** Creates a truncated copy of the file that the previous change moves out. */
   z.strictObject({ kind: z.literal('cut'), path, bytes: z.int().min(0), owner }),
+  /** Creates a copy of another file without its first bytes. */
+  z.strictObject({ kind: z.literal('tail'), path, from: path, skip: z.int().min(0), owner }),
   /** Puts the files of a folder on this machine in the place of a metadata log. `replaces`: one is there, and is moved out. */
   z.strictObject({ kind: z.literal('install'), path, from: z.string(), replaces: z.boolean(), owner }),
   /** Ends a hold that a killed shell has left. It is no change of the broker's own files, and has no undo. */
@@ -54,6 +56,8 @@ export function changeWords(change: Change): readonly [verb: string, file: strin
       ]
     case 'cut':
       return ['copy back', file, `its first ${counted(change.bytes, 'byte')}`]
+    case 'tail':
+      return ['write', file, `the end of ${basename(change.from)}`]
     case 'install':
       return [change.replaces ? 'replace' : 'write', file, 'the rebuilt metadata log']
     case 'release':

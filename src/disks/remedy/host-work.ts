@@ -8,12 +8,12 @@ export type HostOperation = readonly [
   verb:
     | 'write_draft'
     | 'copy_head'
+    | 'copy_tail'
     | 'own_files'
     | 'seal_files'
     | 'move_path'
     | 'move_out'
     | 'move_back'
-    | 'swap_folder'
     | ':',
   paths: readonly string[],
   value?: string,

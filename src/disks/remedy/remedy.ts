@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { basename, dirname, join, relative } from 'node:path'
 import { z } from 'zod'
 import type { Disks } from '../../hosts/disks.js'
@@ -11,9 +12,9 @@ import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Held, isHeld, releaseHold, throughHold, withHold } from '../copy/held-dirs.js'
 import { hostMachine, ownerWords, runOrThrow } from '../copy/host-machine.js'
+import { ASIDE, SCRATCH, stagingName } from '../copy/machine.js'
 import { copyFile } from '../copy/owned-files.js'
 import { type BrokerDirs, runningRefusal } from '../copy/request.js'
-import { asideName } from '../log-dir/aside-folder.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { ownershipIn } from '../log-dir/entries.js'
 import { isAsideName, METADATA_FOLDER, QUORUM_STATE_FILE } from '../log-dir/folder-names.js'
@@ -140,17 +141,20 @@ export async function applyRemedy(
     (await writeFolderDrafts(held, journal)) ??
     (await makeInnerAsides(held, journal, moves))
   if (unprepared !== null) return removeDrafts(disks, journal).then(() => unprepared)
-  const workOf = (change: Change, path: string): HostOperation => {
+  const workOf: WorkOf<Change> = (change, path) => {
     if (change.kind === 'aside') return ['move_out', [path, asidePath(journal, change.path)]]
     if (change.kind === 'rename') return ['move_path', [path, change.to]]
     if (change.kind === 'install') {
-      const draft = folderDraftOf(journal, path)
-      return change.replaces ? ['swap_folder', [draft, path, asidePath(journal, path)]] : ['move_path', [draft, path]]
+      const { draft, waiting } = stagingOf(journal, path)
+      const makeRoom: HostOperation[] = change.replaces ? [['move_out', [path, asidePath(journal, path)]]] : []
+      return { inTurn: [['move_path', [draft, waiting]], ...makeRoom, ['move_path', [waiting, path]]] }
     }
     if (change.kind === 'own') return ['own_files', [path], ownerWords(change.owner)]
     return isNewFile(change) ? ['move_path', [draftOf(change.path, journal.name), path]] : [':', []]
   }
-  return performChanges(held, journal, changes, workOf, onProgress)
+  const problem = await performChanges(held, journal, changes, workOf, onProgress)
+  if (problem === null && changes.some(({ kind }) => kind === 'install')) await removeDrafts(disks, journal)
+  return problem
 }
 
 /** A hold lets a node run as a controller only, whose metadata log must not be exchanged under it. @throws RefusedError */
@@ -163,22 +167,29 @@ async function refuseRunningController(disks: Disks, node: number, changes: read
 async function writeDrafts(held: Held, journal: RemedyJournal): Promise<string | null> {
   const files = journal.changes.filter(isNewFile)
   const draft = ({ path }: Change): string => draftOf(path, journal.name)
-  const write = (file: NewFile, path: string): HostOperation =>
-    file.kind === 'write'
-      ? ['write_draft', [draft(file)], file.text]
-      : ['copy_head', [path, draft(file)], String(file.bytes)]
+  const write = (file: NewFile, path: string): HostOperation => {
+    if (file.kind === 'write') return ['write_draft', [draft(file)], file.text]
+    if (file.kind === 'tail') return ['copy_tail', [file.from, draft(file)], String(file.skip + 1)]
+    return ['copy_head', [path, draft(file)], String(file.bytes)]
+  }
   const seal = (file: NewFile): HostOperation => ['seal_files', [draft(file)], ownerWords(file.owner, 0o666)]
   const problem =
     (await performChanges(held, journal, files, write)) ?? (await performChanges(held, journal, files, seal))
   if (problem !== null) return problem
-  const areWhole = files.map((file) => file.kind === 'cut' || hasText(held.disks, draft(file), file.text))
+  const areWhole = files.map((file) => file.kind !== 'write' || hasText(held.disks, draft(file), file.text))
   const bad = files[(await Promise.all(areWhole)).indexOf(false)]
   return bad === undefined ? null : failureText(bad, 'it does not read back as it was written: check that disk')
 }
 
-/** Kafka exits on a folder that is not named like a partition, but skips one that is named like this. */
-function folderDraftOf({ name }: RemedyJournal, path: string): string {
-  return join(dirname(path), asideName(name, new Set()))
+/**
+ * Where a folder is prepared for its installation. A host cannot swap two folders in one step, so the new one waits at
+ * the path from which the end of a hold returns a log to an empty place. After a power loss, the node stays held until
+ * then, and so never starts with neither folder.
+ */
+function stagingOf({ name }: RemedyJournal, path: string) {
+  const staging = join(dirname(path), stagingName(createHash('md5').update(name).digest('hex')))
+  const [draft, waiting] = [join(staging, SCRATCH, 'draft'), join(staging, SCRATCH, ASIDE, basename(path))]
+  return { staging, draft, waiting }
 }
 
 /** Copies each folder that is to be installed to the host, under another name. Each file is synced and read back. */
@@ -186,10 +197,10 @@ async function writeFolderDrafts({ disks, confirm }: Held, journal: RemedyJourna
   const machine = hostMachine(disks, journal.broker)
   for (const change of journal.changes.filter((one) => one.kind === 'install')) {
     const { path, from, owner } = change
-    const draft = folderDraftOf(journal, path)
+    const { staging, draft, waiting } = stagingOf(journal, path)
     try {
       await confirm(dirOf(journal, path))
-      await machine.makeDir(draft, owner)
+      for (const dir of [staging, dirname(draft), dirname(waiting), draft]) await machine.makeDir(dir, owner)
       for (const name of await disks.list(from)) await copyFile({ disks, owner }, join(from, name), join(draft, name))
       await machine.sync(draft)
     } catch (error) {
@@ -204,10 +215,10 @@ function movesOut(change: Change): boolean {
   return change.kind === 'aside' || (change.kind === 'install' && change.replaces)
 }
 
-type NewFile = Extract<Change, { kind: 'write' | 'cut' }>
+type NewFile = Extract<Change, { kind: 'write' | 'cut' | 'tail' }>
 
 function isNewFile(change: Change): change is NewFile {
-  return change.kind === 'write' || change.kind === 'cut'
+  return change.kind === 'write' || change.kind === 'cut' || change.kind === 'tail'
 }
 
 function isWritten(change: Change): boolean {
@@ -216,7 +227,7 @@ function isWritten(change: Change): boolean {
 
 async function draftsLeft(disks: Disks, journal: RemedyJournal): Promise<string[]> {
   const drafts = journal.changes.flatMap((change) => {
-    if (change.kind === 'install') return folderDraftOf(journal, change.path)
+    if (change.kind === 'install') return stagingOf(journal, change.path).staging
     return isNewFile(change) ? draftOf(change.path, journal.name) : []
   })
   const found = await Promise.all(drafts.map((path) => exists(disks, path)))
@@ -242,27 +253,31 @@ function failureText(change: Change, cause: string): string {
   return `Could not ${changeWords(change).slice(0, 2).join(' ')}: ${cause}`
 }
 
+/** What a host does for a change, given the path that its file has during the hold. */
+type WorkOf<One> = (change: One, path: string) => HostOperation | { readonly inTurn: readonly HostOperation[] }
+
 /**
  * Performs the changes on the host. Consecutive changes in one directory are sent together, after one check of its
  * hold. The host repeats that check before each file, and stops at the first failure.
- * @param workOf gets the path that the file has during the hold
  */
 async function performChanges<One extends Change>(
   { disks, confirm }: Held,
   journal: RemedyJournal,
   changes: readonly One[],
-  workOf: (change: One, path: string) => HostOperation,
+  workOf: WorkOf<One>,
   onProgress: (done: number) => void = () => {},
 ): Promise<string | null> {
   const groups = new Map<string, { change: One; dir: string; work: HostOperation }[]>()
   let [turn, last, done] = [0, '', 0]
   for (const change of changes) {
     const dir = dirOf(journal, change.path)
-    const work = workOf(change, change.path === join(dir, META_PROPERTIES) ? join(dir, HELD_META) : change.path)
-    // A log directory that returns as a whole brings its lock, and has to be confirmed again.
-    const place = isBulkOperation(work) ? '' : `${dir} ${change.path === dir}`
-    if (place !== last) [turn, last] = [turn + 1, place]
-    addTo(groups, `${turn} ${isBulkOperation(work) && work[2]} ${dir}`, { change, dir, work })
+    const works = workOf(change, change.path === join(dir, META_PROPERTIES) ? join(dir, HELD_META) : change.path)
+    for (const work of 'inTurn' in works ? works.inTurn : [works]) {
+      // A log directory that returns as a whole brings its lock, and has to be confirmed again.
+      const place = isBulkOperation(work) ? '' : `${dir} ${change.path === dir}`
+      if (place !== last) [turn, last] = [turn + 1, place]
+      addTo(groups, `${turn} ${isBulkOperation(work) && work[2]} ${dir}`, { change, dir, work })
+    }
   }
   for (const group of groups.values()) {
     const [dir, before] = [group[0]?.dir ?? '', done]
@@ -320,6 +335,7 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
     if (change.kind === 'rename') return !(await exists(disks, path)) && exists(disks, change.to)
     if (change.kind === 'write') return hasText(disks, path, change.text)
     if (change.kind === 'cut') return (await disks.stat(path).catch(unusable))?.size === change.bytes
+    if (change.kind === 'tail') return exists(disks, path)
     if (change.kind === 'release') return false
     // A file that was moved since gets its owner back after its return.
     const found = await disks.stat(path).catch(unusable)
@@ -362,11 +378,20 @@ export async function isInterrupted(disks: Disks, journal: RemedyJournal): Promi
 
 /** Undoes what `changesToUndo` gives now. A file that the remedy wrote is moved out. @returns as `applyRemedy` does */
 export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<string | null> {
-  const undo = (change: Change, path: string): HostOperation => {
+  const undo: WorkOf<Change> = (change, path) => {
     if (change.kind === 'own') return ['own_files', [path], ownerWords(change.before)]
     if (change.kind === 'rename') return ['move_path', [change.to, path]]
     const written = asidePath(journal, change.path, 'written')
-    if (change.kind === 'install' && change.replaces) return ['swap_folder', [asidePath(journal, path), path, written]]
+    if (change.kind === 'install' && change.replaces) {
+      const { waiting } = stagingOf(journal, path)
+      return {
+        inTurn: [
+          ['move_out', [path, waiting]],
+          ['move_path', [asidePath(journal, path), path]],
+          ['move_out', [waiting, written]],
+        ],
+      }
+    }
     return isWritten(change)
       ? ['move_out', [path, written]]
       : ['move_back', [asidePath(journal, change.path), path, written]]

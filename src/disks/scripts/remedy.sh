@@ -47,6 +47,15 @@ copy_head() {
   return 1
 }
 
+# Copies a file from the byte with this number on, where 1 is the first, and reads the copy back.
+copy_tail() {
+  local file="$1" draft="$2" first="$3"
+  write_draft "$draft" '' && tail -c "+$first" "$file" >>"$draft" || return
+  [ "$(tail -c "+$first" "$file" | md5sum)" = "$(md5sum <"$draft")" ] && return
+  echo "$draft does not read back as it was written"
+  return 1
+}
+
 # Gives an ownership, such as "1000:1000 00644", to the files that follow it.
 own_files() {
   local ownership="$1" file
@@ -127,18 +136,4 @@ move_back() {
   local moved="$1" place="$2" displaced="$3"
   [ ! -f "$place" ] || move_out "$place" "$displaced" || return
   move_path "$moved" "$place"
-}
-
-# Moves a folder out, and another into its place. A node must never be left with neither, so no signal stops this between
-# the two moves, and the first is taken back if the second fails.
-swap_folder() {
-  local incoming="$1" place="$2" outgoing="$3"
-  (
-    trap '' HUP INT PIPE TERM
-    [ -d "$incoming" ] || { echo "$incoming is missing" && exit 1; }
-    move_out "$place" "$outgoing" || exit
-    mv "$incoming" "$place" && sync "${place%/*}" && exit
-    [ -e "$place" ] || mv "$outgoing" "$place"
-    exit 1
-  )
 }

@@ -76,7 +76,9 @@ function wouldLoseTopics(copy: MetadataCopy, other: MetadataCopy): boolean {
 }
 
 function longestOf<Copy extends MetadataCopy>(copies: readonly Copy[]): Copy | undefined {
-  return copies.toSorted((a, b) => byLogEnd(b.log.end, a.log.end) || +b.isController - +a.isController)[0]
+  return copies.toSorted(
+    (a, b) => byLogEnd(b.log.end, a.log.end) || +b.isController - +a.isController || a.id - b.id,
+  )[0]
 }
 
 /**

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
-import { throughHold } from '../../disks/copy/held-dirs.js'
+import { placeOfLog, throughHold } from '../../disks/copy/held-dirs.js'
 import { lostIdentityAdvice } from '../../disks/inspection/lost-identity.js'
-import { type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
+import { isWhole, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
 import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
 import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
 import { type Identity, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
@@ -9,7 +9,7 @@ import { canSetRoles } from '../../hosts/controller-only.js'
 import type { Disks } from '../../hosts/disks.js'
 import { HostError, NoShellError, nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { nodeIdIn } from '../../hosts/find-node.js'
-import { type Hosts, UNNAMED_NODE } from '../../hosts/hosts.js'
+import { type Hosts, localDisks, UNNAMED_NODE } from '../../hosts/hosts.js'
 import {
   controllerListenerNamesIn,
   hasBrokerRole,
@@ -42,18 +42,18 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { withStalledVoters } from './stalled-voters.js'
 import { zookeeperClusterOf } from './zookeeper-nodes.js'
 
-/** What one host shows of its node. */
-interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir'> {
+/** What one host shows of its node. Without a `process`, it is what a copy of the node's metadata directory shows. */
+interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir' | 'process'> {
   readonly disks: Disks
   readonly settings: NodeSettings
   readonly config: NodeConfig | null
   readonly hasOneDir: boolean
-  readonly process: NonNullable<NodeOnHost['process']>
   /** Of the directory of its metadata log, or else of another one. */
   readonly meta: Identity | null
   readonly log: MetadataLog
 }
 
+const VOTERS_SETTING = 'controller.quorum.voters'
 /** A host that does not answer costs a timeout, so it is not tried at each reading. ms */
 const RETRY_HOST_MS = 30_000
 /** A follower has fetched its leader's last batch by then. ms */
@@ -70,7 +70,11 @@ export class NodeReader {
   /** Where the voters' best log ended at the last reading. */
   #lastEnd: LogEnd | null = null
 
-  constructor(private readonly hosts: Hosts) {}
+  /** @param copies the metadata directories that the operator has copied to this machine from hosts that it cannot reach */
+  constructor(
+    private readonly hosts: Hosts,
+    private readonly copies: readonly string[] = [],
+  ) {}
 
   /** Each node that is found names others, in its settings and its metadata. A string: why no cluster was found. */
   async read(first: readonly Lead[]): Promise<NodesRead | string> {
@@ -101,7 +105,9 @@ export class NodeReader {
     if (unseen !== undefined)
       return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
     this.#idleState = state
-    const read = clusterOf(await withLateStarts(await caughtUp([...found.values()])), problems)
+    const onHosts = await withLateStarts(await caughtUp([...found.values()]))
+    const copies = await Promise.all(this.copies.map((dir) => readCopy(dir, onHosts)))
+    const read = clusterOf([...onHosts, ...copies.filter(({ id }) => !found.has(id))], problems)
     if (typeof read === 'string' || read.nodes.length === 1) return read
     const [before, end] = [this.#lastEnd, read.nodes.find(({ isCurrent }) => isCurrent)?.log ?? null]
     this.#lastEnd = end
@@ -198,6 +204,21 @@ async function readNode(disks: Disks, id: number, host: string | null): Promise<
   }
 }
 
+/** Only settings name the voters of a static quorum, so a copy gets those of the nodes that were found. @throws InputFileError */
+async function readCopy(dir: string, found: readonly Found[]): Promise<Found> {
+  const place = { disks: localDisks, metadataDir: dir }
+  const [meta, log] = [await metaIn(localDisks, dir).catch(unusable), await readRecent(place)]
+  if (meta === null || log.end === null)
+    throw new InputFileError(
+      `--metadata-copy ${dir}: needs both the meta.properties and the ${METADATA_FOLDER} of a node`,
+    )
+  const values = new Map(
+    found.flatMap(({ settings }) => [...settings.values].filter(([key]) => key === VOTERS_SETTING)),
+  )
+  const settings = { file: null, values, overridden: [], isControllerOnly: false }
+  return { ...place, id: meta.broker, host: null, process: null, settings, config: null, hasOneDir: false, meta, log }
+}
+
 /** An only voter that has lost its meta.properties belongs to the cluster with whose id its deployment formats. */
 function deployedIdentity(broker: number, settings: NodeSettings, log: MetadataLog): Identity | null {
   const clusterId = settings.values.get('cluster.id')?.trim()
@@ -208,8 +229,8 @@ function deployedIdentity(broker: number, settings: NodeSettings, log: MetadataL
   return clusterId && isOnlyVoter && isWhole(log) ? { broker, clusterId, directoryId: null } : null
 }
 
-function readRecent({ disks, metadataDir }: Pick<Found, 'disks' | 'metadataDir'>) {
-  return readMetadataLog(disks, metadataDir ?? '', 'recent')
+async function readRecent({ disks, metadataDir }: Pick<Found, 'disks' | 'metadataDir'>) {
+  return readMetadataLog(disks, await placeOfLog(disks, metadataDir ?? '', METADATA_FOLDER), 'recent')
 }
 
 /** Those in its metadata log come first: a dynamic quorum ignores controller.quorum.voters. Empty: it names none. */
@@ -220,10 +241,10 @@ function votersOf({ log, settings }: Pick<Found, 'log' | 'settings'>): readonly 
 
 /** These are looked for even if the log names others, since the node may have been formatted as a quorum of its own. */
 function configuredVotersOf({ settings }: Pick<Found, 'settings'>): VoterEntry[] {
-  return staticVotersIn(listOf(settings.values.get('controller.quorum.voters')))
+  return staticVotersIn(listOf(settings.values.get(VOTERS_SETTING)))
 }
 
-function leadTo({ id, listeners }: VoterEntry): Lead & { readonly id: number } {
+export function leadTo({ id, listeners }: Pick<VoterEntry, 'id' | 'listeners'>): Lead & { readonly id: number } {
   return { id, host: listeners[0]?.host ?? null }
 }
 
@@ -254,10 +275,6 @@ function witnessOf(found: readonly Found[]): Found | undefined {
     })
     .sort((a, b) => b.weight - a.weight || byLogEnd(b.best.log.end, a.best.log.end))
   return first?.best ?? named.find((node) => votersOf(node).length > 0)
-}
-
-function isWhole({ damage, end }: MetadataLog): boolean {
-  return end !== null && (damage === null || damage.of === 'end')
 }
 
 function bestOf(found: readonly Found[]): Found | undefined {
@@ -318,7 +335,9 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   }
   const ofCluster = named.filter((node) => node.meta?.clusterId === clusterId && isWhole(witness.log))
   const standings = new Map(ofCluster.map((node) => [node.id, standingOf(copyOf(node), copyOf(witness), voters)]))
+  const unreadText = (id: number): string => problems.get(id) ?? 'its host is not known'
   const problemOf = (node: Found): string | null => {
+    if (node.process === null) return unreadText(node.id)
     const { clusterId: own = null, directoryId } = node.meta ?? {}
     if (own !== null && own !== clusterId) return `its disk is of cluster ${own}`
     const { standing = 'best', partsAt } = standings.get(node.id) ?? {}
@@ -356,12 +375,13 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
       id,
       host: node?.host ?? leads.find((lead) => lead.id === id)?.host ?? null,
       isVoter: isVoter(id),
-      isBroker: registered !== undefined || (node === undefined ? image === null : hasBrokerRole(node.settings.values)),
+      isBroker:
+        registered !== undefined || (node?.process == null ? image === null : hasBrokerRole(node.settings.values)),
       isUnfenced: registered?.fenced === false,
       isFencedSoon: registered?.fenced === false && image?.fencesUnasked === true,
       process: node?.process ?? null,
       log: node === undefined || end === null ? null : { ...end, isDamaged: !isWhole(node.log) },
-      problem: node === undefined ? (problems.get(id) ?? 'its host is not known') : problemOf(node),
+      problem: node === undefined ? unreadText(id) : problemOf(node),
       ...standings.get(id),
       ...(id === witness.id && hasNewerTopics && { hasNewerTopics }),
       ...(node !== undefined && diskOf(node, clusterId)),
@@ -407,7 +427,10 @@ function controllerOf(
   const hasMoved = listener !== null && listed !== undefined && formatAddress(listed) !== formatAddress(listener)
   const isBootstrap =
     listener !== null &&
-    found.every(({ settings }) => controllerAddressesIn(settings.values).includes(formatAddress(listener)))
+    found.every(
+      ({ process, settings }) =>
+        process === null || controllerAddressesIn(settings.values).includes(formatAddress(listener)),
+    )
   return { listener, ...(isBootstrap && { isBootstrap }), ...(hasMoved && isDynamic(voters) && { movedFrom: listed }) }
 }
 

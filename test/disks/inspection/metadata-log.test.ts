@@ -36,6 +36,40 @@ describe('a metadata file of 7 MB', () => {
   })
 })
 
+describe('damage that the rest of the log makes up for', () => {
+  const noOps = (count: number) => Array<Buffer>(count).fill(NO_OP)
+  const whole = batches(0, noOps(120))
+  const BATCH_BYTES = whole.length / 120
+  const damagedAt = (offset: number) =>
+    Buffer.from(whole).fill(255, offset * BATCH_BYTES + 30, offset * BATCH_BYTES + 40)
+  const index = Buffer.alloc(8)
+  index.writeInt32BE(90)
+  index.writeInt32BE(90 * BATCH_BYTES, 4)
+  const logOf = (log: Buffer, checkpoint = snapshot()) => ({
+    [SNAPSHOT]: checkpoint,
+    [fileAt(0, '.log', FOLDER)]: log,
+    [fileAt(0, '.index', FOLDER)]: index,
+  })
+  const remedyOf = async (a: DiskFiles) => {
+    const { findings } = await judged({ a, config: VOTER })
+    return findings.map(({ code, changes }) => [
+      code,
+      ...changes.map(({ kind, path }) => `${kind} ${basename(path).replace(/^0+(?=\d)/, '')}`),
+    ])
+  }
+
+  test.each([
+    ['a snapshot beside all segments', logOf(whole, Buffer.alloc(9)), ['aside 100-0000000001.checkpoint']],
+    ['a batch before the snapshot', logOf(damagedAt(50)), ['tail 90.log', 'aside 0.log']],
+    ['that batch after half a remedy', { ...logOf(damagedAt(50)), ...segment(90, ...noOps(30)) }, ['aside 0.log']],
+    ['but not a batch after the snapshot', logOf(damagedAt(110)), []],
+    ['nor a snapshot beyond the segments', logOf(batches(0, noOps(99)), Buffer.alloc(9)), []],
+    ['nor a snapshot and a batch before it', logOf(damagedAt(50), Buffer.alloc(9)), []],
+  ])('is moved out: %s', async (_, files, changes) => {
+    expect(await remedyOf(files)).toEqual([['metadataSnapshot', ...changes]])
+  })
+})
+
 describe('the folder of a topic that the voters do not know', () => {
   const created = encodeMetadataRecord(metadataRecord('Topic', { name: 'old', topicId: OTHER_ID }))
   const removed = encodeMetadataRecord(metadataRecord('RemoveTopic', { topicId: OTHER_ID }))

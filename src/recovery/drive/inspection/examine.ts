@@ -22,7 +22,7 @@ import { unusable } from '../../../hosts/files.js'
 import type { Layout } from '../../../hosts/layout.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { mayHaveLeftOutDirs } from '../../../incident/disks/stray-logs.js'
-import { nodeStateOf } from '../../../incident/nodes/node-state.js'
+import { isController, nodeStateOf } from '../../../incident/nodes/node-state.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../../incident/state/start-faults.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { hasRole, knownLeader, partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
@@ -83,7 +83,8 @@ export async function findLogDirsOnHost(
   const scopes = brokerDisksLookup(assessment.incident)(broker)
     .pending.filter((fact) => fact.disks === 'emptied' || fact.disks === 'gone')
     .flatMap((fact) => (logDir === null || fact.logDir === logDir ? hostPath(broker, fact.logDir ?? '') : []))
-  if (scopes.length === 0) return findUsableLogDirs(broker, disks, logDir)
+  // A dedicated controller has no logs that could be mistaken, and its new disk may have to be formatted.
+  if (scopes.length === 0 || isController(assessment, broker)) return findUsableLogDirs(broker, disks, logDir)
   const dirs = await pathsOf(disks, [hostPath(broker, logDir ?? '')])
   const lost = await pathsOf(disks, scopes)
   const unknown = lost.find((dir) => !dirs.includes(dir))

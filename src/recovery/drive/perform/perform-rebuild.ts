@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto'
 import { basename, join } from 'node:path'
 import { throughHold, withHold } from '../../../disks/copy/held-dirs.js'
-import { type MetadataLog, readMetadataLog } from '../../../disks/inspection/metadata-log.js'
+import { isWhole, type MetadataLog, readMetadataLog } from '../../../disks/inspection/metadata-log.js'
 import { asideFolderOf, parentStateOf } from '../../../disks/log-dir/aside-folder.js'
 import { ownershipIn } from '../../../disks/log-dir/entries.js'
 import { METADATA_FOLDER } from '../../../disks/log-dir/folder-names.js'
-import { META_PROPERTIES, metaIn } from '../../../disks/log-dir/mounted-log-dir.js'
+import { META_PROPERTIES, metaIn, metaPropertiesText } from '../../../disks/log-dir/mounted-log-dir.js'
 import { buildMetadataLog, EPOCH_JUMP, saveMetadataLog } from '../../../disks/rebuild/metadata-folder.js'
 import type { Change } from '../../../disks/remedy/changes.js'
 import { applyRemedy } from '../../../disks/remedy/remedy.js'
@@ -49,19 +49,12 @@ export async function performRebuild(
   const rebuild = { disks, clusterId, folder }
   const saved = await saveCopies(rebuild, nodes, performer)
   const [source, target] = [saved.get(action.source.id), nodes.find(({ id }) => id === action.broker)]
-  const isWhole = source !== undefined && (source.damage?.of ?? 'end') === 'end'
-  if (!isWhole || byLogEnd(source.end, action.source.end) !== 0 || target?.metadataDir == null)
+  const grown = nodes.find(({ id, log }) => byLogEnd(saved.get(id)?.end ?? null, log) !== 0)
+  if (grown !== undefined || source === undefined || !isWhole(source) || target?.metadataDir == null)
     throw new RefusedError(
       'step',
-      `The copy of node ${action.source.id} has changed or cannot be saved. Nothing was changed.`,
+      `The copy of node ${(grown ?? action.source).id} has changed since it was compared. Nothing was changed.`,
     )
-  // A saved copy has no index, so it may show damage before its snapshot that the reading has skipped.
-  const grown = nodes.find(
-    ({ id, log }) =>
-      saved.get(id)?.damage === null && log?.isDamaged === false && byLogEnd(saved.get(id)?.end ?? null, log) !== 0,
-  )
-  if (grown !== undefined)
-    throw new RefusedError('step', `The copy of node ${grown.id} has changed or cannot be saved. Nothing was changed.`)
   stop.throwIfAborted()
 
   const changed = [...new Set([target.id, ...action.cleared, ...action.formatted])]
@@ -80,9 +73,9 @@ export async function performRebuild(
 
   const epoch = Math.max(...[...saved.values()].map(({ seenEpoch }) => seenEpoch)) + EPOCH_JUMP
   const voter = action.isDynamic ? await voterOf(disks, target, target.metadataDir) : null
-  const best = { dir: copyFolderOf(rebuild, action.source.id), end: action.source.end, intactBytes: source.intactBytes }
+  const best = { ...source, dir: copyFolderOf(rebuild, action.source.id), end: action.source.end }
   const built = await buildMetadataLog(best, join(folder, 'rebuilt'), { epoch, voter })
-  if (built.damage !== null || byLogEnd(built.end, { epoch, offset: best.end.offset + 1 }) !== 0)
+  if ((built.damage ?? built.bypassed) !== null || byLogEnd(built.end, { epoch, offset: best.end.offset + 1 }) !== 0)
     throw new RefusedError('step', `The rebuilt log in ${folder} does not read back whole, and was not installed.`)
   const from = join(folder, 'rebuilt', METADATA_FOLDER)
   const journal = await changeMetadata(rebuild, target, saved, (path, owner, replaces) => [
@@ -93,8 +86,8 @@ export async function performRebuild(
     others.push(await changeMetadata(rebuild, node, saved, (path) => [{ kind: 'aside', path }]))
   return {
     isDone: true,
-    text: `Saved ${counted(saved.size, 'copy', 'copies')} of the metadata log in ${folder}, and rebuilt the quorum on node ${target.id}. Until that node starts, undo-remedy can reverse this with the journals in ${[journal, ...others].join(', ')}.`,
-    notes: ['The saved copies hold ACLs, SCRAM credentials and settings. Delete them once the quorum works.'],
+    text: `Saved ${counted(saved.size, 'copy', 'copies')} of the metadata log in ${folder}, and rebuilt the quorum on node ${target.id} from that of node ${action.source.id}. Until that node starts, undo-remedy can reverse this with the journals in ${[journal, ...others].join(', ')}.`,
+    notes: ['The saved copies hold ACLs, SCRAM credentials and settings.', 'Delete them once the quorum works.'],
     undo: suggestedCommandLine(performer, 'undo-remedy', journal),
   }
 }
@@ -137,8 +130,8 @@ async function format(rebuild: Rebuild, node: number, hasDirectoryIds: boolean):
       if ((await throughHold(disks).list(dir)).some((name) => !BLANK_ENTRY.test(name)))
         throw new RefusedError('step', `${pathOnHost(dir)} on node ${node} is not empty, so it was not formatted.`)
       // Kafka's tools would take an id that begins with a dash for an option.
-      const id = hasDirectoryIds ? `directory.id=${randomBytes(16).toString('base64url').replace(/^-/, 'K')}\n` : ''
-      const text = `cluster.id=${clusterId}\nnode.id=${node}\nversion=1\n${id}`
+      const directoryId = hasDirectoryIds ? randomBytes(16).toString('base64url').replace(/^-/, 'K') : null
+      const text = metaPropertiesText({ broker: node, clusterId, directoryId }, true)
       changes.push({
         kind: 'write',
         path: join(dir, META_PROPERTIES),
@@ -169,8 +162,7 @@ async function changeMetadata(
   const dir = metadataDir ?? ''
   return remedy(rebuild, id, `node-${id}`, [dir], async () => {
     const { end } = await readMetadataLog(disks, dir, 'recent')
-    const before = saved.get(id)
-    if (byLogEnd(end, before?.end ?? null) !== 0 && (before?.damage ?? null) === null)
+    if (byLogEnd(end, saved.get(id)?.end ?? null) !== 0)
       throw new RefusedError('step', `The metadata log of node ${id} has changed since it was saved.`)
     const path = join(dir, METADATA_FOLDER)
     return changesOf(path, await ownerOf(disks, id, dir), (await disks.stat(path).catch(unusable)) !== null)
