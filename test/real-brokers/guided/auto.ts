@@ -6,13 +6,13 @@ import { Driver } from '../../../src/recovery/drive/driver.js'
 import type { ConfirmationRequest, Operator } from '../../../src/recovery/drive/ports/operator.js'
 import { contextOf } from '../../cli/in-process.js'
 import { unwrapped } from '../../cli/played.js'
-import type { Stage } from './stage.js'
+import type { Operated } from './stage.js'
 
 /**
  * Runs Auto with the profile "site" of a state folder, for a person who answers truthfully and confirms everything.
  * Returns what that person had to confirm.
  */
-export async function autoWithPerson(stage: Stage, home: string) {
+export async function autoWithPerson(stage: Operated, home: string) {
   vi.stubEnv('KAFKA_RECOVERY_HOME', home)
   onTestFinished(() => void vi.unstubAllEnvs())
   const context = contextOf('kafka-recovery', false, stage.transcript, stage.transcript)

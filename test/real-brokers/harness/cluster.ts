@@ -39,8 +39,12 @@ export interface ClusterOptions {
   readonly controllerConfig?: (controller: { readonly id: number; readonly port: number }) => Settings
   /** Put on top of the harness's own server.properties, on brokers and controller. */
   readonly config?: Settings
-  /** Put on top of that on one broker: its further listeners, say. */
-  readonly brokerConfig?: (broker: { readonly id: number; readonly port: number }) => Settings
+  /** Put on top of that on one broker: its further listeners, say. Only a combined node has a `controllerPort`. */
+  readonly brokerConfig?: (broker: {
+    readonly id: number
+    readonly port: number
+    readonly controllerPort?: number | undefined
+  }) => Settings
   /** Where the brokers find the controller; default 127.0.0.1 and a free port. A host name has to be resolved by their system properties. */
   readonly controllerAt?: { readonly host: string; readonly port: number }
   /** Put on top of `systemProperties` on one broker. */
@@ -110,7 +114,9 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
     const voter = combined ? voters.find((one) => one.id === id) : undefined
     const own = {
       ...(voter && combinedSettings(port, voter.port, join(home, options.metadataInLogDir ? 'disk1' : 'metadata'))),
-      ...(kind === 'broker' ? options.brokerConfig : options.controllerConfig)?.({ id, port }),
+      ...(kind === 'broker'
+        ? options.brokerConfig?.({ id, port, controllerPort: voter?.port })
+        : options.controllerConfig?.({ id, port })),
     }
     const layout = {
       id,
@@ -158,7 +164,9 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   try {
     for (const { process } of controllers) await process.launch('format-and-start', ofVoters)
     for (const broker of brokers) await broker.launch({ format: true })
-    for (const { process } of controllers) await process.untilAnswering()
+    // The harness speaks no TLS. Brokers that are unfenced prove the quorum too.
+    const hasTls = config['listener.security.protocol.map']?.includes('CONTROLLER:SSL')
+    for (const { process } of hasTls ? [] : controllers) await process.untilAnswering()
     for (const broker of brokers) await broker.untilStarted()
     await cluster.untilAlive(brokers.map(({ id }) => id))
     return cluster

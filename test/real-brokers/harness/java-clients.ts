@@ -17,6 +17,7 @@ export async function startJavaClients(
     | 'ShareConsumers'
     | 'KeyedClients'
     | 'Auditor'
+    | 'ClusterContents'
     | 'StoppedGroup'
     | 'Applications'
     | 'MixedWorkload' = 'ConsumersAndTransactions',

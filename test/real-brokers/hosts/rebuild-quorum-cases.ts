@@ -1,0 +1,147 @@
+import { randomUUID } from 'node:crypto'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { contentsOf } from '../../hosts/on-hosts.js'
+import { freePorts } from '../harness/free-ports.js'
+import { until } from '../harness/until.js'
+import { quorumSite } from './quorum-site.js'
+
+const METADATA = '__cluster_metadata-0'
+
+/** Overwrites a few bytes of the first segment of a metadata log, after this share of its size. */
+function damageLog(dir: string, share = 0.5): void {
+  const folder = join(dir, METADATA)
+  const file = join(folder, readdirSync(folder).find((name) => name.endsWith('.log'))!)
+  const bytes = readFileSync(file)
+  const at = Math.floor(bytes.length * share)
+  writeFileSync(file, bytes.fill(0xff, at, at + 64))
+}
+
+/** Each cluster goes through several losses in turn, since its start costs as much as a recovery. */
+export function testRebuilds(version: string): void {
+  test('dedicated voters of a dynamic quorum, with TLS: most are lost, and return; then all are replaced', async () => {
+    const site = await quorumSite({ version, controllers: 3, dynamic: true, hasTls: true })
+    const { robot, controller } = site
+    const expectNoFailedWrite = await site.produceMeanwhile()
+
+    await controller(100).end('SIGTERM')
+    await site.addTopic('unknown-to-the-survivor')
+    const findAgain = await site.lose(101, 102)
+    await controller(100).launch('start')
+    expect(await site.recover('lost majority')).toMatch(/rebuilt the quorum on node 100 from that of node [12]\./)
+    await site.expectWhole([100])
+
+    // The former voters return while the only voter is down, and form a second quorum.
+    await site.kill(100)
+    findAgain()
+    const [before101, before102] = await Promise.all([controller(101).log(), controller(102).log()])
+    for (const id of [101, 102]) await controller(id).launch('start')
+    const newLogs = async () =>
+      (await controller(101).log()).slice(before101.length) + (await controller(102).log()).slice(before102.length)
+    await expect.poll(newLogs, { timeout: 60_000 }).toContain('Becoming the active controller')
+    expect(await site.recover('former voters return')).toMatch(/Stop node 101.+Stop node 102.+Start controller 100/)
+    await site.expectWhole([100])
+    for (const id of ['101', '102']) await robot.succeed('declare', '--broker', id, '--disks', 'intact')
+    await site.recover('former voters are to vote again')
+    await site.expectWhole()
+
+    await site.replace(100, 101, 102)
+    await site.recover('all controllers lost')
+    await site.expectWhole()
+    await expectNoFailedWrite()
+    await robot.succeed('status', '--exit-code')
+  })
+
+  test('the only controller of a static quorum has a damaged log; the rebuild is undone, and then killed', async () => {
+    const site = await quorumSite({ version })
+    const { robot } = site
+    const expectNoFailedWrite = await site.produceMeanwhile()
+    const dir = site.metadataDirOf(100)
+    const killWhen = async (what: string, isReached: () => boolean) => {
+      const running = robot.launch('recover', '--yes', '--accept', 'staleMetadata')
+      await until(what, () => (isReached() ? { done: running.kill() } : { seen: 'not yet' }), { everyMs: 5 })
+      expect((await running.ended).signal).toBe('SIGKILL')
+    }
+
+    await site.kill(100)
+    damageLog(dir)
+    const damaged = contentsOf(join(dir, METADATA))
+    const isInstalled = () => existsSync(join(dir, METADATA)) && !existsSync(join(dir, METADATA, 'quorum-state'))
+    await killWhen('the rebuilt log to be installed', isInstalled)
+    await robot.succeed('undo-remedy', site.journalsOf(100)[0]!, '--yes')
+    expect(contentsOf(join(dir, METADATA))).toEqual(damaged)
+
+    await killWhen('the next rebuild to begin its changes', () => site.journalsOf(100).length === 2)
+    await site.recover('damaged log')
+    await site.expectWhole()
+    await expectNoFailedWrite()
+  })
+
+  test('combined nodes of a dynamic quorum: two are replaced; then all get new addresses', async () => {
+    const site = await quorumSite({ version, combined: true, dynamic: true })
+    await site.replace(2, 3)
+    expect(await site.recover('lost majority')).toContain('Rebuild the quorum on node 1')
+    await site.expectWhole()
+
+    await site.kill(1, 2, 3)
+    const files = site.voters.map((id) => join(site.homeOf(id), 'server.properties'))
+    const former = /quorum\.bootstrap\.servers=(.*)/.exec(readFileSync(files[0]!, 'utf8'))![1]!.split(',')
+    const ports = await freePorts(former.length)
+    const moved = (text: string) =>
+      former.reduce((all, at, index) => all.replaceAll(at, `127.0.0.1:${ports[index]}`), text)
+    for (const file of files) writeFileSync(file, moved(readFileSync(file, 'utf8')))
+    expect(await site.recover('new addresses')).toContain('Rebuild the quorum')
+    await site.expectWhole()
+  })
+
+  test('combined nodes of a static quorum: two have damaged logs', async () => {
+    const site = await quorumSite({ version, combined: true })
+    await site.kill(1, 2, 3)
+    for (const id of [1, 2]) damageLog(site.metadataDirOf(id))
+    expect(await site.recover('damaged majority')).toContain('Rebuild the quorum on node 3')
+    await site.expectWhole()
+  })
+
+  test('beside a working quorum, one voter gets a blank disk; then the log of another is damaged', async () => {
+    const site = await quorumSite({ version, controllers: 3, dynamic: true })
+    const untilDown = (node: number) =>
+      expect
+        .poll(async () => (await site.status()).voters, { timeout: 60_000 })
+        .toContainEqual(expect.objectContaining({ id: node, state: 'down' }))
+    await site.replace(102)
+    await untilDown(102)
+    expect((await site.robot.run('status', '--exit-code')).exit).toBe(1)
+    expect(await site.recover('blank disk')).toContain('Replace voter 102')
+    await site.expectWhole()
+
+    await site.kill(101)
+    damageLog(site.metadataDirOf(101))
+    await untilDown(101)
+    await site.recover('damaged log')
+    await site.expectWhole()
+  })
+
+  test('the only controller has a damaged snapshot; then a damaged batch before its snapshot', async () => {
+    // Kafka takes a snapshot at the first commit after this many bytes, of which a topic with a long name has 400.
+    const site = await quorumSite({ version, config: { 'metadata.log.max.record.bytes.between.snapshots': '3000' } })
+    const folder = join(site.metadataDirOf(100), METADATA)
+    const snapshots = () => readdirSync(folder).filter((name) => name.endsWith('.checkpoint'))
+    const addSnapshot = async () => {
+      for (const { length } = snapshots(); snapshots().length === length; )
+        await site.addTopic(`${'long-name-'.repeat(20)}${randomUUID()}`)
+    }
+    await addSnapshot()
+    await addSnapshot()
+    await site.kill(100)
+    writeFileSync(join(folder, snapshots().sort().at(-1)!), Buffer.alloc(500))
+    expect(await site.recover('damaged snapshot')).not.toContain('Rebuild')
+    await site.expectWhole()
+
+    await addSnapshot()
+    await site.kill(100)
+    damageLog(site.metadataDirOf(100), 0.05)
+    expect(await site.recover('damaged batch')).not.toContain('Rebuild')
+    await site.expectWhole()
+  })
+}
