@@ -24,7 +24,6 @@ import {
   type RecordsOnlyOnDisk,
 } from '../../../salvage/from-disk/lost-on-disk.js'
 import { saveInPasses } from '../../../salvage/from-disk/save-in-passes.js'
-import { readManifest } from '../../../salvage/manifest-file.js'
 import { rememberSalvage } from '../../../salvage/produce/history-folders.js'
 import type { PartitionLoss } from '../../../salvage/take/partition-salvage.js'
 import type { ClusterToSave } from '../../../salvage/take/take.js'
@@ -77,7 +76,7 @@ export async function performSave(
     )
     await rememberSalvage(folders.salvageIndex, clusterId, folder)
     // A second pass over a dying disk can take long, and may be stopped or fail.
-    await record(performer, clusterId, salvageSavedEvent(folder, await readManifest(folder), clock.now()))
+    await record(performer, clusterId, salvageSavedEvent(folder, report, clock.now()))
     return saveOutcome(job, { report, problems: source.problems, isStopped: stop.aborted, at: clock.now() })
   }
   if (action.disk === null) return take(brokersAsSource(job, fetched ?? performer.cluster))
