@@ -68,15 +68,15 @@ function planWith(
     : planPartition(evidence, planning, { designatedLeader: leader.broker, by: 'hand' })
 }
 
-/** Caches `codesOfCandidate`. The key is the array of replicas, because a save in the forecast keeps that array. */
-const candidateCodes = new WeakMap<Partition['replicas'], PartitionElection['risks']>()
+/** Caches `electionOfCandidate`. The key is the array of replicas, because a save in the forecast keeps that array. */
+const candidateElections = new WeakMap<Partition['replicas'], PartitionElection>()
 
-function codesOfCandidate(world: World, partition: Partition): PartitionElection['risks'] {
-  const known = candidateCodes.get(partition.replicas)
-  if (known !== undefined) return known
-  const codes = partition.choice?.kind === 'takenOut' ? null : electionOf(world, partition).risks
-  candidateCodes.set(partition.replicas, codes)
-  return codes
+function electionOfCandidate(world: World, partition: Partition): PartitionElection {
+  const election =
+    candidateElections.get(partition.replicas) ??
+    (partition.choice?.kind === 'takenOut' ? { plan: null, risks: null } : electionOf(world, partition))
+  candidateElections.set(partition.replicas, election)
+  return election
 }
 
 /**
@@ -84,7 +84,10 @@ function codesOfCandidate(world: World, partition: Partition): PartitionElection
  * every partition needs one, the step elects them all.
  */
 function electStep(world: World, decided: readonly Partition[]): ProposedStep {
-  const all = decided.map((partition) => ({ partition, codes: codesOfCandidate(world, partition) ?? NONE }))
+  const all = decided.map((partition) => {
+    const { plan, risks } = electionOfCandidate(world, partition)
+    return { partition, plan, codes: risks ?? NONE }
+  })
   const plain = all.filter(({ codes }) => codes.length === 0)
   const chosen = plain.length > 0 ? plain : all
   const leaders = chosen.map(({ partition }) => {
@@ -111,6 +114,9 @@ function electStep(world: World, decided: readonly Partition[]): ProposedStep {
     action: {
       kind: 'elect',
       leaders,
+      plans: world.isForecast
+        ? NONE
+        : chosen.flatMap(({ plan }, index) => (leaders[index]?.leader === null ? [] : (plan ?? []))),
       missing: missingBrokersByFate(partitions),
       ...(passedOver.length > 0 && { passedOver }),
       ...(choices.length === 0 ? {} : { choices }),
@@ -153,7 +159,9 @@ export function electWhereWaitingGainsNothing(world: World): ProposedStep | null
   const decided = new Set(
     path.partitions.filter(
       (partition) =>
-        path.electsNow(partition) && !isAbandoned(world, partition) && codesOfCandidate(world, partition) !== null,
+        path.electsNow(partition) &&
+        !isAbandoned(world, partition) &&
+        electionOfCandidate(world, partition).risks !== null,
     ),
   )
   if (decided.size === 0) return null

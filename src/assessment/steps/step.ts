@@ -13,6 +13,7 @@ import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapsho
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
 import type { VoterChange } from '../../kafka/cluster/voter-set.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { DecidedPartition } from '../plan/plan.js'
 import { ACKNOWLEDGED_CODES } from '../plan/plan.js'
 import type { RecoveryCost } from './cost.js'
 
@@ -305,6 +306,8 @@ export type Action =
       readonly kind: 'elect'
       /** The leader of each partition. It is null if it can only be chosen once an earlier step has made the logs readable. */
       readonly leaders: readonly (TopicPartition & { readonly leader: number | null })[]
+      /** The elections that the step performs, and whose risks it lists. Empty if the step is only a forecast. */
+      readonly plans: readonly DecidedPartition[]
       /** The leaders that the operator chose, if any. `change` says why a choice is not followed, and is null if it is. */
       readonly choices?: readonly (TopicPartition & { readonly broker: number; readonly change: string | null })[]
       /** The unavailable brokers that have a replica of these partitions, grouped by whether they and their data return. */

@@ -23,19 +23,6 @@ import type { StepOutcome } from '../ports/operator.js'
 import type { ConfirmedStepPorts, StepJob } from '../ports/performing.js'
 import { type ElectionJob, runElection } from './election.js'
 
-/** Builds the election plan of a step from the logs that the step was based on. It is pure, except for the random plan id. */
-function electionPlanOfStep({ reading, verdicts }: Assessment, { leaders }: StepJob<'elect'>['action']): Plan {
-  return makePlan({
-    clusterId: reading.snapshot.clusterId,
-    decided: leaders.flatMap((one) =>
-      one.leader === null ? [] : (verdicts.of(one)?.electionOf(one.leader).plan ?? []),
-    ),
-    context: reading.planning,
-    now: reading.snapshot.readAt,
-    planId: randomUUID(),
-  })
-}
-
 /** Performs an election step without questions. The driver already has the confirmation, and has read the cluster again. */
 export async function performElect(
   { assessment, action }: StepJob<'elect'>,
@@ -43,7 +30,8 @@ export async function performElect(
 ): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, stop, onEvent } = performer
   const { reading } = assessment
-  const plan = electionPlanOfStep(assessment, action)
+  const { clusterId, readAt: now } = reading.snapshot
+  const plan = makePlan({ clusterId, decided: action.plans, context: reading.planning, now, planId: randomUUID() })
   const election: ElectionJob = {
     plan,
     context: withAllRisksAccepted(reading.planning),
