@@ -39,6 +39,7 @@ export async function performOwnStep<R extends AssessedCluster>(
   operator.progress({ type: 'performing', step })
   const performer: StepPortsWithOptionalCluster = {
     ...ports,
+    isUnattended: !operator.takesTimeToAnswer,
     previewed: replay,
     shown: shown.action,
     remedy: preview.remedy,

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../../assessment/assessment.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import { deletedRangesOf } from '../../../incident/ledger/deletions.js'
@@ -6,7 +7,7 @@ import { unlessStopped, untilStopped } from '../../../lib/deadline.js'
 import { count, counted } from '../../../lib/text/wording.js'
 import { rememberedSalvages, rememberSalvage } from '../../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../../salvage/produce/produce.js'
-import { type ProducePlan, planProduce } from '../../../salvage/produce/produce-plan.js'
+import { type ProduceChoice, type ProducePlan, planProduce } from '../../../salvage/produce/produce-plan.js'
 import { findUnendedTransactions } from '../../read/check-transactions.js'
 import { withPartitionCount } from '../ports/meter.js'
 import type { StepOutcome } from '../ports/operator.js'
@@ -32,20 +33,43 @@ function replayPlanOf(
   { assessment, step, action }: StepJob<'produce'>,
   { cluster, clock, folders, replayRate, stop, onEvent }: Pick<ConfirmedStepPorts, 'cluster'> & ComparePorts,
 ): Promise<ProducePlan> {
-  const choice = {
-    topic: [...new Set(step.partitions.map(({ topic }) => topic))],
-    partition: [...new Set(step.partitions.map(({ partition }) => partition))],
-    to: null,
-    includeUncommitted: false,
-    includeDeleted: false,
-    replayRate,
-  }
+  const choice = choiceOf(step, replayRate)
   const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
     rememberedSalvages(folders.salvageIndex, clusterId)
   const deletedIn = deletedRangesOf.bind(null, assessment.incident.progress)
   const ports = { clock, knownSalvages, deletedIn, ...(stop && { stop }) }
   return withPartitionCount(onEvent, 'compare', (onCount) =>
     planProduce(cluster, assessment.reading.snapshot.clusterId, action.folders, choice, { ...ports, onCount }),
+  )
+}
+
+function choiceOf({ partitions }: Step, replayRate: ProduceChoice['replayRate']): ProduceChoice {
+  return {
+    topic: [...new Set(partitions.map(({ topic }) => topic))],
+    partition: [...new Set(partitions.map(({ partition }) => partition))],
+    to: null,
+    includeUncommitted: false,
+    includeDeleted: false,
+    replayRate,
+  }
+}
+
+/**
+ * Whether the preview can be run as it is. It is newer than the step's reading, unless the driver has read again. It then
+ * holds only if no person has had time to answer, and the new reading asks for the same replay. Either way, the run
+ * compares each partition again before it sends.
+ */
+function isCurrent(
+  { choice, routes, finished }: ProducePlan,
+  { assessment, step, action }: StepJob<'produce'>,
+  { shown, isUnattended, replayRate }: ConfirmedStepPorts,
+): boolean {
+  if (shown === action) return true
+  const { progress } = assessment.incident
+  return (
+    isUnattended === true &&
+    isDeepStrictEqual([shown, choice], [action, choiceOf(step, replayRate)]) &&
+    [...routes, ...finished].every(({ saved, deleted }) => isDeepStrictEqual(deleted, deletedRangesOf(progress, saved)))
   )
 }
 
@@ -61,9 +85,10 @@ function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
 export async function performReplay(job: StepJob<'produce'>, performer: ConfirmedStepPorts): Promise<StepOutcome> {
   const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
   const { reading } = job.assessment
-  // The preview is newer than the step's reading, so it is outdated only if the driver has read again.
-  const isCurrent = previewed !== undefined && performer.shown === job.action
-  const plan = isCurrent ? previewed : await unlessStopped(replayPlanOf(job, performer), stop)
+  const plan =
+    previewed !== undefined && isCurrent(previewed, job, performer)
+      ? previewed
+      : await unlessStopped(replayPlanOf(job, performer), stop)
   if (plan === null) return { isDone: false, text: 'Stopped before anything was replayed.', notes: [] }
   let done = 0
   const onStored = (records: number): void => {

@@ -72,6 +72,8 @@ export interface ConfirmedStepPorts extends DrivePorts {
   readonly previewed?: ProducePlan | undefined
   /** The action that the operator saw in the preview. */
   readonly shown?: Action
+  /** Set if the step follows its preview at once, because no person could be asked in between. */
+  readonly isUnattended?: boolean
   /** The remedy that the operator saw in the preview. Nothing else is changed. */
   readonly remedy?: RemedyPlan | undefined
   /** The prefetched reading of this step's host. It resolves to null if it failed and has to be repeated. */

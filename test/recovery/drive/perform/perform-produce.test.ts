@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { ProducedBefore } from '../../../../src/salvage/produce/produce-journal.js'
 import { ACCEPT, logTo, onePartition, RECOVER } from '../../../cli/one-partition.js'
 
 test('a recovery whose saved records have expired finishes, counts them, and can still send them', async () => {
@@ -34,4 +35,17 @@ test('of two replays that send the same batch at the same moment, only one repor
   })
   expect((await run(...RECOVER)).stdout).toContain('Replayed 0 records; another run has replayed 20 meanwhile.')
   expect((await colleague)?.stdout).toContain('Replayed 20 records.')
+})
+
+test('an unattended replay is planned once, although the cluster is read again before it', async () => {
+  const newer = logTo(110, { 0: 0, 5: 100 })
+  const { run } = await onePartition({ 1: logTo(120), 2: newer, 3: newer })
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  await run('recover', '--step', 'save', '--yes')
+  await run('recover', '--step', 'elect', '--yes', ...ACCEPT)
+  const journalReads = vi.spyOn(ProducedBefore, 'read')
+  onTestFinished(() => journalReads.mockRestore())
+  expect((await run('recover', '--step', 'produce', '--yes')).stdout).toContain('Replayed 20 records.')
+  // Each plan reads the folder's journal, and the run reads it again under the lock.
+  expect(journalReads).toHaveBeenCalledTimes(2)
 })
