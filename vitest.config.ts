@@ -179,6 +179,7 @@ export default defineConfig({
             'test/guest/by-hand.ts',
             'test/real-brokers/random/survey.ts',
           ],
+          experimental: TRANSFORM_CACHE,
           disableConsoleIntercept: true,
           testTimeout: 900_000,
           fileParallelism: false,

@@ -47,6 +47,7 @@ export async function tryIncident(
   if (!incident.version.startsWith('2.')) await archiveClasses(incident.version)
   const kafka = await clusterOf(incident)
   onTestFinished(() => kafka.dispose())
+  log('The cluster runs.')
   const topics = topicsOf(incident.topics, incident.brokers)
   await kafka.createTopics(topics)
   const load = await launchLoad(
@@ -76,6 +77,7 @@ export async function tryIncident(
   for (const events of incident.outages) {
     await group.start()
     await untilAcknowledged(load, RECORDS_BEFORE, 150_000)
+    log('The clients write.')
     if (incident.quorum) {
       await metadata.noteTopics(topics.map(({ name }) => name))
       await metadata.commit()
