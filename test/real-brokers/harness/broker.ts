@@ -97,8 +97,8 @@ export class TestBroker {
   }
 
   /** kafka-storage format --ignore-formatted on the stopped broker. */
-  async formatMissingDirs(): Promise<void> {
-    await this.process.launch('format', this.formatArguments)
+  async formatMissingDirs(formatArguments = this.formatArguments): Promise<void> {
+    await this.process.launch('format', formatArguments)
   }
 
   /** Takes a log directory of the running broker offline for real; it must hold a replica. Resolves when the broker has noticed. */

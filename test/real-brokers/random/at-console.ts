@@ -78,13 +78,13 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
       if (title.startsWith('Approve')) await terminal.noteDryRun(text)
       else {
         terminal.approvals.push(text)
-        person.repairDisks(panel.text)
+        await person.repairDisks(panel.text)
       }
       await confirm(screen)
     } else {
       const step = `${title.replace(/^.*?Next: /, '')}. ${panel.text}`
       if (unwrapped(panel.text).includes('do the next step by hand')) await person.doByHand(step)
-      else person.repairDisks(step)
+      else await person.repairDisks(step)
       screen.send('r')
     }
     return false

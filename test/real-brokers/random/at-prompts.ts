@@ -35,7 +35,7 @@ export async function runCommand(terminal: Terminal, command: string): Promise<R
     const prompt = shown.slice(shown.lastIndexOf('\n') + 1)
     const reply = shown.length > handled ? replyTo(prompt, step, person) : null
     if (reply === null) {
-      if (step.includes('First remedy this')) person.repairDisks(step)
+      if (step.includes('First remedy this')) await person.repairDisks(step)
       return false
     }
     await sleep(READING_MS)
@@ -46,7 +46,7 @@ export async function runCommand(terminal: Terminal, command: string): Promise<R
       throw new Stuck(`it keeps asking "${lastWords(shown)}"`)
     answered.push(question)
     if (isDryRun) await terminal.noteDryRun(question)
-    else person.repairDisks(step)
+    else await person.repairDisks(step)
     if (!isDryRun && prompt.startsWith('Type ')) terminal.approvals.push(step)
     await person.stopLockHolder(shown.slice(handled))
     handled = shown.length
@@ -122,7 +122,7 @@ async function nextCommand(person: Person, text: string): Promise<string | null>
   const [command = null, alternative = null] = commandsIn(closing).filter((one) => !one.includes(' undo-'))
   const [, work] = unwrapped(closing).split('this step needs work by hand. ')
   if (work !== undefined) await person.doByHand(work)
-  else if (closing.startsWith('Stopped: ')) person.repairDisks(lastStep(text))
+  else if (closing.startsWith('Stopped: ')) await person.repairDisks(lastStep(text))
   await person.reviveStalled(closing)
   if (command === null || !/ (STATE|PATH)\b/.test(command)) return command
 

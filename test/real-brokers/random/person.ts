@@ -19,6 +19,7 @@ export interface Answer {
 export class Person {
   /** For each node that this person has started as a controller only: stops it, and restores its settings. */
   readonly #controllers = new Map<number, () => Promise<void>>()
+  readonly #formatted = new Set<string>()
 
   /** The file of an inspection that warned of torn logs, and that is still to be imported. */
   tornInspection: string | null = null
@@ -67,7 +68,7 @@ export class Person {
   }
 
   /** Does the work on disks that the text of a step asks for. */
-  repairDisks(step: string): void {
+  async repairDisks(step: string): Promise<void> {
     const text = unwrapped(step)
     for (const logDir of this.machines.kafka.brokers.flatMap(({ logDirs }) => logDirs)) {
       if (text.includes(`${logDir} repaired`)) this.machines.repair(logDir)
@@ -79,6 +80,9 @@ export class Person {
           ? path
           : [path, join(path, '../../recovery-point-offset-checkpoint'), join(path, '../../.kafka_cleanshutdown')],
     )
+    const votes = text.matchAll(/(\/\S+\/quorum-state) [^/]*first see that the other voters have a leader/g)
+    if (!this.machines.lacksMajority) paths.push(...[...votes].map(([, path = '']) => path))
+    await this.#formatNewDisks(text)
     for (const path of paths) {
       if (!path.startsWith(`${this.machines.kafka.folder}/`) || !existsSync(path)) continue
       this.log(`The operator moves ${path} out.`)
@@ -96,20 +100,41 @@ export class Person {
       this.log(`The operator does this by hand: ${order}`)
       for (const id of order.match(/\d+/g)!.map(Number)) await this.#obey(order, id, step)
     }
-    this.repairDisks(step)
-    await this.#replaceHosts(unwrapped(step))
+    await this.repairDisks(step)
+    await this.#dealWithLostHosts(unwrapped(step))
   }
 
-  /** Sets up the machines that a step asks for, and runs the declaration that it names for them. */
-  async #replaceHosts(step: string): Promise<void> {
-    const { lost, voters } = this.machines
-    const named = /Replace node (\d+),.* Set up a machine/.exec(step)?.[1]
-    const isEachAsked = step.includes('Set up a controller in the place of each lost one')
-    for (const { id } of voters.filter(({ id }) => lost.has(id) && (isEachAsked || id === Number(named)))) {
+  /** Declares the lost nodes that a step names, and sets up the machines that it asks for. */
+  async #dealWithLostHosts(step: string): Promise<void> {
+    const declare = (id: number, disks: string) => this.runBeside(['declare', '--broker', String(id), '--disks', disks])
+    for (const id of [...this.machines.lost.keys()]) {
+      const isNamed = step.includes(`Node ${id}: `)
+      if (isNamed && step.includes('is lost, run "declare --broker ID --disks gone"')) await declare(id, 'gone')
+      const isToDeclare = step.includes(`Then run "declare --broker ${id} --disks emptied"`)
+      if (!isToDeclare && !step.includes('Set up a controller in the place of each lost one')) continue
       this.log(`The operator sets up a machine in the place of node ${id}.`)
       this.machines.replaceHost(id)
+      if (isToDeclare) await declare(id, 'emptied')
     }
-    for (const [, line = ''] of step.matchAll(/Then run "(declare [^"]+)"/g)) await this.runBeside(line.split(' '))
+  }
+
+  /** Runs the format command that the text gives for a new disk, with the options that it has there. */
+  async #formatNewDisks(text: string): Promise<void> {
+    const { kafka, voters, emptied } = this.machines
+    const [command] = /(?<=format it with "kafka-storage format )[^"]+/.exec(text) ?? []
+    if (command === undefined) return
+    const options = [
+      '--cluster-id',
+      kafka.clusterId!,
+      ...(command.match(/--no-initial-controllers|--standalone/) ?? []),
+    ]
+    for (const node of voters.filter(({ isRunning }) => !isRunning)) {
+      const dir = this.machines.metadataDirOf(node.id)
+      if (!text.includes(`${dir} `) || !emptied.has(dir) || this.#formatted.has(dir)) continue
+      this.#formatted.add(dir)
+      this.log(`The operator formats ${dir}.`)
+      await node.formatMissingDirs(options).catch((error: Error) => this.log(error.message))
+    }
   }
 
   /** Follows the advice for a start that shows no effect. Returns whether the text has any. */
@@ -167,7 +192,7 @@ export class Person {
       reject: false,
     })
     this.log(`The operator stops broker ${id}, inspects it on its host, and starts it:\n${all}`)
-    this.repairDisks(`Fix by hand: ${all.replace(/^Remedy/gm, '')}`)
+    await this.repairDisks(`Fix by hand: ${all.replace(/^Remedy/gm, '')}`)
     await this.machines.start(id)
     return all
   }
@@ -180,7 +205,7 @@ export class Person {
     if (restore !== undefined || !/^start (broker|controller)/i.test(order)) await machines.stop(id)
     await restore?.()
     if (/^(stop|hold)/i.test(order)) return
-    this.repairDisks(step)
+    await this.repairDisks(step)
     if (!order.endsWith('controller')) return machines.start(id)
     const launched = machines.kafka.broker(id).launchWith((own) => {
       const listeners = own.listeners!.replace(/^PLAINTEXT[^,]*,/, '')
