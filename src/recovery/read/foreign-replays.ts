@@ -18,15 +18,21 @@ export async function findForeignReplays(
 ): Promise<IncidentEvent[]> {
   const lacking = incident.progress.partitions.flatMap((watched) => {
     const { topic, partition } = watched
-    const unsaved = unsavedIn(ledgerOf(watched, missingFolders))
-    const broker = knownLeader(findPartition(snapshot.partitions, watched)?.leader ?? null)
-    return unsaved.length === 0 || broker === null ? [] : { topic, partition, broker, unsaved }
+    const ledger = ledgerOf(watched, missingFolders)
+    const { leader = null, leaderEpoch = 0 } = findPartition(snapshot.partitions, watched) ?? {}
+    const broker = knownLeader(leader)
+    return unsavedIn(ledger).length === 0 || broker === null ? [] : { topic, partition, broker, leaderEpoch, ledger }
   })
   if (lacking.length === 0) return []
   const producers = groupBy(await cluster.idempotentProducers(lacking, durationMs), partitionName)
-  const partitions = lacking.flatMap(({ topic, partition, unsaved }) => {
+  const partitions = lacking.flatMap(({ topic, partition, leaderEpoch, ledger }) => {
     const name = partitionName({ topic, partition })
-    const ranges = rangesLabelledBy(producers.get(name) ?? [], name, unsaved)
+    const ranges = rangesLabelledBy(
+      producers.get(name) ?? [],
+      { name, leaderEpoch },
+      unsavedIn(ledger),
+      ledger.replayed,
+    )
     return ranges.length === 0 ? [] : { topic, partition, ranges }
   })
   return partitions.length === 0 ? [] : [{ type: 'copiesFound', partitions, at: snapshot.readAt }]

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
-import { type LostRange, mergeRanges, within } from '../../kafka/replication/ranges.js'
+import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Place, Span } from '../reading/places.js'
 import { COPY_EPOCH, type ProducerId } from './sent-batch.js'
 
@@ -51,14 +51,20 @@ export function advance(position: number, offsets: number): number {
 /**
  * Returns the producer id that labels a batch with these origins.
  * @param origins ascending, and within MAX_LABEL_LENGTH
- * @param occasion distinguishes the batch from an earlier one with the same records, so that it is not deduplicated
+ * @param leaderEpoch the target's. Like `sendings`, it keeps the batch from being deduplicated against an earlier one.
+ * @param sendings how often these records were sent in that epoch before
  */
-export function labelledProducer(savedPartition: string, origins: readonly Span[], occasion: string): ProducerId {
+export function labelledProducer(
+  savedPartition: string,
+  origins: readonly Span[],
+  leaderEpoch: number,
+  sendings: number,
+): ProducerId {
   const [first, last] = [origins[0], origins.at(-1)]
   if (first === undefined || last === undefined) throw new RangeError('a batch needs a record')
   const start = positionOf(savedPartition, { epoch: first.epoch, offset: first.from })
   const hash = createHash('sha256')
-    .update(JSON.stringify([occasion, origins]))
+    .update(JSON.stringify([leaderEpoch, sendings, origins.map(({ epoch, from, to }) => [epoch, from, to])]))
     .digest()
     .readUInt16BE()
   const label = BigInt(start * MAX_LABEL_LENGTH + last.to - first.from)
@@ -72,25 +78,43 @@ export function labelOf({ producer }: { readonly producer: ProducerId | null }):
   return { start: Math.floor(label / MAX_LABEL_LENGTH), length: (label % MAX_LABEL_LENGTH) + 1 }
 }
 
+/** A label is confirmed only if its batch was sent in one of this many latest leader epochs. */
+const CONFIRMED_EPOCHS = 8
+
 /**
- * Returns the parts of `ranges` that the labels of these producers cover. No records are compared, so the label of
- * another leader epoch can match by chance: once in 268 pairs of ranges that total a million offsets. That is good
- * enough for a summary, but never a reason to leave a record unsaved or unsent.
+ * Returns the parts of `ranges` that the batches of these producers hold, without reading a batch.
+ *
+ * Positions alone prove nothing: those of another leader epoch are equal once in 268 pairs of ranges that total a million
+ * offsets. So a label counts only if the offsets at its position give the same producer id, hash included. That leaves
+ * out a batch whose origins have gaps. A label that lies within `own`, the offsets that this machine has replayed, is
+ * explained already.
+ * @param leaderEpoch the partition's present one
  */
 export function rangesLabelledBy(
   producers: readonly ProducerId[],
-  savedPartition: string,
+  { name, leaderEpoch }: { readonly name: string; readonly leaderEpoch: number },
   ranges: readonly LostRange[],
+  own: readonly LostRange[],
 ): LostRange[] {
-  const labels = producers.flatMap((producer) => labelOf({ producer }) ?? [])
-  const covered = ranges.flatMap((range) => {
-    if (range.epoch === null) return []
-    const position = positionOf(savedPartition, { epoch: range.epoch, offset: range.from })
-    return labels.flatMap((label) => {
-      // Positions wrap around, so try the label's start both before and after the range's first offset.
-      const before = range.from - distanceFrom(label, position)
-      return [before, before + POSITIONS].flatMap((from) => within([range], from, from + label.length))
-    })
+  const sentIn = Array.from({ length: CONFIRMED_EPOCHS }, (_, age) => leaderEpoch - age)
+  const confirmed = producers.flatMap((producer) => {
+    const label = labelOf({ producer })
+    if (label === null || spansAt(label, name, own).some((span) => withoutRanges([span], own).length === 0)) return []
+    return spansAt(label, name, ranges).filter((span) =>
+      sentIn.some((epoch) => epoch > span.epoch && labelledProducer(name, [span], epoch, 0).id === producer.id),
+    )
   })
-  return mergeRanges(covered)
+  return mergeRanges(commonRanges(ranges, mergeRanges(confirmed)))
+}
+
+/** The offsets that a label stands for if it is of the leader epoch of one of `ranges`, and overlaps that range. */
+function spansAt(label: Label, savedPartition: string, ranges: readonly LostRange[]): Span[] {
+  return ranges.flatMap(({ epoch, from: offset, to }) => {
+    if (epoch === null) return []
+    // Positions wrap around, so try the label's start both before and after the range's first offset.
+    const before = offset - distanceFrom(label, positionOf(savedPartition, { epoch, offset }))
+    return [before, before + POSITIONS]
+      .map((from) => ({ epoch, from, to: from + label.length - 1 }))
+      .filter((span) => span.from <= to && span.to >= offset)
+  })
 }

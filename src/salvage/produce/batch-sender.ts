@@ -162,7 +162,7 @@ export class BatchSender {
   /** Every machine derives the same producer id from the same records, unless it knows that they were sent before. */
   private newNumbering({ origins }: ReadyBatch, { route, copies }: RoutedHistory, { log }: TargetState): Numbering {
     for (let sendings = 0; ; sendings += 1) {
-      const producer = labelledProducer(route.from, origins, `${log.state.leaderEpoch}/${sendings}`)
+      const producer = labelledProducer(route.from, origins, log.state.leaderEpoch, sendings)
       if (!copies.has({ producer, sequence: 0 })) return { producer, sequence: 0 }
     }
   }

@@ -1,4 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import { newlyWatched } from '../../../src/incident/state/change-watched.js'
+import { findForeignReplays } from '../../../src/recovery/read/foreign-replays.js'
+import { labelledProducer, positionOf } from '../../../src/salvage/produce/batch-label.js'
 import { logTo, onePartition, RECOVER } from '../../cli/one-partition.js'
 
 describe('truncated offsets that only another state folder has saved', () => {
@@ -29,4 +32,35 @@ describe('truncated offsets that only another state folder has saved', () => {
     await runAsColleague('salvage', 'produce', ...folders, '--yes')
     expect(await text('status')).not.toContain('NOT SAVED')
   })
+})
+
+describe('a label whose position equals that of lost offsets', () => {
+  const name = { topic: 't', partition: 0 }
+  const lost = { epoch: 3, from: 100, to: 129 }
+  /** The offsets of epoch 4 that lie at the same positions. */
+  const from =
+    (positionOf('t-0', { epoch: 3, offset: 100 }) - positionOf('t-0', { epoch: 4, offset: 0 }) + 2 ** 28) % 2 ** 28
+  const other = { epoch: 4, from, to: from + 29 }
+
+  async function found(origins: typeof lost, produced: readonly (typeof lost)[]) {
+    const cluster = { idempotentProducers: async () => [{ ...name, ...labelledProducer('t-0', [origins], 7, 0) }] }
+    const snapshot = { partitions: [{ ...name, leader: 1, leaderEpoch: 8 }] }
+    const progress = {
+      partitions: [
+        {
+          ...newlyWatched(name),
+          cut: [lost, ...produced],
+          saved: [{ folder: '/own', leaderEpoch: 6, ranges: produced }],
+          produced,
+        },
+      ],
+    }
+    const assessment = { reading: { snapshot, missingFolders: new Set() }, incident: { progress } }
+    return (await findForeignReplays(cluster, assessment as never, 1_000)).length > 0
+  }
+
+  test('counts if it names those offsets', async () => expect(await found(lost, [])).toBe(true))
+  test('does not count if it is of another leader epoch', async () => expect(await found(other, [])).toBe(false))
+  test('does not count if a replay of this incident may have sent it', async () =>
+    expect(await found(lost, [other])).toBe(false))
 })
