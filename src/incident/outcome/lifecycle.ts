@@ -5,6 +5,7 @@ import { hasNoQuorum } from '../nodes/observe-nodes.js'
 import type { Reading } from '../state/reading.js'
 import { type EarlierIncident, type Incident, isSameDir, NO_PROGRESS, type Progress } from '../state/record.js'
 import { knowledgeLeftBy, reducedToCost, replaysOwedBy, withBrokersStillDown } from './earlier-incidents.js'
+import { awaitsRepair, hasDifferingReplica } from './replica-checks.js'
 import { knownLossesOf, lostWithoutConsent } from './totals.js'
 
 /** How long a finished incident is still shown, and can still be continued. */
@@ -16,8 +17,18 @@ export function isOpen({ id, finishedAt }: Progress): boolean {
 }
 
 /** Whether the incident is open, or has ended so recently that its losses are still reported. */
-export function isRecent({ finishedAt }: Progress, now: Date): boolean {
+export function isRecent({ finishedAt }: Pick<Progress, 'finishedAt'>, now: Date): boolean {
   return finishedAt === null || now.getTime() - finishedAt.getTime() < RECENT_MS
+}
+
+/**
+ * Whether the incident needs no more checks. Time settles what clients have read or skipped, but repairs no replica.
+ * After a late repair, the replicas are compared again.
+ */
+export function isSettled(progress: Progress, now: Date): boolean {
+  const repair = progress.timeline.findLast(({ step }) => step?.kind === 'repairReplicas' && step.result === 'done')
+  const isJustRepaired = repair !== undefined && isRecent({ finishedAt: repair.at }, now)
+  return !isRecent(progress, now) && !awaitsRepair(progress) && !isJustRepaired
 }
 
 export function isDuring({ id, finishedAt }: Progress, at: Date): boolean {
@@ -35,9 +46,12 @@ export function begun(incident: Incident, reading: Reading, at: Date): Incident 
   if (progress.id === null) return { ...incident, progress: { ...progress, id, recordsElections: true } }
   if (isOpen(progress) || (isRecent(progress, at) && !showsNewOutage(reading, progress))) return incident
   const { earlier = [], ...last } = progress
-  // However old it is, an unfinished repair has left a partition without one of its replicas.
+  // However old the incident is, a differing replica still differs, and an unfinished repair has left one out.
   const { repairs } = progress
-  const known = isRecent(progress, at) ? knowledgeLeftBy(progress, reading.missingFolders) : NO_PROGRESS
+  const inherited = isRecent(progress, at)
+    ? progress
+    : { ...NO_PROGRESS, partitions: progress.partitions.filter(hasDifferingReplica) }
+  const known = knowledgeLeftBy(inherited, reading.missingFolders)
   const all = [...earlier.map((one) => withBrokersStillDown(one, last)), last]
   return {
     ...incident,

@@ -5,7 +5,7 @@ import { maySkipRecords } from '../consumers/consumer-report.js'
 import type { Reading } from '../state/reading.js'
 import type { Incident, Progress } from '../state/record.js'
 import { replaysOwedBy } from './earlier-incidents.js'
-import { isOpen, isRecent, stillReported } from './lifecycle.js'
+import { isOpen, isRecent, isSettled, stillReported } from './lifecycle.js'
 import { awaitsRepair } from './replica-checks.js'
 import { type IncidentTotals, knownLossesOf, lostWithoutConsent, totalsOf } from './totals.js'
 
@@ -58,8 +58,8 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
   const isBlocked = transactions.has('open') || transactions.has('stuck')
   const servesDeleted = totals.servedAgain?.some(({ provenEnd }) => provenEnd !== undefined) === true
   const needsAction =
-    isRecent(progress, now) &&
-    (isBlocked || servesDeleted || awaitsRepair(progress) || maySkipRecords(progress, totals.consumers))
+    awaitsRepair(progress) ||
+    (isRecent(progress, now) && (isBlocked || servesDeleted || maySkipRecords(progress, totals.consumers)))
   const applies: readonly (readonly [OutcomeKind, boolean])[] = [
     ['failed', hasLoss || isOverwritten],
     ['blocked', isBlocked],
@@ -94,7 +94,7 @@ export function earlierOutcomesOf(
 /** The outcomes that are shown together with the state of a cluster. */
 export interface ShownOutcomes {
   /**
-   * While steps are left, this has only the known losses. For an incident that is no longer recent, it has only the
+   * While steps are left, this has only the known losses. For an incident that is settled, it has only the
    * outstanding replays.
    */
   readonly current: Outcome
@@ -109,7 +109,7 @@ export function shownOutcomes({ incident, reading }: { incident: Incident; readi
   const known = shown.get(reading)
   if (known?.progress === progress) return known.outcomes
   const { missingFolders, snapshot } = reading
-  const reported = isRecent(progress, snapshot.readAt) ? progress : replaysOwedBy(progress, missingFolders)
+  const reported = isSettled(progress, snapshot.readAt) ? replaysOwedBy(progress, missingFolders) : progress
   const totals = (isOpen(progress) ? knownLossesOf : totalsOf)(reported, missingFolders)
   const outcomes = {
     current: outcomeOf(reported, totals, snapshot.readAt),

@@ -150,9 +150,13 @@ export function differingPartitionsOf({
   )
 }
 
+export function hasDifferingReplica({ check }: WatchedPartition): boolean {
+  return check !== undefined && check.differences.length > 0
+}
+
 /** Whether a replica was seen to differ, or its repair is unfinished. */
 export function awaitsRepair(progress: Progress): boolean {
-  return progress.repairs !== undefined || differingPartitionsOf(progress).length > 0
+  return progress.repairs !== undefined || progress.partitions.some(hasDifferingReplica)
 }
 
 /** Replaces the unfinished repairs of these partitions with `added`. */
@@ -214,7 +218,7 @@ export function openFindingsOf(
   watched: WatchedPartition,
 ): Pick<WatchedPartition, 'mayDiffer' | 'check' | 'servedAgain'> {
   const { check, servedAgain } = watched
-  const isOpen = isInDoubt(watched) || (check !== undefined && check.differences.length > 0)
+  const isOpen = isInDoubt(watched) || hasDifferingReplica(watched)
   return { ...(isOpen && { mayDiffer: true, ...(check && { check }) }), ...(servedAgain && { servedAgain }) }
 }
 

@@ -1,9 +1,8 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
-import { isRecent } from '../../incident/outcome/lifecycle.js'
+import { isSettled } from '../../incident/outcome/lifecycle.js'
 import {
-  awaitsRepair,
   logsToCompare,
   offsetsToCompare,
   partitionsToCompare,
@@ -32,7 +31,7 @@ export async function withCheckedReplicas(
 ): Promise<Assessment> {
   const { steps, reading, incident } = assessment
   if (steps.length > 0 || !reading.isLive) return assessment
-  if (!isRecent(incident.progress, reading.snapshot.readAt) && !awaitsRepair(incident.progress)) return assessment
+  if (isSettled(incident.progress, reading.snapshot.readAt)) return assessment
   const checks = [compareReplicas, findRepeatedDeletions, findForeignReplays, checkTransactions].map((check) =>
     check(cluster, assessment, durationMs),
   )

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest'
 import { localStores } from '../../../../src/cli/tasks/journals.js'
+import { RECENT_MS } from '../../../../src/incident/outcome/lifecycle.js'
 import { newlyWatched } from '../../../../src/incident/state/change-watched.js'
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js'
 import { logTo, type OnePartition, onePartition, RECOVER } from '../../../cli/one-partition.js'
@@ -41,6 +42,27 @@ test('a differing replica fails every run until it is repaired, also if that ste
   await night.run('recover', '--step', 'repairReplicas', '--skip')
   expect((await night.run(...RECOVER)).exit).toBe(1)
   expect(await night.text(...REPAIR)).toContain('30 to 49 on broker 1')
+  await expectRepaired(night, [1, 2, 4])
+})
+
+test.each([false, true])('time does not settle a differing replica (a later outage: %s)', async (hasOutage) => {
+  const night = await withDifference()
+  await night.run('recover', '--step', 'repairReplicas', '--skip')
+  const finishedAt = new Date(Date.now() - RECENT_MS)
+  await localStores().progress.update('SIMULATED-one', (progress) => ({ ...progress, finishedAt }))
+  if (hasOutage) {
+    for (const broker of [1, 2]) await night.simulator.apply({ brokerDown: broker })
+    await night.simulator.apply({ brokerUp: 1 })
+    await night.run('status')
+    await night.simulator.apply({ brokerUp: 2 })
+    await night.run('recover', '--step', 'repeatDeletion', '--skip')
+  } else {
+    const { exit, stdout } = await night.run('recover', '--yes', '--json')
+    expect([exit, JSON.parse(stdout).totals.differing.length]).toEqual([1, 1])
+  }
+  expect(await night.text('status')).toContain('t-0 on broker 1')
+  await night.run('declare', '--broker', '3', '--disks', 'gone')
+  await night.run(...REPAIR)
   await expectRepaired(night, [1, 2, 4])
 })
 
