@@ -1,4 +1,5 @@
 import type { Assessment } from '../assessment.js'
+import { CUT_SHORT_UNTIL } from '../steps/forecast-end.js'
 import type { Step } from '../steps/step.js'
 
 /** The kinds of step that a repair can be asked to run. */
@@ -13,7 +14,7 @@ export function stepsUpTo({ steps }: Pick<Assessment, 'steps'>, broker: number):
 }
 
 /** The broker's stop or start, or the first election that has to come before its start. */
-export function namedStepOf(assessment: Assessment, broker: number, kind: RepairStepKind): Step | undefined {
+function namedStepOf(assessment: Assessment, broker: number, kind: RepairStepKind): Step | undefined {
   return stepsUpTo(assessment, broker).find(
     (step) => step.kind === kind && (kind === 'elect' || step.broker === broker),
   )
@@ -27,4 +28,18 @@ export function nextStepTowards(assessment: Assessment, broker: number, kind: Re
   if (first?.action.kind === 'wait' && first.action.until === 'answers' && first.broker === broker) return first
   if (named === undefined || named.state === 'ready') return named
   return first !== undefined && PREPARING.has(first.kind) ? first : undefined
+}
+
+/** Explains why the named step has not taken effect. Null if the cluster shows that it has. */
+export function whyNotDone(assessment: Assessment, broker: number, kind: RepairStepKind): string | null {
+  const state = assessment.reading.planning.brokers.get(broker)
+  if (kind === 'stop' && state === 'down') return null
+  const named = namedStepOf(assessment, broker, kind)
+  if (named !== undefined) return `Stopped: another step has to come before "${named.title.replace(/\.$/, '')}".`
+  const { cutShort } = assessment
+  // A forecast that reaches the broker's start has every election before it.
+  if (kind === 'elect' && cutShort !== undefined && namedStepOf(assessment, broker, 'start') === undefined)
+    return `Stopped: whether an election is needed is unknown until ${CUT_SHORT_UNTIL[cutShort]}.`
+  if (kind === 'elect' || (kind === 'start' && state === 'up')) return null
+  return `Stopped: broker ${broker} is ${state}, and no step ${kind}s it.`
 }

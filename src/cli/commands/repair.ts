@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import type { Assessment } from '../../assessment/assessment.js'
-import { namedStepOf, nextStepTowards, type RepairStepKind, stepsUpTo } from '../../assessment/repair/broker-steps.js'
+import { nextStepTowards, type RepairStepKind, stepsUpTo, whyNotDone } from '../../assessment/repair/broker-steps.js'
 import { type ReturnProgress, returnProgress } from '../../assessment/repair/progress.js'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
 import type { StepRiskCode } from '../../assessment/steps/step.js'
@@ -166,16 +166,6 @@ function runStep(
       output.document({ performed: performedToJson(driver.performed), stopped, steps: stepsOf(assessment, broker) })
     return stopped === null ? EXIT.done : stopped === 'decision' ? EXIT.refused : EXIT.failed
   })
-}
-
-/** Explains why the named step has not taken effect. Null if the cluster shows that it has. */
-function whyNotDone(assessment: Assessment, broker: number, kind: RepairStepKind): string | null {
-  const state = assessment.reading.planning.brokers.get(broker)
-  if (kind === 'stop' && state === 'down') return null
-  const named = namedStepOf(assessment, broker, kind)
-  if (named !== undefined) return `Stopped: another step has to come before "${named.title.replace(/\.$/, '')}".`
-  if (kind === 'elect' || (kind === 'start' && state === 'up')) return null
-  return `Stopped: broker ${broker} is ${state}, and no step ${kind}s it.`
 }
 
 /** Follows a broker until it has caught up. Prints text when it changes, or a JSON document for each reading. */
