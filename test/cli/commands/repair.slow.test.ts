@@ -107,6 +107,13 @@ describe('looking', () => {
     expect(openSteps(declared.stdout).slice(0, shown.length)).toEqual(shown)
   })
 
+  test.each([[TARGET], [['--broker', '1']]])('declare %j names the failed directory', async (target) => {
+    const { run, fail } = await cluster()
+    await fail()
+    const { stdout } = await run('declare', ...target, '--disks', 'emptied')
+    expect(unwrapped(stdout)).toContain('Recorded: log directory /data/b of broker 1 is emptied.')
+  })
+
   test('directories that are hidden or were never seen are not called healthy', async () => {
     const { repair } = await cluster(ORDERS, { refuse: [{ resource: 'CLUSTER', operation: 'DESCRIBE' }] })
     expect((await repair()).said).toContain('hidden from this user')

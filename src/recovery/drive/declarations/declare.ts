@@ -139,10 +139,8 @@ export async function declarationOf(
   const done = questions.filter(
     ({ action }) => action.kind === 'declare' && (action.logDir === null || scopes.includes(action.logDir)),
   )
-  const logDirs = statement.logDirs.length > 0 || isOnlyPlace ? statement.logDirs : scopes.flatMap((path) => path ?? [])
-  const said = keepsState
-    ? placeText(broker, logDirs)
-    : declarationText({ ...statement, logDirs }, isDedicated ? 'controller' : 'broker')
+  const node = `${isDedicated ? 'controller' : 'broker'} ${broker}`
+  const said = keepsState ? placeText(broker, statement.logDirs) : declarationText(node, answer, scopes, mounts)
   const text = `Declared: ${said}.`
   const note = { id: `declared-${at.getTime()}`, kind: 'declare', title: text, reason: '', broker, partitions: [] }
   const events: IncidentEvent[] = [
@@ -172,8 +170,17 @@ function withMounts(pending: readonly Declaration[], mounts: readonly string[]):
   return pending.map((fact) => ({ ...fact, mounts: [...new Set([...fact.mounts, ...mounts])] }))
 }
 
-function declarationText({ broker, disks, logDirs }: DiskStatement, role: string): string {
-  return `the disks of ${role} ${broker} are ${disks}${logDirs.length === 0 ? '' : ` (paths: ${logDirs.join(', ')})`}`
+/** @param scopes the log directories that the statement is about. Null stands for all of them. */
+function declarationText(
+  node: string,
+  disks: DiskStatement['disks'],
+  scopes: readonly (string | null)[],
+  mounts: readonly string[],
+): string {
+  const dirs = scopes.filter((path) => path !== null)
+  const subject =
+    dirs.length === 0 ? 'the disks' : `log ${dirs.length === 1 ? 'directory' : 'directories'} ${dirs.join(', ')}`
+  return `${subject} of ${node} ${dirs.length === 1 ? 'is' : 'are'} ${disks}${mounts.length === 0 ? '' : ` (paths: ${mounts.join(', ')})`}`
 }
 
 /** A statement that only gives a place says nothing about the state of the disks, whichever word it has. */
