@@ -174,11 +174,11 @@ function entered(
 ): PartitionEffect {
   const { state, logs, leaderLog, recovers, unknownOn, beginsEmpty } = effect
   const isLed = recovers && leaderLog !== null
-  // If the log begins again, the offsets that only a salvage has must not pass for all that it had.
-  const onlySaved = isLed && beginsEmpty === null ? ledgers.savedOutside(state, leaderLog, logs) : NONE
+  // If the log begins again, the offsets that were seen earlier must not pass for all that it had.
+  const seenEarlier = isLed && beginsEmpty === null ? ledgers.seenOutside(state, leaderLog, logs) : NONE
   const watched = findPartition(incident.progress.partitions, state)
   const consumed = isLed ? rangesShownOnlyByCommits(watched) : NONE
-  const { ranges, ...amounts } = ledgers.truncate(state, effect.lacked.concat(onlySaved, consumed))
+  const { ranges, ...amounts } = ledgers.truncate(state, effect.lacked.concat(seenEarlier, consumed))
   const { truncated, lost } = amounts
   const committed =
     truncated === 0 ? 0 : distinctOffsets(commonRanges(ranges, committedIn(state, logs).concat(consumed)))

@@ -1,4 +1,4 @@
-import { ofThisIncident, savedRangesOutside } from '../../incident/ledger/ledger.js'
+import { ofThisIncident, seenRangesOutside } from '../../incident/ledger/ledger.js'
 import { rangesShownOnlyByCommits } from '../../incident/losses/unknown-losses.js'
 import { passedOverBrokerOf, seemsUnwritten } from '../../incident/origin/log-origin.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
@@ -67,10 +67,9 @@ function withCommittedEarlier(
 
 function rangesElsewhere(
   { incident, reading }: World,
-  { state, replicas, secured }: Partition,
+  { state, replicas }: Partition,
   evidence: PartitionEvidence,
 ): readonly LostRange[] {
-  if (secured.length === 0 && replicas.every(({ access, held }) => access === 'live' || held === null)) return NONE
   const watched = findPartition(incident.progress.partitions, state)
   if (watched === undefined) return NONE
   const known = evidence.replicas.flatMap((replica) => knownLog(replica) ?? [])
@@ -82,7 +81,7 @@ function rangesElsewhere(
           known.flatMap((log) => rangesOf(log).concat(compactedGaps(log, [held], NONE))),
         ),
   )
-  return ofThisIncident(watched, mergeRanges(seen.concat(savedRangesOutside(known, watched, reading.missingFolders))))
+  return ofThisIncident(watched, mergeRanges(seen.concat(seenRangesOutside(known, watched, reading.missingFolders))))
 }
 
 /**

@@ -1,4 +1,4 @@
-import { rangesToReplay, salvagesOf, savedRangesLackedBy, withTruncated } from '../../incident/ledger/ledger.js'
+import { rangesToReplay, salvagesOf, seenRangesLackedBy, withTruncated } from '../../incident/ledger/ledger.js'
 import type { WatchedPartition } from '../../incident/state/record.js'
 import { isLeftOutOfReplay } from '../../incident/state/recovery-options.js'
 import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
@@ -36,7 +36,7 @@ export function produce({
     if (state.leader !== null) return false
     const log = expectedLeaderLog(forecast.get(state), watched)
     if (log === null) return false
-    const led = withTruncated(watched, savedRangesLackedBy(log, watched, reading.missingFolders))
+    const led = withTruncated(watched, seenRangesLackedBy(log, watched, reading.missingFolders))
     return rangesToReplay(led, reading.missingFolders).length > 0
   }
   const isExpected =

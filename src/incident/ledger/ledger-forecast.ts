@@ -6,7 +6,7 @@ import { NONE } from '../../lib/shared-lists.js'
 import { newlyWatched } from '../state/change-watched.js'
 import type { PartitionRanges } from '../state/event.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
-import { ledgerOf, preservedIn, rangesToReplay, savedRangesLackedBy, withSalvage, withTruncated } from './ledger.js'
+import { ledgerOf, preservedIn, rangesToReplay, seenRangesLackedBy, withSalvage, withTruncated } from './ledger.js'
 
 /** What one step adds to a partition's ledger, in offsets. */
 export interface LedgerDifference {
@@ -67,11 +67,11 @@ export class LedgerForecast {
     return { ranges, truncated, countedBefore, saved, savedBySteps: saved - savedIn(now), lost: truncated - saved }
   }
 
-  /** `savedRangesLackedBy` with the saves of the whole path. */
-  savedOutside(partition: TopicPartition, leader: ReplicaLog, logs: readonly ReplicaLog[]): readonly LostRange[] {
+  /** `seenRangesLackedBy` with the saves of the whole path. */
+  seenOutside(partition: TopicPartition, leader: ReplicaLog, logs: readonly ReplicaLog[]): readonly LostRange[] {
     const now = this.#recorded.get(partition)
     if (now === undefined) return NONE
-    const lacked = savedRangesLackedBy(leader, this.#changed.get(partition)?.later ?? now, this.missingFolders, logs)
+    const lacked = seenRangesLackedBy(leader, this.#changed.get(partition)?.later ?? now, this.missingFolders, logs)
     return withoutRanges(lacked, now.cut)
   }
 

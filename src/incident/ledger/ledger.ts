@@ -1,10 +1,10 @@
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
-import { unmatchedIn } from '../../kafka/replication/log-ranges.js'
+import { compactedGaps, unmatchedIn } from '../../kafka/replication/log-ranges.js'
 import { allRangesOf, rangesOf } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
-import type { Progress, SavedRanges, WatchedPartition } from '../state/record.js'
+import { logsSeenIn, type Progress, type SavedRanges, type WatchedPartition } from '../state/record.js'
 
 /**
  * The fate of each offset that a partition's leader lacks. No offset is in two of the lists.
@@ -162,10 +162,10 @@ export function withTruncated(watched: WatchedPartition, ranges: readonly LostRa
 }
 
 /**
- * The saved offsets that none of `logs` has, and that do not count as truncated yet. They will once one of those logs
- * leads. Example: broker 1 had diverged with 16-19, which were saved before its disk was replaced.
+ * The offsets that a reading has seen or a salvage holds, that none of `logs` has, and that do not count as truncated
+ * yet. They will once one of those logs leads. Example: broker 1 was read with 16-19 before its disk was replaced.
  */
-export function savedRangesOutside(
+export function seenRangesOutside(
   logs: readonly ReplicaLog[],
   watched: WatchedPartition,
   missingFolders: ReadonlySet<string>,
@@ -173,17 +173,24 @@ export function savedRangesOutside(
   const saved = salvagesOf(watched, missingFolders)
     .flatMap(({ ranges }) => ranges)
     .filter(({ epoch }) => epoch !== null)
-  return saved.length === 0 ? NONE : withoutRanges(saved, watched.cut.concat(logs.flatMap(rangesOf)))
+  const outside = withoutRanges(watched.held.concat(saved), watched.cut.concat(logs.flatMap(rangesOf)))
+  if (outside.length === 0) return NONE
+  return mergeRanges(
+    withoutRanges(
+      outside,
+      logs.flatMap((log) => compactedGaps(log, logsSeenIn(watched), NONE)),
+    ),
+  )
 }
 
-/** The further saved offsets that will await a replay if this log leads, apart from those that `others` have. */
-export function savedRangesLackedBy(
+/** The further offsets that will count as truncated if this log leads, apart from those that `others` have. */
+export function seenRangesLackedBy(
   leader: ReplicaLog,
   watched: WatchedPartition,
   missingFolders: ReadonlySet<string>,
   others: readonly ReplicaLog[] = NONE,
 ): readonly LostRange[] {
-  return unmatchedIn(leader, savedRangesOutside(others, watched, missingFolders))
+  return unmatchedIn(leader, seenRangesOutside(others, watched, missingFolders))
 }
 
 /** The offsets that await their replay. Kafka's internal topics are never replayed. */
