@@ -90,7 +90,7 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return withProgress({
         ...withEarlierLossesSaved(progress, event.partitions),
         partitions: changed(progress, event.partitions, (watched, { ranges }) =>
-          observeSave(watched, event.folder, ranges),
+          observeSave(watched, { folder: event.folder, ranges, ...(event.isOfStep && { isOfStep: true }) }),
         ),
       })
     case 'saveDeleted':

@@ -14,11 +14,13 @@ export function saveSegments(world: World): ProposedStep | null {
   return rescueStep(world, 'saveSegments')
 }
 
-/** The step, if a wipe was noticed after it was last done. */
+/** The step, if a wipe was noticed after it was last done or skipped. */
 function rescueStep({ incident, reading }: World, kind: 'linkSegments' | 'saveSegments'): ProposedStep | null {
   const { wiped } = incident.remembered
   if (wiped.length === 0 || reading.hostsVia === undefined || !reading.isLive) return null
-  const last = incident.progress.timeline.findLast(({ step }) => step?.kind === kind && step.result === 'done')
+  const last = incident.progress.timeline.findLast(
+    ({ step }) => step?.kind === kind && (step.result === 'done' || step.result === 'skipped'),
+  )
   const isDue = last === undefined || wiped.some(({ noticedAt }) => noticedAt > last.at)
   return isDue ? { action: { kind }, partitions: wiped } : null
 }

@@ -181,9 +181,14 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
   }
 }
 
-/** The steps that the operator has skipped. Skipping a save gives up only its records, and later saves are still needed. */
+/** Skipping one of these gives up only the records that it names, and later ones are still needed. */
+const SKIPPED_ONCE: ReadonlySet<string> = new Set(['save', 'linkSegments', 'saveSegments'])
+
+/** The steps that the operator has skipped for the rest of the incident. */
 export function skippedStepsOf({ progress }: Incident): StepSummary[] {
-  return progress.timeline.flatMap(({ step }) => (step?.result === 'skipped' && step.kind !== 'save' ? step : []))
+  return progress.timeline.flatMap(({ step }) =>
+    step?.result === 'skipped' && !SKIPPED_ONCE.has(step.kind) ? step : [],
+  )
 }
 
 /** A step's id without a repetition suffix such as ".2". */

@@ -92,7 +92,14 @@ const truncation = z.object({
   coordinated: z.array(z.string()).exactOptional(),
 } satisfies Fields<Truncation>)
 
-const saved = z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges } satisfies Fields<SavedRanges>))
+const saved = z.array(
+  z.object({
+    folder: z.string(),
+    leaderEpoch: z.int(),
+    ranges,
+    isOfStep: z.literal(true).exactOptional(),
+  } satisfies Fields<SavedRanges>),
+)
 
 export const check = z.object({
   leaderEpoch: z.int(),

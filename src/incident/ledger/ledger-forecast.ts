@@ -45,7 +45,7 @@ export class LedgerForecast {
     for (const watched of partitions) this.#recorded.set(watched, watched)
     for (const [index, save] of plannedSaves.entries()) {
       const forecast = this.#forecastOf(save)
-      forecast.later = withSalvage(forecast.later, `planned save ${index}`, save.ranges)
+      forecast.later = withSalvage(forecast.later, { folder: `planned save ${index}`, ranges: save.ranges })
     }
   }
 

@@ -146,9 +146,10 @@ export function endOfUnsettled(
 }
 
 /** The partition after a save. Records of an earlier incident belong to this one once it has had to save them. */
-export function withSalvage(watched: WatchedPartition, folder: string, ranges: readonly LostRange[]): WatchedPartition {
+export function withSalvage(watched: WatchedPartition, save: Omit<SavedRanges, 'leaderEpoch'>): WatchedPartition {
   const { saved, state, earlier } = watched
-  const salvage = { folder, leaderEpoch: state?.leaderEpoch ?? 0, ranges }
+  const { folder, ranges } = save
+  const salvage = { ...save, leaderEpoch: state?.leaderEpoch ?? 0 }
   return {
     ...watched,
     saved: [...saved.filter((other) => other.folder !== folder), salvage],

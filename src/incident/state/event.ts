@@ -18,6 +18,7 @@ import type {
   Incident,
   Progress,
   RecoveryOptions,
+  SalvageMaker,
   StepResult,
   StepSummary,
   WatchedPartition,
@@ -118,7 +119,11 @@ export type IncidentEvent = { readonly at: Date } & (
   | { readonly type: 'declared'; readonly declarations: readonly Declaration[]; readonly isOldDiskBack: boolean }
   | { readonly type: 'step'; readonly step: StepSummary; readonly result: StepResult; readonly text: string }
   | { readonly type: 'damageFound'; readonly replicas: readonly (PartitionRanges & { readonly broker: number })[] }
-  | { readonly type: 'saved'; readonly folder: string; readonly partitions: readonly PartitionRanges[] }
+  | ({
+      readonly type: 'saved'
+      readonly folder: string
+      readonly partitions: readonly PartitionRanges[]
+    } & SalvageMaker)
   /** Recorded before the folder's records of these partitions are deleted. */
   | { readonly type: 'saveDeleted'; readonly folder: string; readonly partitions: readonly TopicPartition[] }
   | { readonly type: 'elected'; readonly partitions: readonly ElectionFacts[] }

@@ -277,8 +277,13 @@ export function logsSeenIn({ logs }: WatchedPartition): ReplicaLog[] {
   return logs.map(({ log, salvageable }) => salvageable ?? log)
 }
 
+export interface SalvageMaker {
+  /** Set if a step has made the salvage in a folder of its own. Only such a salvage is ever deleted. */
+  readonly isOfStep?: true
+}
+
 /** What one salvage holds of a partition. */
-export interface SavedRanges {
+export interface SavedRanges extends SalvageMaker {
   readonly folder: string
   /** The partition's leader epoch at the time of the save. */
   readonly leaderEpoch: number

@@ -1,11 +1,12 @@
 import { type LostRange, mergeRanges } from '../../kafka/replication/ranges.js'
 import { withSalvage } from '../ledger/ledger.js'
-import type { SeenLog, WatchedPartition } from '../state/record.js'
+import type { SavedRanges, SeenLog, WatchedPartition } from '../state/record.js'
 
 /** The partition after a save. A save reads logs too, so it can show offsets that no reading has seen. */
-export function observeSave(watched: WatchedPartition, folder: string, ranges: readonly LostRange[]): WatchedPartition {
+export function observeSave(watched: WatchedPartition, save: Omit<SavedRanges, 'leaderEpoch'>): WatchedPartition {
+  const { ranges } = save
   return {
-    ...withSalvage(watched, folder, ranges),
+    ...withSalvage(watched, save),
     logs: watched.logs.map((seen) => (reachBeyond(ranges, seen) ? { ...seen, isGrowing: true } : seen)),
     held: mergeRanges([...watched.held, ...ranges.filter(({ epoch }) => epoch !== null)]),
     // The partition is read again, to see which of these offsets its leader lacks.

@@ -1,7 +1,7 @@
 import { withoutSuffix } from '../../disks/log-dir/folder-names.js'
 import type { MountedLogDir } from '../../disks/log-dir/mounted-log-dir.js'
 import type { ElectedPartition } from '../../election/files/report-file.js'
-import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, isCompacted, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import { commonRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { rankOrder } from '../../kafka/replication/rank.js'
@@ -34,6 +34,17 @@ export function withEmptyLeader(
     ...(isCompacted ? { isCompacted } : {}),
     ...(isTiered ? { isTiered } : {}),
   }
+}
+
+/** `withEmptyLeader` for partitions whose topics the cluster knows. */
+export function withEmptyLeadersIn(
+  { topicConfigs }: ClusterSnapshot,
+  partitions: readonly Parameters<typeof withEmptyLeader>[0][],
+): ElectedPartition[] {
+  return partitions.map((partition) => {
+    const config = topicConfigs.get(partition.topic)
+    return withEmptyLeader(partition, { isCompacted: isCompacted(config), isTiered: config?.remoteStorage === true })
+  })
 }
 
 /** Plans to save the best log of each partition of these topics. Other replicas fill in what that log cannot supply. */

@@ -1,4 +1,3 @@
-import { basename, dirname, resolve } from 'node:path'
 import type { Assessment } from '../../../assessment/assessment.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
 import { record } from '../../../incident/incident-stores.js'
@@ -14,7 +13,7 @@ import { errorText } from '../../../lib/text/error-text.js'
 import { counted } from '../../../lib/text/wording.js'
 import { deleteSaved } from '../../../salvage/folder/delete-saved.js'
 import { readManifest } from '../../../salvage/manifest-file.js'
-import { type ConfirmedStepPorts, type StepPortsWithOptionalCluster, salvageFolderOf } from '../ports/performing.js'
+import type { ConfirmedStepPorts, StepPortsWithOptionalCluster } from '../ports/performing.js'
 
 interface Precaution {
   readonly watched: WatchedPartition
@@ -35,10 +34,9 @@ export async function deleteNeedlessSaves(
   // The end of the steps for some partitions is not the end of the recovery.
   if (assessment.choices.selection !== undefined) return false
   const ports = { ...others, cluster }
-  const parents = [ports.folders.salvages, salvageFolderOf(assessment, ports)].map((parent) => resolve(parent))
   const precautions = incident.progress.partitions
     .flatMap((watched) => precautionsOf(watched).map((save) => ({ watched, save })))
-    .filter(({ save: { folder } }) => isOfStep(folder, parents) && !reading.missingFolders.has(folder))
+    .filter(({ save: { folder, isOfStep } }) => isOfStep && !reading.missingFolders.has(folder))
   if (precautions.length === 0) return false
   let hasChanged = false
   try {
@@ -50,11 +48,6 @@ export async function deleteNeedlessSaves(
     ports.onEvent({ type: 'note', text: `Records that were saved as a precaution stay on disk: ${errorText(error)}` })
   }
   return hasChanged
-}
-
-/** A step names its folder after the time. What the operator or an election has saved has another name or place. */
-function isOfStep(folder: string, parents: readonly string[]): boolean {
-  return parents.includes(dirname(folder)) && /^salvage-\d{8}T\d{6}Z/.test(basename(folder))
 }
 
 async function heldInSync(

@@ -1,16 +1,17 @@
 import type { Assessment } from '../../../assessment/assessment.js'
 import { linkTruncatedSegments, openLinkedSegments } from '../../../disks/rescue/truncated-segments.js'
 import type { Disks } from '../../../hosts/disks.js'
+import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { savedRangesOf } from '../../../incident/ledger/ledger.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
-import { isCompacted, partitionName } from '../../../kafka/cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../../../kafka/replication/ranges.js'
 import { answeredWithin, untilStopped } from '../../../lib/deadline.js'
 import { groupBy } from '../../../lib/groups.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { brokerList, counted } from '../../../lib/text/wording.js'
 import type { PartitionLoss } from '../../../salvage/take/partition-salvage.js'
-import { withEmptyLeader } from '../../../salvage/whole-disks/whole-logs.js'
+import { withEmptyLeadersIn } from '../../../salvage/whole-disks/whole-logs.js'
 import type { StepOutcome } from '../ports/operator.js'
 import { brokerDiskAccess, type StepPortsWithOptionalCluster } from '../ports/performing.js'
 import { lossOfWanted, timestampedName } from './perform-save.js'
@@ -46,22 +47,17 @@ export async function performLinkSegments(
 
 /**
  * Links again, now also on stopped followers, whose start would delete the files, and saves the records for the replay.
- * It fails if a running follower's host could not be searched, since its files are about to be deleted.
+ * A step that is done is not proposed again, so it fails while any such file may be unsaved.
  */
 export async function performSaveSegments(
   assessment: Assessment,
   performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome> {
-  const { snapshot, planning } = assessment.reading
-  const { wiped } = assessment.incident.remembered
   const disks = brokerDiskAccess(performer.hosts, assessment)
   const linking = [...followersOfWiped(assessment)].map(([broker, names]) => linkOn(assessment, disks, broker, names))
   const linked = await untilStopped(Promise.all(linking), performer.stop)
   const dirs = await Promise.all(linked.map(({ broker, folders }) => openLinkedSegments(disks, broker, folders)))
-  const logs = wiped.map((one) => {
-    const config = snapshot.topicConfigs.get(one.topic)
-    return withEmptyLeader(one, { isCompacted: isCompacted(config), isTiered: config?.remoteStorage === true })
-  })
+  const logs = withEmptyLeadersIn(assessment.reading.snapshot, assessment.incident.remembered.wiped)
   const { folder, records, problems } = await saveWholeLogs(
     assessment,
     dirs.flat(),
@@ -69,20 +65,32 @@ export async function performSaveSegments(
     performer,
     unsavedOfWipes(assessment),
   )
-  if (folder !== null) await recordSalvage(performer, folder)
+  if (folder !== null) await recordSalvage(performer, folder, { isOfStep: true })
   const unsearched = linked.filter((one) => one.problems.length > 0).map(({ broker }) => broker)
+  const awaited = unsearched.filter((broker) => mayKeepSegments(assessment, broker))
+  const stopped = awaited.filter((broker) => assessment.reading.planning.brokers.get(broker) !== 'up')
   const sentences = [
     folder === null
       ? 'Found no unsaved records in truncated segments.'
       : `Saved ${counted(records, 'record')} in ${folder}.`,
     linksText(linked),
     unsearched.length > 0 && `The disks of ${brokerList(unsearched)} could not be searched completely.`,
+    problems.length > 0 && 'Some truncated segments are not saved completely.',
+    stopped.length > 0 &&
+      `If this step is skipped, the start of ${brokerList(stopped)} deletes the segments there unsaved. If those disks are lost, declare that instead.`,
   ]
   return {
-    isDone: !performer.stop.aborted && !unsearched.some((broker) => planning.brokers.get(broker) === 'up'),
+    isDone: !performer.stop.aborted && awaited.length + problems.length === 0,
     text: sentences.filter(Boolean).join(' '),
     notes: [...linked.flatMap((one) => one.problems), ...problems],
   }
+}
+
+/** Whether a follower runs, or will start with a disk that has held a wiped partition. */
+function mayKeepSegments({ incident, reading }: Assessment, broker: number): boolean {
+  const { returns, fateOf } = brokerDisksLookup(incident)(broker)
+  const isKept = (wiped: TopicPartition): boolean => ['kept', 'unsure'].includes(fateOf(wiped, undefined))
+  return reading.planning.brokers.get(broker) === 'up' || (returns && incident.remembered.wiped.some(isKept))
 }
 
 /** The names of the wiped partitions, by each broker that has had to truncate them. */

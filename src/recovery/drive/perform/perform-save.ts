@@ -6,12 +6,7 @@ import { HostError } from '../../../hosts/files.js'
 import { record } from '../../../incident/incident-stores.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../../kafka/cluster/replica-log.js'
-import {
-  type ClusterSnapshot,
-  isCompacted,
-  type PartitionState,
-  partitionName,
-} from '../../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, type PartitionState, partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { Loss } from '../../../kafka/replication/loss.js'
 import { distinctOffsets } from '../../../kafka/replication/loss.js'
 import { offsetsIn } from '../../../kafka/replication/ranges.js'
@@ -28,7 +23,7 @@ import { rememberSalvage } from '../../../salvage/produce/history-folders.js'
 import type { PartitionLoss } from '../../../salvage/take/partition-salvage.js'
 import type { ClusterToSave } from '../../../salvage/take/take.js'
 import { takeSalvage } from '../../../salvage/take/take-salvage.js'
-import { withEmptyLeader } from '../../../salvage/whole-disks/whole-logs.js'
+import { withEmptyLeadersIn } from '../../../salvage/whole-disks/whole-logs.js'
 import { withPartitionCount } from '../ports/meter.js'
 import type { StepOutcome } from '../ports/operator.js'
 import {
@@ -72,11 +67,11 @@ export async function performSave(
     const plan = { clusterId, planId: action.disk === null ? randomUUID() : null, partitions }
     const ports = { clock, processes: journals.processes }
     const report = await takeSalvage(source.cluster, plan, folder, ports, options, emit).catch(
-      recordingSavedPart(performer, folder),
+      recordingSavedPart(performer, folder, { isOfStep: true }),
     )
     await rememberSalvage(folders.salvageIndex, clusterId, folder)
     // A second pass over a dying disk can take long, and may be stopped or fail.
-    await record(performer, clusterId, salvageSavedEvent(folder, report, clock.now()))
+    await record(performer, clusterId, salvageSavedEvent(folder, report, clock.now(), { isOfStep: true }))
     return saveOutcome(job, { report, problems: source.problems, isStopped: stop.aborted, at: clock.now() })
   }
   if (action.disk === null) return take(brokersAsSource(job, fetched ?? performer.cluster))
@@ -171,9 +166,6 @@ async function openDisk(
   states: readonly PartitionState[],
   options: DiskReadOptions,
 ): Promise<RecordsOnlyOnDisk> {
-  const elected = states.map((state) => {
-    const config = snapshot.topicConfigs.get(state.topic)
-    return withEmptyLeader(state, { isCompacted: isCompacted(config), isTiered: config?.remoteStorage === true })
-  })
+  const elected = withEmptyLeadersIn(snapshot, states)
   return findRecordsOnlyOnDisk(dirs, { clusterId: snapshot.clusterId, elected }, undefined, options)
 }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import { type IncidentStores, record } from '../../../incident/incident-stores.js'
 import type { IncidentEvent, PartitionRanges } from '../../../incident/state/event.js'
+import type { SalvageMaker } from '../../../incident/state/record.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../../kafka/replication/ranges.js'
@@ -21,14 +22,19 @@ export function mergeRangesByPartition(
 }
 
 /** The event that records a salvage. Only the offsets that its manifest lists count as saved. */
-export function salvageSavedEvent(folder: string, { files }: Pick<SalvageManifest, 'files'>, at: Date): IncidentEvent {
-  return { type: 'saved', folder: resolve(folder), partitions: mergeRangesByPartition(files), at }
+export function salvageSavedEvent(
+  folder: string,
+  { files }: Pick<SalvageManifest, 'files'>,
+  at: Date,
+  maker?: SalvageMaker,
+): IncidentEvent {
+  return { type: 'saved', folder: resolve(folder), partitions: mergeRangesByPartition(files), ...maker, at }
 }
 
-/** Records a salvage that was taken outside the steps, so that the steps replay it and do not save its records again. */
-export async function recordSalvage(stores: IncidentStores, folder: string): Promise<void> {
+/** Records a salvage, so that the steps replay it and do not save its records again. */
+export async function recordSalvage(stores: IncidentStores, folder: string, maker?: SalvageMaker): Promise<void> {
   const manifest = await readManifest(folder)
-  await record(stores, manifest.clusterId, salvageSavedEvent(folder, manifest, new Date()))
+  await record(stores, manifest.clusterId, salvageSavedEvent(folder, manifest, new Date(), maker))
 }
 
 /**
@@ -46,10 +52,14 @@ export async function recordWholeDisks(stores: IncidentStores, folder: string): 
 }
 
 /** For `catch`: records what a take saved before its folder filled up, so that the next one needs room only for the rest. */
-export function recordingSavedPart(stores: IncidentStores, folder: string): (error: unknown) => Promise<never> {
+export function recordingSavedPart(
+  stores: IncidentStores,
+  folder: string,
+  maker?: SalvageMaker,
+): (error: unknown) => Promise<never> {
   return async (error) => {
     if (error instanceof SalvageFolderError && error.isSavedPartKept)
-      await recordSalvage(stores, folder).catch(() => {})
+      await recordSalvage(stores, folder, maker).catch(() => {})
     throw error
   }
 }

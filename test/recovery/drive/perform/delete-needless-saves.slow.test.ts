@@ -2,13 +2,15 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { STEP_RISK_CODES } from '../../../../src/assessment/steps/step.js'
+import { localStores } from '../../../../src/cli/tasks/journals.js'
+import { recordSalvage } from '../../../../src/recovery/drive/perform/record-salvage.js'
 import { readManifest } from '../../../../src/salvage/manifest-file.js'
 import { played, unwrapped } from '../../../cli/played.js'
 
 const RECOVER = ['recover', '--yes', '--accept', STEP_RISK_CODES.join()]
 
 /** Broker 1 led last, and was killed. Broker 2 has 50 records of each topic, and broker 1 returns with so many. */
-async function savedBeforeStart(ends: Readonly<Record<string, number>>, ...flags: string[]) {
+async function saved(ends: Readonly<Record<string, number>>, ...flags: string[]) {
   const log = (logEndOffset: number) => ({ logDir: '/a', logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
   const offline = { partition: 0, assignment: [1, 2], leader: -1, leaderEpoch: 3, isr: [], elr: [1], lastKnownElr: [1] }
   const config = { 'retention.ms': '-1', 'unclean.leader.election.enable': 'false', 'min.insync.replicas': '2' }
@@ -27,6 +29,11 @@ async function savedBeforeStart(ends: Readonly<Record<string, number>>, ...flags
   await night.run('declare', '--broker', '1', '--disks', 'intact')
   await night.run(...RECOVER, '--step', 'save', ...flags.map((flag) => flag.replace('FOLDER', night.folder)))
   const [folder]: [string] = JSON.parse((await night.run('incident', 'show', '--json')).stdout).folders
+  return { night, folder }
+}
+
+async function savedBeforeStart(...given: Parameters<typeof saved>) {
+  const { night, folder } = await saved(...given)
   await night.walk(async ({ kind }) => kind !== 'produce')
   return { night, folder }
 }
@@ -62,5 +69,13 @@ test('a precaution stays while an in-sync replica does not report its log', asyn
   const { night, folder } = await savedBeforeStart({ orders: 60 })
   night.simulator.addFault({ api: 'ListOffsets', broker: 2, error: 29 })
   await night.run(...RECOVER)
+  expect(existsSync(folder)).toBe(true)
+})
+
+test('what the operator has saved stays, also if its folder is named like that of a step', async () => {
+  const { night, folder } = await saved({ orders: 60 })
+  await recordSalvage(localStores(), folder)
+  await night.walk()
+  expect((await night.run(...RECOVER)).exit).toBe(0)
   expect(existsSync(folder)).toBe(true)
 })
