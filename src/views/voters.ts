@@ -17,13 +17,17 @@ const PROCESSES = {
   serving: 'running',
 } as const
 
-function verdictOf({ process, problem, log, isCurrent, isVoter, standing, partsAt }: NodeOnHost): string {
-  if (process === null) return 'not read'
+function verdictOf(
+  { process, problem, log, isCurrent, standing, partsAt }: NodeOnHost,
+  nodes: readonly NodeOnHost[],
+): string {
+  if (process === null && log === null) return 'not read'
   if (standing === 'rival' || standing === 'fork') return partsAt === undefined ? 'OTHER VOTERS' : 'OTHER HISTORY'
-  if (problem !== null) return 'cannot vote'
+  if (problem !== null && process !== null) return 'cannot vote'
   if (log === null) return 'EMPTY'
   if (log.isDamaged) return 'DAMAGED'
-  return isCurrent || (!isVoter && standing === 'best') ? 'best' : 'behind'
+  const better = comparedNodes(nodes).find((node) => !node.isCurrent && node.standing === 'best')
+  return (better === undefined ? isCurrent : standing === 'best') ? 'best' : 'behind'
 }
 
 /** The voters, and any other node whose copy of the metadata log is of another history, or better than theirs. */
@@ -41,7 +45,7 @@ export function votersTable(nodes: readonly NodeOnHost[] = []): Document {
       { title: 'VOTER', align: 'right', cell: ({ id, isVoter }) => (isVoter ? String(id) : `(${id})`) },
       { title: 'HOST', cut: 'middle', drop: 1, cell: ({ host }) => host ?? '?' },
       { title: 'PROCESS', cell: ({ process }) => (process === null ? '?' : PROCESSES[process]) },
-      { title: 'METADATA LOG', cell: verdictOf },
+      { title: 'METADATA LOG', cell: (node) => verdictOf(node, nodes) },
       { title: 'EPOCH', align: 'right', cell: ({ log }) => (log === null ? '-' : count(log.epoch)) },
       { title: 'END OFFSET', align: 'right', cell: ({ log }) => (log === null ? '-' : count(log.offset)) },
     ],
@@ -113,6 +117,6 @@ export function failedControllerTexts({ reading: { snapshot } }: Assessment): st
 /** The table in one line, for a screen that has no room for it: "node 1 best, node 2 behind, node 3 EMPTY". */
 export function votersText({ nodes = [] }: ClusterSnapshot): string {
   return comparedNodes(nodes)
-    .map((node) => `node ${node.id} ${verdictOf(node)}`)
+    .map((node) => `node ${node.id} ${verdictOf(node, nodes)}`)
     .join(', ')
 }

@@ -164,6 +164,18 @@ test('a static quorum with a damaged majority keeps its voters, and starts from 
   expect([damage, voters, image?.partitions.length]).toEqual([null, null, 2])
 })
 
+test('a static quorum is rebuilt on the one host that is reached, and the step orders the other starts', async () => {
+  const { run, folder, dirOf, settingsOf, append, logOf } = await blackout('static')
+  await append(2, 1)
+  const { end } = await logOf(2)
+  for (const node of [2, 3]) rmSync(settingsOf(node))
+  for (const node of [2, 3]) await run('declare', '--broker', String(node), '--disks', 'emptied')
+  renameSync(dirOf(2), join(folder, 'copy'))
+  const { stdout } = await run('recover', '--yes', '--accept', 'staleMetadata', '--metadata-copy', join(folder, 'copy'))
+  expect(unwrapped(stdout)).toMatch(/from that of node 2.+start node 1 yourself, and then 1 of them/)
+  expect((await logOf(1)).end!.offset).toBe(end!.offset + 1)
+})
+
 test('a node that would elect itself is named by inspect, and its copy is moved out before any start', async () => {
   const { next, run, metadataOf, directoryOf } = await blackout('static')
   rmSync(metadataOf(1), { recursive: true })

@@ -22,7 +22,7 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
   const controllers = controllersBesideQuorum(world)
   const restarting =
     controllers.length === 0 || world.reading.hostsVia === undefined ? [] : restartingNodesToHold(world)
-  return controllers.flatMap((id) => {
+  const steps = controllers.flatMap((id) => {
     if (restarting.includes(id)) return holdOf(world, id)
     const node = stoppedControllerOf(world, id)
     if (!node.disks.returns || !awaitsStart(world, id)) return []
@@ -32,6 +32,9 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
       : [inspectStoppedNode(world, node), nextRemedyOf(world, node), manualFixBeforeStart(world, node)]
     return work.find(isOpen) ?? startOf(world, id)
   })
+  // All disks are looked at first, so that one dry run shows every remedy and start.
+  const looks = steps.filter(({ action }) => action.kind === 'inspect')
+  return looks.length > 0 ? looks : steps
 }
 
 /** The nodes that follow a dynamic quorum without a vote: on a replaced disk, or since a step has taken them out. */

@@ -1,6 +1,6 @@
 import { faultText } from '../../incident/state/start-faults.js'
-import { byLogEnd, isRunning, isStalled, majorityOf, type NodeOnHost } from '../../kafka/cluster/nodes.js'
-import type { VoterChange } from '../../kafka/cluster/voter-set.js'
+import { byLogEnd, isRunning, isStalled, isUnread, majorityOf, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import { isDynamic, type VoterChange } from '../../kafka/cluster/voter-set.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
 import { asSentence, brokerList, capitalized, count } from '../../lib/text/wording.js'
@@ -37,7 +37,7 @@ export function quorumStepTitleAndReason({
   if (lost !== undefined)
     return {
       title: `Replace node ${lost[0]}, because the voters that are left are no majority.`,
-      reason: `Set up a machine with its node.id, address and settings, and do not start it yet. Then run "declare --broker ${lost[0]} --disks emptied", and the steps go on. Start only the nodes that they name, because empty voters could elect each other and erase the metadata. Changes of the metadata that only the lost voters had are gone.${keep}`,
+      reason: `Set up a machine with its node.id, address and settings, and do not start it yet. Then run "declare --broker ${lost[0]} --disks emptied", and the steps go on. Start only the nodes that they name, because empty voters could elect each other and erase the metadata. Changes of the metadata that only the lost voters had are gone.${keep}${REBUILD_OFFER}`,
     }
   if (controllerOnly.length === 0)
     return {
@@ -63,12 +63,15 @@ function nodesText(ids: readonly number[]): string {
   return ids.map((id) => `node ${id}`).join(' and ')
 }
 
-export function rebuildWords(target: number, { cause, source, isDynamic, cleared, formatted }: QuorumRebuild): Words {
+export function rebuildWords(
+  target: number,
+  { cause, source, isDynamic: isAlone, cleared, formatted }: QuorumRebuild,
+): Words {
   const { epoch, offset } = source.end
   const reasons = [
     REBUILD_CAUSES[cause],
     `This step saves every copy of the metadata log, and gives node ${target} the best one, which is that of node ${source.id} (epoch ${count(epoch)}, offset ${count(offset)}).`,
-    isDynamic && `Node ${target} becomes the only voter, and later steps add the others.`,
+    isAlone && `Node ${target} becomes the only voter, and later steps add the others.`,
     cleared.length > 0 && `The copy of ${nodesText(cleared)} is moved out.`,
     formatted.length > 0 && `The blank disks of ${nodesText(formatted)} are formatted.`,
   ]
@@ -143,7 +146,7 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
   })
   const dirs = nodes.flatMap(({ id, isBroker }) => (isBroker ? `--log-dir ${hostPath(id)}` : []))
   const save = `If the metadata is lost for good, start no node. Save the disks with "salvage take ${dirs.join(' ')} --output FOLDER" and the same options as here, and replay them into a new cluster.`
-  const unread = nodes.filter(({ process, log, isVoter }) => process === null && (isVoter || log === null))
+  const unread = nodes.filter(isUnread)
   switch (obstacle) {
     case 'metadataLost':
       return {
@@ -196,8 +199,18 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
           `A quorum needs ${majorityOf(nodes)} of the ${voters.length} voters.`,
           ...problems,
           ...faults.map(faultText),
+          ...startsByHandText(nodes),
           save,
         ].join(' '),
       }
   }
+}
+
+/** The order in which the replacements of a static quorum cannot outvote the best log, if no step can start them. */
+function startsByHandText(nodes: readonly NodeOnHost[]): string[] {
+  const best = nodes.find(({ isVoter, standing }) => isVoter && standing === 'best')
+  if (best === undefined || !nodes.some(isUnread) || isDynamic(nodes.flatMap(({ entry }) => entry ?? []))) return []
+  return [
+    `If no host prefix reaches the replacements, start node ${best.id} yourself, and then ${majorityOf(nodes) - 1} of them, formatted with this cluster's id. Start the others only once the quorum works.`,
+  ]
 }

@@ -5,6 +5,7 @@ import {
   hasWholeLog,
   isRunning,
   isStalled,
+  isUnread,
   majorityOf,
   type NodeOnHost,
   withoutMetadata,
@@ -44,13 +45,16 @@ export function rebuildSteps(
   const candidates = usable.filter(({ isVoter, controller }) => (isDynamicQuorum ? controller?.listener : isVoter))
   const [target] = candidates.toSorted(byFitness)
   // The members of a static quorum are in every node's settings, so a majority of them has to return.
-  if (target === undefined || (!isDynamicQuorum && candidates.length < majorityOf(nodes))) return []
+  const byHand = voters.filter(({ id, process }) => process === null && brokerDisksLookup(world.incident)(id).returns)
+  if (target === undefined || (!isDynamicQuorum && candidates.length + byHand.length < majorityOf(nodes))) return []
   const cleared = voters.filter(
     (node) =>
       node !== target && node.log !== null && (node.log.isDamaged || (isDynamicQuorum && node.problem === null)),
   )
   const stops = stopControllers(world, [target, ...cleared], () => STOP_REASON)
-  if (stops.length > 0) return stops
+  const accept = cause === 'moved' ? [] : (['staleMetadata'] as const)
+  // No node is stopped for a rebuild whose risk is not accepted.
+  if (stops.length > 0) return stops.map((stop) => ({ ...stop, accept: [...(stop.accept ?? []), ...accept] }))
   const rebuild: QuorumRebuild = {
     cause,
     source: { id: source.id, end: source.log },
@@ -59,7 +63,6 @@ export function rebuildSteps(
     formatted: usable.flatMap(({ id, disk }) => (disk === 'blank' ? id : [])),
     unreached: voters.flatMap(({ id, process }) => (process === null ? id : [])),
   }
-  const accept = cause === 'moved' ? [] : (['staleMetadata'] as const)
   return [{ action: { kind: 'rebuildQuorum', broker: target.id, ...rebuild }, partitions: [], accept }]
 }
 
@@ -91,9 +94,8 @@ function causeOfRebuild(world: World, nodes: readonly NodeOnHost[], source: Node
   return reachable.length < needed - 1 && !works ? 'moved' : null
 }
 
-/** A copy of its log answers for a broker whose host cannot be read. A voter may also still vote. */
-function isSilent({ process, disk, isVoter, log }: NodeOnHost): boolean {
-  return isVoter ? process === null || disk !== undefined : process === null && (log === null || disk !== undefined)
+function isSilent(node: NodeOnHost): boolean {
+  return isUnread(node) || (node.disk !== undefined && (node.isVoter || node.process === null))
 }
 
 /** A blank disk is taken only on the operator's word, and no step changes the cluster id of a disk. */

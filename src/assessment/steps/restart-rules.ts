@@ -30,8 +30,9 @@ export function stopControllers(
   return nodes.flatMap((node) => {
     const { action, ...hold } = holdOf(world, node.id)
     if (!isRunning(node) || action.kind !== 'stop' || world.settled.has(restartHoldId(node.id))) return []
-    const accept = node.process === 'controller' ? [] : (['killHung'] as const)
-    return { ...hold, action: { ...action, quorumReason: reasonOf(node) }, accept }
+    const kill =
+      node.process === 'controller' ? '' : ' Without a quorum a broker cannot finish its shutdown, so it may be killed.'
+    return { ...hold, action: { ...action, quorumReason: reasonOf(node) + kill } }
   })
 }
 

@@ -9,6 +9,7 @@ import {
   isRivalController,
   isRunning,
   isStalled,
+  isUnread,
   majorityOf,
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
@@ -211,11 +212,13 @@ function nextVoter(
   const behind = counted.filter(({ isCurrent }) => !isCurrent).length
   const isBestCounted = counted.some(({ isCurrent }) => isCurrent)
   if (behind >= needed && !isBestCounted) return 'staleMajority'
-  const isUnread = ({ id, process }: NodeOnHost): boolean => process === null && !isDeclaredLost(world, id)
   const isProven = voters.filter(hasWholeLog).length >= needed
-  if (!isProven && voters.some(isUnread)) return 'unreadVoter'
-  const isBetterCopy = ({ isVoter, log, problem }: NodeOnHost): boolean =>
-    !isVoter && problem === null && log?.isDamaged === false && byLogEnd(log, best?.log ?? null) > 0
+  if (!isProven && nodes.some((node) => isUnread(node) && !isDeclaredLost(world, node.id))) return 'unreadVoter'
+  const isBetterCopy = ({ isVoter, log, problem, standing }: NodeOnHost): boolean =>
+    !isVoter &&
+    (problem === null || standing === 'best') &&
+    log?.isDamaged === false &&
+    byLogEnd(log, best?.log ?? null) > 0
   if (!isProven && nodes.some(isBetterCopy)) return 'betterCopy'
   if (best === undefined) return 'metadataLost'
   const canStart = (node: NodeOnHost): boolean => {

@@ -131,6 +131,11 @@ export function isController({ reading, incident }: Evidence, id: number): boole
   return isKnown && reading.isLive && snapshot.brokers.every((broker) => broker.id !== id)
 }
 
+/** "broker 1", or "controller 101" for a node without the broker role. */
+export function nodeNameOf(evidence: Evidence, id: number): string {
+  return `${isController(evidence, id) ? 'controller' : 'broker'} ${id}`
+}
+
 /** The dedicated controllers, while the quorum works. Empty without a quorum, or without metadata that lists the brokers. */
 export function controllersBesideQuorum(evidence: Evidence): number[] {
   const { snapshot, isLive } = evidence.reading

@@ -79,6 +79,11 @@ export function isRunning({ process }: Pick<NodeOnHost, 'process'>): boolean {
   return process !== null && process !== 'stopped'
 }
 
+/** Whether its host cannot be read. A copy of its log stands in for a broker, but not for a voter, which may still vote. */
+export function isUnread({ process, isVoter, log }: NodeOnHost): boolean {
+  return process === null && (isVoter || log === null)
+}
+
 /** Whether the node's start, or its further run, could give the cluster another history or a second quorum. */
 export function isRivalController({ standing, controller }: NodeOnHost): boolean {
   return standing === 'rival' && controller !== undefined

@@ -81,7 +81,8 @@ export class NodeReader {
     const found = new Map<number, Found>()
     const problems = new Map<number, string>()
     const tried = new Set<string>()
-    for (let leads = await this.#named(first, problems); leads.length > 0; ) {
+    const copies = await Promise.all(this.copies.map(readCopy))
+    for (let leads = await this.#named([...first, ...copies.flatMap(leadsOf)], problems); leads.length > 0; ) {
       const due = new Map(leads.toReversed().map((lead) => [lead.id, lead]))
       const round = [...due.values()].map(async ({ id, host }) => {
         tried.add(`${id} ${host}`)
@@ -106,8 +107,8 @@ export class NodeReader {
       return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
     this.#idleState = state
     const onHosts = await withLateStarts(await caughtUp([...found.values()]))
-    const copies = await Promise.all(this.copies.map((dir) => readCopy(dir, onHosts)))
-    const read = clusterOf([...onHosts, ...copies.filter(({ id }) => !found.has(id))], problems)
+    const copied = copies.filter(({ id }) => !found.has(id)).map((copy) => withVotersOf(onHosts, copy))
+    const read = clusterOf([...onHosts, ...copied], problems)
     if (typeof read === 'string' || read.nodes.length === 1) return read
     const [before, end] = [this.#lastEnd, read.nodes.find(({ isCurrent }) => isCurrent)?.log ?? null]
     this.#lastEnd = end
@@ -204,19 +205,22 @@ async function readNode(disks: Disks, id: number, host: string | null): Promise<
   }
 }
 
-/** Only settings name the voters of a static quorum, so a copy gets those of the nodes that were found. @throws InputFileError */
-async function readCopy(dir: string, found: readonly Found[]): Promise<Found> {
+/** @throws InputFileError */
+async function readCopy(dir: string): Promise<Found> {
   const place = { disks: localDisks, metadataDir: dir }
   const [meta, log] = [await metaIn(localDisks, dir).catch(unusable), await readRecent(place)]
   if (meta === null || log.end === null)
     throw new InputFileError(
       `--metadata-copy ${dir}: needs both the meta.properties and the ${METADATA_FOLDER} of a node`,
     )
-  const values = new Map(
-    found.flatMap(({ settings }) => [...settings.values].filter(([key]) => key === VOTERS_SETTING)),
-  )
-  const settings = { file: null, values, overridden: [], isControllerOnly: false }
+  const settings = { file: null, values: new Map(), overridden: [], isControllerOnly: false }
   return { ...place, id: meta.broker, host: null, process: null, settings, config: null, hasOneDir: false, meta, log }
+}
+
+/** The voters of a static quorum are in the settings, so a copy gets those of the nodes that were found. */
+function withVotersOf(found: readonly Found[], copy: Found): Found {
+  const voters = found.flatMap(({ settings }) => [...settings.values].filter(([key]) => key === VOTERS_SETTING))
+  return { ...copy, settings: { ...copy.settings, values: new Map(voters) } }
 }
 
 /** An only voter that has lost its meta.properties belongs to the cluster with whose id its deployment formats. */

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { contentsOf } from '../../hosts/on-hosts.js'
@@ -53,7 +53,7 @@ export function testRebuilds(version: string): void {
     await robot.succeed('status', '--exit-code')
   })
 
-  test('the only controller of a static quorum has a damaged log; the rebuild is undone, and then killed', async () => {
+  test('the only static voter has a damaged log, with an undo and a kill; then none', async () => {
     const site = await quorumSite({ version })
     const { robot } = site
     const expectNoFailedWrite = await site.produceMeanwhile()
@@ -74,6 +74,18 @@ export function testRebuilds(version: string): void {
 
     await killWhen('the next rebuild to begin its changes', () => site.journalsOf(100).length === 2)
     await site.recover('damaged log')
+    await site.expectWhole()
+
+    // The disk is lost, and the program runs on the controller's host, from which it reaches no other.
+    await site.replace(100)
+    const copies = site.kafka.brokers.flatMap(({ id, logDirs }) => {
+      const copy = join(site.kafka.folder, `copy-${id}`)
+      for (const name of ['meta.properties', METADATA])
+        cpSync(join(logDirs[0]!, name), join(copy, name), { recursive: true })
+      return ['--metadata-copy', copy]
+    })
+    const here = ['--host-prefix', 'env', '--server-properties', join(site.homeOf(100), 'server.properties')]
+    await robot.succeed('recover', '--yes', '--accept', 'staleMetadata', '--disks', '100=emptied', ...here, ...copies)
     await site.expectWhole()
     await expectNoFailedWrite()
   })

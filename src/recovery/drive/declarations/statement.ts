@@ -106,7 +106,10 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
       // A starting broker truncates its logs before they can be read over the network, so even an intact disk is worth
       // mounting.
       const paths = {
-        down: `${here}; after emptied, name the emptied directories unless all are`,
+        down:
+          action.ofQuorum === 'controller'
+            ? null
+            : `${here}; after emptied, name the emptied directories unless all are`,
         directory: here,
         returned: null,
       }

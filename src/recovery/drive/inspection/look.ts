@@ -7,7 +7,7 @@ import type { Disks } from '../../../hosts/disks.js'
 import { nullIfUnreadable } from '../../../hosts/files.js'
 import type { Declaration } from '../../../incident/detectors/declarations.js'
 import { lookAt } from '../../../incident/disks/host-reads.js'
-import { isController } from '../../../incident/nodes/node-state.js'
+import { isController, nodeNameOf } from '../../../incident/nodes/node-state.js'
 import { wasHeldLast } from '../../../incident/nodes/restart-holds.js'
 import type { IncidentEvent } from '../../../incident/state/event.js'
 import type { HostRead } from '../../../incident/state/record.js'
@@ -98,17 +98,18 @@ export async function inspectAndDeclareHostDisks(
   const isProvisional = areRolesOpen(assessment.reading.snapshot)
   const at = performer.clock.now()
   const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
+  const node = nodeNameOf(assessment, broker)
   if (examined instanceof Error) {
     const cause = examined instanceof InUseError ? await runningText(disks, broker, examined) : examined.message
     return {
       isDone: false,
-      text: `The disks of broker ${broker} stay unread. ${cause}`,
+      text: `The disks of ${node} stay unread. ${cause}`,
       notes: [],
       events: [looked],
       faults,
     }
   }
-  const subject = logDir === null ? `The disks of broker ${broker}` : `The files in ${logDir} on broker ${broker}`
+  const subject = logDir === null ? `The disks of ${node}` : `The files in ${logDir} on ${node}`
   if (examined === null)
     return { isDone: true, text: `${subject} have no record to save.`, notes: [], events: [looked], faults }
   // A later look follows a remedy or a fix, and would repeat a failure that this work has removed.
@@ -116,7 +117,7 @@ export async function inspectAndDeclareHostDisks(
   const isFirst = logDir === null && held === undefined && lookAt(progress, broker, null) === undefined
   const failure =
     (isFirst &&
-      (await untilStopped(failureNotes(examined, wasHeldLast(progress, broker)), performer.stop).catch(
+      (await untilStopped(failureNotes(node, examined, wasHeldLast(progress, broker)), performer.stop).catch(
         nullIfUnreadable,
       ))) ||
     []
@@ -177,12 +178,13 @@ function logEndsOf({ inspection }: DiskExamination): NonNullable<HostRead['logs'
 }
 
 async function failureNotes(
+  node: string,
   { broker, disks, dirs, findings }: DiskExamination & DiskExaminationRequest,
   wasHeld: boolean,
 ): Promise<string[]> {
   const last = await readLastStartFromServerLog(disks, await disks.layoutOf(broker))
   const failure = await lastFailureOfStoppedBroker(disks, last, dirs, findings, wasHeld)
-  return failure === null ? [] : [`The last run of broker ${broker} failed. ${failure.text}`]
+  return failure === null ? [] : [`The last run of ${node} failed. ${failure.text}`]
 }
 
 function describeVerdict(

@@ -58,7 +58,9 @@ export class NodeChanger {
   async #performOwn(name: HostCommand['name'], own: PlannedChange): Promise<void> {
     const { step, assessment } = this.job
     const perform = () => this.#perform(name, own)
-    if (!step?.accept.includes('killHung') || assessment.reading.hostsVia === undefined) return perform()
+    const isWithoutQuorum = step?.action.kind === 'stop' && step.action.quorumReason !== undefined
+    if (!(isWithoutQuorum || step?.accept.includes('killHung')) || assessment.reading.hostsVia === undefined)
+      return perform()
     if (await stopOrKill(this.#disks(), own.broker, this.ports, this.operator.stop, perform))
       this.#text += ' The hung process had to be killed.'
   }

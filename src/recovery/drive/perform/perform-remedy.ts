@@ -7,6 +7,7 @@ import { orderedRemedyChanges, toStartFault } from '../../../disks/inspection/di
 import { applyRemedy } from '../../../disks/remedy/remedy.js'
 import { nullIfUnreadable } from '../../../hosts/files.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
+import { nodeNameOf } from '../../../incident/nodes/node-state.js'
 import { faultCausesText, isRemediable } from '../../../incident/state/start-faults.js'
 import { INTERNAL_TOPICS, partitionName, someNames } from '../../../kafka/cluster/snapshot.js'
 import { parseHostPath, pathOnHost } from '../../../lib/files/host-path.js'
@@ -95,7 +96,7 @@ export async function performRemedy(
   if (changes.every(({ kind }) => kind === 'release')) {
     await releaseHold(disks, target)
     const after = await inspectAndDeclareHostDisks(assessment, broker, null, performer)
-    return { ...after, text: `Released broker ${broker}. ${after.text}` }
+    return { ...after, text: `Released ${nodeNameOf(assessment, broker)}. ${after.text}` }
   }
   return withHold(disks, target, async (held) => {
     const place = await findLogDirsOnHost(assessment, broker, throughHold(disks))
@@ -116,7 +117,7 @@ export async function performRemedy(
     const unchanged = problem === null ? unchangedBy(changes, examined) : new Map<string, never>()
     const after = await inspectAndDeclareHostDisks(assessment, broker, null, performer, { ...place, unchanged })
     const isLeft = after.faults.some((left) => findings.some(({ cause }) => cause === left.cause))
-    const made = problem ?? `Made ${counted(changes.length, 'change')} on broker ${broker}`
+    const made = problem ?? `Made ${counted(changes.length, 'change')} on ${nodeNameOf(assessment, broker)}`
     return {
       ...after,
       isDone: problem === null && after.isDone && !isLeft,
