@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { Disks } from '../../hosts/disks.js'
-import { HostError, unusable } from '../../hosts/files.js'
+import { errorCode, HostError, unreadable, unusable } from '../../hosts/files.js'
 import { MAX_PATHS_PER_COMMAND, pathWord } from '../../hosts/shell.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
@@ -31,9 +31,11 @@ export async function linkTruncatedSegments(
   const exists = async (path: string) => (await disks.stat(path).catch(unusable)) !== null
   const [folders, problems]: [string[], string[]] = [[], []]
   for (const dir of await pathsOf(disks, [hostPath(broker)])) {
+    const listed = await disks.list(dir).catch(errorCode)
+    if (listed === 'EACCES') problems.push(unreadable(dir, listed).message)
     // Kafka deletes nothing in a directory that has failed, and other steps deal with that directory.
-    const present = new Set(await disks.list(dir).catch(unusable))
-    if (present.size === 0) continue
+    if (typeof listed === 'string' || listed.length === 0) continue
+    const present = new Set(listed)
     const real = await disks.realPath(dir)
     const aside = asideFolderOf(real, await parentStateOf(disks, real), new Set())
     const target = join(aside, name)

@@ -5,6 +5,8 @@
 # from an earlier call stays. Kafka may delete a file at any moment, which is no failure.
 link_truncated() {
   local folder="$1" target="$2" file link
+  # In a folder that cannot be listed, the pattern below would match nothing.
+  ls "$folder" >/dev/null || return
   for file in "$folder"/*.log.deleted; do
     link=${file##*/}
     link=$target/${link%.deleted}

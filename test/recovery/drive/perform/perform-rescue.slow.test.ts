@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { StepJson } from '../../../../src/cli/json/steps-json.js'
@@ -19,7 +19,7 @@ function truncated(from: number, end: number, leaderEpoch = 5) {
 }
 
 /** Broker 1 has wiped t-0. Each follower with a disk here has a host. */
-async function wiped(disks: Record<number, string>, stopped?: number) {
+async function wiped(disks: Record<number, string>, { stopped = null as number | null, prefix = 'env' } = {}) {
   const empty = { logDir: '/a', logStartOffset: 0, logEndOffset: 0, epochs: [] }
   const [brokers, logs] = [[1, 2, 3], { 1: empty, 2: empty, 3: empty }]
   const partition = { partition: 0, assignment: brokers, leader: 1, leaderEpoch: WIPE_EPOCH, isr: brokers, logs }
@@ -32,7 +32,7 @@ async function wiped(disks: Record<number, string>, stopped?: number) {
     writeFileSync(join(night.folder, `${id}.properties`), `node.id=${id}\nlog.dirs=${disk}\n`)
     writeFileSync(join(disk, 'meta.properties'), `node.id=${id}\ncluster.id=${CLUSTER_ID}\n`)
   }
-  if (stopped !== undefined) await night.simulator.apply({ brokerDown: stopped })
+  if (stopped !== null) await night.simulator.apply({ brokerDown: stopped })
   const wipe = { topic: 't', topicId: null, partition: 0, leaderEpoch: WIPE_EPOCH, broker: 1, held: [] }
   const noticeWipe = (at: Date) =>
     rememberedFactsFileStore(join(night.folder, 'home/seen')).update(CLUSTER_ID, (kept) => ({
@@ -40,7 +40,7 @@ async function wiped(disks: Record<number, string>, stopped?: number) {
       wiped: [{ ...wipe, seenAt: at, noticedAt: at }],
     }))
   await noticeWipe(new Date(Date.now() - 1_000))
-  const hosts = ['--host-prefix', 'env', '--server-properties', join(night.folder, '{broker}.properties')]
+  const hosts = ['--host-prefix', prefix, '--server-properties', join(night.folder, '{broker}.properties')]
   const run = async (...args: string[]) => {
     const { exit, stdout, stderr } = await night.run(...args, ...hosts)
     return { exit, said: unwrapped(stdout + stderr) }
@@ -87,7 +87,7 @@ test.each([
   ['declare --broker 3 --disks gone'],
   ['declare --broker 3 --disks emptied'],
 ])('a stopped follower whose disks cannot be searched keeps the save due until %s', async (wayOut) => {
-  const { run, next } = await wiped({ 2: madeDisk(truncated(4, 8), 2) }, 3)
+  const { run, next } = await wiped({ 2: madeDisk(truncated(4, 8), 2) }, { stopped: 3 })
   const { exit, said } = await run('recover', '--yes')
   expect([exit, await next()]).toEqual([1, 'saveSegments'])
   expect(said).toMatch(/Saved 4 records.*the start of broker 3 deletes.*Or skip this step/)
@@ -107,4 +107,16 @@ test('a segment that cannot be read keeps the save due, and skipping it does not
   expect(await next()).toBe('acknowledgeWiped')
   await noticeWipe(new Date(Date.now() + 1))
   expect((await run('recover', '--dry-run')).said).toContain('Save the records in the truncated segments')
+})
+
+test.each(['.', 't-0'])('a folder that may not be listed (%s) does not pass for an empty one', async (name) => {
+  const two = madeDisk(truncated(4, 8), 2)
+  // Without these capabilities, permissions hold for root too.
+  const prefix = process.getuid?.() === 0 ? 'setpriv --bounding-set=-dac_override,-dac_read_search' : 'env'
+  const { run, next } = await wiped({ 2: two, 3: madeDisk({}, 3) }, { prefix })
+  chmodSync(join(two, name), 0o100)
+  const { said } = await run('recover', '--yes').finally(() => chmodSync(join(two, name), 0o700))
+  expect(said).toContain('The disks of broker 2 could not be searched')
+  expect(await next()).toBe('saveSegments')
+  expect((await run('recover', '--yes')).said).toContain('Saved 4 records')
 })
