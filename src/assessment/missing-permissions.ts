@@ -23,6 +23,7 @@ export function neededPermissions(steps: readonly Step[], replayed: readonly str
       'ALTER',
       ofKind('reassign', 'moveLeader', 'cancelMoves', 'recreate', 'restoreAssignments'),
     ),
+    ...onCluster('addVoter', 'ALTER', ofKind('addVoter')),
     // A replay reads the leader's log, so that it sends no record twice.
     ...onTopics('replay', 'READ', replayed),
     ...onTopics('replay', 'WRITE', replayed),

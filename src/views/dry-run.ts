@@ -4,6 +4,7 @@ import { DISK_STATE_ANSWERS } from '../assessment/steps/declare-text.js'
 import { CUT_SHORT_UNTIL } from '../assessment/steps/forecast-end.js'
 import { startWarnings } from '../assessment/steps/start-text.js'
 import { inspectsHost, STEP_RISK_CODES, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
+import { nodeText } from '../assessment/steps/words.js'
 import { mayLackRecords } from '../incident/ledger/ledger.js'
 import { isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
 import { mayYieldRecords } from '../kafka/replication/unknown-losses.js'
@@ -340,10 +341,10 @@ function titleCell({ steps, partitions, isByHand }: Row, room: CellRoom | null):
   const short: Partial<Record<Step['kind'], string>> = {
     save: `Save records of ${counted(partitions, 'partition')}`,
     elect: `Elect ${partitions === 1 ? 'a leader' : 'leaders'} for ${counted(partitions, 'partition')}`,
-    declare: `Answer a question on broker ${broker}`,
-    inspect: `Read the disks of broker ${broker}`,
-    remedy: `Remedy faults of broker ${broker}`,
-    fix: `Fix broker ${broker} by hand`,
+    declare: `Answer a question on ${nodeText(action)}`,
+    inspect: `Read the disks of ${nodeText(action)}`,
+    remedy: `Remedy faults of ${nodeText(action)}`,
+    fix: `Fix ${nodeText(action)} by hand`,
     giveUp: `Give up records of broker ${broker}`,
     copy: `Copy logs to broker ${broker}`,
     stop: `Stop broker ${broker}`,

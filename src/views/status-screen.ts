@@ -153,9 +153,10 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
     ...replacedText(snapshot),
   ]
   const stuck = offline.filter(({ topic }) => topic === '__consumer_offsets').length
-  // In a blackout, the warning above the screen says that there is no quorum.
+  // In a blackout, and where the hosts show the voters, the warning above the screen says that there is no quorum.
+  const isSaidAbove = isBlackout(snapshot) || snapshot.nodes !== undefined
   const isAlarmShown =
-    alarms.every(({ code }) => code === 'noQuorum' && isBlackout(snapshot)) || steps.some(({ isUrgent }) => isUrgent)
+    alarms.every(({ code }) => code === 'noQuorum' && isSaidAbove) || steps.some(({ isUrgent }) => isUrgent)
   const isAllDown = isBlackout(snapshot)
   const rows = [
     ['Partitions', isAllDown ? (total === 0 ? 'not known' : `all ${count(total)} OFFLINE`) : partitions.join('; ')],
@@ -176,7 +177,7 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
       'Alarms',
       isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (status --all explains the danger)`,
     ],
-    ['Unsure', isAllDown ? '' : (reachability.viewIsOld ?? '')],
+    ['Unsure', isSaidAbove ? '' : (reachability.viewIsOld ?? '')],
   ]
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
 }

@@ -5,11 +5,12 @@ import { CONTROLLER_ONLY_INSTRUCTIONS } from '../assessment/steps/node-text.js'
 import type { Action, Step } from '../assessment/steps/step.js'
 import { endsByItself, holdsRestartingNode } from '../assessment/steps/step.js'
 import { worstOutageText } from '../assessment/steps/stop-outage.js'
+import { nodesAskedText } from '../assessment/steps/words.js'
 import { brokerDisksLookup } from '../incident/disks/disks.js'
 import { type Evidence, votersOf } from '../incident/nodes/node-state.js'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
-import { brokerList, counted } from '../lib/text/wording.js'
+import { counted } from '../lib/text/wording.js'
 import type { ConnectionOptions } from './command-line.js'
 import { formatCommand } from './command-line.js'
 import type { TextLine } from './lines.js'
@@ -54,10 +55,9 @@ export function pathLines(path: Pick<Assessment, 'done' | 'steps'>, width: numbe
   const numberWidth = Math.max(...numbers.map(({ length }) => length))
   const lines = shown.map((same, index) => {
     const [step] = same
-    const brokers = [...new Set(same.flatMap(({ broker }) => broker ?? []))].sort((a, b) => a - b)
     const title =
       same.length > 1
-        ? `Declare the state of the disks of ${brokerList(brokers)}`
+        ? `Declare the state of the disks of ${nodesAskedText(same.map(({ action }) => action))}`
         : (step?.title.replace(/\.$/, '') ?? '')
     const head = `${index === 0 ? '>' : ' '} ${numbers[index]?.padStart(numberWidth)}  ${title}`
     const gain = step === undefined ? '' : gainText(step)

@@ -11,7 +11,7 @@ export function declareWords(
   if (ofQuorum !== undefined)
     return {
       title: `Declare the state of the disks of ${ofQuorum} ${broker}.`,
-      reason: `The quorum has to be rebuilt, and the metadata log of this ${ofQuorum} cannot be read. It may have later changes than any other copy. If the controllers run, name them with --bootstrap-controller.`,
+      reason: `There is no quorum, and the metadata log of this ${ofQuorum} cannot be read. It may have later changes than any other copy. If the controllers run, name them with --bootstrap-controller.`,
     }
   const names = partitionsText(partitions)
   const decides =

@@ -1,6 +1,7 @@
 import { dirsOfTarget } from '../../incident/disks/copies.js'
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { lookAt } from '../../incident/disks/host-reads.js'
+import { isController } from '../../incident/nodes/node-state.js'
 import type { HostRead } from '../../incident/state/record.js'
 import {
   canDestroyRecords,
@@ -30,7 +31,7 @@ export function inspectDisksOnHosts(world: World): ProposedStep[] {
           // Inspect a directory again after it is declared emptied, because its records may still be readable.
           return fact.disks === 'emptied' && (last === undefined || fact.at > last.at)
         })
-        .map((path) => inspectionStep(id, path)),
+        .map((path) => inspectionStep(world, id, path)),
     )
   return [...stopped, ...failed]
 }
@@ -38,7 +39,7 @@ export function inspectDisksOnHosts(world: World): ProposedStep[] {
 /** The inspection of a node's disks on its host. Null if the node runs, the last inspection still holds, or no host is reached. */
 export function inspectStoppedNode(world: World, host: BrokerWithDisks): ProposedStep | null {
   const isDue = world.reading.hostsVia !== undefined && host.state === 'down' && isToLookAt(world, host)
-  return isDue ? inspectionStep(host.id, null) : null
+  return isDue ? inspectionStep(world, host.id, null) : null
 }
 
 /** A stopped dedicated controller in the form that these rules take. It is not among the world's hosts, which are brokers. */
@@ -52,9 +53,16 @@ export function isDeclaredLost({ incident, declared }: World, id: number): boole
   return declared.emptied.has(id) || pending.some(({ logDir, disks }) => logDir === null && disks !== 'intact')
 }
 
-function inspectionStep(broker: number, logDir: string | null): ProposedStep {
+function nodeOf(world: World, broker: number): { readonly broker: number; readonly isController?: true } {
+  return { broker, ...(isController(world, broker) && { isController: true }) }
+}
+
+function inspectionStep(world: World, broker: number, logDir: string | null): ProposedStep {
   const look = { logDir }
-  return { action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look }, partitions: [] }
+  return {
+    action: { kind: 'inspect', ...nodeOf(world, broker), mounts: [hostPath(broker, logDir ?? '')], look },
+    partitions: [],
+  }
 }
 
 /**
@@ -129,7 +137,7 @@ export function nextRemedyOf(world: World, host: BrokerWithDisks): ProposedStep 
     .toSorted(([a], [b]) => Number(a !== '') - Number(b !== ''))
     .map(
       ([, alike]): ProposedStep => ({
-        action: { kind: 'remedy', broker: host.id, faults: alike },
+        action: { kind: 'remedy', ...nodeOf(world, host.id), faults: alike },
         partitions: [],
         accept: alike.slice(0, 1).flatMap(({ accept }) => accept ?? []),
       }),
@@ -156,10 +164,10 @@ export function manualFixBeforeStart(world: World, host: BrokerWithDisks): Propo
         (fault) =>
           !isRemediable(fault) || (isDeclined(fault) && (canDestroyRecords(fault) || faultHidesRecords(fault))),
       )
-  const action = { kind: 'fix', broker: host.id, faults, lacksHostAccess } as const
+  const action = { kind: 'fix', ...nodeOf(world, host.id), faults, lacksHostAccess } as const
   if (faults.length === 0 || world.settled.has(stepKey(action))) return null
   if (!mayBeSecuredSinceLook(world, host, faults)) return { action, partitions: [] }
-  return world.isForecast ? null : inspectionStep(host.id, null)
+  return world.isForecast ? null : inspectionStep(world, host.id, null)
 }
 
 /**

@@ -9,7 +9,7 @@ export interface Permission {
 
 /** A permission that a recovery needs. */
 export interface NeededPermission extends Permission {
-  readonly purpose: 'save' | 'readLogs' | 'elect' | 'reassign' | 'uncleanSetting' | 'replay'
+  readonly purpose: 'save' | 'readLogs' | 'elect' | 'reassign' | 'uncleanSetting' | 'addVoter' | 'replay'
   /** Empty for a permission on the cluster. */
   readonly topics: readonly string[]
 }
@@ -32,6 +32,7 @@ const CONSEQUENCES: Readonly<Record<NeededPermission['purpose'], string>> = {
   elect: 'no leader can be elected',
   reassign: 'no partition can be reassigned',
   uncleanSetting: 'unclean.leader.election.enable cannot be changed',
+  addVoter: 'no node can be added to the voters',
   replay: 'a replay would fail. The records stay saved, and can be replayed later',
 }
 

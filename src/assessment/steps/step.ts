@@ -254,6 +254,8 @@ export type Action =
     }
   | {
       readonly kind: 'inspect'
+      /** Set if the node is a dedicated controller, here and in the next two actions. */
+      readonly isController?: true
       readonly broker: number
       readonly mounts: readonly string[]
       /** Set if the disks are inspected on the broker's host to learn their state. A null `logDir` means all directories. */
@@ -264,9 +266,15 @@ export type Action =
    * either for all automatically remediable faults or for one kind of fault whose risk the operator accepts. In a fix,
    * a person does the work, and the program checks it.
    */
-  | { readonly kind: 'remedy'; readonly broker: number; readonly faults: readonly StartFault[] }
+  | {
+      readonly kind: 'remedy'
+      readonly isController?: true
+      readonly broker: number
+      readonly faults: readonly StartFault[]
+    }
   | {
       readonly kind: 'fix'
+      readonly isController?: true
       readonly broker: number
       readonly faults: readonly StartFault[]
       readonly lacksHostAccess: boolean
@@ -523,4 +531,9 @@ export function nodesChangedBy({ action }: Pick<Step, 'action'>): number[] {
 
 export function startsOnEmptiedDisk(action: Action): boolean {
   return action.kind === 'start' && action.changed.some(({ disks }) => disks !== 'intact')
+}
+
+/** Whether the action is a question about the disks of a dedicated controller, or work on them. */
+export function isOnController(action: Action): boolean {
+  return action.kind === 'declare' ? action.ofQuorum === 'controller' : 'isController' in action
 }

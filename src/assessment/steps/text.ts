@@ -10,7 +10,7 @@ import type { Action, ProposedStep, Step } from './step.js'
 import { stopWords } from './stop-text.js'
 import { leftOutWords, strayWords } from './stray-text.js'
 import { waitWords } from './wait-text.js'
-import { partitionsText, type Words } from './words.js'
+import { nodeText, partitionsText, type Words } from './words.js'
 
 const REMEDY_OFFER = "With --host-prefix 'ssh {host}', or --host-prefix env on that host, recover offers to do this."
 
@@ -87,8 +87,8 @@ export function stepTitleAndReason(
     case 'fix':
       return {
         title: action.faults.some(canDestroyRecords)
-          ? `Keep the records that a start of broker ${action.broker} can destroy.`
-          : `Fix by hand what may keep broker ${action.broker} from serving its logs.`,
+          ? `Keep the records that a start of ${nodeText(action)} can destroy.`
+          : `Fix by hand what may keep ${nodeText(action)} from ${action.isController ? 'voting' : 'serving its logs'}.`,
         reason: action.faults
           .map(faultText)
           .concat(action.lacksHostAccess && action.faults.some(isRemediable) ? REMEDY_OFFER : [])
@@ -97,7 +97,7 @@ export function stepTitleAndReason(
     case 'inspect':
       if (action.look !== undefined) {
         return {
-          title: `Look at ${action.look.logDir ?? 'the disks'} on the host of broker ${action.broker}.`,
+          title: `Look at ${action.look.logDir ?? 'the disks'} on the host of ${nodeText(action)}.`,
           reason: 'This shows whether the data is still there, and whether Kafka will start.',
         }
       }
@@ -189,16 +189,17 @@ export function stepTitleAndReason(
   }
 }
 
-function remedyWords({ broker, faults }: Action & { readonly kind: 'remedy' }): Words {
+function remedyWords(action: Action & { readonly kind: 'remedy' }): Words {
+  const { faults } = action
   const [first] = faults
   if (first?.accept === undefined) {
     return {
-      title: `Remedy ${counted(faults.length, 'fault')} on the disks of broker ${broker}.`,
+      title: `Remedy ${counted(faults.length, 'fault')} on the disks of ${nodeText(action)}.`,
       reason: faultCausesText(faults),
     }
   }
   return {
-    title: `Decide on a remedy with a risk for broker ${broker}.`,
+    title: `Decide on a remedy with a risk for ${nodeText(action)}.`,
     reason: `${faultCausesText(faults)} The remedy: ${first.remedy}`,
   }
 }

@@ -1,4 +1,5 @@
-import { brokerList, capitalized } from '../../lib/text/wording.js'
+import { nodesAskedText } from '../../assessment/steps/words.js'
+import { capitalized } from '../../lib/text/wording.js'
 import { parseTypedReply } from '../../recovery/drive/declarations/statement.js'
 import type { HostQuestion, QuestionReply, StepQuestion } from '../../recovery/drive/ports/operator.js'
 import { type Document, facts, sentences } from '../../views/document.js'
@@ -56,7 +57,7 @@ export async function askHost(context: CommandContext, { broker, text, refused }
 function questionTexts(same: readonly StepQuestion[]): string[] {
   if (same.some(({ action }) => action.question !== 'down'))
     return same.map(({ step }) => `${step.title} ${step.reason}`)
-  const brokers = brokerList(same.map(({ action }) => action.broker))
+  const brokers = nodesAskedText(same.map(({ action }) => action))
   const hasUnread = same.some(({ action }) => action.unread?.length)
   const offer = hasUnread ? " A start may truncate records. They are saved first if you also give the disk's path." : ''
   return [`Declare the state of the disks of ${brokers}.${offer}`]

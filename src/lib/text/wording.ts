@@ -8,10 +8,10 @@ function inThousands(digits: string): string {
 }
 
 /** "broker 2", "brokers 2, 5 and 6". */
-export function brokerList(brokers: readonly number[]): string {
+export function brokerList(brokers: readonly number[], noun = 'broker'): string {
   const last = brokers.at(-1)
-  if (brokers.length < 2 || last === undefined) return `broker ${last ?? '(none)'}`
-  return `brokers ${brokers.slice(0, -1).join(', ')} and ${last}`
+  if (brokers.length < 2 || last === undefined) return `${noun} ${last ?? '(none)'}`
+  return `${noun}s ${brokers.slice(0, -1).join(', ')} and ${last}`
 }
 
 /** "broker 2", "broker 2, 5 or 6". */

@@ -2,7 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { isClosingStep } from '../../assessment/closing/closing-steps.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
-import type { Step } from '../../assessment/steps/step.js'
+import { isOnController, type Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/words.js'
 import { isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -134,9 +134,11 @@ export class Driver<R extends AssessedCluster> {
     const inquiries = diskStepsDueNow(assessment)
     const [inquiry] = inquiries
     if (inquiry?.kind === 'declare') return this.#ask(inquiry, inquiries, assessed)
-    // After a power loss most nodes need a remedy, so the dry run shows them all, unless a question depends on them.
-    const areRemediesInDryRun =
-      isNoBrokerUp(assessment.reading.snapshot) && inquiries.every(({ kind }) => kind === 'remedy')
+    // After a power loss most nodes need a remedy, so the dry run shows them all, unless a question depends on them. So
+    // it does for dedicated controllers, whose remedies change no forecast.
+    const areRemediesInDryRun = inquiries.every(
+      ({ kind, action }) => kind === 'remedy' && (isNoBrokerUp(assessment.reading.snapshot) || isOnController(action)),
+    )
     if (inquiry !== undefined && !areRemediesInDryRun) return this.#attempt(inquiry, assessed)
     const why = beyond === null ? null : `${step.title} That needs your approval: ${beyond}.`
     const answer = await this.#run.approval.request(this.#run.operator, assessment, this.#run.session, ports, why)

@@ -5,6 +5,7 @@ import { offlineTime } from '../../../assessment/offline-time.js'
 import { electText, typedName } from '../../../assessment/plan/election-policy.js'
 import { runsInspectCommand } from '../../../assessment/steps/inspect-rules.js'
 import type { Step } from '../../../assessment/steps/step.js'
+import { nodeText } from '../../../assessment/steps/words.js'
 import { runInSlices, sharedSlices } from '../../../lib/slices.js'
 import { counted } from '../../../lib/text/wording.js'
 import { type HostCommandSettings, hostCommandOf, pendingStopOrStartCommand } from '../nodes/host-command.js'
@@ -95,7 +96,7 @@ export function stepConfirmationPhrase(
     return `${command?.name ?? kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
   if (kind === 'restoreQuorum') return `start node ${step.broker}${isRepeated ? ' again' : ''}`
   if (kind === 'rebuildQuorum') return `rebuild on node ${step.broker}`
-  if (kind === 'remedy') return `remedy broker ${step.broker}`
+  if (kind === 'remedy') return `remedy ${nodeText(step.action)}`
   if (!writesToClusterOrBrokerDisk(step)) return `accept ${counted(accept.length, 'risk')}`
   return electText(partitions.length, savedAs, VERBS[kind] ?? kind)
 }
