@@ -68,25 +68,28 @@ export interface PlannedRoute extends WantedRoute, Preview {
   readonly lastRead?: Target['lastRead']
 }
 
-/** Compares a partition's history with its target. Writes nothing. @throws InputFileError for a damaged folder */
+/**
+ * Compares a partition's history with its target. Writes nothing. The first reading of the log does not wait for a lane,
+ * so that all partitions share the many rounds of its search.
+ * @throws InputFileError for a damaged folder
+ */
 export async function planRoute(
   target: Target,
   wanted: WantedRoute,
   folders: readonly HistoryFolder[],
   backups: readonly ProducedBefore[],
-  nowMs: number,
+  inLane: (work: () => Promise<Preview>) => Promise<Preview>,
 ): Promise<PlannedRoute> {
-  const scratch = new Scratch(wanted.scratchBounds)
   try {
     const { state } = await target.log()
     const writable = { sinceMs: target.monotonicMs, leaderEpoch: state.leaderEpoch }
     const isWritable = state.isr.length >= (wanted.limits?.minInsyncReplicas ?? state.replicas.length)
-    return {
-      ...wanted,
-      ...(isWritable && { writable }),
-      ...(await preview(target, await historyOf(target, wanted, folders, backups), scratch, nowMs)),
-      lastRead: target.lastRead,
-    }
+    const previewed = await inLane(async () => {
+      const history = await historyOf(target, wanted, folders, backups)
+      const scratch = new Scratch(wanted.scratchBounds)
+      return preview(target, history, scratch).finally(() => scratch.close())
+    })
+    return { ...wanted, ...(isWritable && { writable }), ...previewed, lastRead: target.lastRead }
   } catch (error) {
     if (error instanceof InputFileError) throw error
     const { failure, canGoOn } = failureOf(error)
@@ -102,8 +105,6 @@ export async function planRoute(
     }
     const traits = { isCut: false, mayBeRetried: false, lastSentMs: 0, isTransactional: false }
     return { ...wanted, ...nothing, ...traits, obstacle: failure, canGoOn, history: null }
-  } finally {
-    scratch.close()
   }
 }
 
@@ -152,8 +153,9 @@ async function historyOf(
   }
 }
 
-async function preview(target: Target, history: RoutedHistory, scratch: Scratch, nowMs: number): Promise<Preview> {
+async function preview(target: Target, history: RoutedHistory, scratch: Scratch): Promise<Preview> {
   const { limits } = history
+  const { nowMs } = target
   const state = await readTarget(target, history, scratch)
   const choice = new RecordChoice(history, state, nowMs)
   const times = { oldest: Number.POSITIVE_INFINITY, newest: Number.NEGATIVE_INFINITY }

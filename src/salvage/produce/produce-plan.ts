@@ -145,10 +145,12 @@ export async function planProduce(
       scratchBounds: scratchBounds ?? boundsFor(savedAmount('records', saved, folders)),
     }
     const target = new Target(reads, wanted, { clock, timeoutMs: TIMEOUT_MS, ...(stop && { signal: stop }) })
-    return inLane(savedAmount('bytes', saved, folders), async () => {
-      stop?.throwIfAborted()
-      return planRoute(target, wanted, folders, related.backups, clock.now().getTime()).finally(compared)
-    })
+    return planRoute(target, wanted, folders, related.backups, (work) =>
+      inLane(savedAmount('bytes', saved, folders), async () => {
+        stop?.throwIfAborted()
+        return work()
+      }),
+    ).finally(compared)
   })
   const planned = await Promise.all(planning)
   stop?.throwIfAborted()

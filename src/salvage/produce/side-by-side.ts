@@ -1,4 +1,5 @@
 import pLimit from 'p-limit'
+import { PARTITIONS_PER_REQUEST } from '../../kafka/cluster/log-reading.js'
 import type { FetchedRecords, FetchLimits, WantedRecords } from '../../kafka/cluster/records.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { AT, LENGTH_END } from '../../kafka/records/layout.js'
@@ -43,13 +44,17 @@ export function sharedReads(cluster: ClusterToProduce, durationMs: number): Targ
     },
     { isSerial: true },
   )
-  const logOf = batchedBy(async (leader: number, wanted: readonly LogToRead[]) => {
-    const onLeader = wanted.map(({ state }) => ({ ...state, replicas: [leader] }))
-    const expected = wanted.flatMap(({ earlier }) => earlier ?? [])
-    const read = await cluster.readReplicaLogs(onLeader, { durationMs, history: true, placements: false, expected })
-    const logs = new Map(read.map((evidence) => [partitionName(evidence.state), evidence]))
-    return wanted.map(({ state }) => logs.get(partitionName(state)))
-  })
+  const logOf = batchedBy(
+    async (leader: number, wanted: readonly LogToRead[]) => {
+      const onLeader = wanted.map(({ state }) => ({ ...state, replicas: [leader] }))
+      const expected = wanted.flatMap(({ earlier }) => earlier ?? [])
+      const read = await cluster.readReplicaLogs(onLeader, { durationMs, history: true, placements: false, expected })
+      const logs = new Map(read.map((evidence) => [partitionName(evidence.state), evidence]))
+      return wanted.map(({ state }) => logs.get(partitionName(state)))
+    },
+    // Each batch has the whole duration, so a slow broker must not get all its partitions in one.
+    { fits: ({ length }) => length < PARTITIONS_PER_REQUEST },
+  )
   const together = batchedBy(async (broker: number, all: readonly (readonly [WantedRecords, FetchLimits])[]) => {
     const [wanted, limits] = [all.map(([one]) => one), all[0]?.[1]]
     if (limits === undefined || wanted.length === 1) return []
