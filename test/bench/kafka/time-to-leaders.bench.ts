@@ -1,4 +1,4 @@
-import { appendFile, mkdir, readFile } from 'node:fs/promises'
+import { appendFile, mkdtemp, readFile } from 'node:fs/promises'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -64,7 +64,8 @@ it('restores leaders beside just starting the last one', { timeout: LIMIT_MS }, 
     await restorePreferredLeaders()
     await causeIncident(kafka, { recordsOf: () => 3, meanwhile: diverge })
     const { start, online, replay } = await (way === 'just-start' ? justStart() : recover(way))
-    reference ??= online
+    // A start takes longer with each incident that the logs have been through, so the latest plain one is the reference.
+    if (way === 'just-start' || reference === undefined) reference = online
     process.stdout.write(
       `${way.padEnd(10)}  ${count(TOPICS.length * PARTITIONS.length)} partitions, Kafka ${VERSION}, load ${loadavg()[0]?.toFixed(1)}: ` +
         `start after ${start.toFixed(1)} s, online after ${online.toFixed(1)} s, ratio ${(online / reference).toFixed(2)}` +
@@ -127,8 +128,7 @@ async function justStart(): Promise<Times> {
 }
 
 async function recover(way: string): Promise<Times> {
-  const home = folder.path(way)
-  await mkdir(home)
+  const home = await mkdtemp(folder.path(way))
   let [startedAt, online] = [Number.NaN, Promise.resolve(Number.NaN)]
   const start = async (): Promise<void> => {
     startedAt = performance.now()
