@@ -40,6 +40,7 @@ export function buildCluster(scenario: Scenario, clock: Timers): SimulatedCluste
         notOnListener: broker.notOnListener ?? false,
         startFaults: broker.startFaults,
         strayLogs: broker.strayLogs,
+        diskBytes: broker.diskBytes,
       }),
   )
   const cluster = new SimulatedCluster({

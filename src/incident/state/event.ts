@@ -44,6 +44,8 @@ export interface DiskLog {
   readonly log: ReplicaLog | null
   /** False: the leader holds all of it, so there is nothing to keep track of. */
   readonly matters: boolean
+  /** The leader's log that it was compared with. The incident state keeps none once all replicas are in sync. */
+  readonly leaderLog?: ReplicaLog
   /** As in `WatchedPartition`. */
   readonly ofUnknownBranch?: readonly LostRange[]
   /** `log` is what the disk still shows of a damaged log. */

@@ -41,6 +41,10 @@ export class SimulatedBroker {
   cutOffAt: number | null = null
   /** The broker serves, but has no address on the clients' listener. Clients cannot list it or connect to it. */
   readonly notOnListener: boolean
+  /** False from an UnregisterBroker request until the broker's next start. */
+  isRegistered = true
+  /** The size of each of its disks. Null: one that has room for whatever it may have to hold. */
+  readonly diskBytes: number | null
   /** The metadata offset of the broker's registration. */
   brokerEpoch: number
   /** Faults in the first log directory that keep the broker from starting. */
@@ -61,6 +65,7 @@ export class SimulatedBroker {
     readonly stoppedCleanly: boolean
     readonly notOnListener: boolean
     readonly startFaults?: readonly StartFault[] | undefined
+    readonly diskBytes?: number | undefined
     readonly strayLogs?: SimulatedBroker['strayLogs'] | undefined
   }) {
     this.id = init.id
@@ -75,6 +80,7 @@ export class SimulatedBroker {
     this.stoppedCleanly = init.stoppedCleanly
     this.notOnListener = init.notOnListener
     this.strayLogs = init.strayLogs ?? []
+    this.diskBytes = init.diskBytes ?? null
     this.brokerEpoch = init.id
     this.startFaults = init.startFaults ?? []
   }

@@ -70,6 +70,8 @@ const broker = z.strictObject({
    * to a separate directory that never fails.
    */
   metadataLogDir: path.optional(),
+  /** The size of the disk of each log directory. By default it has room for the replicas of the brokers that are down. */
+  diskBytes: offset.optional(),
   responseDelayMs: milliseconds.optional(),
   /** How far this broker's metadata lags behind the controller. Real brokers lag about 100 ms after an election. */
   metadataDelayMs: milliseconds.optional(),
