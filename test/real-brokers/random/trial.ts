@@ -76,12 +76,10 @@ export async function tryIncident(
   const recoveries: Recovery[] = []
   for (const events of incident.outages) {
     await group.start()
-    await untilAcknowledged(load, RECORDS_BEFORE, 150_000)
-    log('The clients write.')
-    if (incident.quorum) {
-      await metadata.noteTopics(topics.map(({ name }) => name))
-      await metadata.commit()
-    }
+    await Promise.all([
+      untilAcknowledged(load, RECORDS_BEFORE, 150_000),
+      incident.quorum && metadata.noteTopics(topics.map(({ name }) => name)).then(() => metadata.commit()),
+    ])
     await stageOutage({ machines, witness, metadata, load, log }, events)
     await group.stop()
     metadata.noteArrival()
