@@ -11,6 +11,7 @@ export const GATE_FILES = [
   'test/salvage/produce/killed.long.test.ts',
   'test/real-brokers/crash.test.ts',
   'test/real-brokers/hosts/guide.test.ts',
+  'test/real-brokers/hosts/lost-quorum.test.ts',
   'test/real-brokers/hosts/segment-check.test.ts',
   'test/real-brokers/new-ids.test.ts',
   'test/real-brokers/random/draw.test.ts',

@@ -105,7 +105,7 @@ function canReturn(world: World, { id, process, disk }: NodeOnHost): boolean {
 }
 
 /** Null if the node runs as a broker, or the operator has answered. */
-function questionAbout(world: World, { id, isBroker }: NodeOnHost): ProposedStep | null {
+export function questionAbout(world: World, { id, isBroker }: NodeOnHost): ProposedStep | null {
   const action = {
     kind: 'declare',
     broker: id,

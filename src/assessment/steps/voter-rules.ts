@@ -22,7 +22,7 @@ import {
   stoppedControllerOf,
 } from './host-rules.js'
 import { stallText } from './quorum-text.js'
-import { rebuildSteps } from './rebuild-rules.js'
+import { questionAbout, rebuildSteps } from './rebuild-rules.js'
 import { stopControllers } from './restart-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { type ProposedStep, type QuorumRestoreBlocker, STALLED_QUORUM_KEY, stepKey } from './step.js'
@@ -111,6 +111,9 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     return [remedy ?? startOf(next, nodes, hasMajority ? [] : starting)]
   }
   if (counted.length < majorityOf(nodes) || next === 'staleMajority') {
+    const questions =
+      next === 'unreadVoter' ? nodes.filter(isUnread).flatMap((node) => questionAbout(world, node) ?? []) : []
+    if (questions.length > 0) return questions
     const [fix] = next === 'tooFewVoters' ? voters.flatMap((node) => fixOfObstacles(world, node) ?? []) : []
     return [fix ?? blockedQuorumStep(world, nodes, next)]
   }

@@ -16,7 +16,6 @@ import {
   expectedClusterIdOf,
   hasCurrentTopicId,
   hasParsableTopicId,
-  isBesideQuorum,
   isCurrentLogWithRecords,
   mayBeAssignedToBroker,
   wasInSyncOrOnlyReplica,
@@ -43,7 +42,7 @@ export const IDENTITY_CHECKS = {
     is: 'names another cluster',
     byHand: (_, facts) =>
       hasNothingToLose(facts)
-        ? `No directory of this node has a log or knows a topic. If these are the right disks, empty them, and format them with "kafka-storage format --cluster-id ${expectedClusterIdOf(facts)} --config FILE".`
+        ? `No directory of this node has a log or knows a topic. If these are the right disks, empty them, and format them with "kafka-storage format --cluster-id ${expectedClusterIdOf(facts)} --config FILE${joinOptionOf(facts.layout)}".`
         : `${OTHER_CLUSTER_ADVICE} or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.`,
     find: (dir, facts) =>
       metaFaultIf(
@@ -86,14 +85,18 @@ export const IDENTITY_CHECKS = {
     is: 'has neither meta.properties nor a log',
     remedy: 'Format it with the id of this cluster; the controller then fetches the metadata from the quorum.',
     risk: "If the controller's volume is only not mounted, it runs on the disk below the mount point.",
-    byHand: (_, { kafkaKind }) =>
+    byHand: (_, { kafkaKind, layout }) =>
       kafkaKind === 'zookeeper'
         ? 'Mount its volume. Skip this step only if it is a new disk.'
-        : 'Mount its volume. Only if it is a new disk, format it with "kafka-storage format --ignore-formatted --cluster-id ID --config FILE".',
+        : `Mount its volume. Only if it is a new disk, format it with "kafka-storage format --ignore-formatted --cluster-id ID --config FILE${joinOptionOf(layout)}".`,
     find(dir, facts) {
-      // A dedicated controller has no partition to lose, and a quorum that works without it has all of the metadata.
-      const isDedicated = facts.layout?.config?.isController === true && facts.brokers?.includes(facts.broker) === false
-      const isOffered = isDedicated && isBesideQuorum(facts)
+      // Such a directory has no partition to lose, and the steps never let empty voters outvote the others.
+      const isForMetadata = !dir.isScanned || facts.brokers?.includes(facts.broker) === false
+      const isOffered =
+        isForMetadata &&
+        facts.layout?.config?.isController === true &&
+        facts.role !== 'onlyVoter' &&
+        facts.clusterId !== null
       const remedy = isOffered ? remedyAutomaticIfProven(false, writeMeta(dir, facts, null)) : null
       return faultIf(dir.meta === null && isBlank(dir), dir.path, remedy, dir.metaText === null ? undefined : 'unknown')
     },
@@ -231,6 +234,12 @@ function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null
  */
 function recoverDirectoryId({ metaText, isScanned }: LogDirFacts, facts: BrokerFacts): string | null {
   return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
+}
+
+/** Kafka formats a controller whose settings list no voters only if it is told how the quorum begins. */
+function joinOptionOf(layout: BrokerFacts['layout']): string {
+  const { isController, voters, hasUnreadVoters } = layout?.config ?? {}
+  return isController && voters === null && !hasUnreadVoters ? ' --no-initial-controllers' : ''
 }
 
 function writeMeta({ path: dir, metaText }: LogDirFacts, facts: BrokerFacts, directoryId: string | null): Change[] {

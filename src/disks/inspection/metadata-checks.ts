@@ -123,13 +123,15 @@ export const METADATA_CHECKS = {
     reactions: { kraft: 'exits', earlyKraft: 'unknown', zookeeper: null },
     is: 'is damaged',
     remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
+    risk: 'The controller forgets its vote. If another voter still campaigns in that epoch, it could vote twice.',
     byHand:
       'On a broker without the controller role, move it out. A controller keeps its vote there: first see that the other voters have a leader.',
-    find: inMetadata(({ quorumState, path: folder }, { role }) => {
+    find: inMetadata(({ quorumState, path: folder }, facts) => {
       if (quorumState === null || isJson(quorumState)) return []
       const path = join(folder, QUORUM_STATE_FILE)
-      // A voter that forgets its vote could vote twice in one epoch. That is harmless only if it is the sole voter.
-      const remedy = role === 'broker' || role === 'onlyVoter' ? { changes: [moveAsideChange(path)] } : null
+      // A voter that forgets its vote could vote twice in one epoch, unless it is the sole voter or the election is over.
+      const isProven = facts.role !== 'voter' || isBesideQuorum(facts)
+      const remedy = facts.role === null ? null : remedyAutomaticIfProven(isProven, [moveAsideChange(path)])
       return faultIf(true, path, remedy, quorumState.includes('}') ? 'unknown' : undefined)
     }),
   },

@@ -448,7 +448,7 @@ describe('the metadata log', () => {
 
   test.each([
     [[1], 'automatic'],
-    [[1, 2, 3], 'no remedy'],
+    [[1, 2, 3], 'unprovenRemedy'],
     [undefined, 'no remedy'],
   ])('shows whether a node with bootstrap servers is the only voter (%j)', async (voters, remedy) => {
     const a = {
