@@ -40,10 +40,9 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
 /** The nodes that follow a dynamic quorum without a vote: on a replaced disk, or since a step has taken them out. */
 function votersToAdd({ reading, incident, isForecast, settled, hosts }: World): ProposedStep[] {
   const { quorum, nodes } = reading.snapshot
-  if (nodes !== undefined || quorum?.joinable === undefined) return []
   const former = formerVotersOf(incident.progress)
-  const following = [...quorum.joinable].flatMap(([id, directoryId]) => {
-    const voter = quorum.voters.find((one) => one.id === id)
+  const following = [...((nodes === undefined && quorum?.joinable) || [])].flatMap(([id, directoryId]) => {
+    const voter = quorum?.voters.find((one) => one.id === id)
     const { listeners = [] } = voter ?? former.find((one) => one.id === id) ?? {}
     if (listeners.length === 0 || voter?.caughtUp === true || voter?.directoryId === directoryId) return []
     return { broker: id, change: { id, directoryId, listeners, replaces: voter?.directoryId ?? null } }

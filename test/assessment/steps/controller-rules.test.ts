@@ -76,6 +76,15 @@ describe('a node that follows a dynamic quorum without a vote', () => {
   })
 })
 
+test('a dry run from the hosts adds a former voter once its broker is forecast to run', () => {
+  const world = blackoutOf({ nodes: [{ id: 1, formerVoter: { listeners: [] } }] }, 'held')
+  const actionsWith = (state: 'up' | 'down') => {
+    const hosts = new Map(world.hosts).set(1, { ...world.hosts.get(1)!, state })
+    return restoreFailedControllers({ ...world, hosts, isForecast: true }).map(({ action }) => action)
+  }
+  expect([actionsWith('down'), actionsWith('up')]).toEqual([[], [{ kind: 'addVoter', broker: 1, change: null }]])
+})
+
 test('the vote of a controller that a step has stopped ends the steps only once it cannot be stale', () => {
   const { readAt } = worldWith({}).reading.snapshot
   const stoppedAt = (at: Date) => worldWith(NODES.held, after('stopRestarts-9', 'stop', 'done', at), true)
