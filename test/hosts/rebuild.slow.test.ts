@@ -1,5 +1,6 @@
 import {
   appendFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -56,6 +57,8 @@ async function blackout(quorum: 'static' | 'dynamic') {
   return { ...night, dirOf, directoryOf, metadataOf, settingsOf, fileOf, logOf, append, next, disks, gone }
 }
 
+const waitingIn = (dir: string) => join(dir, stagingName('0'.repeat(32)), SCRATCH, ASIDE)
+
 const journalIn = (performed: readonly { undo?: string[] }[]) =>
   performed.findLast(({ undo }) => undo)!.undo!.find((word) => word.includes('/node-'))!
 
@@ -88,11 +91,13 @@ describe('a dynamic quorum that has lost its majority', () => {
   })
 
   test('takes the best copy without its torn end, clears the others, and cannot be undone after a start', async () => {
-    const { next, run, append, fileOf, metadataOf, logOf } = await blackout('dynamic')
+    const { next, run, append, fileOf, dirOf, metadataOf, logOf } = await blackout('dynamic')
     await append(3, 1)
     const { end } = await logOf(3)
     appendFileSync(fileOf(3, '.log'), Buffer.alloc(30))
     rmSync(metadataOf(1), { recursive: true })
+    // A killed rebuild has left a log at the place from which a hold returns it.
+    cpSync(metadataOf(2), join(waitingIn(dirOf(2)), '__cluster_metadata-0'), { recursive: true })
     truncateSync(fileOf(2, '.checkpoint'), 100)
     const { id, performed } = await next('staleMetadata')
     expect([id, existsSync(metadataOf(2))]).toEqual(['restoreQuorum-3', false])
@@ -119,7 +124,7 @@ describe('a dynamic quorum that has lost its majority', () => {
     for (const node of [2, 3]) await gone(node)
     await next('staleMetadata')
     const { end } = await logOf(1)
-    const waiting = join(dirOf(1), stagingName('0'.repeat(32)), SCRATCH, ASIDE)
+    const waiting = waitingIn(dirOf(1))
     mkdirSync(waiting, { recursive: true })
     renameSync(metadataOf(1), join(waiting, '__cluster_metadata-0'))
     renameSync(join(dirOf(1), 'meta.properties'), join(dirOf(1), HELD_META))

@@ -10,7 +10,7 @@ import { addTo, chunks } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { type Held, isHeld, releaseHold, throughHold, withHold } from '../copy/held-dirs.js'
+import { type Held, isHeld, releaseHold, stagingFoldersIn, throughHold, withHold } from '../copy/held-dirs.js'
 import { hostMachine, ownerWords, runOrThrow } from '../copy/host-machine.js'
 import { ASIDE, SCRATCH, stagingName } from '../copy/machine.js'
 import { copyFile } from '../copy/owned-files.js'
@@ -135,6 +135,7 @@ export async function applyRemedy(
   const places = { dirs: Object.fromEntries(runs), asides: Object.fromEntries(dirs) }
   const journal: RemedyJournal = { format: 3, ...rest, ...places, changes: [...changes] }
   await startJournal(folder, JOURNAL, journal)
+  await removeStagedMetadata(disks, journal)
   const moves = changes.filter(movesOut)
   const unprepared =
     (await writeDrafts(held, journal)) ??
@@ -161,6 +162,12 @@ export async function applyRemedy(
 async function refuseRunningController(disks: Disks, node: number, changes: readonly Change[]): Promise<void> {
   const folder = changes.find(({ path }) => basename(path) === METADATA_FOLDER)?.path
   if (folder !== undefined && (await disks.processOf(node)) !== 'stopped') throw runningRefusal(node, dirname(folder))
+}
+
+/** A log that a killed rebuild has left waiting would take the place of one that is moved out now, when the hold ends. */
+async function removeStagedMetadata(disks: Disks, { broker, changes }: RemedyJournal): Promise<void> {
+  for (const { path } of changes.filter((change) => basename(change.path) === METADATA_FOLDER))
+    for (const staging of await stagingFoldersIn(disks, dirname(path))) await hostMachine(disks, broker).remove(staging)
 }
 
 /** Writes each new file under another name, gives it its owner, syncs it and reads it back. */
