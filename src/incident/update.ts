@@ -25,6 +25,7 @@ import { withEarlierTears } from './losses/torn-logs.js'
 import { advisedNodes } from './nodes/observe-nodes.js'
 import { withEarlierLossesSaved } from './outcome/earlier-incidents.js'
 import { begun, finished, stillReported, withLossesReported } from './outcome/lifecycle.js'
+import { withLastKept } from './outcome/record-windows.js'
 import { withRepairs, withRepairsEnded } from './outcome/replica-checks.js'
 import { withTransactionFindings } from './outcome/transaction-checks.js'
 import { withUnseenElections } from './outcome/unseen-elections.js'
@@ -43,6 +44,7 @@ import { mergeProgress, mergeRemembered } from './updates/merge.js'
 import { isUneventful, observeBrokers } from './updates/observe-brokers.js'
 import { observingPartitions } from './updates/observe-partitions.js'
 import { observeSave } from './updates/observe-save.js'
+import { observeService } from './updates/observe-service.js'
 import { withoutOutdatedDiskReads } from './updates/outdated-reads.js'
 
 /** How often the time at which a step was asked for is renewed: each renewal is a write. ms */
@@ -172,6 +174,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       })
     case 'transactionsChecked':
       return { remembered, progress: withTransactionFindings(progress, event.partitions, event.findings, event.at) }
+    case 'lastKeptRead':
+      return { remembered, progress: withLastKept(progress, event.partitions) }
     case 'groupsRead':
       return { remembered, progress: observeGroups(progress, event.reading) }
     case 'groupMoves':
@@ -227,11 +231,12 @@ export function* observing(
   const before = begun(incident, reading, at)
   const observed = withoutRefutedLosses(observeBrokers(before, reading, at), reading)
   const withBrokers = withoutOutdatedDiskReads(before, observed, reading, at)
-  if (!reading.isLive && reading.snapshot.nodes === undefined) return withBrokers
+  if (!reading.isLive && reading.snapshot.nodes === undefined)
+    return { ...withBrokers, progress: observeService(withBrokers.progress, reading) }
   const { remembered, progress: watched } = reading.isLive
     ? yield* observingPartitions(withBrokers, reading)
     : withBrokers
-  const progress = withUnseenElections(watched, reading.snapshot)
+  const progress = observeService(withUnseenElections(watched, reading.snapshot), reading)
   const { isBlackout: _, isRoutine: wasRoutine = progress.servers.length === 0, earlier: all = [], ...known } = progress
   const { nodes, brokers, partitions } = reading.snapshot
   const isAllDown = nodes !== undefined && brokers.every(({ state }) => state !== 'up')

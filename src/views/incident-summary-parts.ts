@@ -19,6 +19,7 @@ import { factSentence, type RecordFacts, recordFacts, relabelled } from './figur
 import type { IncidentSummary, TimelineRow } from './incident-summary.js'
 import type { Cell } from './layout/columns.js'
 import { span } from './layout/line.js'
+import { closingTimeFacts, timeSections } from './outage-times.js'
 import { agreementFacts } from './replica-findings.js'
 
 const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
@@ -106,6 +107,7 @@ export function closingSummary(summary: IncidentSummary): Document {
       cameOnline > 0 ? cameOnlineFact(summary) : null,
       stillOffline > 0 ? stillOfflineFact(summary) : null,
       ...figuresOf(summary),
+      ...closingTimeFacts(summary),
     ),
     ...sentences([...costs, ...saved]),
   ]
@@ -120,8 +122,8 @@ function precautionText({ totals, folders, finishedAt }: IncidentSummary): strin
     : null
 }
 
-/** The incident summary: what was lost, in which partitions, where records are saved, and what happened when. */
-export function summaryDocument(clusterId: string, summary: IncidentSummary): Document {
+/** The incident summary: what was lost, in which partitions, where records are saved, and what happened when. `all` names every topic. */
+export function summaryDocument(clusterId: string, summary: IncidentSummary, all = false): Document {
   const { startedAt, finishedAt, timeline, totals, folders } = summary
   const heading = { heading: `Incident of cluster ${clusterId}` }
   if (startedAt === null) return [heading, { sentence: 'No incident is recorded.' }]
@@ -129,6 +131,7 @@ export function summaryDocument(clusterId: string, summary: IncidentSummary): Do
   return [
     heading,
     ...lossSummary(summary),
+    ...timeSections(summary, all),
     ...section('Partitions', partitionTable(totals)),
     ...consumerSection(totals.consumers),
     ...section('Earlier incidents', sentences(summary.earlier.map(earlierIncidentLine))),

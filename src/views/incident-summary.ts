@@ -1,7 +1,9 @@
 import { countsInWords } from '../election/apply/report.js'
 import { salvageFoldersIn } from '../incident/ledger/ledger.js'
 import { isDuring } from '../incident/outcome/lifecycle.js'
+import { type OutagePeriod, outagePeriodsOf } from '../incident/outcome/outage-periods.js'
 import { earlierOutcomesOf, type Outcome, outcomeOf } from '../incident/outcome/outcome.js'
+import { type RecordWindow, recordWindowsOf, type SavedTimes } from '../incident/outcome/record-windows.js'
 import { totalsOf } from '../incident/outcome/totals.js'
 import type { Progress, StepResult, TimelineEntry } from '../incident/state/record.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
@@ -36,6 +38,8 @@ export interface IncidentSummary extends Outcome {
    */
   readonly cameOnline: number
   readonly stillOffline: number
+  readonly outages: readonly OutagePeriod[]
+  readonly recordWindows: readonly RecordWindow[]
   /** Oldest first. */
   readonly timeline: readonly TimelineRow[]
   /** The incidents before it that are still reported, oldest first. */
@@ -48,12 +52,14 @@ export interface IncidentSummary extends Outcome {
 export interface KeptElsewhere {
   readonly reports?: readonly KeptReport[]
   readonly repairs?: readonly { readonly at: Date; readonly text: string }[]
+  /** The files of the incident's salvages, for the times of the saved records. */
+  readonly saved?: readonly SavedTimes[]
 }
 
 export function incidentSummaryOf(
   progress: Progress,
   missingFolders: ReadonlySet<string>,
-  { reports = [], repairs = [] }: KeptElsewhere = {},
+  { reports = [], repairs = [], saved = [] }: KeptElsewhere = {},
   now = new Date(),
 ): IncidentSummary {
   const timeline = [
@@ -65,13 +71,16 @@ export function incidentSummaryOf(
   ]
   const offline = new Set(progress.partitions.filter(({ state }) => state?.leader === null).map(partitionName))
   const startedAt = progress.id === null ? null : new Date(progress.id)
+  const totals = totalsOf(progress, missingFolders)
   return {
     cameOnline: (progress.ledAgain ?? []).flatMap(({ partitions }) => partitions).filter((name) => !offline.has(name))
       .length,
     stillOffline: offline.size,
     startedAt,
     knownSince: progress.lastOutageAt ?? startedAt,
-    ...outcomeOf(progress, totalsOf(progress, missingFolders), now),
+    ...outcomeOf(progress, totals, now),
+    outages: outagePeriodsOf(progress),
+    recordWindows: recordWindowsOf(progress, totals, saved),
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
     earlier: earlierOutcomesOf(progress, missingFolders, now),
     folders: salvageFoldersIn(progress),

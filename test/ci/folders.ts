@@ -39,7 +39,7 @@ export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
   ],
   'src/assessment/': [
     ...below('cli', 'commands/repair emptied-leader forbidden-starts partition-cases repair unclean-topics'),
-    ...below('real-brokers', 'emptied-leader guided/ hosts/blackout log-dirs log-start-recover new-cluster'),
+    ...below('real-brokers', 'emptied-leader guided/ hosts/blackout log-dirs log-start-recover new-cluster rack-loss'),
     ...below('real-brokers', 'repair rewind-consumers share-groups'),
     'robot/',
   ],

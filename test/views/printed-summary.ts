@@ -87,6 +87,7 @@ const OFFSETS_OF = `(?<offsets>${NUMBER}) (?:saved )?offsets? of ${NAMES}`
 const INTERNAL = `(?<internal>${NUMBER}) offsets? of internal topics(?:, so consumers may read records again)?`
 const MAY_HAVE_LOST = `may have lost (?:its|their) newest records: (?:(?:the logs? on )?${BROKERS} [a-z, ]+|no reading saw (?:an unclean election|unclean elections, the last) at .*? UTC)`
 const SINCE = String.raw` since (?<since>[\d-]+ [\d:]+) UTC; unknown before that`
+const PERIOD = String.raw`(?:at times )?since (?:before )?[\d :-]+, (?:not over|over by [\d :-]+) \(UTC\)`
 const TOTAL_LOSS = String.raw`${NAMES} \((?:no replica has any records left|began again at offset 0)(?:; the data of ${BROKERS} is lost)?(?:; only ${NUMBER} (?:offset is|offsets are) saved)?\)`
 
 /** The forms of the text behind each label, with the name under which a match is kept. */
@@ -157,6 +158,9 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   ],
   Checked: [['other', 'the in-sync replicas of .* agree in the batches that were sampled']],
   Proven: [['proven', String.raw`no acknowledged record \(acks=all\) was lost in ${NAMES} \(.*?\)`]],
+  Offline: [['other', `.+: ${PERIOD}`]],
+  'No writes': [['other', `.+: ${PERIOD}`]],
+  'To resend': [['other', String.raw`.+: records written (?:from|any time before|at an unknown time)[\w :-]* \(UTC\)`]],
   'Tiered storage': [['other', '.*']],
   Consumers: [['other', '.*']],
 }

@@ -52,8 +52,12 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
 
   const { lastAssessed, turn } = await driver.runAuto(first)
   const after = liveAssessmentOf(lastAssessed)
-  // The salvages are removed with the demo's folder.
-  const summary = { ...incidentSummaryOf(after.incident.progress, after.reading.missingFolders), folders: [] }
+  // The salvages are removed with the demo's folder, and its outage has lasted only as long as the demo.
+  const summary = {
+    ...incidentSummaryOf(after.incident.progress, after.reading.missingFolders),
+    folders: [],
+    outages: [],
+  }
   say(output, '')
   if (turn === 'next') say(output, ...endLines(after, summary, width))
   else tell('The demo cannot do this step, and stops here.')

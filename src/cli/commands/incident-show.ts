@@ -2,7 +2,7 @@ import { stateFolders } from '../../kafka/config/state-folder.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
 import { summaryDocument } from '../../views/incident-summary-parts.js'
 import { documentMarkdown, documentText } from '../../views/render.js'
-import { outcomeToJson } from '../json/outcome-json.js'
+import { outcomeToJson, timesToJson } from '../json/outcome-json.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
@@ -33,7 +33,7 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
     output.document(summaryToJson(clusterId, summary))
   } else {
     output.note('This summary is from the last reading. If the cluster has changed since, run "status" first.')
-    const document = summaryDocument(clusterId, summary)
+    const document = summaryDocument(clusterId, summary, options.markdown === true)
     const page = { width: output.columns, all: true }
     output.text(options.markdown === true ? documentMarkdown(document) : documentText(document, page))
   }
@@ -42,7 +42,7 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
 
 function summaryToJson(
   clusterId: string,
-  { startedAt, knownSince, finishedAt, kind, earlier, timeline, totals, folders }: IncidentSummary,
+  { startedAt, knownSince, finishedAt, kind, earlier, timeline, totals, folders, ...times }: IncidentSummary,
 ): object {
   const { partitions, ...sums } = totals
   return {
@@ -54,6 +54,7 @@ function summaryToJson(
     totals: sums,
     partitions,
     folders,
+    ...timesToJson(times),
     earlier: earlier.map(outcomeToJson),
     timeline: timeline.map(({ remark: _, ...entry }) => ({ ...entry, at: entry.at.toISOString() })),
   }

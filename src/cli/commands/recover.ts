@@ -21,6 +21,7 @@ import { headingOf } from '../../views/status-screen.js'
 import { labelled, nextStepLines, screenWidth } from '../../views/steps-text.js'
 import { voterLines } from '../../views/voters.js'
 import { pathToJson } from '../json/dry-run-json.js'
+import { timesToJson } from '../json/outcome-json.js'
 import { type PerformedJson, performedToJson, type StepJson, stepsToJson } from '../json/steps-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -123,7 +124,11 @@ async function drive(
     step === undefined ? endLines(assessment, summary, width) : closingLines(context, ended, step, options)
   if (closing.length > 0) say(output, '', ...closing)
   if (output.json)
-    output.document({ ...recoverToJson(driver, ended, summary.totals), ...(path && { dryRun: pathToJson(path) }) })
+    output.document({
+      ...recoverToJson(driver, ended, summary.totals),
+      ...timesToJson(summary),
+      ...(path && { dryRun: pathToJson(path) }),
+    })
   const run = {
     last: assessment,
     turn: ended.turn,

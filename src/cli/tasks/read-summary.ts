@@ -1,12 +1,15 @@
 import { commandExitText } from '../../hosts/run-command.js'
+import { salvageFoldersIn } from '../../incident/ledger/ledger.js'
 import { isDuring } from '../../incident/outcome/lifecycle.js'
 import type { Progress } from '../../incident/state/record.js'
 import { repairRunsOf } from '../../incident/state/repair-runs.js'
+import { errorText } from '../../lib/text/error-text.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
 import { hasSalvageOnDisk, missingFoldersOf } from '../../recovery/read/missing-salvages.js'
+import { readManifest } from '../../salvage/manifest-file.js'
 import { type IncidentSummary, incidentSummaryOf } from '../../views/incident-summary.js'
 
-/** The summary of an incident, with the reports and repair runs in these folders. `problems`: reports that cannot be read. */
+/** The summary of an incident, with the reports and repair runs in these folders. `problems`: reports and manifests that cannot be read. */
 export async function summaryIn(
   folders: { readonly reports: string; readonly seen: string },
   clusterId: string,
@@ -18,8 +21,19 @@ export async function summaryIn(
     at: run.startedAt,
     text: `Repair of ${run.path} on broker ${run.broker}, command ${run.step}: ${commandExitText(run)}.`,
   }))
+  const missing = await missingFoldersOf(progress, hasSalvage)
+  const unreadable: string[] = []
+  const filesIn = (folder: string) =>
+    readManifest(folder).then(
+      ({ files }) => files,
+      (error: unknown) => {
+        unreadable.push(`the times of saved records are unknown: ${errorText(error)}`)
+        return []
+      },
+    )
+  const saved = await Promise.all(salvageFoldersIn(progress).flatMap((one) => (missing.has(one) ? [] : filesIn(one))))
   return {
-    summary: incidentSummaryOf(progress, await missingFoldersOf(progress, hasSalvage), { reports, repairs }),
-    problems,
+    summary: incidentSummaryOf(progress, missing, { reports, repairs, saved: saved.flat() }),
+    problems: [...problems, ...unreadable],
   }
 }

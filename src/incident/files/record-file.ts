@@ -20,6 +20,7 @@ import {
   type TimelineEntry,
   type WatchedPartition,
 } from '../state/record.js'
+import { SERVICE_STATES, type ServiceHistory } from '../state/service-history.js'
 import { startFaultSchema } from '../state/start-faults.js'
 import { type NodeLists, withNodeLists, withNodeRecords } from './node-lists.js'
 import { MAX_PLAIN_PARTITIONS, packed, unpacked } from './packed-partitions.js'
@@ -117,6 +118,12 @@ const options = z.object({
   topicsNotReplayed: z.array(z.string()).exactOptional(),
 } satisfies Fields<RecoveryOptions>)
 
+const serviceHistory = z.object({
+  changes: z.array(z.object({ state: z.enum(SERVICE_STATES), at: date, after: date.exactOptional() })),
+  isShortened: flag,
+  topics: z.array(z.object({ topic: z.string(), partitions: ids })),
+} satisfies Fields<ServiceHistory>)
+
 const progressFields = {
   id: isoTime.nullable(),
   finishedAt: date.nullable(),
@@ -174,6 +181,7 @@ const progressFields = {
     )
     .exactOptional(),
   lastOutageAt: date.exactOptional(),
+  service: z.array(serviceHistory).exactOptional(),
   electionsJudgedUntil: date.exactOptional(),
   voters: z.array(voter).exactOptional(),
   formerVoters: z

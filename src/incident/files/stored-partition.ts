@@ -90,6 +90,8 @@ const truncation = z.object({
   logStartOffset: z.int().min(0).exactOptional(),
   groups: z.array(followedGroup),
   coordinated: z.array(z.string()).exactOptional(),
+  writtenBefore: date.exactOptional(),
+  lastKeptTimestamp: z.number().nullable().exactOptional(),
 } satisfies Fields<Truncation>)
 
 const saved = z.array(

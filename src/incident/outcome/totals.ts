@@ -136,7 +136,7 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
 }
 
 /** The truncated offsets that no replica and no salvage on this machine has, whether or not anyone gave them up. */
-export function offsetsGoneIn({ partitions }: IncidentTotals): number {
+export function offsetsGoneIn({ partitions }: Pick<IncidentTotals, 'partitions'>): number {
   return partitions.reduce(
     (sum, one) => sum + (one.lost ?? 0) + (one.givenUp ?? 0) + (one.salvageMissing?.offsets ?? 0),
     0,

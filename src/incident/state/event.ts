@@ -23,6 +23,7 @@ import type {
   StepSummary,
   WatchedPartition,
 } from './record.js'
+import type { LastKept } from './truncation.js'
 
 export interface PartitionRanges extends TopicPartition {
   readonly ranges: readonly LostRange[]
@@ -188,6 +189,7 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly partitions: readonly TopicPartition[]
       readonly findings: readonly TransactionFinding[]
     }
+  | { readonly type: 'lastKeptRead'; readonly partitions: readonly LastKept[] }
   | { readonly type: 'groupsRead'; readonly reading: GroupsReading }
   /** Recorded before the offsets are committed, and again with `isDone`. */
   | { readonly type: 'groupMoves'; readonly moves: readonly GroupMove[]; readonly isDone: boolean }

@@ -21,6 +21,8 @@ export interface Reading {
   /** Leaders of which it is unknown whether their logs were emptied. */
   readonly doubts: readonly PossiblyEmptiedLeaders[]
   readonly planning: PlanningContext
+  /** When this run last read the cluster, if the incident state has what that showed, or all partitions served. */
+  readonly previousAt?: Date
   /** Brokers that were down when this reading began, and are up. Absent: none. */
   readonly returned?: readonly number[]
   /** Absent: no partition is offline or can be moved, or the brokers did not report them. */

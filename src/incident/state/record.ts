@@ -11,6 +11,7 @@ import type { RememberedFacts } from '../detectors/remembered.js'
 import type { DeletionEvidence, ReplicaCheck, ReplicaRepair, ServedAgain, TransactionFinding } from './findings.js'
 import { type NodeRecords, nodeRecordOf } from './node-records.js'
 import type { SeenCluster } from './seen-placements.js'
+import type { ServiceHistory } from './service-history.js'
 import type { StartFault } from './start-faults.js'
 import type { Commit, Truncation } from './truncation.js'
 
@@ -76,6 +77,8 @@ export interface Progress extends NodeRecords {
   }[]
   /** When a reading last found a partition newly offline, other than by a step's stop. Absent: none has. */
   readonly lastOutageAt?: Date
+  /** When partitions were offline or refused writes. Absent: no reading of this release has shown that. */
+  readonly service?: readonly ServiceHistory[]
   /** The unclean elections up to this time are covered by this incident or an earlier one. Absent if none is. */
   readonly electionsJudgedUntil?: Date
   /** What the last check for lost transaction markers has left. Absent: there was none. See transaction-checks.ts. */

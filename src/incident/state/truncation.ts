@@ -1,4 +1,5 @@
 import type { CommittedOffset } from '../../kafka/cluster/consumers.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /** A group's committed position in one partition. */
 export interface Commit extends Omit<CommittedOffset, 'topic' | 'partition'> {
@@ -45,6 +46,16 @@ export interface Truncation {
   readonly groups: readonly FollowedGroup[]
   /** For a partition of __consumer_offsets: the groups whose commits it stores. */
   readonly coordinated?: readonly string[]
+  /** The truncated records were written before this time. Absent until the next reading. */
+  readonly writtenBefore?: Date
+  /** The timestamp of the record before `offset`, in ms since 1970. Null if it cannot be read, and absent until that is tried. */
+  readonly lastKeptTimestamp?: number | null
+}
+
+/** The `lastKeptTimestamp` of a partition's truncation at this offset. */
+export interface LastKept extends TopicPartition {
+  readonly offset: number
+  readonly timestamp: number | null
 }
 
 /** Whether the group is still beyond the truncation, or may have passed over records. */

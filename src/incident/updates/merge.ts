@@ -21,6 +21,7 @@ import {
   wasRead,
 } from '../state/record.js'
 import { withAddedOptions } from '../state/recovery-options.js'
+import { mergeServiceHistories } from '../state/service-history.js'
 import { mergeTruncations } from '../state/truncation.js'
 import { brokersUnknownIn, lossesLeftBy, lossListOf, RECORDED_CAUSES } from '../state/unknown-loss-list.js'
 
@@ -79,6 +80,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
     ...(imported.recordsElections && (local.id === null || local.recordsElections) && { recordsElections: true }),
     ...(local.transactions &&
       imported.transactions && { transactions: mergeTransactionChecks(local.transactions, imported.transactions) }),
+    ...(local.service && imported.service && { service: mergeServiceHistories(local.service, imported.service) }),
     ...(local.copies === undefined ? {} : { copies: local.copies }),
     ...((local.options ?? imported.options) && {
       options: withAddedOptions(withoutLocalPaths(imported).options, local.options),

@@ -19,6 +19,7 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
 import { checkTransactions, type TransactionsCluster } from './check-transactions.js'
 import { findForeignReplays } from './foreign-replays.js'
+import { findLastKeptRecords } from './last-kept-records.js'
 
 export type CheckedCluster = TransactionsCluster & Pick<Cluster, 'leaderStarts' | 'idempotentProducers'>
 
@@ -32,9 +33,13 @@ export async function withCheckedReplicas(
   const { steps, reading, incident } = assessment
   if (steps.length > 0 || !reading.isLive) return assessment
   if (isSettled(incident.progress, reading.snapshot.readAt)) return assessment
-  const checks = [compareReplicas, findRepeatedDeletions, findForeignReplays, checkTransactions].map((check) =>
-    check(cluster, assessment, durationMs),
-  )
+  const checks = [
+    compareReplicas,
+    findRepeatedDeletions,
+    findForeignReplays,
+    checkTransactions,
+    findLastKeptRecords,
+  ].map((check) => check(cluster, assessment, durationMs))
   const events = (await Promise.all(checks)).flat()
   if (events.length === 0) return assessment
   // If this cannot be stored, the next reading checks again.

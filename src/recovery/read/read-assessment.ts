@@ -24,6 +24,7 @@ import { hasNewUnseenElection } from '../../incident/outcome/unseen-elections.js
 import type { IncidentEvent } from '../../incident/state/event.js'
 import type { Reading } from '../../incident/state/reading.js'
 import { type Incident, NO_PROGRESS, type Progress } from '../../incident/state/record.js'
+import { impairedIn } from '../../incident/state/service-history.js'
 import { observing, update } from '../../incident/update.js'
 import { alarmsAndPossiblyEmptiedLeaders } from '../../incident/updates/detect.js'
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
@@ -180,6 +181,7 @@ export async function readAssessment(
     snapshot,
     isLive: snapshot.problems.every(({ code }) => code !== 'noMetadata'),
     ...(returned.length > 0 && { returned }),
+    ...(previous && last && isServiceKnown(previous) && { previousAt: previous.reading.snapshot.readAt }),
     logs: new Map(logs.map((evidence) => [partitionName(evidence.state), evidence])),
     alarms,
     doubts: unsure,
@@ -218,6 +220,11 @@ export async function readAssessment(
   const assessment = withClosingSteps(await withCheckedReplicas(cluster, ports, advised, options.durationMs))
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
+}
+
+/** Whether the incident state shows which partitions served at that reading. It is not written while no incident is open. */
+function isServiceKnown({ incident, reading }: Assessment): boolean {
+  return isOpen(incident.progress) || impairedIn(reading.snapshot).size === 0
 }
 
 /** Checks the service once the steps have no work left, or wait for what a fault would keep from happening. */
