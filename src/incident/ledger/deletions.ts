@@ -56,10 +56,12 @@ export function withDeletionsOnDisk(
   watched: WatchedPartition,
   log: ReplicaLog,
   state: PartitionState,
+  leaderLog: ReplicaLog | undefined,
 ): WatchedPartition {
-  const found = deletionsShownBy(log, logsSeenIn(watched), state)
+  const others = logsSeenIn(watched).concat(leaderLog ?? [])
+  const found = deletionsShownBy(log, others, state)
   if (found.length === 0) return watched
-  const deletionEvidence = evidenceWith(watched, [log], logsSeenIn(watched), NONE)
+  const deletionEvidence = evidenceWith(watched, [log], others, NONE)
   const deleted = mergeRanges(found.concat(watched.deleted ?? NONE))
   return { ...watched, deleted, ...(deletionEvidence && { deletionEvidence }) }
 }

@@ -1,4 +1,4 @@
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { type ReplicaLog, showsDeletion } from '../../kafka/cluster/replica-log.js'
 import { lastLeader, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
 import { mergeRanges } from '../../kafka/replication/ranges.js'
@@ -16,7 +16,7 @@ import { withDeletionsOnDisk } from '../ledger/deletions.js'
 import { originAfterSighting } from '../origin/log-origin.js'
 import { withEarlierDoubtsSettled } from '../outcome/earlier-incidents.js'
 import { changed } from '../state/change-watched.js'
-import type { IncidentEvent } from '../state/event.js'
+import type { DiskLog, IncidentEvent } from '../state/event.js'
 import { changedNodes } from '../state/node-records.js'
 import {
   type HandledDisk,
@@ -38,8 +38,11 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
   const { broker, mounts, logs, isPartial = false, marks = {} } = event
   const { progress } = incident
   const names = new Set(progress.partitions.map(partitionName))
+  const unseen = new Set(partitionsWithUnseenLogOn(progress, broker).map(partitionName))
+  const hasUnseenDeletion = ({ state, log }: DiskLog): boolean =>
+    log !== null && showsDeletion(log) && unseen.has(partitionName(state))
   const kept = logs
-    .filter(({ state, matters }) => matters || names.has(partitionName(state)))
+    .filter((read) => read.matters || names.has(partitionName(read.state)) || hasUnseenDeletion(read))
     .map((read) => ({ ...read, topic: read.state.topic, partition: read.state.partition }))
 
   // A log that was emptied, or that a copy may have replaced, does not show what its broker held as leader.
@@ -51,13 +54,23 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
     return !isRefilled && dirsOfTarget(progress, broker) === null
   }
   const damaged = new Set(logs.filter(isTornOrDamaged).map(({ state }) => partitionName(state)))
-  const unseen = new Set(partitionsWithUnseenLogOn(progress, broker).map(partitionName))
   const partitions = changed(
     progress,
     kept,
     (
       watched,
-      { state, log, isDamaged, isPartlyChecked, salvageable, formerEnd, isEndIntact, isRecreated, ofUnknownBranch },
+      {
+        state,
+        log,
+        isDamaged,
+        isPartlyChecked,
+        salvageable,
+        formerEnd,
+        isEndIntact,
+        isRecreated,
+        ofUnknownBranch,
+        leaderLog,
+      },
     ) => {
       // If a follower's folder of an offline partition is gone, that adds no unknown loss. Whatever it held, the last
       // leader held too.
@@ -77,7 +90,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
         ...(formerEnd === undefined || isPassedOver ? {} : { formerEnd }),
         ...(isEndIntact && isOriginal(state, log) && isUntruncated(progress, broker) ? { isEndIntact } : {}),
       }
-      const noted = unseen.has(partitionName(state)) ? withDeletionsOnDisk(watched, log, state) : watched
+      const noted = unseen.has(partitionName(state)) ? withDeletionsOnDisk(watched, log, state, leaderLog) : watched
       return {
         ...(isOriginal(state, log) ? withoutUnknownLossOnBroker(noted, broker, progress) : noted),
         ...(ofUnknownBranch && { ofUnknownBranch: mergeRanges(ofUnknownBranch.concat(watched.ofUnknownBranch ?? [])) }),

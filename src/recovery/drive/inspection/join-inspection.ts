@@ -220,6 +220,7 @@ export async function compareDiskWithLeaders(
         ...read,
         ...(isEndIntact && !isAhead && { isEndIntact }),
         ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),
+        ...(leader !== null && { leaderLog: leader }),
         matters: matters || unknown.length > 0,
       },
       ...unknown,
