@@ -4,7 +4,7 @@ import { brokersOf, mayYieldRecords } from '../kafka/replication/unknown-losses.
 import { count, counted } from '../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
 import { CUT_SHORT_UNTIL } from './steps/forecast-end.js'
-import type { ForecastCut, Step, StepRiskCode } from './steps/step.js'
+import type { ForecastCut, PlannedMove, Step, StepRiskCode } from './steps/step.js'
 import { STEP_TRAITS } from './steps/traits.js'
 
 /** Whether a step can cost records or take a broker down, so that it is confirmed with a typed phrase. */
@@ -27,14 +27,20 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
     case 'copy':
       return action.logs.map((log) => `${partitionName(log)} ${log.source.logEndOffset} ${action.dirs.join()}`)
     case 'recreate':
-    case 'reassign':
     case 'cancelMoves':
       return action.moves.map((move) => `${partitionName(move)} ${move.to.toSorted().join()}`)
+    // Producers change the free space, and with it the broker that the rule picks for each partition.
+    case 'reassign':
+      return action.moves.flatMap(scopeOfMove)
+    case 'replicate':
+      return [...action.moves, ...action.later].filter(({ isBegun }) => !isBegun).flatMap(scopeOfMove)
+    case 'preferLeaders':
     case 'moveLeader':
       return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
     case 'remedy':
     case 'fix':
     case 'addVoter':
+    case 'unregister':
       return [`${broker}`]
     case 'restoreQuorum':
       return [`${broker}`, ...(action.start?.stops ?? []).map((id) => `stop ${id}`)]
@@ -58,6 +64,10 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
     default:
       return partitions.map(partitionName)
   }
+}
+
+function scopeOfMove(move: PlannedMove): string[] {
+  return [`${partitionName(move)} ${move.to.length}`, ...move.copies.map(({ broker }) => `to broker ${broker}`)]
 }
 
 /** The most that the approved path does to a partition, over all of its steps. */

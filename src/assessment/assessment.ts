@@ -6,7 +6,7 @@ import { runAtOnce } from '../lib/slices.js'
 import { adviseSteps } from './steps/advise.js'
 import { NO_CHOICES, type OperatorChoices } from './steps/choices.js'
 import { adviseSelectedSteps } from './steps/selected-steps.js'
-import type { RecoveryAdvice } from './steps/step.js'
+import type { RecoveryAdvice, Step } from './steps/step.js'
 import { Verdicts } from './steps/verdicts.js'
 import { lazyWorldOf } from './steps/world.js'
 
@@ -16,8 +16,15 @@ export interface Assessment extends RecoveryAdvice {
   readonly incident: Incident
   readonly choices: OperatorChoices
   readonly verdicts: Verdicts
-  /** The operator has asked for steps of this kind by name, which overrides an earlier skip and the age of the incident. */
-  readonly request?: { readonly kind: string; readonly at: Date } | undefined
+  /** The operator has asked for steps of this kind by name, which overrides the age of the incident. */
+  readonly request?: { readonly kind: string } | undefined
+  /** Optional steps that run only on request, and that no recovery waits for. Absent while other steps are left. */
+  readonly offers?: readonly Step[]
+}
+
+/** The steps that the operator can ask for by name. */
+export function stepsAndOffersOf({ steps, offers = [] }: Assessment): readonly Step[] {
+  return [...steps, ...offers]
 }
 
 /**

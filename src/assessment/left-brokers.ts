@@ -3,6 +3,9 @@ import { brokerDisksLookup } from '../incident/disks/disks.js'
 import { hasReplicas, mayHideTopics } from '../kafka/cluster/snapshot.js'
 import { brokerList, capitalized } from '../lib/text/wording.js'
 import type { Assessment } from './assessment.js'
+import type { PlannedMove } from './steps/step.js'
+import { partitionsText } from './steps/words.js'
+import { skippedStepBaseIds } from './steps/world.js'
 
 /** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
 export function idleBrokers({ reading, incident, steps }: Assessment): number[] {
@@ -45,9 +48,26 @@ export function leftBrokersText(assessment: Assessment): string | null {
       ? []
       : [`The controller counts on ${brokerList(silent)}, which this machine cannot reach.`]),
     ...(idle.length === 0 ? [] : [`${capitalized(brokerList(idle))} ${holds} no replica and can start at any time.`]),
-    ...(gone.length === 0
-      ? []
-      : [`For full replication, replace ${brokerList(gone)} or use kafka-reassign-partitions.`]),
+    ...(gone.length === 0 ? [] : unreplacedTexts(assessment, gone)),
   ]
   return sentences.length === 0 ? null : sentences.join(' ')
+}
+
+/** Why replicas are still assigned to brokers that will not return, and what to do. */
+function unreplacedTexts({ replacements = [], incident, steps }: Assessment, gone: readonly number[]): string[] {
+  if (steps.length > 0) return []
+  if (skippedStepBaseIds(incident).has('replicate'))
+    return [`The moves off ${brokerList(gone)} were skipped. recover --step replicate takes them up again.`]
+  return [
+    noRoomText(replacements) ?? `No running broker can take the replicas of ${brokerList(gone)}.`,
+    'For full replication, add a broker, and run recover again.',
+  ]
+}
+
+/** Names the partitions that get no new replica because it would fill a disk. Null if there are none. */
+export function noRoomText(moves: readonly PlannedMove[]): string | null {
+  const refused = moves.filter(({ full }) => full.length > 0)
+  if (refused.length === 0) return null
+  const brokers = brokerList([...new Set(refused.flatMap(({ full }) => full))].sort((a, b) => a - b))
+  return `A copy of ${partitionsText(refused)} would fill a disk of ${brokers}, so it is not made.`
 }

@@ -14,6 +14,9 @@ export function neededPermissions(steps: readonly Step[], replayed: readonly str
     if (action.kind === 'restoreUnclean') return topicsOf(action.settings)
     return action.kind === 'disableUnclean' ? action.topics : []
   })
+  const throttled = steps.flatMap(({ action, partitions }) =>
+    action.kind === 'replicate' && action.bytesPerSecond > 0 ? partitions : [],
+  )
   return [
     ...onTopics('save', 'READ', topicsOf(fetched)),
     ...onTopics('uncleanSetting', 'ALTER_CONFIGS', configured),
@@ -21,9 +24,11 @@ export function neededPermissions(steps: readonly Step[], replayed: readonly str
     ...onCluster(
       'reassign',
       'ALTER',
-      ofKind('reassign', 'moveLeader', 'cancelMoves', 'recreate', 'restoreAssignments'),
+      ofKind('reassign', 'replicate', 'moveLeader', 'cancelMoves', 'recreate', 'restoreAssignments'),
     ),
     ...onCluster('addVoter', 'ALTER', ofKind('addVoter')),
+    ...onCluster('throttle', 'ALTER_CONFIGS', throttled),
+    ...onTopics('throttle', 'ALTER_CONFIGS', topicsOf(throttled)),
     // A replay reads the leader's log, so that it sends no record twice.
     ...onTopics('replay', 'READ', replayed),
     ...onTopics('replay', 'WRITE', replayed),

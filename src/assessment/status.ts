@@ -1,13 +1,22 @@
 import type { Alarm } from '../incident/detectors/alarm.js'
+import { unservedPartitionsOf } from '../incident/outcome/outcome.js'
 import type { Reading } from '../incident/state/reading.js'
 import { failsClients } from '../kafka/cluster/service.js'
-import type { ClusterSnapshot, LogDir, PartitionState } from '../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  isNoBrokerUp,
+  type LogDir,
+  offlineCount,
+  type PartitionState,
+} from '../kafka/cluster/snapshot.js'
 import { failedVotersOf } from '../kafka/cluster/voters.js'
 import { isUnderMinIsr, isUnderReplicated } from '../kafka/replication/in-sync.js'
 import { type Reachability, reachabilityOf } from '../kafka/replication/reachability.js'
+import { NEARLY_FULL } from './steps/disk-space.js'
 
 export interface ClusterStatus {
   readonly snapshot: ClusterSnapshot
+  readonly state: ClusterState
   /** By topic, then partition. */
   readonly offline: readonly PartitionState[]
   /** Fewer in-sync replicas than min.insync.replicas, as far as the topic's configuration could be read; offline ones too. */
@@ -23,7 +32,9 @@ export interface ClusterStatus {
 }
 
 /** What is wrong with a cluster. */
-export function statusOf({ snapshot, alarms, doubts, ordersLeft, service, leftOutDirs }: Reading): ClusterStatus {
+export function statusOf(reading: Reading): ClusterStatus {
+  const { snapshot, alarms, doubts, ordersLeft, service, leftOutDirs } = reading
+  const underReplicated = snapshot.partitions.filter((state) => state.leader !== null && isUnderReplicated(state))
   const offline = snapshot.partitions.filter(({ leader }) => leader === null)
   const underMinIsr = snapshot.partitions.filter((state) => isUnderMinIsr(state, snapshot))
   const failedLogDirs = (snapshot.logDirs ?? []).filter(({ state }) => state === 'offline')
@@ -32,7 +43,8 @@ export function statusOf({ snapshot, alarms, doubts, ordersLeft, service, leftOu
     snapshot,
     offline,
     underMinIsr,
-    underReplicated: snapshot.partitions.filter((state) => state.leader !== null && isUnderReplicated(state)),
+    underReplicated,
+    state: stateOf(reading, underReplicated),
     failedLogDirs,
     alarms,
     reachability,
@@ -49,8 +61,17 @@ export function statusOf({ snapshot, alarms, doubts, ordersLeft, service, leftOu
   }
 }
 
-/** A log directory fails once its disk is full. */
-const NEARLY_FULL = 0.95
+/**
+ * How far a cluster has recovered. offline: a partition has no leader, or none that serves. underReplicated: all
+ * partitions are online, but one has a replica that is not in sync. whole: every replica is in sync.
+ */
+export type ClusterState = 'offline' | 'underReplicated' | 'whole'
+
+function stateOf(reading: Reading, underReplicated: readonly PartitionState[]): ClusterState {
+  if (isNoBrokerUp(reading.snapshot) || offlineCount(reading.snapshot) + unservedPartitionsOf(reading).length > 0)
+    return 'offline'
+  return underReplicated.length > 0 ? 'underReplicated' : 'whole'
+}
 
 /** The log directories that are nearly full, the fullest first. */
 export function nearlyFullDirsOf({ logDirs }: ClusterSnapshot): (LogDir & { readonly share: number })[] {

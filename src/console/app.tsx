@@ -1,4 +1,5 @@
 import { type ReactElement, useContext, useEffect, useMemo, useState, useSyncExternalStore } from 'react'
+import { skippedStepsOf } from '../assessment/steps/world.js'
 import { canSkipStep } from '../recovery/drive/perform/perform.js'
 import type { Document } from '../views/document.js'
 import { sentenceLines } from '../views/layout/sentence.js'
@@ -72,10 +73,11 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
 
   function skip(): void {
     const [next] = steps.assessment?.steps ?? []
-    if (steps.assessment === null || next === undefined) tell('No step is left.')
-    else if (!steps.isCurrent) tell('The steps are being updated.')
-    else if (!canSkipStep(next)) tell(`Later steps are unsafe without the next one: ${next.title}`)
-    else void model.skip(next, steps.assessment)
+    const skippable = next !== undefined && canSkipStep(next) ? next : null
+    if (steps.assessment === null || !steps.isCurrent) tell('The steps are being updated.')
+    else if (skippable !== null || skippedStepsOf(steps.assessment.incident).length > 0)
+      void model.skip(skippable, steps.assessment)
+    else tell(next === undefined ? 'No step is left.' : `Later steps are unsafe without the next one: ${next.title}`)
   }
 
   function chooseLeader(): void {

@@ -1,5 +1,6 @@
 import { useContext, useMemo } from 'react'
 import { offlineCount } from '../kafka/cluster/snapshot.js'
+import { isUnderReplicated } from '../kafka/replication/in-sync.js'
 import { count, counted } from '../lib/text/wording.js'
 import { type Line, lineWidth, type Span, span, withRight } from '../views/layout/line.js'
 import { isFailed, isUnreported } from '../views/log-dirs.js'
@@ -23,6 +24,7 @@ export function Header({ tab, marked }: { readonly tab: Tab; readonly marked: nu
   const { snapshot, failure } = watched
   const directories = useDirectories()
   const offline = useMemo(() => (snapshot === null ? 0 : offlineCount(snapshot)), [snapshot])
+  const behind = useMemo(() => snapshot?.partitions.filter(isUnderReplicated).length ?? 0, [snapshot?.partitions])
 
   const figures: Span[] = []
   let online: Line = ''
@@ -44,6 +46,7 @@ export function Header({ tab, marked }: { readonly tab: Tab; readonly marked: nu
     else if (snapshot.logDirs !== null && directories.some(isUnreported)) figures.push(span('unknown', 'disks unknown'))
     const led = partitions.length - offline
     if (led < partitions.length) figures.push(span('danger', `${count(partitions.length - led)} offline`))
+    else if (behind > 0) figures.push(span('warning', `${count(behind)} under-replicated`))
     const bar = progressBar(partitions.length === 0 ? 0 : led / partitions.length, width < 100 ? 8 : 20, look, 'ok')
     online = [span('muted', 'Online '), ...bar, ` ${count(led)}/${count(partitions.length)}`]
   }

@@ -19,6 +19,7 @@ import { incidentSummaryOf } from './incident-summary.js'
 import { lostSoFarFact } from './incident-summary-parts.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
+import { moveTables, moveTexts } from './moves.js'
 import {
   outageFact,
   outageSection,
@@ -112,7 +113,10 @@ export function dryRunView(path: DryRunPreview): DryRunView {
   }
   const changesOf = ({ step }: ForecastStep): Document => {
     const plan = path.remedies?.get(step.id)
-    return plan === undefined ? [] : section(`Changes of step ${numberOf(step)}`, remedyDetails(plan))
+    return section(
+      `Changes of step ${numberOf(step)}`,
+      plan === undefined ? moveTables(step, assessment) : remedyDetails(plan),
+    )
   }
   const effects = steps.flatMap((forecast) => forecast.effects).sort(worstFirst)
   const stepColumn: Column<PartitionEffect> = { title: 'STEP', align: 'right', cell: ({ step }) => numberOf(step) }
@@ -179,7 +183,14 @@ export function dryRunView(path: DryRunPreview): DryRunView {
     ...steps.flatMap(remedyOf),
     ...(afterKill.addsRisks ? afterKill.summary : []),
   ]
-  const writes = [...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'), ...commandsOf(steps)]
+  const moves = sentences(
+    steps.map(({ step }) => moveTexts(step, assessment, `Step ${numberOf(step)}`).join(' ') || null),
+  )
+  const writes = [
+    ...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'),
+    ...moves,
+    ...commandsOf(steps),
+  ]
   const doubts = [...outageSentences(steps), ...doubtNotes(totals)]
   const asides = [...(groupsSkipRecords ? [] : onGroups), ...(afterKill.addsRisks ? [] : afterKill.summary), ...room]
   const details = [

@@ -1,20 +1,25 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { leftBrokersText } from '../assessment/left-brokers.js'
-import { type ClusterSnapshot, offlineCount } from '../kafka/cluster/snapshot.js'
+import { type ClusterStatus, statusOf } from '../assessment/status.js'
+import { offlineCount } from '../kafka/cluster/snapshot.js'
 import { count, counted } from '../lib/text/wording.js'
 import { earlierIncidentLine, totalLossLine } from './cost-facts.js'
 import { type Document, sentences } from './document.js'
 import type { IncidentSummary } from './incident-summary.js'
 import { closingSummary } from './incident-summary-parts.js'
 import { NO_TOPICS } from './new-cluster.js'
+import { STATE_WORDS } from './outcome.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from './service.js'
 
-/** The state of the cluster once no step is left, and what the incident has cost. */
+/** The state of the cluster once the outage is over, and what the incident has cost. */
 export function endingView(assessment: Assessment, summary: IncidentSummary): Document {
   const { snapshot } = assessment.reading
   return [
     ...sentences([totalLossLine(summary.totals.lostEntirely)], 'danger'),
-    ...stateReached(snapshot),
+    ...stateReached(
+      statusOf(assessment.reading),
+      assessment.steps.length === 0 ? 'No step is left' : 'Only the replication is left',
+    ),
     ...sentences(serviceFaultTexts(assessment), 'offline'),
     ...sentences([...serviceNoteTexts(assessment), nearlyFullText(snapshot)], 'warning'),
     ...sentences([leftBrokersText(assessment)]),
@@ -23,17 +28,26 @@ export function endingView(assessment: Assessment, summary: IncidentSummary): Do
   ]
 }
 
-function stateReached(snapshot: ClusterSnapshot): Document {
+function stateReached(status: ClusterStatus, opening: string): Document {
+  const { snapshot } = status
   const { partitions } = snapshot
   const offline = offlineCount(snapshot)
   if (offline > 0) {
     const left = `${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'}`
-    return sentences([`No step is left, but ${left} no leader.`], 'warning')
+    return sentences([`${opening}, but ${left} no leader.`], 'warning')
   }
-  if (partitions.length === 0) return sentences([`No step is left. ${NO_TOPICS}`])
+  if (partitions.length === 0) return sentences([`${opening}. ${NO_TOPICS}`])
   const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
-  const led = `No step is left. ${all} a leader.`
-  const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
-  if (behind === 0) return sentences([led], 'ok')
-  return sentences([`${led} ${counted(behind, 'partition is', 'partitions are')} still under-replicated.`], 'warning')
+  return sentences([`${opening}. ${all} a leader. ${stateText(status)}`], status.state === 'whole' ? 'ok' : 'warning')
+}
+
+/** The state that the cluster has reached, with what it lacks to be whole. */
+function stateText({ state, underReplicated, snapshot }: ClusterStatus): string {
+  const reached = `The cluster is ${STATE_WORDS[state]}`
+  if (state === 'whole') return `${reached}: every replica is in sync.`
+  if (underReplicated.length === 0) return `${reached}.`
+  const lone = underReplicated.filter(({ isr }) => isr.length === 1).length
+  const share = `${count(underReplicated.length)} of ${counted(snapshot.partitions.length, 'partition')}`
+  const verb = underReplicated.length === 1 ? 'is' : 'are'
+  return `${reached}: ${share} ${verb} under-replicated${lone === 0 ? '' : `, ${count(lone)} with only one copy`}.`
 }

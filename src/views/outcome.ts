@@ -1,5 +1,5 @@
 import type { Assessment } from '../assessment/assessment.js'
-import { nearlyFullDirsOf } from '../assessment/status.js'
+import { type ClusterState, nearlyFullDirsOf } from '../assessment/status.js'
 import { rangesShownOnlyByCommits } from '../incident/losses/unknown-losses.js'
 import { type OutcomeKind, shownOutcomes } from '../incident/outcome/outcome.js'
 import { offsetsIn } from '../kafka/replication/ranges.js'
@@ -7,6 +7,13 @@ import { counted } from '../lib/text/wording.js'
 import { skippingGroupsText } from './consumers.js'
 import { earlierIncidentLine, outcomeLines } from './cost-facts.js'
 import { consumedUnseenText } from './figures.js'
+
+/** Each state of a cluster, to follow "The cluster is". */
+export const STATE_WORDS: Readonly<Record<ClusterState, string>> = {
+  offline: 'not fully online',
+  underReplicated: 'online, but not fully replicated',
+  whole: 'whole',
+}
 
 /** The losses and doubts of this incident and of earlier ones. They are printed above the state of the cluster. */
 export function shownOutcomeLines(assessment: Assessment): string[] {

@@ -24,6 +24,14 @@ export function endLines(assessment: Assessment, summary: IncidentSummary, width
   )
 }
 
+/** The optional steps that run only on request, each with its command. */
+export function offerLines({ offers = [] }: Assessment, connection: ConnectionOptions, width: number): string[] {
+  return offers.flatMap(({ id, title }) => [
+    ...labelled('', `Optional: ${title}`, 0, width),
+    ...formatCommand(connection, ['recover', '--step', id], width),
+  ])
+}
+
 /** How to run `recover` again. */
 export interface Rerun {
   readonly connection: ConnectionOptions
@@ -38,7 +46,15 @@ export interface Rerun {
 export function stoppedLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {
   const causes = waitCauseTexts(step, assessment)
   const state = [...causes, ...heldSentences(assessment)].flatMap((text) => labelled('', text, 0, rerun.width))
-  return [...state, ...continuationLines(step, stop, assessment, rerun)]
+  const moves = assessment.steps.find((one) => one.kind === 'replicate' && one.state === 'ready' && one.id !== step.id)
+  const beside =
+    moves === undefined
+      ? []
+      : [
+          ...labelled('', 'The other partitions can get their replicas meanwhile:', 0, rerun.width),
+          ...formatCommand(rerun.connection, ['recover', '--step', moves.id, ...rerun.kept], rerun.width),
+        ]
+  return [...state, ...continuationLines(step, stop, assessment, rerun), ...beside]
 }
 
 function continuationLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {

@@ -22,7 +22,7 @@ import { skippingGroupsText } from './consumers.js'
 import { byTopic, EXAMPLES } from './grouping.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
-import { allIsWellText, shownOutcomeLines } from './outcome.js'
+import { allIsWellText, STATE_WORDS, shownOutcomeLines } from './outcome.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } from './service.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
 import { allSupervisedSentences, exitSentences, supervisedSummary } from './supervised-nodes.js'
@@ -160,6 +160,7 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
   const isAllDown = isBlackout(snapshot)
   const rows = [
     ['Partitions', isAllDown ? (total === 0 ? 'not known' : `all ${count(total)} OFFLINE`) : partitions.join('; ')],
+    ['State', status.state === 'offline' || total === 0 ? '' : STATE_WORDS[status.state]],
     ['Offline', isAllDown ? '' : offlineText(offline, width - LABEL_WIDTH, hint)],
     ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],
     ['Voters', quorumSummary(snapshot)],

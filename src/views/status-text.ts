@@ -22,7 +22,7 @@ import { byTopic, namesText } from './grouping.js'
 import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
-import { allIsWellText, shownOutcomeLines } from './outcome.js'
+import { allIsWellText, STATE_WORDS, shownOutcomeLines } from './outcome.js'
 import { type OfflineRow, replicasText, truncationCell, verdictCell } from './partitions.js'
 import { documentText } from './render.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from './service.js'
@@ -227,6 +227,7 @@ function summaryLines(
     led.length === 0
       ? `under min ISR: none known${offline.length === 0 ? '' : ' among the online partitions'}`
       : `under min ISR: ${counted(led.length, 'online partition')}, where acks=all writes fail: ${namesText(led)}`,
+    `state: ${STATE_WORDS[status.state]}`,
     ...(viewIsOld === null ? [] : [`NOT CERTAIN: ${viewIsOld}. What is shown above may have changed since.`]),
     healthy && underReplicated.length === 0 ? allIsWellText(assessment) : `summary: ${parts.join(', ')}`,
   ]

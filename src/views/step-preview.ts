@@ -4,6 +4,7 @@ import type { AssignmentChange, CopiedLog, Step } from '../assessment/steps/step
 import { brokerDisksLookup } from '../incident/disks/disks.js'
 import type { ReplicaRepair } from '../incident/state/findings.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { throttleKey } from '../kafka/cluster/throttles.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { offsetRangesText } from '../kafka/replication/ranges-text.js'
 import { bytesText } from '../lib/text/bytes.js'
@@ -15,6 +16,7 @@ import { rewindTable, rewindTexts } from './consumers.js'
 import { type Document, section, sentences, table } from './document.js'
 import type { Confirmable } from './dry-run.js'
 import type { Column } from './layout/columns.js'
+import { moveTables, moveTexts } from './moves.js'
 import { replayPreview } from './produce-text.js'
 import { duplicateOutputText } from './recovery-costs.js'
 import { remedyDetails, remedySummary } from './remedy-plan.js'
@@ -37,7 +39,11 @@ export function stepView(preview: StepPreview, all: boolean): StepView {
   const { totals, effects } = forecast
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
   const replaying = replay === undefined ? [] : replayPreview(replay, all)
-  const changes = [...changeTable(step), ...(remedy === undefined ? [] : remedyDetails(remedy))]
+  const changes = [
+    ...changeTable(step),
+    ...moveTables(step, assessment),
+    ...(remedy === undefined ? [] : remedyDetails(remedy)),
+  ]
   return {
     changes,
     news: [...replaying.filter((block) => 'sentence' in block && block.token === 'warning'), ...sentences(copying)],
@@ -48,6 +54,7 @@ export function stepView(preview: StepPreview, all: boolean): StepView {
       ...sentences([duplicateOutputText(replay?.transactionalTopics ?? [])], 'warning'),
       ...replaying,
       ...sentences([
+        ...moveTexts(step, assessment),
         ...changeTexts(step, assessment),
         ...(command === null ? [] : commandNotesOf(command)),
         ...copying,
@@ -166,7 +173,6 @@ const COPY_COLUMNS: readonly Column<CopiedLog>[] = [
 function changeTable({ action, partitions }: Step): Document {
   switch (action.kind) {
     case 'recreate':
-    case 'reassign':
     case 'moveLeader':
     case 'cancelMoves':
       return table(MOVE_COLUMNS, action.moves)
@@ -180,6 +186,17 @@ function changeTable({ action, partitions }: Step): Document {
       )
     case 'copy':
       return table(COPY_COLUMNS, action.logs)
+    case 'preferLeaders':
+      return table([PARTITION, { title: 'NEW LEADER', cell: ({ to }) => String(to[0]) }], action.moves)
+    case 'unthrottle':
+      return table(
+        [
+          { title: 'OF', cut: 'middle', cell: ({ of, name }) => `${of} ${name}` },
+          { title: 'SETTING', cell: throttleKey },
+          { title: 'TO REMOVE', cut: 'end', cell: ({ value }) => value ?? '' },
+        ],
+        action.settings,
+      )
     case 'disableUnclean':
       return table([{ title: 'TOPIC', cut: 'middle', cell: String }], action.topics)
     case 'repeatDeletion':

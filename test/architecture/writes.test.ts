@@ -10,6 +10,7 @@ import { parseBelow } from './imports.js'
 const CLUSTER_WRITES = [
   'abortTransaction',
   'addVoter',
+  'alterThrottles',
   'alterUncleanOverrides',
   'cancelMoves',
   'commitOffsets',
@@ -17,6 +18,7 @@ const CLUSTER_WRITES = [
   'elect',
   'produce',
   'reorder',
+  'unregisterBroker',
 ]
 
 /** `writerOf` gives a shell that may change a host, and `perform` makes a supervisor's change or a named step. */
@@ -133,6 +135,7 @@ test('every request that writes has its method in the list', () => {
     'offset-commit.ts',
     'produce.ts',
     'raft-voters.ts',
+    'unregister-broker.ts',
     'write-txn-markers.ts',
   ])
   const connect = sources.get('src/kafka/cluster/connect.ts')!.text

@@ -142,6 +142,7 @@ export const WRITES = [
   'InitProducerId',
   'OffsetCommit',
   'Produce',
+  'UnregisterBroker',
   'WriteTxnMarkers',
 ]
 

@@ -34,7 +34,9 @@ test.each([
 ])('ISR $isr with min ISR $minIsr is under-replicated, and exits $exit', async ({ isr, minIsr, behind, exit }) => {
   const scenario = clusterWith(isr, minIsr)
   const { server } = await simulated(scenario)
-  expect((await recovery('status', ...server)).stdout).toMatch(/^Partitions .*1 under-replicated$/m)
+  expect((await recovery('status', ...server)).stdout).toMatch(
+    /^Partitions .*1 under-replicated\nState +online, but not fully replicated$/m,
+  )
   const text = await recovery('status', '--all', '--exit-code', ...server)
   expect(text.exit).toBe(exit)
   expect(text.stdout).not.toContain('all is well')
@@ -50,6 +52,6 @@ test.each([
 test('all is well when every replica is in sync', async () => {
   const { server } = await simulated(clusterWith(BROKERS, 1))
   const { stdout } = await recovery('status', ...server)
-  expect(stdout).toMatch(/^all is well/m)
+  expect(stdout).toMatch(/^State +whole$.*^all is well/ms)
   expect(stdout).not.toContain('under-replicated')
 })

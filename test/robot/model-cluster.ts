@@ -14,6 +14,7 @@ import {
   type TopicConfig,
   type TopicPartition,
 } from '../../src/kafka/cluster/snapshot.js'
+import { THROTTLE_SIDES, throttleKey } from '../../src/kafka/cluster/throttles.js'
 import { staticVotersIn } from '../../src/kafka/cluster/voter-set.js'
 import { errorName } from '../../src/kafka/protocol/error-codes.js'
 import { ChangeBatch } from '../../src/simulator/controller/change-batch.js'
@@ -61,6 +62,11 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
     )
     batch.commit()
     return answers
+  }
+  const settingsOf = (of: 'broker' | 'topic', name: string): Map<string, string> => {
+    if (of === 'topic') return cluster.topics.get(name)!.config
+    if (!cluster.brokerConfigs.has(name)) cluster.brokerConfigs.set(name, new Map())
+    return cluster.brokerConfigs.get(name)!
   }
   const unused = (): never => {
     throw new RequestFailedError('the model does not serve this request', false, 'unsupported', false)
@@ -202,7 +208,27 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
     refresh: unused,
     lastRecordTimes: unused,
     unloadedCoordinators: async () => ({ unloaded: [], notChecked: [] }),
-    replicationThrottles: async () => [],
+    async throttles(brokers, topics) {
+      await askAnyBroker()
+      const named = [
+        ...brokers.map((id) => ['broker', String(id)] as const),
+        ...topics.map((name) => ['topic', name] as const),
+      ]
+      return named.flatMap(([of, name]) =>
+        THROTTLE_SIDES.flatMap((side) => {
+          const value = settingsOf(of, name).get(throttleKey({ of, side }))
+          return value === undefined ? [] : { of, name, side, value }
+        }),
+      )
+    },
+    async alterThrottles(changes) {
+      await askController()
+      for (const change of changes) {
+        if (change.value === null) settingsOf(change.of, change.name).delete(throttleKey(change))
+        else settingsOf(change.of, change.name).set(throttleKey(change), change.value)
+      }
+    },
+    unregisterBroker: unused,
     groupOffsets: async () => ({
       partitions: 0,
       offline: [],

@@ -5,7 +5,7 @@ import type { WatchedPartition } from '../../incident/state/record.js'
 import { findPartition, hasLeader } from '../../kafka/cluster/partition-map.js'
 import { isCompacted, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
-import { movesOffGoneBrokers } from '../steps/elect-rules.js'
+import { movesOffGoneBrokers } from '../steps/placement.js'
 import type { ProposedStep } from '../steps/step.js'
 import { lazyWorldOf } from '../steps/world.js'
 

@@ -3,9 +3,19 @@ import { shownOutcomes } from '../../incident/outcome/outcome.js'
 import { type Assessment, hasBroker } from '../assessment.js'
 import { moveGroupsBack } from '../consumers/rewind.js'
 import { stepAfter } from '../steps/advise.js'
-import type { ProposedStep, Step } from '../steps/step.js'
+import { phaseOf } from '../steps/phases.js'
+import { type ProposedStep, type Step, stepKey } from '../steps/step.js'
 import { STEP_TRAITS } from '../steps/traits.js'
+import { skippedStepBaseIds } from '../steps/world.js'
 import { abortHangingTransactions, repairDifferingReplicas, repeatDeletions } from './closing-rules.js'
+import {
+  concernsOnlyItsPartitions,
+  electPreferredLeaders,
+  removeOwnThrottles,
+  replacedBrokersOf,
+  replaceGoneReplicas,
+  unregisterBrokers,
+} from './replication-rules.js'
 
 // A closing step undoes what an outage has done to the clients of a partition that has a leader again. It follows from
 // checks that no forecast can anticipate, and may wait for an application's owner for hours. So it is no rule of the
@@ -20,14 +30,12 @@ export function hasClosingWork(assessment: Assessment): boolean {
   return assessment.steps.some(isClosingStep) || shownOutcomes(assessment).current.needsAction
 }
 
-/** Whether a closing step of this kind is proposed, provided that something needs it. */
-export function isOffered({ incident: { progress }, reading, request }: Assessment, kind: Step['kind']): boolean {
-  const requestedAt = request?.kind === kind ? request.at : null
-  // Time settles what clients have read or skipped, but it repairs no replica.
-  if (requestedAt === null && kind !== 'repairReplicas' && !isRecent(progress, reading.snapshot.readAt)) return false
-  return !progress.timeline.some(
-    ({ step, at }) => step?.kind === kind && step.result === 'skipped' && (requestedAt === null || at >= requestedAt),
-  )
+/** Whether the closing step with this `stepKey` is proposed, provided that something needs it. */
+export function isOffered({ incident, reading, request }: Assessment, key: string): boolean {
+  // Time settles what clients have read or skipped, but it restores no replica and removes no throttle.
+  const isLasting = ['repairReplicas', 'replicate', 'unthrottle'].includes(key)
+  if (request?.kind !== key && !isLasting && !isRecent(incident.progress, reading.snapshot.readAt)) return false
+  return !skippedStepBaseIds(incident).has(key)
 }
 
 type ClosingRule = (assessment: Assessment) => ProposedStep | null
@@ -36,18 +44,54 @@ type ClosingRule = (assessment: Assessment) => ProposedStep | null
 const BEFORE_REPLAY: readonly ClosingRule[] = [repeatDeletions, abortHangingTransactions]
 const LAST: readonly ClosingRule[] = [repairDifferingReplicas, moveGroupsBack]
 
-/** Adds the closing steps to those of the rules. None of them waits for another one. */
+/** Adds the closing steps to those of the rules, and then the steps that make the cluster whole. None waits for another one. */
 export function withClosingSteps(assessment: Assessment): Assessment {
   if (!hasBroker(assessment)) return assessment
-  const { steps, done } = assessment
+  const { steps } = assessment
   const stepsOf = (rules: readonly ClosingRule[], before: readonly Step[]): Step[] =>
-    rules
-      .flatMap((rule) => rule(assessment) ?? [])
-      .filter(({ action }) => isOffered(assessment, action.kind))
-      .map((proposed) => stepAfter(done, before, proposed))
+    offeredSteps(
+      assessment,
+      rules.flatMap((rule) => rule(assessment) ?? []),
+      before,
+    )
   const replay = steps.findIndex(({ kind }) => kind === 'produce')
   const before = steps.slice(0, replay < 0 ? undefined : replay)
   const [early, last] = [stepsOf(BEFORE_REPLAY, before), stepsOf(LAST, steps)]
-  if (early.length + last.length === 0) return assessment
-  return { ...assessment, steps: [...before, ...early, ...steps.slice(before.length), ...last] }
+  const all = withReplication(assessment, [...before, ...early, ...steps.slice(before.length), ...last])
+  const offers = all.length === 0 && assessment.replacements === undefined ? offersOf(assessment) : []
+  if (all.length === steps.length && offers.length === 0) return assessment
+  return { ...assessment, steps: all, ...(offers.length > 0 && { offers }) }
+}
+
+function offeredSteps(assessment: Assessment, proposals: readonly ProposedStep[], before: readonly Step[]): Step[] {
+  return proposals
+    .filter(({ action }) => isOffered(assessment, stepKey(action)))
+    .map((proposed) => stepAfter(assessment.done, before, proposed))
+}
+
+/**
+ * The moves come last, because they can take hours. They are still ready beside the steps that concern other partitions,
+ * so a decision about those need not hold them up.
+ */
+function withReplication(assessment: Assessment, steps: readonly Step[]): readonly Step[] {
+  const moving = replaceGoneReplicas(assessment, steps)
+  const isReady =
+    moving?.action.kind === 'replicate' && moving.action.moves.length > 0 && steps.every(concernsOnlyItsPartitions)
+  const replicate = offeredSteps(assessment, moving ? [moving] : [], isReady ? [] : steps)
+  const removal = removeOwnThrottles(assessment)
+  if (removal?.action.kind !== 'unthrottle') return [...steps, ...replicate]
+  // The moves remove the throttles themselves, but a partition that refuses writes cannot wait for them.
+  if (!removal.action.holdsBackWrites)
+    return [...steps, ...(replicate.length > 0 ? replicate : offeredSteps(assessment, [removal], steps))]
+  const first = steps.findLastIndex((step) => phaseOf(step) === 'contain') + 1
+  const before = steps.slice(0, first)
+  return [...before, ...offeredSteps(assessment, [removal], before), ...steps.slice(first), ...replicate]
+}
+
+/** What the operator may want once lost brokers are replaced, although the cluster is whole without it. */
+function offersOf(assessment: Assessment): Step[] {
+  const replaced = replacedBrokersOf(assessment)
+  const isAsked = replaced.length > 0 || assessment.request?.kind === 'preferLeaders'
+  const election = isAsked ? electPreferredLeaders(assessment) : null
+  return offeredSteps(assessment, [...(election ? [election] : []), ...unregisterBrokers(assessment, replaced)], [])
 }

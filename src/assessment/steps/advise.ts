@@ -10,6 +10,7 @@ import { groupPartitionsByRiskInSlices } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
 import { type ForecastEnd, forecastEndAfter } from './forecast-end.js'
 import { runsInspectCommand } from './inspect-rules.js'
+import { replacementsOf } from './move-rules.js'
 import { mayReturnWithRecords, type Partition } from './partition.js'
 import { phaseOf } from './phases.js'
 import {
@@ -75,8 +76,10 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
   const last = steps.length < most ? undefined : steps.pop()
   if (last !== undefined) steps.push({ ...last, reason: `${last.reason} ${FORECAST_CAP}` })
   const cutShort = end ?? (last === undefined ? 'complete' : 'lastStep')
+  const replacements = cutShort === 'complete' ? replacementsOf(world) : []
   return {
     done,
+    ...(replacements.length > 0 && { replacements }),
     steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds]), reading),
     ...(cutShort !== 'complete' && { cutShort }),
   }

@@ -54,9 +54,9 @@ export function declareWords(
 export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Record<DiskAnswer, string>>>> = {
   down: {
     intact: 'it can start with its original data',
-    emptied: 'its disk was replaced or wiped, and it has not run since',
+    emptied: 'it, or a new broker with its id, will start with an empty disk',
     readable: 'it cannot start, and its disk can be read',
-    gone: 'neither broker nor data will return',
+    gone: 'neither its data nor its id will return, so its replicas move',
     refilled: 'it has run on a new disk, which may hold new records',
   },
   directory: {

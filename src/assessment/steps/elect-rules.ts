@@ -1,11 +1,9 @@
-import { strayHoldersIn, strayLogsLeftOut } from '../../incident/disks/stray-logs.js'
+import { strayLogsLeftOut } from '../../incident/disks/stray-logs.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { isReadDenied } from '../../kafka/cluster/replica-log.js'
-import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
-import { neededInSync } from '../../kafka/replication/in-sync.js'
+import { hasRole, partitionName } from '../../kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES, type PlanningContext } from '../../kafka/replication/planning-context.js'
 import { eligibleLogs } from '../../kafka/replication/rank.js'
-import { countUp } from '../../lib/groups.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { acknowledgementsOf } from '../plan/election-policy.js'
 import { type DecidedPartition, isPlanned } from '../plan/plan.js'
@@ -16,8 +14,9 @@ import { electionCandidateOf } from './outlook.js'
 import { mayHoldMoreThan, mayReturnWithRecords, type Partition, type Replica, replicaOnBroker } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import { missingPermissionText } from './permission.js'
+import { movesOffGoneBrokers } from './placement.js'
 import { saveBeforeTruncation } from './save-rules.js'
-import { type AssignmentChange, type ProposedStep, STEP_RISK_CODES, type StepRiskCode } from './step.js'
+import { type ProposedStep, STEP_RISK_CODES, type StepRiskCode } from './step.js'
 import type { World } from './world.js'
 
 const ALL_ACCEPTED = new Set(ACCEPTABLE_CODES)
@@ -219,66 +218,4 @@ export function recreateLostPartitionsEmpty(world: World): ProposedStep | null {
     partitions: moves,
     accept: ['recreateEmpty'],
   }
-}
-
-/** Replaces the replicas on brokers that will not return, in partitions whose other replicas are too few for min ISR. */
-export function reassignReplicasOfGoneBrokers(world: World): ProposedStep | null {
-  const { snapshot, moveTargets } = world.reading
-  if ([...world.hosts.values()].every(({ disks }) => disks.returns)) return null
-  const offline = new Set(partitionsByRisk(world).offline.map(({ state }) => partitionName(state)))
-  const isStuck = (state: PartitionState): boolean => {
-    if (state.replicas.every((id) => returns(world, id)) || offline.has(partitionName(state))) return false
-    const target = moveTargets.get(partitionName(state)) ?? state.replicas
-    const staying = target.filter((id) => returns(world, id)).length
-    const needed = neededInSync({ topic: state.topic, replicas: target }, snapshot.topicConfigs) ?? 1
-    // Leave out a partition that is offline in the reading and keeps no replica. It is missing from `offline` only
-    // because an earlier step of the forecast has recreated it.
-    return staying < needed && (state.leader !== null || staying > 0)
-  }
-  const moves = movesOffGoneBrokers(world, snapshot.partitions.filter(isStuck))
-  if (moves.length === 0) return null
-  const isFewer = moves.some((move) => move.to.length < (moveTargets.get(partitionName(move)) ?? move.from).length)
-  return { action: { kind: 'reassign', moves }, partitions: moves, accept: isFewer ? ['fewerReplicas'] : [] }
-}
-
-function returns({ hosts }: World, broker: number): boolean {
-  const host = hosts.get(broker)
-  return host !== undefined && (host.state === 'up' || host.disks.returns)
-}
-
-/**
- * Picks the new replicas. It prefers a rack that the partition does not use yet, then the broker with the fewest
- * replicas. It never picks a broker that has loaded a stray log of the partition, which Kafka would truncate or serve.
- */
-export function movesOffGoneBrokers(world: World, states: readonly PartitionState[]): AssignmentChange[] {
-  if (states.length === 0) return []
-  const { snapshot, moveTargets } = world.reading
-  const racks = new Map(snapshot.brokers.map(({ id, rack }) => [id, rack]))
-  const running = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
-  const strays = new Map(
-    strayHoldersIn({ snapshot })
-      .filter(({ isKnown }) => isKnown)
-      .map(({ broker, partitions }) => [broker, new Set(partitions.map(partitionName))]),
-  )
-  const load = new Map<number, number>()
-  for (const { replicas } of snapshot.partitions) for (const id of replicas) countUp(load, id)
-  return states.flatMap((state): AssignmentChange[] => {
-    const { topic, topicId, partition, replicas: from, leader } = state
-    const target = moveTargets.get(partitionName(state)) ?? from
-    // Keep the leader even if a pending reassignment would remove it, because it may hold the only copy.
-    const to = [...new Set([...target, ...(typeof leader === 'number' ? [leader] : [])])].filter((id) =>
-      returns(world, id),
-    )
-    while (to.length < target.length) {
-      const sharesRack = (id: number): number =>
-        to.filter((other) => racks.get(id) != null && racks.get(other) === racks.get(id)).length
-      const [next] = running
-        .filter((id) => !to.includes(id) && !strays.get(id)?.has(partitionName(state)))
-        .sort((a, b) => sharesRack(a) - sharesRack(b) || (load.get(a) ?? 0) - (load.get(b) ?? 0) || a - b)
-      if (next === undefined) break
-      to.push(next)
-      countUp(load, next)
-    }
-    return to.length === 0 ? [] : [{ topic, topicId, partition, from, to }]
-  })
 }

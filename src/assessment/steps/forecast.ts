@@ -23,7 +23,7 @@ import {
   replicaOnBroker,
 } from './partition.js'
 import { nodeAfterRebuild } from './rebuild-rules.js'
-import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
+import { type AssignmentChange, type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 
 /**
@@ -75,8 +75,12 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
       const saved = world.partitions.flatMap(({ state, secured }) =>
         names.has(partitionName(state)) && secured.length > 0 ? state : [],
       )
-      return withSavedTruncation({ ...settled(), partitions }, saved)
+      return withSavedTruncation({ ...withTargets(settled(), action.moves), partitions }, saved)
     }
+    case 'reassign':
+      return withTargets(world, action.moves)
+    case 'cancelMoves':
+      return withTargets(settled(), action.moves)
     case 'copy': {
       const copied = new Map(action.logs.map((log) => [partitionName(log), { ...log.source, broker: action.broker }]))
       const partitions = world.partitions.map((partition) => {
@@ -142,9 +146,11 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'acknowledgeWiped':
     case 'chooseLeader':
     case 'returnLogs':
-    case 'reassign':
     case 'moveLeader':
-    case 'cancelMoves':
+    case 'replicate':
+    case 'unthrottle':
+    case 'preferLeaders':
+    case 'unregister':
     case 'wait':
     case 'repeatDeletion':
     case 'abortTransactions':
@@ -153,6 +159,14 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'produce':
       return settled()
   }
+}
+
+function withTargets(world: World, moves: readonly AssignmentChange[]): World {
+  const moveTargets = new Map([
+    ...world.reading.moveTargets,
+    ...moves.map((move) => [partitionName(move), move.to] as const),
+  ])
+  return { ...world, reading: { ...world.reading, moveTargets } }
 }
 
 function withSavedTruncation(world: World, partitions: readonly TopicPartition[]): World {

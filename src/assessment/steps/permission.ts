@@ -9,7 +9,7 @@ export interface Permission {
 
 /** A permission that a recovery needs. */
 export interface NeededPermission extends Permission {
-  readonly purpose: 'save' | 'readLogs' | 'elect' | 'reassign' | 'uncleanSetting' | 'addVoter' | 'replay'
+  readonly purpose: 'save' | 'readLogs' | 'elect' | 'reassign' | 'throttle' | 'uncleanSetting' | 'addVoter' | 'replay'
   /** Empty for a permission on the cluster. */
   readonly topics: readonly string[]
 }
@@ -31,6 +31,7 @@ const CONSEQUENCES: Readonly<Record<NeededPermission['purpose'], string>> = {
   readLogs: 'the logs cannot be compared',
   elect: 'no leader can be elected',
   reassign: 'no partition can be reassigned',
+  throttle: 'replicas can move only with --move-rate 0',
   uncleanSetting: 'unclean.leader.election.enable cannot be changed',
   addVoter: 'no node can be added to the voters',
   replay: 'a replay would fail. The records stay saved, and can be replayed later',

@@ -17,6 +17,11 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhas
   return traits[kind]?.phase ?? 'restore'
 }
 
+/** Whether the outage is dealt with. The steps that may be left only restore full replication, and decide no exit code. */
+export function isOutageOver({ steps }: RecoveryAdvice): boolean {
+  return steps.every((step) => phaseOf(step) === 'replicate')
+}
+
 /** Whether Auto takes the next step without a form or a dry run: it is urgent, or no dry run leads to a quorum. */
 export function precedesDryRun({ steps }: RecoveryAdvice): boolean {
   const next = steps.find(({ kind }) => kind !== 'save' && kind !== 'saveSegments')
@@ -37,7 +42,7 @@ export function diskStepsDueNow({ steps }: RecoveryAdvice): Step[] {
       isRestartHold(step) ||
       step.kind === 'restoreQuorum' ||
       step.kind === 'rebuildQuorum' ||
-      ['restore', 'replay'].includes(phaseOf(step)),
+      ['restore', 'replay', 'replicate'].includes(phaseOf(step)),
   )
   const first = steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => INQUIRIES.includes(kind))
   const copy = steps.find(({ action }) => isPartOfLogCopy(action))

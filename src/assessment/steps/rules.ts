@@ -1,8 +1,5 @@
 import { nodeStatesOf, SILENCE_MS } from '../../incident/nodes/node-state.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { isZookeeperBlackout, partitionName } from '../../kafka/cluster/snapshot.js'
-import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
-import { reachabilityOf } from '../../kafka/replication/reachability.js'
+import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
 import { startBroker, stopBrokerThatEndangersRecords } from './broker-rules.js'
@@ -12,15 +9,11 @@ import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
 import { isOnlyDamage } from './damaged-records.js'
 import { askToMountOrGiveUpDisk, askWhereDisksAreMounted } from './disk-rules.js'
-import {
-  askToUnblockElection,
-  electWhereWaitingGainsNothing,
-  reassignReplicasOfGoneBrokers,
-  recreateLostPartitionsEmpty,
-} from './elect-rules.js'
+import { askToUnblockElection, electWhereWaitingGainsNothing, recreateLostPartitionsEmpty } from './elect-rules.js'
 import { partitionsByRisk } from './findings.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { brokersToInspect, inspectViaMountOrProfileCommand } from './inspect-rules.js'
+import { awaitMinIsr, reassignReplicasOfGoneBrokers, reassignWhereNothingIsAtStake } from './move-rules.js'
 import { downBrokersToAskAbout, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
 import { linkSegments, saveSegments } from './rescue-rules.js'
@@ -53,8 +46,11 @@ const RULES: readonly Rule[] = [
   declare,
   askWhereDisksAreMounted,
   inspectViaMountOrProfileCommand,
-  // These bring the partitions back online.
+  // These are harmless, and concern only partitions that have a leader, so no decision about another one holds them up.
   moveLeadersOffDamagedLogs,
+  reassignWhereNothingIsAtStake,
+  cancelMovesToGoneBrokers,
+  // These bring the partitions back online.
   electWhereWaitingGainsNothing,
   saveFromDisk,
   startBroker,
@@ -64,7 +60,6 @@ const RULES: readonly Rule[] = [
   reassignReplicasOfGoneBrokers,
   askToUnblockElection,
   // These return the cluster to its normal state.
-  cancelMovesToGoneBrokers,
   awaitMinIsr,
   produce,
   restoreUnclean,
@@ -230,24 +225,4 @@ function declare(world: World): ProposedStep[] {
     ...down.map(({ id }) => ask(id, 'down', null, offlineOn(id))),
     ...failed.map(({ broker, path }) => ask(broker, 'directory', path, offlineOn(broker))),
   ]
-}
-
-/** Waits for running followers. That is futile while their leader does not answer, which is then reported instead. */
-function awaitMinIsr({ reading, hosts, isForecast }: World): ProposedStep | null {
-  if (isForecast) return null
-  const { snapshot } = reading
-  const { ledByUnreachable } = reachabilityOf(snapshot)
-  const behind = snapshot.partitions.filter((state) => {
-    if (state.leader === null || !isUnderMinIsr(state, snapshot) || findPartition(ledByUnreachable, state)) return false
-    const running = state.replicas.filter((id) => hosts.get(id)?.state === 'up' && !state.offlineReplicas.includes(id))
-    return (
-      running.length > state.isr.length &&
-      running.length >=
-        Math.min(
-          neededInSync(state, snapshot.topicConfigs) ?? 0,
-          (reading.moveTargets.get(partitionName(state)) ?? state.replicas).length,
-        )
-    )
-  })
-  return behind.length === 0 ? null : { action: { kind: 'wait', until: 'minIsr', broker: null }, partitions: behind }
 }

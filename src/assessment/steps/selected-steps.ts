@@ -6,7 +6,8 @@ import type { OperatorChoices } from './choices.js'
 import type { RecoveryAdvice, Step } from './step.js'
 
 /**
- * The steps that bring the selected partitions online, with all that has to precede them. Without a selection, all steps.
+ * The steps that bring the selected partitions online, with all that has to precede them. Without a selection, the
+ * same holds for the partitions that come first, as long as one of them is offline. Otherwise, all steps.
  *
  * The other offline partitions are taken out of the elections, unless a selected one needs them. Example: orders-0 waits
  * for broker 1, which has an empty log of audit-0 and would lead it. Broker 1 may start only after audit-0 has another
@@ -17,12 +18,19 @@ export function* adviseSelectedSteps(
   snapshot: ClusterSnapshot,
   choices: OperatorChoices,
 ): Generator<void, RecoveryAdvice> {
-  if (choices.selection === undefined) return yield* advise(choices)
-  const selected = selectPartitions(choices.selection, snapshot).found.filter(({ leader }) => leader === null)
+  const { selection, isFirst } = choices
+  const wanted = selection
+    ? selectPartitions(selection, snapshot).found
+    : isFirst
+      ? snapshot.partitions.filter(isFirst)
+      : []
+  const selected = wanted.filter(({ leader }) => leader === null)
+  if (selection === undefined && selected.length === 0) return yield* advise(choices)
   const others = snapshot.partitions.filter((state) => state.leader === null && !findPartition(selected, state))
   const { entries } = takeOut({ clusterId: snapshot.clusterId, entries: choices.entries }, others)
   const alone = yield* advise({ ...choices, entries })
-  return upToLastLeader(alone, selected) ?? orWhole(yield* advise(choices), selected)
+  const advice = upToLastLeader(alone, selected) ?? orWhole(yield* advise(choices), selected)
+  return selection === undefined ? { cutShort: 'lastStep', ...advice } : advice
 }
 
 /** If no step gives a selected partition its leader, all steps stay, because one of them says why. */

@@ -11,6 +11,7 @@ import type { LogEnd, NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog, UnknownLoss } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
+import type { ThrottleSetting } from '../../kafka/cluster/throttles.js'
 import type { VoterChange } from '../../kafka/cluster/voter-set.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import type { DecidedPartition } from '../plan/plan.js'
@@ -50,6 +51,17 @@ export interface AssignmentChange extends TopicPartition {
   readonly topicId: string | null
   readonly from: readonly number[]
   readonly to: readonly number[]
+}
+
+/** A reassignment that replaces the replicas on brokers that will not return. */
+export interface PlannedMove extends AssignmentChange {
+  /** The new replicas that are not in sync yet, with the bytes that each still copies. Null if no log was reported. */
+  readonly copies: readonly { readonly broker: number; readonly bytes: number | null }[]
+  /** Whether Kafka has this target already, or gets it from an earlier step. */
+  readonly isBegun: boolean
+  /** The number of replicas for which no broker was found, and the brokers that were passed over for lack of space. */
+  readonly lacking: number
+  readonly full: readonly number[]
 }
 
 /** A log directory whose state has changed since the broker last ran. A null `path` stands for all its directories. */
@@ -342,7 +354,20 @@ export type Action =
   | { readonly kind: 'abortTransactions'; readonly transactions: readonly PartitionOffset[] }
   | { readonly kind: 'repairReplicas'; readonly repairs: readonly ReplicaRepair[]; readonly isResumed: boolean }
   | { readonly kind: 'recreate'; readonly moves: readonly AssignmentChange[]; readonly strays: StrayLogsLeftOut }
-  | { readonly kind: 'reassign' | 'cancelMoves'; readonly moves: readonly AssignmentChange[] }
+  | { readonly kind: 'cancelMoves' | 'preferLeaders'; readonly moves: readonly AssignmentChange[] }
+  /** Begins the moves of partitions that refuse writes, all at once and without a throttle. A wait follows. */
+  | { readonly kind: 'reassign'; readonly moves: readonly PlannedMove[] }
+  /** Makes the moves in batches, and waits for them. A rate of 0 means no throttle. */
+  | {
+      readonly kind: 'replicate'
+      readonly moves: readonly PlannedMove[]
+      /** The moves of partitions that an earlier step is about. They join `moves` once that step is done. */
+      readonly later: readonly PlannedMove[]
+      readonly bytesPerSecond: number
+    }
+  /** Removes these throttles, which this program has set. */
+  | { readonly kind: 'unthrottle'; readonly settings: readonly ThrottleSetting[]; readonly holdsBackWrites: boolean }
+  | { readonly kind: 'unregister'; readonly broker: number }
   /** The first replica of each new assignment becomes the leader, and the last one is the damaged one. */
   | {
       readonly kind: 'moveLeader'
@@ -423,6 +448,8 @@ export interface RecoveryAdvice {
   readonly steps: readonly Step[]
   /** Present if more steps follow these, and cannot be known yet. */
   readonly cutShort?: ForecastCut
+  /** The moves off the brokers that will not return, as they are expected after these steps. Absent if there are none. */
+  readonly replacements?: readonly PlannedMove[]
 }
 
 /** The key of the wait for voters that run without a leader. It can be skipped, since an idle quorum looks the same. */
@@ -437,7 +464,7 @@ export function stepKey(action: Action): string {
   if (action.kind === 'declare' && action.isEarly) return `offerDisk-${action.broker}`
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
   if (action.kind === 'restoreQuorum' && action.held?.obstacle === 'noElection') return 'noElection'
-  if (action.kind === 'addVoter') return `addVoter-${action.broker}`
+  if (action.kind === 'addVoter' || action.kind === 'unregister') return `${action.kind}-${action.broker}`
   if (action.kind === 'returnLogs') return strayStepId(action)
   if (action.kind === 'remedy') {
     const [first] = action.faults

@@ -136,6 +136,29 @@ export function stepTitleAndReason(
         title: `Move ${names} off the brokers that will not return.`,
         reason: 'Too few replicas are left for min ISR, so writes with acks=all fail.',
       }
+    case 'replicate':
+      return {
+        title: `Restore full replication of ${names}.`,
+        reason:
+          'They have replicas on brokers that will not return, so other brokers copy them. If a new broker will take an old id, declare that broker emptied instead.',
+      }
+    case 'unthrottle':
+      return {
+        title: 'Remove the replication throttles of an earlier run.',
+        reason: `${action.holdsBackWrites ? 'They slow partitions that refuse writes' : 'Their moves have finished'}. Other people's throttles stay.`,
+      }
+    case 'preferLeaders':
+      return {
+        title: `Elect the preferred leaders of ${names}.`,
+        reason:
+          'That spreads the load as the assignments intend. Each new leader is in sync, and clients reconnect to it.',
+      }
+    case 'unregister':
+      return {
+        title: `Unregister broker ${action.broker}.`,
+        reason:
+          'It holds no replica and will not return. While it is registered, Kafka can assign new partitions to it.',
+      }
     case 'moveLeader':
       return {
         title: `Move the leadership of ${names} to a whole replica.`,

@@ -1,7 +1,7 @@
 import type { Action } from './step.js'
 
 /** The phases of every recovery, in order. The steps change as answers arrive, but the phases stay the same. */
-export type StepPhase = 'contain' | 'ask' | 'save' | 'restore' | 'replay'
+export type StepPhase = 'contain' | 'ask' | 'save' | 'restore' | 'replay' | 'replicate'
 
 /** The general traits of a kind of step. No trait has a default, so a new kind compiles only once each is decided. */
 interface Traits {
@@ -55,4 +55,8 @@ export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
   repairReplicas: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
   rewind: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
   produce: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
+  replicate: { phase: 'replicate', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
+  unthrottle: { phase: 'replicate', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
+  preferLeaders: { phase: 'replicate', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
+  unregister: { phase: 'replicate', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
 }

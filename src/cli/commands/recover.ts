@@ -1,9 +1,14 @@
+import { stepsAndOffersOf } from '../../assessment/assessment.js'
 import { isClosingStep } from '../../assessment/closing/closing-steps.js'
+import { type ClusterState, statusOf } from '../../assessment/status.js'
+import { isOutageOver, phaseOf } from '../../assessment/steps/phases.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
+import { baseIdOf } from '../../assessment/steps/world.js'
 import { record } from '../../incident/incident-stores.js'
 import type { IncidentTotals } from '../../incident/outcome/totals.js'
-import { fromControllersText } from '../../kafka/cluster/snapshot.js'
+import { fromControllersText, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { previewDryRun } from '../../recovery/drive/approval/ceremony.js'
+import { unknownTopicText } from '../../recovery/drive/approval/choose-options.js'
 import { POLL_MS } from '../../recovery/drive/drive-session.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
 import { takeBackGivingUp } from '../../recovery/drive/perform/perform.js'
@@ -16,7 +21,7 @@ import { dryRunView } from '../../views/dry-run.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
 import type { TextLine } from '../../views/lines.js'
 import { currentOutcomeLines } from '../../views/outcome.js'
-import { endLines, stoppedLines } from '../../views/recover-text.js'
+import { endLines, offerLines, stoppedLines } from '../../views/recover-text.js'
 import { headingOf } from '../../views/status-screen.js'
 import { labelled, nextStepLines, screenWidth } from '../../views/steps-text.js'
 import { voterLines } from '../../views/voters.js'
@@ -29,7 +34,7 @@ import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { type BrokerAnswer, withDiskAnswers } from '../tasks/disk-answers.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
 import { makeEarlyHolds, withHeldNodes } from '../tasks/hold-unread-nodes.js'
-import { withIncidentFlags } from '../tasks/incident-options.js'
+import { withIncidentFlags, withStepTakenUp } from '../tasks/incident-options.js'
 import { dryRunLines, withOperator } from '../tasks/operator.js'
 import { failsForOutcome, recoverExit } from '../tasks/recover-exit.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
@@ -50,6 +55,8 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   /** The read limit for each broker. 0 means no limit. */
   readonly maxBytesPerSecond: number
   readonly replayRate?: number
+  readonly topic?: readonly string[]
+  readonly moveRate?: number
   readonly timeLimitMs?: number
 }
 
@@ -63,10 +70,12 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   }
   return withOperator(context, options, async (operator) => {
     const early = options.step === undefined ? await makeEarlyHolds(context, operator, options) : null
-    const kind = options.step?.split('.')[0] ?? (options.rewindConsumers ? 'rewind' : undefined)
+    const requested = requestedStepOf(options)
+    const { topic: topics, moveRate } = options
     const own = {
       groups: new GroupFollower(options.dryRun === true ? 'awaited' : 'background'),
-      ...(kind !== undefined && { request: { kind, at: new Date() } }),
+      ...(requested !== undefined && { request: { kind: baseIdOf(requested) } }),
+      runChoices: { isFirst: topics && (({ topic }: TopicPartition) => topics.includes(topic)), moveRate },
       hostPatienceMs: HOST_PATIENCE_MS.performed,
     }
     const use = async (session: Session, first?: SessionRead): Promise<number> => {
@@ -84,6 +93,10 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   })
 }
 
+function requestedStepOf({ step, rewindConsumers }: RecoverOptions): string | undefined {
+  return step ?? (rewindConsumers ? 'rewind' : undefined)
+}
+
 async function drive(
   context: CommandContext,
   session: Session,
@@ -97,9 +110,13 @@ async function drive(
   const isUnattended = options.yes === true || !(operator.takesTimeToAnswer || options.dryRun === true)
   const driven = { ...driveSession(session, limits), isUnattended }
   const driver = new Driver(driven, operator)
+  const unknown = unknownTopicText(opening.assessment, options.topic ?? [])
+  if (unknown !== null) throw new CliError(EXIT.usage, `--topic: ${unknown}`)
   if (options.takeBack === true) say(output, await takeBackGivingUp(opening.assessment, session.ports))
   const flagged = await withIncidentFlags(session, options.takeBack === true ? await session.read() : opening, options)
-  const first = await withDiskAnswers(context, session, flagged, options)
+  const requested = options.skip === true ? undefined : requestedStepOf(options)
+  const resumed = requested === undefined ? flagged : await withStepTakenUp(session, flagged, requested, options.dryRun)
+  const first = await withDiskAnswers(context, session, resumed, options)
   say(output, ...headingOf(first.assessment.reading.snapshot, session.target, width))
   const losses = first.assessment.steps.length === 0 ? [] : currentOutcomeLines(first.assessment)
   say(output, ...losses.flatMap((loss) => labelled('', loss, 0, width)))
@@ -112,7 +129,9 @@ async function drive(
   const driving = async (): Promise<Ended> => {
     if (path !== null) return dryRun(context, path, first, options.all === true)
     if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options)
-    return operator.takesTimeToAnswer ? driver.runAuto(first) : driver.runStepByStep(first)
+    if (!operator.takesTimeToAnswer) return driver.runStepByStep(first)
+    const ran = await driver.runAuto(first)
+    return ran.turn === 'next' ? driver.runOffers(ran.lastAssessed) : ran
   }
   const ended = await driving().catch((error: unknown) => Promise.reject(errorDuringRun(context, driver, error)))
   operator.progress({ type: 'ended' })
@@ -120,8 +139,12 @@ async function drive(
   const [step] = assessment.steps
   const { clusterId } = assessment.reading.snapshot
   const summary = incidentSummaryOf(assessment.incident.progress, assessment.reading.missingFolders)
-  const closing =
-    step === undefined ? endLines(assessment, summary, width) : closingLines(context, ended, step, options)
+  const isOver = step === undefined || (path === null && isOutageOver(assessment))
+  const closing = [
+    ...(isOver ? endLines(assessment, summary, width) : []),
+    ...offerLines(assessment, ended.lastAssessed.connection, width),
+    ...(step === undefined ? [] : closingLines(context, ended, step, options)),
+  ]
   if (closing.length > 0) say(output, '', ...closing)
   if (output.json)
     output.document({
@@ -157,7 +180,7 @@ function closingLines(
   { output }: CommandContext,
   { lastAssessed: { assessment, connection }, turn }: Ended,
   next: Step,
-  { yes, salvage, replayRate, rewindConsumers, accept = [], dryRun: isDry, step: id }: RecoverOptions,
+  { yes, salvage, replayRate, moveRate, topic, rewindConsumers, accept = [], dryRun: isDry, step: id }: RecoverOptions,
 ): TextLine[] {
   const width = screenWidth(output.columns)
   const step = assessment.steps.find((one) => one.id === id) ?? next
@@ -166,6 +189,8 @@ function closingLines(
     ...(salvage === undefined ? [] : ['--salvage', salvage]),
     ...(rewindConsumers ? ['--rewind-consumers'] : []),
     ...(replayRate ? ['--replay-rate', String(replayRate)] : []),
+    ...(moveRate === undefined ? [] : ['--move-rate', String(moveRate)]),
+    ...(topic === undefined ? [] : ['--topic', topic.join()]),
   ]
   const accepted = id === undefined ? accept : []
   return stoppedLines(step, turn, assessment, { connection, yes: yes === true, kept, accepted, width })
@@ -174,7 +199,10 @@ function closingLines(
 interface RecoverJson {
   readonly performed: readonly PerformedJson[]
   readonly stopped: DriverStopReason | null
+  readonly state: ClusterState
   readonly steps: readonly StepJson[]
+  /** The optional steps that run only with --step. */
+  readonly offers: readonly StepJson[]
   readonly totals: IncidentTotals
 }
 
@@ -186,7 +214,9 @@ function recoverToJson(
   return {
     performed: performedToJson(performed),
     stopped: turn === 'next' ? null : turn,
+    state: statusOf(assessment.reading).state,
     steps: stepsToJson(assessment),
+    offers: stepsToJson({ done: [], steps: assessment.offers ?? [] }),
     totals,
   }
 }
@@ -218,14 +248,16 @@ async function oneStep(
   { skip = false, accept = [] }: RecoverOptions,
 ): Promise<Ended> {
   const { steps, done } = first.assessment
-  // The summary refers to a closing step by its kind, not its id, because the step may be needed a second time.
-  const id = steps.find((step) => isClosingStep(step) && step.kind === wanted)?.id ?? wanted
+  // Advice refers to these steps by their kind, not their id, because each may be needed a second time.
+  const isMeant = (step: Step): boolean =>
+    (isClosingStep(step) || phaseOf(step) === 'replicate') && step.kind === wanted
+  const id = stepsAndOffersOf(first.assessment).find(isMeant)?.id ?? wanted
   if (done.some((step) => step.id === id)) {
     say(output, `Step ${id} is done already.`)
     return { lastAssessed: first, turn: 'next' }
   }
   const readyIn = ({ assessment }: SessionRead): Step | undefined =>
-    assessment.steps.find((step) => step.id === id && step.state === 'ready')
+    stepsAndOffersOf(assessment).find((step) => step.id === id && step.state === 'ready')
   if (readyIn(first) === undefined) {
     const next =
       steps[0] === undefined
@@ -243,7 +275,7 @@ async function oneStep(
     if (skip) await driver.skip(step, reading)
     else {
       const { lastAssessed, turn } = await driver.takeStep(step, reading)
-      if (turn !== 'next') return { lastAssessed, turn: hasFailed(driver) ? 'failed' : turn }
+      if (turn !== 'next') return { lastAssessed, turn: turn !== 'timedOut' && hasFailed(driver) ? 'failed' : turn }
     }
     reading = await session.read()
   }

@@ -30,6 +30,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
   const byController = status.offline.filter((state) => mayElectUncleanlyByControllerSetting(state, context, snapshot))
   return {
     cluster: clusterToJson(snapshot, name),
+    state: status.state,
     offlinePartitions: status.offline.map((state) => ({
       topic: state.topic,
       topicId: state.topicId,

@@ -28,7 +28,7 @@ export function maxBytesOption(): Option {
 }
 
 /** Parses "20MiB", "1.5M/s" or "65536" as bytes per second. A tiny number was probably meant in another unit. */
-function byteRate(text: string): number {
+export function byteRate(text: string): number {
   const [, digits, unit = ''] = /^(\d{1,12}(?:\.\d+)?) ?(?:([KkMG])(?:iB)?)?(?:\/s)?$/.exec(text) ?? []
   const rate = Number(digits) * 1024 ** ['', 'K', 'M', 'G'].indexOf(unit.toUpperCase())
   if (rate === 0 || (rate >= 1024 && rate <= 1024 ** 4)) return Math.round(rate)

@@ -4,7 +4,7 @@ import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.
 import { DISK_ANSWERS } from '../../incident/detectors/declarations.js'
 import { RISKS } from '../../views/risks.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
-import { maxBytesOption, replayRateOption } from '../options/salvage.js'
+import { byteRate, maxBytesOption, replayRateOption } from '../options/salvage.js'
 import { codesAmong, integer, milliseconds, option, repeatable, topicName } from '../options/values.js'
 import type { Run } from '../process/context.js'
 import type { BrokerAnswer } from '../tasks/disk-answers.js'
@@ -28,10 +28,11 @@ function risksHelp(): string {
 const DECLARE_HELP = `
 States:
   intact    the broker can start with its original data
-  emptied   its data is lost, and the broker has not run since
+  emptied   its data is lost, and the broker has not run since, or a new
+            broker will take its id
   refilled  the broker has run on a new disk, which may hold new records
   readable  the broker cannot start, and its disk can be read
-  gone      neither broker nor data will return
+  gone      neither broker nor data will return; its replicas move to the others
 
 For a running broker, the state describes its failed directory.
 Not sure whether a disk was replaced? Run "ls -l" in each directory of log.dirs.
@@ -96,7 +97,7 @@ export function guideCommands(program: Command, run: Run): void {
           "answer the question about a broker's disks with a state of declare, as in 3=intact; repeatable, or a comma list",
         ).argParser(parseDiskAnswers),
       )
-      .addOption(option('--step <step-id>', 'do only this step, if it is ready'))
+      .addOption(option('--step <step-id>', 'do only this step, if it is ready; a skipped one is taken up again'))
       .addOption(option('--skip', 'with --step: skip this optional step'))
       .addOption(
         option('--take-back', 'first take back what was given up, so that the steps save what a log still holds'),
@@ -110,6 +111,18 @@ export function guideCommands(program: Command, run: Run): void {
       )
       .addOption(maxBytesOption())
       .addOption(replayRateOption())
+      .addOption(
+        option(
+          '--topic <topic,...>',
+          'bring these topics online, restore their writes and move their replicas first',
+        ).argParser(parseTopics),
+      )
+      .addOption(
+        option(
+          '--move-rate <bytes>',
+          'let each broker copy at most so many bytes per second for the replicas of lost brokers; 0 means no limit (default: 50MiB)',
+        ).argParser(byteRate),
+      )
       .addOption(
         option(
           '--time-limit-ms <n>',

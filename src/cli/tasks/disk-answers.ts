@@ -59,7 +59,11 @@ export async function withDiskAnswers(
     }
   }
   if (events.length === 0) return read
-  if (dryRun) return withIncident(read, events.reduce(update, assessment.incident))
+  if (dryRun) {
+    const assumedGone = answers.flatMap(({ broker, disks }) => (disks === 'gone' || disks === 'readable' ? broker : []))
+    const sized = assumedGone.length === 0 ? read : await session.read({ assumedGone })
+    return withIncident(sized, events.reduce(update, assessment.incident))
+  }
   const incident = await record(session.ports, clusterId, ...events)
   say(output, ...texts)
   // A reading assumes intact disks, so that answer needs no new reading.

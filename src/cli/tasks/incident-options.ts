@@ -1,6 +1,8 @@
+import { record } from '../../incident/incident-stores.js'
 import { withAddedOptions } from '../../incident/state/recovery-options.js'
 import { update } from '../../incident/update.js'
 import { recordOptions, unknownTopicText } from '../../recovery/drive/approval/choose-options.js'
+import { takingUpEvent } from '../../recovery/drive/perform/perform.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type Session, type SessionRead, withIncident } from './session.js'
 
@@ -8,6 +10,20 @@ interface IncidentFlags {
   readonly salvage?: string
   readonly skipReplay?: readonly string[]
   readonly dryRun?: boolean
+}
+
+/** Takes the skipped steps with this id up again, and returns a reading that has them. A dry run does not store that. */
+export async function withStepTakenUp(
+  session: Session,
+  read: SessionRead,
+  id: string,
+  dryRun = false,
+): Promise<SessionRead> {
+  const event = takingUpEvent(read.assessment, id)
+  if (event === null) return read
+  if (dryRun) return withIncident(read, update(read.assessment.incident, event))
+  await record(session.ports, read.assessment.reading.snapshot.clusterId, event)
+  return session.read()
 }
 
 /** Adds these flags to the incident's options, and returns a reading that has them. A dry run does not store them. */

@@ -1,10 +1,12 @@
 import { throttle } from 'es-toolkit'
 import { type Assessment, assessing } from '../../assessment/assessment.js'
+import { withClosingSteps } from '../../assessment/closing/closing-steps.js'
 import type { Draft } from '../../assessment/plan/draft.js'
-import type { Selection } from '../../assessment/plan/select-partitions.js'
+import { type Selection, selectPartitions } from '../../assessment/plan/select-partitions.js'
 import { areChoicesFromEarlierIncident, NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/steps/save-rate.js'
 import type { Step } from '../../assessment/steps/step.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type Watcher, watchCluster } from '../../kafka/cluster/watcher.js'
 import { monotonicTimers, systemClock } from '../../lib/clock.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
@@ -104,8 +106,8 @@ export class ConsoleModel {
 
   /** The steps with what each truncates. `isChecked`: with the room for saves and the permissions, which takes requests. */
   async dryRun(whole: Assessment, selection: Selection | null, isChecked = false): Promise<DryRunPreview> {
-    const assessment = await narrowed(whole, selection)
-    const [session, isDemo] = [this.#session(null), this.services.demo !== null]
+    const assessment = await narrowed(whole, choicesOfMarks(selection, whole))
+    const [session, isDemo] = [this.#session({}), this.services.demo !== null]
     return isChecked
       ? previewDryRun(assessment, session, session.portsAt({ assessment }), isDemo)
       : runInSlices(buildDryRunPreviewInSlices(assessment, session, isDemo), sharedSlices)
@@ -113,11 +115,12 @@ export class ConsoleModel {
 
   /** Hands the steps to the driver. Resolves to whether none of them is left. `selection` null: all of them. */
   recover(selection: Selection | null): Promise<boolean> {
-    return this.#drive(selection, (run) => run.recover(selection))
+    const marked = choicesOfMarks(selection, this.#data.steps.assessment)
+    return this.#drive(marked, (run) => run.recover(marked.selection ?? null))
   }
 
-  skip(step: Step, assessment: Assessment): Promise<boolean> {
-    return this.#drive(null, (run) => run.skip(step, assessment))
+  skip(step: Step | null, assessment: Assessment): Promise<boolean> {
+    return this.#drive({}, (run) => run.skip(step, assessment))
   }
 
   /** A reading ends at once, and a write ends cleanly. */
@@ -135,14 +138,14 @@ export class ConsoleModel {
     await Promise.all([this.#watch.stop(), this.#directories.underWay, this.#draftWork])
   }
 
-  async #drive(selection: Selection | null, work: (run: RecoveryRun) => Promise<boolean>): Promise<boolean> {
+  async #drive(marked: ChoicesOfMarks, work: (run: RecoveryRun) => Promise<boolean>): Promise<boolean> {
     if (this.#data.work !== null) return false
     const store = { current: this.current, update: this.#update }
-    this.#run = new RecoveryRun(store, this.#session(selection), this.#watch, this.services.demo)
+    this.#run = new RecoveryRun(store, this.#session(marked), this.#watch, this.services.demo)
     return work(this.#run)
   }
 
-  #session(selection: Selection | null): DriveSession<AssessedCluster> {
+  #session(marked: ChoicesOfMarks): DriveSession<AssessedCluster> {
     const { place } = this.#data
     const { cluster, journals, folders, replayRate, requestTimeoutMs, recordPorts } = this.services
     return {
@@ -150,7 +153,7 @@ export class ConsoleModel {
       pollMs: POLL_MS,
       read: async () => {
         await this.#draftWork
-        return { assessment: await narrowed(await this.#watch.assessNow(), selection) }
+        return { assessment: await narrowed(await this.#watch.assessNow(), marked) }
       },
       portsAt: ({ assessment }) => ({
         ...recordPorts,
@@ -205,9 +208,21 @@ export class ConsoleModel {
   }
 }
 
+type ChoicesOfMarks = Pick<OperatorChoices, 'selection' | 'isFirst'>
+
+/** Marked partitions get their replicas first. If any of them is offline, the steps only bring those online. */
+function choicesOfMarks(selection: Selection | null, assessment: Assessment | null): ChoicesOfMarks {
+  if (selection === null) return {}
+  if (assessment === null) return { selection }
+  const { found } = selectPartitions(selection, assessment.reading.snapshot)
+  if (found.some(({ leader }) => leader === null)) return { selection }
+  return { isFirst: (partition) => findPartition(found, partition) !== undefined }
+}
+
 /** The steps for the marked partitions. */
-async function narrowed(assessment: Assessment, selection: Selection | null): Promise<Assessment> {
+async function narrowed(assessment: Assessment, marked: ChoicesOfMarks): Promise<Assessment> {
   const { reading, incident, choices } = assessment
-  if (selection === null) return assessment
-  return runInSlices(assessing(reading, incident, { ...choices, selection }), sharedSlices)
+  if (Object.keys(marked).length === 0) return assessment
+  const assessed = await runInSlices(assessing(reading, incident, { ...choices, ...marked }), sharedSlices)
+  return marked.selection === undefined ? withClosingSteps(assessed) : assessed
 }

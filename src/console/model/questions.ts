@@ -116,13 +116,28 @@ export async function askOptions(
 
 type Confirmation = Question & { readonly kind: 'confirmation' }
 
-export function skipQuestion(step: Step): Confirmation {
+export function skipQuestion(step: Step | null, skipped: readonly Pick<Step, 'title'>[]): Confirmation {
+  if (step === null)
+    return {
+      kind: 'confirmation',
+      title: 'Take these steps up again?',
+      body: sentences(skipped.map(({ title }) => title)),
+      phrase: 'undo',
+    }
   const later =
-    step.kind === 'produce'
-      ? 'You can still replay them with "salvage produce". Press i for the command.'
-      : 'This step does not come back in this incident.'
+    step.kind === 'save'
+      ? 'This step does not come back, unless you run recover --take-back.'
+      : step.kind === 'produce'
+        ? 'You can still replay them with "salvage produce". Press i for the command.'
+        : 'Press s again to undo that.'
   const body = [...headingOf(step), ...sentences([skipWarningText(step)], 'danger'), { sentence: later }]
-  return { kind: 'confirmation', title: 'Skip this step?', body, phrase: 'skip' }
+  return {
+    kind: 'confirmation',
+    title: 'Skip this step?',
+    body,
+    phrase: 'skip',
+    ...(skipped.length > 0 && { others: { undo: 'take the skipped steps up again' } }),
+  }
 }
 
 /** Null for the requests that only the steps of commands make. `notes`: why the driver asks. */

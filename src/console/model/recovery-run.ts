@@ -2,12 +2,15 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { type Selection, selectPartitions } from '../../assessment/plan/select-partitions.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/words.js'
+import { skippedStepsOf } from '../../assessment/steps/world.js'
+import { record } from '../../incident/incident-stores.js'
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../lib/deadline.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { AssessedCluster, DriveSession, StepAttemptResult } from '../../recovery/drive/drive-session.js'
 import { Driver } from '../../recovery/drive/driver.js'
+import { takingUpEvent } from '../../recovery/drive/perform/perform.js'
 import { StepProgressMeter, stepProgressText } from '../../recovery/drive/ports/meter.js'
 import {
   type ConfirmationAnswer,
@@ -79,9 +82,10 @@ export class RecoveryRun {
   /** Resolves to whether no step is left. With a `selection`, the session has only the steps of those partitions. */
   recover(selection: Selection | null): Promise<boolean> {
     return this.#run(async () => {
-      const { turn, lastAssessed } = await this.#driver.runAuto(
-        await untilStopped(this.session.read(), this.#abort.signal),
-      )
+      const first = await untilStopped(this.session.read(), this.#abort.signal)
+      const { turn, lastAssessed } = await (first.assessment.offers
+        ? this.#driver.runOffers(first)
+        : this.#driver.runAuto(first))
       if (turn === 'next')
         return selection === null ? { kind: 'done', texts: [] } : endOfMarked(selection, lastAssessed)
       const [kind, text] = ENDS[turn]
@@ -89,11 +93,19 @@ export class RecoveryRun {
     })
   }
 
-  skip(step: Step, assessment: Assessment): Promise<boolean> {
+  /** Skips the step, or takes the skipped ones up again, as the operator answers. Null: no step can be skipped now. */
+  skip(step: Step | null, assessment: Assessment): Promise<boolean> {
     return this.#run(async () => {
-      if ((await this.#ask(skipQuestion(step))) === null) return { kind: 'paused', texts: [] }
-      await this.#driver.skip(step, { assessment })
-      return { kind: 'done', texts: [`Skipped: ${step.title}`] }
+      const answer = await this.#ask(skipQuestion(step, skippedStepsOf(assessment.incident)))
+      if (answer === null) return { kind: 'paused', texts: [] }
+      if (step !== null && answer === 'skip') {
+        await this.#driver.skip(step, { assessment })
+        return { kind: 'done', texts: [`Skipped: ${step.title}`] }
+      }
+      const event = takingUpEvent(assessment)
+      if (event !== null)
+        await record(this.session.portsAt({ assessment }), assessment.reading.snapshot.clusterId, event)
+      return { kind: 'done', texts: ['The skipped steps are taken up again.'] }
     })
   }
 

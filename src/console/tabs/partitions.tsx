@@ -47,7 +47,7 @@ export function PartitionsTab({ list, show, tell, onChooseLeader }: PartitionsPr
   const { row, rows } = cursor
 
   const mark = (some: readonly PartitionRow[]): void => {
-    if (!list.toggleMarks(some)) tell('Only offline partitions can be marked.')
+    if (!list.toggleMarks(some)) tell('Only offline and under-replicated partitions can be marked.')
   }
   useKeys(
     {

@@ -1,9 +1,11 @@
 import { useCallback, useContext, useMemo } from 'react'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Selection } from '../../assessment/plan/select-partitions.js'
+import { statusOf } from '../../assessment/status.js'
 import { endsByItself } from '../../assessment/steps/step.js'
+import { skippedStepsOf } from '../../assessment/steps/world.js'
 import { type Shortfall, shortfallOf, shownOutcomes } from '../../incident/outcome/outcome.js'
-import { counted } from '../../lib/text/wording.js'
+import { capitalized, counted } from '../../lib/text/wording.js'
 import { canSkipStep } from '../../recovery/drive/perform/perform.js'
 import { stepProgressText } from '../../recovery/drive/ports/meter.js'
 import { commandLinesOf, type DryRunPreview } from '../../recovery/drive/ports/operator.js'
@@ -12,6 +14,7 @@ import { dryRunView } from '../../views/dry-run.js'
 import { endingView } from '../../views/ending.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
 import { span, type Token } from '../../views/layout/line.js'
+import { STATE_WORDS } from '../../views/outcome.js'
 import { waitCauseTexts } from '../../views/service.js'
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice } from '../../views/steps-text.js'
@@ -79,6 +82,8 @@ export function StepsTab({ selection, show }: StepsProps) {
         ? `${view.title}${scope}`
         : `Recovering${scope}: step ${current.number} of ${rows.length}`
   const next = current?.forecast?.step
+  const canSkip = next !== undefined && canSkipStep(next)
+  const hasSkipped = whole !== null && skippedStepsOf(whole.incident).length > 0
   return (
     <>
       {rows.length > 0 && (
@@ -101,7 +106,7 @@ export function StepsTab({ selection, show }: StepsProps) {
           work === null && next !== undefined && ['d', 'dry run'],
           isBrowsing && ['esc', 'back to the next step'],
           ['i', 'timeline, saved records'],
-          work === null && next !== undefined && canSkipStep(next) && ['s', 'skip'],
+          work === null && (canSkip || hasSkipped) && ['s', canSkip ? 'skip' : 'undo skips'],
           ['enter', 'details'],
           ['?', 'help'],
           work === null && ['q', 'quit'],
@@ -215,9 +220,16 @@ function endingOf(assessment: Assessment): Now {
   const { reading, incident, done } = assessment
   const shortfall = shortfallOf(assessment)
   const wasIncident = done.length > 0 || shownOutcomes(assessment).current.kind !== 'recovered'
+  const { state } = statusOf(reading)
+  const reached = state !== 'whole' ? capitalized(STATE_WORDS[state]) : wasIncident ? 'Recovered' : 'Nothing to recover'
+  const finished = [state === 'whole' ? 'label.green' : 'label.yellow', ' FINISHED '] as const
+  const offers = (assessment.offers ?? []).map(({ title }) => title).join(' ')
   return {
-    ...(wasIncident && { turn: shortfall === null ? (['label.green', ' FINISHED '] as const) : FAILED }),
-    heading: shortfall === null ? (wasIncident ? 'Recovered' : 'Nothing to recover') : SHORTFALLS[shortfall],
-    body: endingView(assessment, { ...incidentSummaryOf(incident.progress, reading.missingFolders), folders: [] }),
+    ...(wasIncident && { turn: shortfall === null ? finished : FAILED }),
+    heading: shortfall === null ? reached : SHORTFALLS[shortfall],
+    body: [
+      ...endingView(assessment, { ...incidentSummaryOf(incident.progress, reading.missingFolders), folders: [] }),
+      ...sentences([offers === '' ? null : `Press r for these optional steps. ${offers}`]),
+    ],
   }
 }

@@ -8,7 +8,7 @@ import {
   partitionName,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
-import { ledStanding } from '../../kafka/replication/in-sync.js'
+import { isUnderReplicated, ledStanding } from '../../kafka/replication/in-sync.js'
 import { NONE } from '../../lib/shared-lists.js'
 import type { OfflinePartition } from '../../recovery/watch/outage.js'
 import { isOffline, type PartitionRow } from '../../views/partitions.js'
@@ -68,9 +68,11 @@ export function usePartitionList() {
       setFilter(text)
       if (text !== '') cursor.reset()
     },
-    /** Marks the offline ones among the rows, or unmarks them if all are marked. Returns false if none is offline. */
+    /** Marks the rows that are not in sync, or unmarks them if all are marked. Returns false if there are none. */
     toggleMarks(rows: readonly PartitionRow[]): boolean {
-      const names = rows.filter(isOffline).map(({ topic, partition }) => ({ topic, partition }))
+      const names = rows
+        .filter((row) => isOffline(row) || isUnderReplicated(row))
+        .map(({ topic, partition }) => ({ topic, partition }))
       const next = new Map(marks)
       if (names.every((one) => marks.has(partitionName(one)))) for (const one of names) next.delete(partitionName(one))
       else for (const one of names) next.set(partitionName(one), one)

@@ -5,7 +5,7 @@ import type { ClusterRecords } from './records.js'
 import type { LogStart, PartitionEvidence } from './replica-log.js'
 import type { UnloadedPartition } from './service.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig, TopicPartition } from './snapshot.js'
-import type { CopyingReplica, ReplicationThrottle } from './throttles.js'
+import type { ThrottleSetting } from './throttles.js'
 import type { VoterChange } from './voter-set.js'
 
 /**
@@ -84,8 +84,10 @@ export interface Cluster {
   brokerConfig(broker: number): Promise<BrokerConfigRead>
   /** Whether a broker in a migration to KRaft gets an answer from a controller. Null if the broker itself gives none. */
   reachesController(broker: number): Promise<boolean | null>
-  /** The throttles that slow these followers. Null if the settings cannot be read. */
-  replicationThrottles(replicas: readonly CopyingReplica[]): Promise<readonly ReplicationThrottle[] | null>
+  /** The replication throttles of these brokers and topics. The first broker reports the topics. Null unless all were read. */
+  throttles(brokers: readonly number[], topics: readonly string[]): Promise<readonly ThrottleSetting[] | null>
+  /** IncrementalAlterConfigs of replication throttles, in the given order. @throws RequestFailedError */
+  alterThrottles(changes: readonly ThrottleSetting[], timeoutMs: number): Promise<void>
   /** The configuration of these topics, healthy ones too; those that could not be read are missing. @throws TransportError */
   topicConfigs(topics: readonly string[]): Promise<ReadonlyMap<string, TopicConfig>>
   /** Each topic's own unclean.leader.election.enable. Every topic is in the result. @throws TransportError */
@@ -105,6 +107,8 @@ export interface Cluster {
   elect(election: Election | PreferredElection, timeoutMs: number): Promise<PartitionAnswer[]>
   /** RemoveRaftVoter and AddRaftVoter for this node. @throws RequestFailedError */
   addVoter(change: VoterChange, timeoutMs: number): Promise<void>
+  /** Makes the controllers forget a broker. @throws RequestFailedError */
+  unregisterBroker(broker: number, timeoutMs: number): Promise<void>
   /** The broker and API versions that `reorder` and `elect` would use now. It sends neither request. */
   writingTarget(): Promise<WritingTarget>
   close(): Promise<void>

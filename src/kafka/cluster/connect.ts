@@ -16,7 +16,6 @@ import { readPartitions } from './read-partitions.js'
 import { readPermissions } from './read-permissions.js'
 import { readLastRecordTimes } from './read-record-time.js'
 import { readSnapshot } from './read-snapshot.js'
-import { readThrottles } from './read-throttles.js'
 import { readTopicConfigs, readTopicLimits } from './read-topic-configs.js'
 import { readProducersInLogs, readTransactions } from './read-transactions.js'
 import { RecordLinks } from './record-links.js'
@@ -24,7 +23,8 @@ import type { ClusterRecords } from './records.js'
 import { refreshSnapshot } from './refresh-snapshot.js'
 import { ClusterSession, type SessionOptions } from './session.js'
 import type { ClusterSnapshot } from './snapshot.js'
-import { cancelMoves, elect, pendingMoves, reorder, writingTarget } from './write.js'
+import { alterThrottles, readThrottles } from './throttle-requests.js'
+import { cancelMoves, elect, pendingMoves, reorder, unregisterBroker, writingTarget } from './write.js'
 import { abortTransaction, deleteRecords } from './write-to-leader.js'
 
 /** Which cluster a connection found when it was opened. */
@@ -100,7 +100,8 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
       session.refuseWhileSilent(broker)
       return readLogDirs(link, broker, null, true, session.requestTimeoutMs)
     },
-    replicationThrottles: (replicas) => readThrottles(session, replicas),
+    throttles: (brokers, topics) => readThrottles(session, brokers, topics),
+    alterThrottles: (changes, timeoutMs) => alterThrottles(session, changes, timeoutMs),
     brokerConfig: (broker) => readBrokerConfig(session, broker),
     reachesController: (broker) => reachesController(session, broker),
     topicConfigs: async (topics) => {
@@ -115,6 +116,7 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
     cancelMoves: (partitions, timeoutMs) => cancelMoves(session, partitions, timeoutMs),
     elect: (election, timeoutMs) => elect(session, election, timeoutMs),
     addVoter: (change, timeoutMs) => addVoter(session, change, timeoutMs),
+    unregisterBroker: (broker, timeoutMs) => unregisterBroker(session, broker, timeoutMs),
     writingTarget: () => writingTarget(session),
     close: () => session.close(),
   }

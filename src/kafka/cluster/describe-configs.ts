@@ -13,11 +13,12 @@ export async function describeConfigs(
   names: readonly string[],
   configurationKeys: readonly string[],
   timeoutMs: number,
+  includeSynonyms = false,
 ) {
   const results: ResponseOf<typeof DescribeConfigs>['results'][number][] = []
   for (const some of chunks(names, RESOURCES_PER_REQUEST)) {
     const resources = some.map((resourceName) => ({ resourceType, resourceName, configurationKeys }))
-    results.push(...(await link.request(DescribeConfigs, { resources }, { timeoutMs })).body.results)
+    results.push(...(await link.request(DescribeConfigs, { resources, includeSynonyms }, { timeoutMs })).body.results)
   }
   return results
 }

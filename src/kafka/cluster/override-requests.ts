@@ -35,6 +35,11 @@ export async function readOverrides(
   return found
 }
 
+/** Sets a setting, or deletes it if the value is null. */
+export function configChange(name: string, value: string | null) {
+  return { name, configOperation: value === null ? DELETE : SET, value }
+}
+
 /** @param values by topic; null deletes the override */
 export function overridesRequest(
   values: ReadonlyMap<string, boolean | null>,
@@ -42,9 +47,7 @@ export function overridesRequest(
   const resources = [...values].map(([resourceName, value]) => ({
     resourceType: TOPIC_RESOURCE,
     resourceName,
-    configs: [
-      { name: UNCLEAN_SETTING, configOperation: value === null ? DELETE : SET, value: value?.toString() ?? null },
-    ],
+    configs: [configChange(UNCLEAN_SETTING, value?.toString() ?? null)],
   }))
   return { resources, validateOnly: false }
 }

@@ -257,6 +257,11 @@ export interface ClusterSnapshot {
   readonly problems: readonly ReadProblem[]
 }
 
+/** The brokers that are up, without those that have left a request unanswered. */
+export function answeringBrokers({ brokers, stalledLeaders = [] }: ClusterSnapshot): number[] {
+  return brokers.flatMap(({ id, state }) => (state === 'up' && !stalledLeaders.includes(id) ? id : []))
+}
+
 /** Whether any partition is assigned to the broker. */
 export function hasReplicas({ partitions }: Pick<ClusterSnapshot, 'partitions'>, broker: number): boolean {
   return partitions.some(({ replicas }) => replicas.includes(broker))

@@ -51,7 +51,7 @@ export async function abortTransaction(
   return answersIn(body.markers.flatMap(({ topics }) => topics))
 }
 
-async function linkTo(session: ClusterSession, broker: number): Promise<BrokerLink> {
+export async function linkTo(session: ClusterSession, broker: number): Promise<BrokerLink> {
   const link = session.connections.link(broker)
   if (link !== null) return identified(session, broker, link)
   throw new RequestFailedError(`the address of broker ${broker} is not known`, false, 'connection', true)

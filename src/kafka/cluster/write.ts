@@ -3,6 +3,7 @@ import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.js'
 import { AlterPartitionReassignments } from '../protocol/rpc/alter-partition-reassignments.js'
 import { ElectLeaders } from '../protocol/rpc/elect-leaders.js'
 import { ListPartitionReassignments } from '../protocol/rpc/list-partition-reassignments.js'
+import { UnregisterBroker } from '../protocol/rpc/unregister-broker.js'
 import type { AnyRpc, RequestInput, ResponseOf } from '../protocol/schema/rpc.js'
 import { formatAddress } from '../protocol/transport/address.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
@@ -121,6 +122,13 @@ async function sendElection(
   return body.replicaElectionResults.flatMap((topic) =>
     topic.partitionResult.map((p) => answerOf(topic.topic, p.partitionId, p.errorCode, p.errorMessage)),
   )
+}
+
+/** A broker that is not registered is no error. @throws RequestFailedError */
+export async function unregisterBroker(session: ClusterSession, brokerId: number, timeoutMs: number): Promise<void> {
+  const { body } = await write(session, UnregisterBroker, timeoutMs, () => ({ brokerId }))
+  if (body.errorCode !== ErrorCode.BROKER_ID_NOT_REGISTERED)
+    refuseTopLevelError(UnregisterBroker.name, body.errorCode, body.errorMessage)
 }
 
 /** @throws NoBrokerReachableError, TransportError, RequestFailedError */

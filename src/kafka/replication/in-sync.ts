@@ -1,5 +1,6 @@
 import { countUp } from '../../lib/groups.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig } from '../cluster/snapshot.js'
+import type { CopyingReplica } from '../cluster/throttles.js'
 
 /** Fewer in-sync replicas than min.insync.replicas, as far as the topic's configuration was read. */
 export function isUnderMinIsr(
@@ -13,6 +14,16 @@ export function isUnderMinIsr(
 /** Fewer in-sync replicas than assigned ones. */
 export function isUnderReplicated({ isr, replicas }: Pick<PartitionState, 'isr' | 'replicas'>): boolean {
   return isr.length < replicas.length
+}
+
+/** Each of these followers that is out of sync, with each in-sync replica, since any of those may come to lead. */
+export function copyingReplicasOf(
+  { topic, partition, isr, replicas }: PartitionState,
+  followers: readonly number[] = replicas,
+): CopyingReplica[] {
+  return followers.flatMap((follower) =>
+    isr.includes(follower) ? [] : isr.map((leader) => ({ topic, partition, leader, follower })),
+  )
 }
 
 /** How a partition that has a leader is replicated. `underMinIsr`: its leader refuses writes with acks=all. */

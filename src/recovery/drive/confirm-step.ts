@@ -1,4 +1,5 @@
 import { Approval } from '../../assessment/approval.js'
+import { stepsAndOffersOf } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import { forecastOfStep, stepConfirmationPhrase } from './approval/ceremony.js'
@@ -68,7 +69,9 @@ export async function confirmAndRecheck<R extends AssessedCluster>(
   // turn, unless the broker has to be held first.
   const awaitsHold = fresh.assessment.steps.some((other) => other.broker === step.broker && isRestartHold(other))
   const mayRunEarly = (step.kind === 'inspect' || step.kind === 'remedy') && !awaitsHold
-  const still = fresh.assessment.steps.find(({ id, state }) => id === step.id && (state === 'ready' || mayRunEarly))
+  const still = stepsAndOffersOf(fresh.assessment).find(
+    ({ id, state }) => id === step.id && (state === 'ready' || mayRunEarly),
+  )
   if (
     still !== undefined &&
     // A remedy skips this comparison: `performRemedy` checks its changes against the preview itself.

@@ -1,6 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { diskWorkTexts } from '../../assessment/repair/disk-work.js'
 import { inspectsHost, type Step } from '../../assessment/steps/step.js'
+import type { WaitProgress } from '../wait/wait-meter.js'
 import { AutoApproval } from './approval/auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
 import type { AssessedCluster, DriveSession, PerformedStep, StepAttemptResult } from './drive-session.js'
@@ -55,6 +56,12 @@ export class DriveRun<R extends AssessedCluster> {
    */
   isFresh(assessed: R): boolean {
     return assessed === this.lastAssessed && performance.now() < this.#freshUntilMs
+  }
+
+  /** Whether a wait has stalled or reached its time limit. A person ends a wait by themselves. */
+  readonly isWaitOver = ({ stall }: WaitProgress, waitedMs: number): boolean => {
+    const { timeLimitMs } = this.session
+    return !this.operator.takesTimeToAnswer && (timeLimitMs === undefined ? stall !== null : waitedMs > timeLimitMs)
   }
 
   stepPortsAt(assessed: R): StepPortsWithOptionalCluster {

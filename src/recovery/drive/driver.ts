@@ -2,7 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { isClosingStep } from '../../assessment/closing/closing-steps.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
-import { isOnController, type Step } from '../../assessment/steps/step.js'
+import { isOnController, type Step, stepKey } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/words.js'
 import { isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -57,6 +57,19 @@ export class Driver<R extends AssessedCluster> {
     const turnAt = (step: Step, assessed: R) =>
       this.#isAuto ? this.#autoTurn(step, assessed) : this.#attempt(step, assessed)
     return this.#offeringRelease(first, () => this.#loop(first, turnAt))
+  }
+
+  /** Asks once about each optional step that the assessment offers. Declining one leaves it for later. */
+  runOffers(first: R): Promise<DriverResult<R>> {
+    const asked = new Set<string>()
+    const turnAt: Turn<R> = async (step, assessed) => {
+      asked.add(stepKey(step.action))
+      await this.#attempt(step, assessed)
+      return 'next'
+    }
+    return this.#loop(first, turnAt, ({ offers }) =>
+      this.#run.session.readOnly ? undefined : offers?.find(({ action }) => !asked.has(stepKey(action))),
+    )
   }
 
   /**

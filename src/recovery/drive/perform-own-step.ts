@@ -1,3 +1,4 @@
+import { isOutageOver } from '../../assessment/steps/phases.js'
 import { inspectsHost, type Step } from '../../assessment/steps/step.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
@@ -20,6 +21,8 @@ export async function performOwnStep<R extends AssessedCluster>(
   const preview = await previewStep(run, shown, first)
   const { replay } = preview
   if (writesToClusterOrBrokerDisk(shown) && session.readOnly) {
+    // Under-replication alone fails no run.
+    if (!isNamed && isOutageOver(first.assessment)) return 'decision'
     throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
   }
   const awaitsWork = shown.kind === 'fix' && operator.takesTimeToAnswer
@@ -43,6 +46,7 @@ export async function performOwnStep<R extends AssessedCluster>(
     previewed: replay,
     shown: shown.action,
     remedy: preview.remedy,
+    isWaitOver: run.isWaitOver,
   }
   const looked = isNamed
     ? undefined
@@ -52,6 +56,7 @@ export async function performOwnStep<R extends AssessedCluster>(
   run.performed.push({ step: { ...step, effects: [] }, outcome: { ...outcome, events: [] } })
   operator.progress({ type: 'performed', outcome })
   operator.stop.throwIfAborted()
+  if (outcome.isTimedOut) return 'timedOut'
   // If a host's disks could not be read, the next step asks the operator about them instead.
   if (outcome.isDone || inspectsHost(step.action)) return 'next'
   if (step.kind === 'fix' && !operator.takesTimeToAnswer) return 'byHand'

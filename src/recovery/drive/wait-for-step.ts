@@ -59,8 +59,7 @@ export async function waitForStep<R extends AssessedCluster>(
   const progress = await untilStopped(run.waits.measure(step, assessment, ports, start), operator.stop)
   operator.progress({ type: 'waiting', ...progress })
   const waitedMs = performance.now() - (run.announced?.sinceMs ?? 0)
-  const isOver = session.timeLimitMs === undefined ? progress.stall !== null : waitedMs > session.timeLimitMs
-  if (isOver && !operator.takesTimeToAnswer) return 'timedOut'
+  if (run.isWaitOver(progress, waitedMs)) return 'timedOut'
   const readMs = (isResting ? 0 : run.lastReadMs) + performance.now() - begunMs
   // In a blackout a reading loads no broker, and each pause prolongs the outage.
   const pauseMs = isNoBrokerUp(assessment.reading.snapshot) ? session.pollMs : pauseAfterReading(session.pollMs, readMs)

@@ -30,12 +30,16 @@ import { alarmsAndPossiblyEmptiedLeaders } from '../../incident/updates/detect.j
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
 import { type Capabilities, type Cluster, type PendingMove, takeSnapshot } from '../../kafka/cluster/cluster.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
+import { type LogSizes, readLogSizes } from '../../kafka/cluster/log-sizes.js'
 import type { Service } from '../../kafka/cluster/service.js'
 import {
+  answeringBrokers,
   type Broker,
   type ClusterSnapshot,
+  groupByTopic,
   isNoBrokerUp,
   isZookeeperBlackout,
+  type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
@@ -59,7 +63,7 @@ export type ClusterToRead = LogsCluster &
   DirectoryCluster &
   GroupsCluster &
   CheckedCluster &
-  Pick<Cluster, 'pendingMoves' | 'reachesController' | 'unloadedCoordinators' | 'replicationThrottles'>
+  Pick<Cluster, 'pendingMoves' | 'reachesController' | 'unloadedCoordinators' | 'throttles'>
 
 /** Checks that a cluster serves, beyond what its metadata and its leaders show. */
 export interface ServiceChecks {
@@ -93,6 +97,8 @@ export interface RecordPorts extends IncidentStores {
   /** Absent: each reading reads the groups by itself. */
   readonly groups?: GroupFollower
   readonly request?: Assessment['request']
+  /** What the command line has chosen for this run. */
+  readonly runChoices?: Pick<OperatorChoices, 'isFirst' | 'moveRate'>
   /** Absent: no host is reached. */
   readonly hosts?: Hosts
   /** Adds `foundHosts` to a reading, and remembers the addresses in it. */
@@ -123,6 +129,8 @@ export interface ReadOptions extends LogOptions {
   readonly needsMoves?: boolean
   /** Leaves the consumer groups unread, for an assessment that is not stored. */
   readonly skipsGroups?: boolean
+  /** Reads for these brokers what their replacement needs, as if they were declared gone. */
+  readonly assumedGone?: readonly number[]
   /** Also read and record what these log directories hold. */
   readonly directories?: DirectoryQuery
 }
@@ -169,7 +177,8 @@ export async function readAssessment(
   })
   const { offline } = examined
   const snapshot = (await ports.service?.withZookeeper(cluster, examined.snapshot)) ?? examined.snapshot
-  const { capabilities, moves } = snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
+  const { capabilities, moves, logSizes } =
+    snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
   const [left, missingFolders, voters] = await Promise.all([
     ports.leftByElections(snapshot.clusterId),
     missingFoldersOf(stored.progress, ports.hasSalvage),
@@ -200,6 +209,7 @@ export async function readAssessment(
     ...(capabilities && { capabilities }),
     moveTargets: new Map([...moves].map(([name, { target }]) => [name, target])),
     ...(moves.size > 0 && { addedByMoves: new Map([...moves].map(([name, { adding }]) => [name, adding])) }),
+    ...(logSizes && { logSizes }),
     ...left,
     ...voters,
     missingFolders,
@@ -216,7 +226,7 @@ export async function readAssessment(
   const { groups = new GroupFollower() } = ports
   const requested = { ...(await withLoggedTears(cluster, ports, assessed)), request: ports.request }
   const informed = options.skipsGroups ? requested : await groups.follow(cluster, ports, requested)
-  const advised = await withStopCosts(cluster, informed)
+  const advised = await withThrottles(cluster, await withStopCosts(cluster, informed))
   const assessment = withClosingSteps(await withCheckedReplicas(cluster, ports, advised, options.durationMs))
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
@@ -241,25 +251,49 @@ async function withService(cluster: ClusterToRead, ports: RecordPorts, advice: A
     : runInSlices(assessing(reading, incident, choices), sharedSlices)
 }
 
+/**
+ * Reads the throttles where replicas may move, and with the service checks, which find those of a killed run. The topics
+ * are searched only if a broker has a rate, since `throttleChanges` leaves no list without one.
+ */
+async function withThrottles(cluster: ClusterToRead, assessment: Assessment): Promise<Assessment> {
+  const { snapshot, service, logSizes } = assessment.reading
+  if (service === undefined && logSizes === undefined) return assessment
+  const brokers = answeringBrokers(snapshot)
+  const rates = await cluster.throttles(brokers, [])
+  const throttles = rates?.length
+    ? await cluster.throttles(brokers, [...groupByTopic(snapshot.partitions).keys()])
+    : null
+  return throttles === null ? assessment : { ...assessment, reading: { ...assessment.reading, throttles } }
+}
+
 const NO_MOVES: ReadonlyMap<string, PendingMove> = new Map()
 
-/** The pending reassignments of partitions that a step may elect or move, and what the cluster supports for that. */
+/** The pending reassignments and the sizes of partitions that a step may elect or move, and what the cluster supports for that. */
 async function readMoves(
   cluster: ClusterToRead,
   snapshot: ClusterSnapshot,
   { declarations }: RememberedFacts,
   options: ReadOptions,
-): Promise<{ readonly moves: typeof NO_MOVES; readonly capabilities: Capabilities | null }> {
+): Promise<{
+  readonly moves: typeof NO_MOVES
+  readonly capabilities: Capabilities | null
+  readonly logSizes: LogSizes | null
+}> {
   const { withoutRecords } = groupBrokersByDeclaration(declarations)
-  const mayMove = snapshot.partitions.filter(
-    ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
-  )
+  const hasLostReplica = ({ replicas }: PartitionState): boolean =>
+    replicas.some((id) => withoutRecords.has(id) || options.assumedGone?.includes(id))
+  const mayMove = snapshot.partitions.filter((state) => state.leader === null || hasLostReplica(state))
+  const sized = mayMove.filter(hasLostReplica)
   const capabilities =
     options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
   const isAsked = capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
   const failed = (error: unknown): typeof NO_MOVES | Promise<never> =>
     options.needsMoves ? Promise.reject(error) : NO_MOVES
-  return { capabilities, moves: isAsked ? await cluster.pendingMoves(mayMove).catch(failed) : NO_MOVES }
+  const [moves, read] = await Promise.all([
+    isAsked ? cluster.pendingMoves(mayMove).catch(failed) : NO_MOVES,
+    sized.length === 0 ? null : readLogSizes(cluster, answeringBrokers(snapshot), sized),
+  ])
+  return { capabilities, moves, logSizes: read?.sizes ?? null }
 }
 
 type AssessPorts = IncidentStores &
@@ -270,6 +304,7 @@ type AssessPorts = IncidentStores &
     | 'holdMs'
     | 'bytesForSaves'
     | 'choices'
+    | 'runChoices'
     | 'hosts'
     | 'findHosts'
     | 'strayFolders'
@@ -338,7 +373,8 @@ async function assessUnrecorded(read: Reading, before: Incident, ports: AssessPo
   }
   const reading = withInspectableBrokers(withDiskLogs(held, incident), incident.progress, ports.canInspect)
   const saved = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
-  const choices = areChoicesFromEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
+  const current = areChoicesFromEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
+  const choices = ports.runChoices === undefined ? current : { ...current, ...ports.runChoices }
   return runInSlices(assessing(reading, incident, choices), sharedSlices)
 }
 

@@ -2,9 +2,16 @@ import { partitionsText } from '../../assessment/steps/words.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import type { ServiceFault } from '../../kafka/cluster/service.js'
-import { type ClusterSnapshot, knownLeader, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import {
+  answeringBrokers,
+  type ClusterSnapshot,
+  knownLeader,
+  type PartitionState,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { bytesText } from '../../lib/text/bytes.js'
+import { readThrottlesOn } from '../wait/follower-lag.js'
 import type { Search } from './blocking-batches.js'
 
 /** Something that is normal for a moment, and a fault if it lasts. */
@@ -27,17 +34,13 @@ const ANSWER_MS = 10_000
 /** A follower stops within one fetch of the damage, and a coordinator anywhere in its log. */
 const FETCHES = { follower: 2, coordinator: 256 }
 
-function answering({ brokers, stalledLeaders = [] }: ClusterSnapshot): number[] {
-  return brokers.flatMap(({ id, state }) => (state === 'up' && !stalledLeaders.includes(id) ? id : []))
-}
-
 /** The coordinators that have not loaded a partition which they lead. */
 export async function unloadedCoordinators(
   cluster: Pick<Cluster, 'unloadedCoordinators' | 'leaderStarts'>,
   snapshot: ClusterSnapshot,
   partitions: readonly PartitionState[],
 ): Promise<Suspects> {
-  const { unloaded, notChecked } = await cluster.unloadedCoordinators(partitions, answering(snapshot))
+  const { unloaded, notChecked } = await cluster.unloadedCoordinators(partitions, answeringBrokers(snapshot))
   const starts =
     unloaded.length === 0
       ? null
@@ -78,11 +81,11 @@ export async function unloadedCoordinators(
  * turn, so it has stalled only if none of them advances. A throttled one can pause for long, and is no suspect.
  */
 export async function laggingFollowers(
-  cluster: Pick<Cluster, 'readReplicaLogs' | 'replicationThrottles'>,
+  cluster: Pick<Cluster, 'readReplicaLogs' | 'throttles'>,
   snapshot: ClusterSnapshot,
   partitions: readonly PartitionState[],
 ): Promise<Suspects> {
-  const brokers = answering(snapshot)
+  const brokers = answeringBrokers(snapshot)
   const asked = partitions.flatMap((state) => {
     const leader = knownLeader(state.leader)
     const behind = state.replicas.filter(
@@ -110,7 +113,14 @@ export async function laggingFollowers(
   for (const [pair, same] of groupBy(lagging, ({ log, ahead }) => `${ahead.broker} ${log.broker}`)) {
     const [leader = 0, follower = 0] = pair.split(' ').map(Number)
     const names = same.map(({ state: { topic, partition } }) => ({ topic, partition }))
-    if ((await cluster.replicationThrottles(names.map((name) => ({ ...name, leader, follower }))))?.length !== 0) {
+    if (
+      (
+        await readThrottlesOn(
+          cluster,
+          names.map((name) => ({ ...name, leader, follower })),
+        )
+      )?.length !== 0
+    ) {
       notChecked.push(`whether broker ${follower} catches up (its replication may be throttled)`)
       continue
     }

@@ -2,11 +2,11 @@ import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { CopyingReplica, ReplicationThrottle } from '../../kafka/cluster/throttles.js'
+import { type CopyingReplica, type ReplicationThrottle, throttlesOn } from '../../kafka/cluster/throttles.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import type { Measurement } from './wait-meter.js'
 
-export type LagCluster = Pick<Cluster, 'readReplicaLogs' | 'replicationThrottles'>
+export type LagCluster = Pick<Cluster, 'readReplicaLogs' | 'throttles'>
 
 /** Measures the followers of some partitions while they catch up, and names the throttles that slow them. */
 export class FollowerLag {
@@ -26,9 +26,19 @@ export class FollowerLag {
     const left = states.reduce((sum, state) => sum + (this.#lags.get(partitionName(state)) ?? 0), 0)
     return {
       work: { left, unit: 'offset' },
-      ...throttleAdvice(await cluster.replicationThrottles(followers), snapshot),
+      ...throttleAdvice(await readThrottlesOn(cluster, followers), snapshot),
     }
   }
+}
+
+/** The throttles that slow these followers. Null if the settings cannot be read. */
+export async function readThrottlesOn(
+  cluster: Pick<Cluster, 'throttles'>,
+  replicas: readonly CopyingReplica[],
+): Promise<ReplicationThrottle[] | null> {
+  const brokers = new Set(replicas.flatMap(({ leader, follower }) => [leader, follower]))
+  const settings = await cluster.throttles([...brokers], [...new Set(replicas.map(({ topic }) => topic))])
+  return settings && throttlesOn(settings, replicas)
 }
 
 /** The follower that will join the ISR next. A slower one may not be needed, so its lag must not end the wait. */
@@ -45,7 +55,11 @@ function nearestFollower({ state, replicas }: PartitionEvidence): (CopyingReplic
 /** Maximum throttles that are named. A reassignment sets two on each broker. */
 const NAMED_THROTTLES = 4
 
-function throttleAdvice(throttles: readonly ReplicationThrottle[] | null, { brokers }: ClusterSnapshot): Measurement {
+/** Names the throttles, with the commands that lift them. */
+export function throttleAdvice(
+  throttles: readonly ReplicationThrottle[] | null,
+  { brokers }: ClusterSnapshot,
+): Measurement {
   if (throttles === null)
     return {
       text: 'It is unknown whether replication is throttled, since DescribeConfigs failed for a topic or broker.',

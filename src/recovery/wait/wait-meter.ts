@@ -1,3 +1,4 @@
+import { bytesText } from '../../lib/text/bytes.js'
 import { count, counted, durationText } from '../../lib/text/wording.js'
 
 /** Named numbers. One of them advances when it exceeds every value that it has had, so repeated work does not count. */
@@ -12,7 +13,11 @@ export interface Measurement {
   /** What the operator can do once the wait has stalled. */
   readonly ifStalled?: string
   /** The work that is left. A lag has no `total`. */
-  readonly work?: { readonly left: number; readonly total?: number; readonly unit: 'log' | 'segment' | 'offset' }
+  readonly work?: {
+    readonly left: number
+    readonly total?: number
+    readonly unit: 'log' | 'segment' | 'offset' | 'byte'
+  }
   /** Counters that prove progress, and cannot rise forever. */
   readonly progress?: Counters
   /** Counters that show only that a process is alive, such as the bytes that it has read. */
@@ -112,7 +117,12 @@ export class WaitMeter {
             perMs > 0 && `gaining ${rate}`,
             isFallingBehind && `the lag grows by ${rate}`,
           ]
-        : [`${count(whole - left)} of ${counted(whole, unit)}`, perMs > 0 && rate]
+        : unit === 'byte'
+          ? [
+              `${bytesText(whole - left)} of ${bytesText(whole)}`,
+              perMs > 0 && `${bytesText(Math.round(perMs * 1_000))}/s`,
+            ]
+          : [`${count(whole - left)} of ${counted(whole, unit)}`, perMs > 0 && rate]
     return {
       share: whole === 0 ? 1 : 1 - left / whole,
       amount: parts.filter(Boolean).join(', '),

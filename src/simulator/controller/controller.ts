@@ -108,6 +108,7 @@ export class Controller {
 
   /** Registers again. After an unclean stop it is in no ISR and no ELR any more (only where ELR is kept). */
   brokerRegistered(broker: SimulatedBroker, clean: boolean): void {
+    broker.isRegistered = true
     if (this.cluster.usesZookeeper) return
     if (clean || !this.cluster.elrEnabled) {
       this.brokerFenced(broker)

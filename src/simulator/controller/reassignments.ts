@@ -59,7 +59,7 @@ function invalidAssignment(controller: Controller, replicas: readonly number[]):
   if (replicas.length === 0) return 'The manual partition assignment includes an empty replica list.'
   const sorted = [...replicas].sort((a, b) => a - b)
   for (const [position, broker] of sorted.entries()) {
-    if (!controller.cluster.brokers.has(broker)) {
+    if (!controller.cluster.brokers.get(broker)?.isRegistered) {
       return `The manual partition assignment includes broker ${broker}, but no such broker is registered.`
     }
     if (sorted[position - 1] === broker) {

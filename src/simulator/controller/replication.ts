@@ -3,6 +3,7 @@ import type { SimulatedPartition } from '../model/partition.js'
 import { hasLeader, type Registration } from '../model/registration.js'
 import { withLeaderEpoch, withRecordsDeleted } from '../model/replica-log.js'
 import { advancedHighWatermark, copyFromLeader, cutToLeader } from './follow.js'
+import { Quotas } from './quotas.js'
 
 /** How often followers move on while they catch up at a rate, ms. */
 const STEP_MS = 100
@@ -16,6 +17,7 @@ export class Replication {
   /** Offsets a second for each replica; null: at once. */
   readonly #offsetsPerSecond: number | null
   readonly #joinIsr: (partition: SimulatedPartition, broker: number) => void
+  readonly #quotas: Quotas
   readonly #behind = new Set<SimulatedPartition>()
   #cancelStep: (() => void) | null = null
   #lastStepAt = 0
@@ -29,6 +31,7 @@ export class Replication {
     this.#cluster = cluster
     this.#offsetsPerSecond = offsetsPerSecond
     this.#joinIsr = joinIsr
+    this.#quotas = new Quotas(cluster)
   }
 
   stop(): void {
@@ -100,7 +103,12 @@ export class Replication {
       const log = partition.log(broker)
       if (broker === leader || log === null || !this.#cluster.isReplicaServing(partition, broker)) continue
       const mustWait = adding.includes(broker) && !inStep
-      const next = copyFromLeader(log, leaderLog, mustWait ? 0 : limit)
+      const wanted = mustWait ? 0 : Math.min(limit, leaderLog.logEndOffset - log.logEndOffset)
+      const bytesPerOffset = Math.max(
+        1,
+        leaderLog.sizeBytes / Math.max(1, leaderLog.logEndOffset - leaderLog.logStartOffset),
+      )
+      const next = copyFromLeader(log, leaderLog, this.#quotas.grant(partition, broker, wanted, bytesPerOffset))
       partition.setLog(broker, next)
       if (mustWait || next.logEndOffset < leaderLog.logEndOffset) behind = true
       else caughtUp.push(broker)

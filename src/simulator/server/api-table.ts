@@ -15,7 +15,12 @@ import { getReplicaLogInfo } from './handlers/replica-log-info.js'
 import { describeShareGroupOffsets } from './handlers/share-groups.js'
 import { describeTopicPartitions } from './handlers/topic-partitions.js'
 import { describeProducers, describeTransactions, listTransactions, writeTxnMarkers } from './handlers/transactions.js'
-import { alterPartitionReassignments, electLeaders, listPartitionReassignments } from './handlers/writes.js'
+import {
+  alterPartitionReassignments,
+  electLeaders,
+  listPartitionReassignments,
+  unregisterBroker,
+} from './handlers/writes.js'
 
 const FIRST_KIP_1275_VERSION = 3
 
@@ -62,6 +67,7 @@ const SHARED: readonly Api[] = [
   describeTransactions,
   deleteRecords,
   writeTxnMarkers,
+  unregisterBroker,
 ]
 
 /** What a personality's brokers serve and advertise. */
@@ -91,7 +97,9 @@ function inZookeeperMode(apis: readonly Api[]): Api[] {
     [alterPartitionReassignments, 0],
   ])
   return apis
-    .filter((one) => one !== describeQuorum && one !== describeTopicPartitions && one !== describeShareGroupOffsets)
+    .filter(
+      (one) => ![describeQuorum, describeTopicPartitions, describeShareGroupOffsets, unregisterBroker].includes(one),
+    )
     .map((one) => ({ ...one, versions: [one.versions[0], newest.get(one) ?? one.versions[1]] }))
 }
 

@@ -92,7 +92,7 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
   ],
   'a partition of which no record was seen gets its intact replica at once': [
     { partitions: [[1, 2]], history: [stop(2), kill(1), start(2)], declared: { 1: 'gone' } },
-    'elect',
+    'elect replicate',
     /^Elect broker 2/,
     'ready',
   ],
@@ -102,7 +102,7 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
       history: [write(5), stop(2), kill(1), replace(2), start(2)],
       declared: { 1: 'gone', 2: 'emptied' },
     },
-    'elect(empty)',
+    'elect(empty) replicate',
     /^Elect broker 2/,
     'undecided',
   ],

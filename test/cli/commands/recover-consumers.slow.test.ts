@@ -93,7 +93,10 @@ test('stopped groups beyond a truncation are moved back by default, after their 
 test('a move that is refused, not confirmed or skipped fails the run, and can be done later', async () => {
   const night = await outage([group('plain', 180)])
   await elect(night)
-  expect((await documentOf(night, 'status')).steps.at(-1)).toMatchObject({ id: 'rewind', state: 'ready' })
+  expect((await documentOf(night, 'status')).steps.slice(-2)).toMatchObject([
+    { id: 'rewind', state: 'ready' },
+    { id: 'replicate' },
+  ])
   await expect(night.run(...YES, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
   expect((await night.run('recover')).exit).toBe(1)
   await night.run('recover', '--step', 'rewind', '--skip')

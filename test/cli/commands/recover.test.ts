@@ -90,7 +90,7 @@ describe('without a terminal', () => {
     await expect(night.run('recover', '--skip')).rejects.toMatchObject({ exit: 2 })
     for (const id of ['save', 'elect']) await night.run('recover', '--step', id, '--yes')
     expect((await night.run('recover', '--step', 'produce', '--skip')).stdout).toMatch(
-      /Skipped: Replay [\s\S]*No step[\s\S]*replace broker 3[\s\S]*Not replayed: 500 saved offsets/,
+      /Skipped: Replay [\s\S]*No step[\s\S]*replicas of broker 3[\s\S]*Not replayed: 500 saved offsets/,
     )
     expect(night.writes).not.toContain('Produce')
   })

@@ -38,7 +38,8 @@ export async function startZookeeperCluster(options: Omit<ClusterOptions, 'elr'>
     const name = `broker${id}`
     const logDirs = Array.from({ length: logDirsPerBroker }, (_, dir) => join(folder, name, `disk${dir + 1}`))
     for (const dir of logDirs) await mkdir(dir, { recursive: true })
-    const process = await nodeOf(name, port, zookeeperBrokerProperties({ id, port, logDirs, config }, zookeeperPort))
+    const layout = { id, port, logDirs, config: { ...config, ...options.brokerConfig?.({ id, port }) } }
+    const process = await nodeOf(name, port, zookeeperBrokerProperties(layout, zookeeperPort))
     brokers.push(new TestBroker(id, port, logDirs, process, []))
   }
   const cluster = new TestCluster(version, null, folder, zookeeper, brokers)

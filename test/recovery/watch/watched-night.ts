@@ -157,7 +157,7 @@ export class WatchedNight {
     snapshot: async () => this.snapshot(),
     unloadedCoordinators: async () => ({ unloaded: [], notChecked: [] }),
     reachesController: async () => null,
-    replicationThrottles: async () => [],
+    throttles: async () => [],
     groupOffsets: async () => ({
       partitions: 0,
       offline: [],

@@ -24,6 +24,7 @@ import { OffsetCommit } from './offset-commit.js'
 import { OffsetFetch } from './offset-fetch.js'
 import { Produce } from './produce.js'
 import { AddRaftVoter, RemoveRaftVoter } from './raft-voters.js'
+import { UnregisterBroker } from './unregister-broker.js'
 import { WriteTxnMarkers } from './write-txn-markers.js'
 
 /** Every RPC that this program sends to brokers. */
@@ -54,5 +55,6 @@ export const ALL_RPCS: readonly AnyRpc[] = [
   OffsetFetch,
   Produce,
   RemoveRaftVoter,
+  UnregisterBroker,
   WriteTxnMarkers,
 ]

@@ -1,7 +1,7 @@
 import { rpc } from '../schema/rpc.js'
 import { arrayOf, bool, int8, int16, int32, nullable, string } from '../schema/types.js'
 
-/** KIP-339. This program changes one setting with it: a topic's unclean.leader.election.enable. */
+/** KIP-339. This program changes a topic's unclean.leader.election.enable with it, and replication throttles. */
 export const IncrementalAlterConfigs = rpc({
   name: 'IncrementalAlterConfigs',
   apiKey: 44,

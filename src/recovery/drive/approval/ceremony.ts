@@ -1,5 +1,5 @@
 import { isRisky } from '../../../assessment/approval.js'
-import type { Assessment } from '../../../assessment/assessment.js'
+import { type Assessment, stepsAndOffersOf } from '../../../assessment/assessment.js'
 import { dryRunning, dryRunningIfKilled, type ForecastStep } from '../../../assessment/dry-run.js'
 import { offlineTime } from '../../../assessment/offline-time.js'
 import { electText, typedName } from '../../../assessment/plan/election-policy.js'
@@ -28,7 +28,8 @@ export function canDemoPerform({ action }: Step): boolean {
 
 /** Forecasts what one step truncates, saves and loses, by a dry run up to it. The step must be one of the assessment's. */
 export async function forecastOfStep(assessment: Assessment, step: Step): Promise<ForecastStep> {
-  const { steps } = await runInSlices(dryRunning(assessment, step), sharedSlices)
+  const path = { ...assessment, steps: stepsAndOffersOf(assessment) }
+  const { steps } = await runInSlices(dryRunning(path, step), sharedSlices)
   const forecast = steps.at(-1)
   if (forecast?.step.id !== step.id) throw new TypeError(`step ${step.id} is not of this assessment`)
   return forecast

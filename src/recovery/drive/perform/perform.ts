@@ -4,6 +4,7 @@ import { offsetRangesToSave } from '../../../assessment/steps/save-rules.js'
 import { isPartOfLogCopy, type Step } from '../../../assessment/steps/step.js'
 import { STEP_TRAITS } from '../../../assessment/steps/traits.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
+import { baseIdOf, skippedStepsOf } from '../../../assessment/steps/world.js'
 import { cancelPendingMoves, moveLeaders, moveReplicas } from '../../../election/apply/move-replicas.js'
 import { recreateEmpty } from '../../../election/apply/recreate-empty.js'
 import { readUncleanOverrides, setUncleanOverrides } from '../../../election/apply/unclean-setting.js'
@@ -27,6 +28,7 @@ import { performReplay } from './perform-produce.js'
 import { performRebuild } from './perform-rebuild.js'
 import { performRemedy, verifyManualFix } from './perform-remedy.js'
 import { performReplicaRepair } from './perform-replica-repair.js'
+import { performReplicate, performUnthrottle } from './perform-replicate.js'
 import { performLinkSegments, performSaveSegments } from './perform-rescue.js'
 import { performRewind } from './perform-rewind.js'
 import { performSave } from './perform-save.js'
@@ -77,6 +79,14 @@ export async function skipStep({ reading }: Assessment, step: Step, stores: Inci
   await record(stores, clusterId, ...givenUp, skipped)
 }
 
+/** The event that brings skipped steps back: those with this id, whatever their repetition suffix, or else all. Null if none was skipped. */
+export function takingUpEvent({ incident, reading }: Assessment, id?: string): IncidentEvent | null {
+  const skipped = skippedStepsOf(incident).filter((step) => id === undefined || baseIdOf(step.id) === baseIdOf(id))
+  return skipped.length === 0
+    ? null
+    : { type: 'skipsTakenBack', ids: skipped.map((step) => step.id), at: reading.snapshot.readAt }
+}
+
 /**
  * Whether the operator may skip the step: it is optional, or a save. A save is not marked optional itself, because
  * scripts may skip every optional step.
@@ -94,6 +104,7 @@ export function skipWarningText({ id, kind, action }: Step): string | null {
     return 'If both brokers were killed, the next start can then truncate acknowledged records unsaved.'
   if (kind === 'remedy' || kind === 'fix') return 'The broker may then exit, or start without some of its logs.'
   if (isClosingStep({ kind })) return `recover fails while this step is needed. recover --step ${id} does it later.`
+  if (kind === 'replicate') return 'These partitions then stay under-replicated.'
   if (kind === 'save') return 'Skipping gives these records up: a later step may truncate them unsaved.'
   return kind === 'produce' ? 'Consumers miss these records until they are replayed.' : null
 }
@@ -142,8 +153,16 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
       return restoreUnclean({ ...job, action }, performer)
     case 'addVoter':
       return addVoter({ ...job, action }, performer)
-    case 'recreate':
+    case 'replicate':
+      return performReplicate({ ...job, action }, performer)
+    case 'unthrottle':
+      return performUnthrottle({ ...job, action }, performer)
+    case 'unregister':
+      await cluster.unregisterBroker(action.broker, performer.requestTimeoutMs)
+      return { isDone: true, text: `Unregistered broker ${action.broker}.`, notes: [] }
     case 'reassign':
+    case 'recreate':
+    case 'preferLeaders':
     case 'moveLeader':
     case 'cancelMoves':
       return move({ ...job, action }, performer)
@@ -225,6 +244,7 @@ const MOVES = {
   recreate: { send: recreateEmpty, textOf: (moved: string) => `Brought ${moved} back empty.` },
   reassign: { send: moveReplicas, textOf: (moved: string) => `Reassigned ${moved}.` },
   cancelMoves: { send: cancelPendingMoves, textOf: (moved: string) => `Cancelled the reassignment of ${moved}.` },
+  preferLeaders: { send: moveLeaders, textOf: (moved: string) => `Elected the preferred leaders of ${moved}.` },
   moveLeader: { send: moveLeaders, textOf: (moved: string) => `Moved the leadership of ${moved}.` },
 }
 

@@ -233,6 +233,8 @@ export interface DryRunPreview {
 
 export interface StepOutcome {
   readonly isDone: boolean
+  /** Set if the step has given up waiting for the cluster. */
+  readonly isTimedOut?: true
   /** The result in a few sentences, for the operator and the timeline. */
   readonly text: string
   /** One line each: what failed, or what the operator has to know. */

@@ -12,6 +12,7 @@ import type { ClusterToProduce } from '../../../salvage/produce/target.js'
 import type { ClusterToSave } from '../../../salvage/take/take.js'
 import { disksOnHosts } from '../../read/disks-on-hosts.js'
 import type { GroupFollower } from '../../read/group-follower.js'
+import type { WaitProgress } from '../../wait/wait-meter.js'
 import type { InspectedLogCache } from './inspected-logs.js'
 import type { DriveEvent, RemedyPlan, StepOutcome } from './operator.js'
 
@@ -80,6 +81,8 @@ export interface ConfirmedStepPorts extends DrivePorts {
   readonly looked?: Promise<StepOutcome | null> | undefined
   /** Absent if every log has to be read. */
   readonly inspectedLogs?: InspectedLogCache
+  /** Whether a step that waits by itself has to give up. Absent if it never has to. */
+  readonly isWaitOver?: (progress: WaitProgress, waitedMs: number) => boolean
   readonly stop: AbortSignal
   readonly onEvent: (event: DriveEvent) => void
 }

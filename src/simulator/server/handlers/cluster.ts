@@ -51,7 +51,7 @@ export const describeCluster = api({
     const alive = new Set(aliveBrokers(context))
     // With includeFencedBrokers, Kafka lists every registered broker, even stopped ones (measured on 4.4.0).
     const listed = request.includeFencedBrokers
-      ? [...cluster.brokers.values()].filter((broker) => !broker.notOnListener)
+      ? [...cluster.brokers.values()].filter((broker) => broker.isRegistered && !broker.notOnListener)
       : [...alive]
     return {
       throttleTimeMs: 0,

@@ -2,17 +2,26 @@ import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
 import { DescribeLogDirs } from '../../../kafka/protocol/rpc/describe-log-dirs.js'
 import type { ResponseInput } from '../../../kafka/protocol/schema/rpc.js'
 import { addTo, countUp } from '../../../lib/groups.js'
+import type { SimulatedCluster } from '../../model/cluster.js'
 import { api } from './api.js'
 
 /**
  * A disk size in bytes, since scenarios give none: the power of two that leaves the broker's fullest disk at least half
- * free.
+ * free, also with the replicas of the brokers that are down.
  */
 function diskSize(used: Iterable<number>): number {
   return 2 ** Math.ceil(Math.log2(2 * Math.max(LEAST_USED, ...used)))
 }
 
 const LEAST_USED = 2 ** 19
+
+function bytesOnDownBrokers(cluster: SimulatedCluster): number {
+  let bytes = 0
+  for (const { id, isUp } of cluster.brokers.values())
+    for (const partition of isUp ? [] : cluster.partitionsOn(id))
+      bytes += partition.log(partition.registration.current.leader)?.sizeBytes ?? 0
+  return bytes
+}
 
 export const describeLogDirs = api({
   rpc: DescribeLogDirs,
@@ -49,7 +58,8 @@ export const describeLogDirs = api({
         isFutureKey: false,
       })
     }
-    const size = diskSize(used.values())
+    const spare = bytesOnDownBrokers(cluster)
+    const size = broker.diskBytes ?? diskSize([...used.values(), 0].map((bytes) => bytes + spare))
     const results = broker.logDirs.map((logDir) => {
       if (!broker.isOnline(logDir)) {
         return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir, topics: [], totalBytes: -1n, usableBytes: -1n }

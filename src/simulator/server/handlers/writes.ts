@@ -2,6 +2,7 @@ import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
 import { AlterPartitionReassignments } from '../../../kafka/protocol/rpc/alter-partition-reassignments.js'
 import { ElectLeaders } from '../../../kafka/protocol/rpc/elect-leaders.js'
 import { ListPartitionReassignments } from '../../../kafka/protocol/rpc/list-partition-reassignments.js'
+import { UnregisterBroker } from '../../../kafka/protocol/rpc/unregister-broker.js'
 import { ChangeBatch } from '../../controller/change-batch.js'
 import { DESIGNATED, Elections, KIP_1275_REQUEST_LIMIT, UNCLEAN } from '../../controller/elections.js'
 import { reassign } from '../../controller/reassignments.js'
@@ -169,6 +170,19 @@ function refusedReassignment(
     })),
   }
 }
+
+export const unregisterBroker = api({
+  rpc: UnregisterBroker,
+  forwarded: true,
+  needs: { cluster: 'ALTER' },
+  handle({ brokerId }, { cluster }) {
+    const broker = cluster.brokers.get(brokerId)
+    const errorCode = broker?.isRegistered ? ErrorCode.NONE : ErrorCode.BROKER_ID_NOT_REGISTERED
+    if (broker !== undefined) broker.isRegistered = false
+    return { throttleTimeMs: 0, errorCode, errorMessage: null }
+  },
+  refuse: (_request, { code, message }) => ({ throttleTimeMs: 0, errorCode: code, errorMessage: message }),
+})
 
 export const listPartitionReassignments = api({
   rpc: ListPartitionReassignments,

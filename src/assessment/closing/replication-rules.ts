@@ -1,0 +1,108 @@
+import { brokerDisksLookup } from '../../incident/disks/disks.js'
+import { differingPartitionsOf } from '../../incident/outcome/replica-checks.js'
+import {
+  type ClusterSnapshot,
+  hasReplicas,
+  mayHideTopics,
+  type PartitionState,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
+import { type CopyingReplica, isSlowedByUs, ratesIn, throttlesBy } from '../../kafka/cluster/throttles.js'
+import { copyingReplicasOf, type LedStanding, ledStanding, neededInSync } from '../../kafka/replication/in-sync.js'
+import type { Assessment } from '../assessment.js'
+import { phaseOf } from '../steps/phases.js'
+import type { PlannedMove, ProposedStep, Step } from '../steps/step.js'
+
+/** The bytes per second that each broker sends, and receives, for the moves. It leaves most of a 1 Gbit/s link to clients. */
+export const DEFAULT_MOVE_RATE = 50 * 2 ** 20
+
+/** Whether a step concerns only its own partitions, and leaves the brokers and their disks as they are. */
+export function concernsOnlyItsPartitions(step: Step): boolean {
+  const { action, kind } = step
+  if (action.kind === 'save') return action.disk === null
+  if (action.kind === 'wait') return action.until === 'minIsr'
+  return (
+    phaseOf(step) === 'replay' || ['elect', 'recreate', 'reassign', 'chooseLeader', 'restoreUnclean'].includes(kind)
+  )
+}
+
+/** Whether the move gives its partition another copy, or is still copying one. */
+function addsCopy(move: PlannedMove, { topicConfigs }: ClusterSnapshot): boolean {
+  const { isBegun, copies, topic, to, from } = move
+  if (!isBegun) return copies.length > 0
+  // An earlier step begins this move for min ISR, and its wait may end before the last replica is in sync.
+  if (to.some((id) => !from.includes(id))) return to.length > (neededInSync({ topic, replicas: to }, topicConfigs) ?? 0)
+  return copies.some(({ bytes }) => bytes !== 0)
+}
+
+/**
+ * Replaces the replicas on brokers that will not return. The moves that keep the number of replicas go first, since they
+ * need no acknowledgement. A run that goes on from another machine keeps the rate that the cluster shows.
+ */
+export function replaceGoneReplicas(
+  { replacements = [], reading, choices }: Assessment,
+  before: readonly Step[],
+): ProposedStep | null {
+  const useful = replacements.filter((move) => addsCopy(move, reading.snapshot))
+  const whole = useful.filter(({ lacking }) => lacking === 0)
+  const all = whole.length > 0 ? whole : useful
+  if (all.length === 0) return null
+  const busy = new Set(before.flatMap(({ partitions }) => partitions.map(partitionName)))
+  const [moves = [], later = []] = [false, true].map((is) => all.filter((move) => busy.has(partitionName(move)) === is))
+  const [own] = ratesIn(throttlesBy('us', reading.throttles ?? []))
+  const bytesPerSecond = choices.moveRate ?? own?.bytesPerSecond ?? DEFAULT_MOVE_RATE
+  const accept = whole.length > 0 ? [] : (['fewerReplicas'] as const)
+  return { action: { kind: 'replicate', moves, later, bytesPerSecond }, partitions: all, accept }
+}
+
+/** Removes this program's throttles if they slow a partition that refuses writes, or no longer slow anything. */
+export function removeOwnThrottles({ reading: { throttles = [], snapshot } }: Assessment): ProposedStep | null {
+  const settings = throttlesBy('us', throttles)
+  if (settings.length === 0) return null
+  const copying = (standing: LedStanding): CopyingReplica[] =>
+    snapshot.partitions
+      .filter((state) => ledStanding(state, snapshot) === standing)
+      .flatMap((state) => copyingReplicasOf(state, runningReplicasOf(state)))
+  const holdsBackWrites = isSlowedByUs(throttles, copying('underMinIsr'))
+  if (!holdsBackWrites && isSlowedByUs(throttles, copying('outOfSync'))) return null
+  return { action: { kind: 'unthrottle', settings, holdsBackWrites }, partitions: [] }
+}
+
+function runningReplicasOf({ replicas, offlineReplicas }: PartitionState): number[] {
+  return replicas.filter((id) => !offlineReplicas.includes(id))
+}
+
+/** The brokers that will not return, and whose replicas have all been replaced. */
+export function replacedBrokersOf({ incident, reading: { snapshot } }: Assessment): number[] {
+  const disks = brokerDisksLookup(incident)
+  const declared = new Set(
+    incident.remembered.declarations?.flatMap(({ broker, isController }) => (isController ? [] : broker)),
+  )
+  const isDown = (id: number): boolean =>
+    snapshot.brokers.every((broker) => broker.id !== id || broker.state === 'down')
+  return [...declared].filter((id) => !disks(id).returns && isDown(id) && !hasReplicas(snapshot, id))
+}
+
+/** Elects the first replica of each assignment where it is in sync, unless the partition's replicas differ. */
+export function electPreferredLeaders({ incident, reading }: Assessment): ProposedStep | null {
+  const differing = new Set(differingPartitionsOf(incident.progress).map(partitionName))
+  const moves = reading.snapshot.partitions
+    .filter(
+      ({ leader, replicas: [first = -1], isr }) =>
+        typeof leader === 'number' && leader !== first && isr.includes(first),
+    )
+    .filter((state) => ledStanding(state, reading.snapshot) === 'inSync' && !differing.has(partitionName(state)))
+    .map(({ topic, partition, topicId, replicas }) => ({ topic, partition, topicId, from: replicas, to: replicas }))
+  return moves.length === 0 ? null : { action: { kind: 'preferLeaders', moves }, partitions: moves }
+}
+
+/** Only KRaft keeps a broker registered while it is down. A hidden topic may still have a replica on it. */
+export function unregisterBrokers(
+  { reading: { snapshot }, done }: Assessment,
+  replaced: readonly number[],
+): ProposedStep[] {
+  if (snapshot.quorum === null || mayHideTopics(snapshot)) return []
+  return replaced
+    .filter((broker) => !done.some((step) => step.kind === 'unregister' && step.broker === broker))
+    .map((broker) => ({ action: { kind: 'unregister', broker }, partitions: [] }))
+}

@@ -1,0 +1,53 @@
+import type { LogDir } from '../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
+
+/** A log directory fails once its disk is full, so from this share on it is reported, and no replica moves to it. */
+export const NEARLY_FULL = 0.95
+
+interface Disk {
+  logs: number
+  /** The bytes that fit until the disk is nearly full. Null if the broker does not report its size, as before Kafka 3.3. */
+  room: number | null
+}
+
+/** The space that the brokers have for new replicas, less what the planned moves take. */
+export class DiskSpace {
+  readonly #disks = new Map<number, Disk[]>()
+
+  constructor(logDirs: readonly LogDir[] | null) {
+    const reported = (logDirs ?? []).filter(({ state }) => state !== 'unknown')
+    for (const [broker, dirs] of groupBy(reported, (dir) => dir.broker)) {
+      const disks = dirs
+        .filter(({ state, cordoned }) => state === 'online' && !cordoned)
+        .map(({ replicaCount, totalBytes, usableBytes }) => ({
+          logs: replicaCount ?? 0,
+          room: totalBytes === null || usableBytes === null ? null : usableBytes - (1 - NEARLY_FULL) * totalBytes,
+        }))
+      this.#disks.set(broker, disks)
+    }
+  }
+
+  /** The bytes that the broker's next new replica may have. Null if unknown, and negative if it takes no replica at all. */
+  roomOn(broker: number): number | null {
+    if (this.#disks.get(broker)?.length === 0) return -1
+    const room = this.#nextDisk(broker)?.room ?? null
+    return room === null ? null : Math.max(0, room)
+  }
+
+  /** False only if a known size exceeds a known room. The preview says what is unknown. */
+  fits(broker: number, bytes: number | null): boolean {
+    return (bytes ?? 0) <= (this.roomOn(broker) ?? Infinity)
+  }
+
+  take(broker: number, bytes: number | null): void {
+    const disk = this.#nextDisk(broker)
+    if (disk === undefined) return
+    disk.logs += 1
+    if (disk.room !== null) disk.room -= bytes ?? 0
+  }
+
+  /** Kafka puts a new replica into the directory with the fewest logs, however full that is (LogManager.nextLogDirs). */
+  #nextDisk(broker: number): Disk | undefined {
+    return this.#disks.get(broker)?.toSorted((a, b) => a.logs - b.logs || (a.room ?? 0) - (b.room ?? 0))[0]
+  }
+}

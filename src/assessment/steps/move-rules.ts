@@ -1,0 +1,102 @@
+import { declaresAllDisksLost } from '../../incident/detectors/declarations.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
+import { reachabilityOf } from '../../kafka/replication/reachability.js'
+import { brokerReturns, movesOffGoneBrokers, targetOf } from './placement.js'
+import type { PlannedMove, ProposedStep } from './step.js'
+import type { World } from './world.js'
+
+/**
+ * The partitions that have a leader in this world, and a replica on a broker that will not return. The operator's
+ * choice comes first, and then those with the fewest copies.
+ */
+function partitionsOnGoneBrokers(world: World): PartitionState[] {
+  const { hosts, partitions, reading, isFirst } = world
+  if ([...hosts.values()].every(({ disks }) => disks.returns)) return []
+  const rank = (state: PartitionState): number => Number(isFirst?.(state) !== true)
+  const leaders = new Map(partitions.map(({ state }) => [partitionName(state), state.leader]))
+  const copiesOf = ({ replicas }: PartitionState): number => replicas.filter((id) => brokerReturns(world, id)).length
+  return reading.snapshot.partitions
+    .filter((state) => copiesOf(state) < state.replicas.length)
+    .filter((state) => (leaders.has(partitionName(state)) ? leaders.get(partitionName(state)) : state.leader) !== null)
+    .map((state) => ({ state, rank: rank(state), copies: copiesOf(state) }))
+    .sort((a, b) => a.rank - b.rank || a.copies - b.copies)
+    .map(({ state }) => state)
+}
+
+/** Whether every replica of the target can copy or serve. Kafka accepts any other target too, and never completes it. */
+function isUsable({ hosts, reading }: World, move: PlannedMove): boolean {
+  const offline = findPartition(reading.snapshot.partitions, move)?.offlineReplicas ?? []
+  return move.to.every((id) => {
+    const host = hosts.get(id)
+    return host?.state === 'up' && !(host.failedDirs.length > 0 && offline.includes(id))
+  })
+}
+
+/** The moves for the partitions whose remaining replicas are too few for min ISR. */
+function movesForWrites(world: World): PlannedMove[] {
+  const { reading, isFirst } = world
+  const stuck = partitionsOnGoneBrokers(world).filter((state) => {
+    const replicas = targetOf(world, state)
+    const needed = neededInSync({ topic: state.topic, replicas }, reading.snapshot.topicConfigs) ?? 1
+    return replicas.filter((id) => brokerReturns(world, id)).length < needed
+  })
+  if (isFirst === undefined) return movesOffGoneBrokers(world, stuck)
+  // These copies have no throttle and share the network, so the others begin once the chosen partitions take writes.
+  const chosen = stuck.filter(isFirst)
+  const isAnyCopying = !world.settled.has('wait-minIsr') && catchingUpToMinIsr(world).some(isFirst)
+  return movesOffGoneBrokers(world, chosen.length > 0 || isAnyCopying ? chosen : stuck)
+}
+
+function reassignStep(moves: readonly PlannedMove[]): ProposedStep | null {
+  const accept = moves.some(({ lacking }) => lacking > 0) ? (['fewerReplicas'] as const) : []
+  return moves.length === 0 ? null : { action: { kind: 'reassign', moves }, partitions: moves, accept }
+}
+
+/**
+ * Restores writes where no other step can change the move: it keeps the number of replicas, and takes no broker out of
+ * the assignment whose disk may still be read.
+ */
+export function reassignWhereNothingIsAtStake(world: World): ProposedStep | null {
+  const moves = movesForWrites(world)
+  if (moves.length === 0) return null
+  const readable = new Set(
+    [...world.hosts.values()]
+      .filter(({ disks }) => !disks.returns && !disks.pending.some(declaresAllDisksLost))
+      .map(({ id }) => id),
+  )
+  return reassignStep(
+    moves.filter((move) => move.lacking === 0 && isUsable(world, move) && !move.from.some((id) => readable.has(id))),
+  )
+}
+
+/** Restores writes to the remaining partitions, once every broker that will return runs. */
+export function reassignReplicasOfGoneBrokers(world: World): ProposedStep | null {
+  return reassignStep(movesForWrites(world))
+}
+
+/** The moves that replace all other replicas on brokers that will not return, with those that have begun. */
+export function replacementsOf(world: World): PlannedMove[] {
+  return movesOffGoneBrokers(world, partitionsOnGoneBrokers(world)).filter((move) => isUsable(world, move))
+}
+
+/** Waits for running followers. */
+export function awaitMinIsr(world: World): ProposedStep | null {
+  const partitions = catchingUpToMinIsr(world)
+  return partitions.length === 0 ? null : { action: { kind: 'wait', until: 'minIsr', broker: null }, partitions }
+}
+
+/** The partitions that take writes once their running followers have caught up. None does while its leader is unreachable. */
+function catchingUpToMinIsr(world: World): PartitionState[] {
+  const { reading, hosts, isForecast } = world
+  if (isForecast) return []
+  const { snapshot } = reading
+  const { ledByUnreachable } = reachabilityOf(snapshot)
+  return snapshot.partitions.filter((state) => {
+    if (state.leader === null || !isUnderMinIsr(state, snapshot) || findPartition(ledByUnreachable, state)) return false
+    const running = state.replicas.filter((id) => hosts.get(id)?.state === 'up' && !state.offlineReplicas.includes(id))
+    const needed = Math.min(neededInSync(state, snapshot.topicConfigs) ?? 0, targetOf(world, state).length)
+    return running.length > state.isr.length && running.length >= needed
+  })
+}

@@ -1,0 +1,94 @@
+import { chunks, groupBy } from '../../lib/groups.js'
+import { ErrorCode } from '../protocol/error-codes.js'
+import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
+import { IncrementalAlterConfigs } from '../protocol/rpc/incremental-alter-configs.js'
+import { nullIfUnanswered } from '../protocol/transport/transport-error.js'
+import { PARTITIONS_PER_WRITE } from './cluster.js'
+import { describeConfigs } from './describe-configs.js'
+import { configChange } from './override-requests.js'
+import type { ClusterSession } from './session.js'
+import { THROTTLE_SIDES, type ThrottleSetting, throttleKey } from './throttles.js'
+import { refuseTopLevelError, write } from './write.js'
+import { linkTo } from './write-to-leader.js'
+
+const RESOURCES = { broker: BROKER_RESOURCE, topic: TOPIC_RESOURCE }
+/** ConfigSource of KIP-226. */
+const [DYNAMIC_TOPIC, DYNAMIC_BROKER, DYNAMIC_DEFAULT_BROKER] = [1, 2, 3]
+
+/** The rates of these brokers, and the lists of these topics. Null unless all of them were read. */
+export async function readThrottles(
+  session: ClusterSession,
+  brokers: readonly number[],
+  topics: readonly string[],
+): Promise<ThrottleSetting[] | null> {
+  const read = await Promise.all([
+    ...brokers.map((id) => describe(session, id, 'broker', [String(id)])),
+    ...brokers.slice(0, 1).map((id) => describe(session, id, 'topic', topics)),
+  ])
+  return read.every((settings) => settings !== null) ? read.flat() : null
+}
+
+async function describe(
+  session: ClusterSession,
+  broker: number,
+  of: ThrottleSetting['of'],
+  names: readonly string[],
+): Promise<ThrottleSetting[] | null> {
+  const link = session.connections.link(broker)
+  if (link === null) return null
+  const keys = THROTTLE_SIDES.map((side) => throttleKey({ of, side }))
+  const results = await describeConfigs(link, RESOURCES[of], names, keys, session.requestTimeoutMs, true).catch(
+    nullIfUnanswered,
+  )
+  if (!results?.every(({ errorCode }) => isDoneOrDeleted(errorCode))) return null
+  return results.flatMap(({ resourceName: name, configs }) =>
+    THROTTLE_SIDES.flatMap((side) => {
+      const config = configs.find((one) => one.name === throttleKey({ of, side }))
+      if (!config || ![DYNAMIC_TOPIC, DYNAMIC_BROKER, DYNAMIC_DEFAULT_BROKER].includes(config.configSource)) return []
+      // A broker may report the number that it has parsed. The first synonym has the text as it was written.
+      const value = config.synonyms[0]?.value ?? config.value
+      return {
+        of,
+        name,
+        side,
+        value,
+        ...(config.configSource === DYNAMIC_DEFAULT_BROKER && { isDefault: true as const }),
+      }
+    }),
+  )
+}
+
+/** A topic that was deleted meanwhile has no throttle. */
+function isDoneOrDeleted(errorCode: number): boolean {
+  return errorCode === 0 || errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+}
+
+/** Makes the changes in their order. Only a broker itself accepts a change of its settings. @throws RequestFailedError */
+export async function alterThrottles(
+  session: ClusterSession,
+  changes: readonly ThrottleSetting[],
+  timeoutMs: number,
+): Promise<void> {
+  const requestOf = ({ of, name, value }: ThrottleSetting): string =>
+    of === 'topic' ? of : `${name} ${value === null}`
+  for (const same of groupBy(changes, requestOf).values()) {
+    const broker = same[0]?.of === 'broker' ? Number(same[0].name) : null
+    const all = [...groupBy(same, ({ name }) => name)].map(([resourceName, own]) => ({
+      resourceType: broker === null ? TOPIC_RESOURCE : BROKER_RESOURCE,
+      resourceName,
+      configs: own.map((change) => configChange(throttleKey(change), change.value)),
+    }))
+    const link = broker === null ? undefined : () => linkTo(session, broker)
+    for (const resources of chunks(all, PARTITIONS_PER_WRITE)) {
+      const { body } = await write(
+        session,
+        IncrementalAlterConfigs,
+        timeoutMs,
+        () => ({ resources, validateOnly: false }),
+        link,
+      )
+      for (const { errorCode, errorMessage } of body.responses)
+        if (!isDoneOrDeleted(errorCode)) refuseTopLevelError(IncrementalAlterConfigs.name, errorCode, errorMessage)
+    }
+  }
+}

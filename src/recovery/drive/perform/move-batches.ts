@@ -1,0 +1,45 @@
+import type { DiskSpace } from '../../../assessment/steps/disk-space.js'
+import type { PlannedMove } from '../../../assessment/steps/step.js'
+import { PARTITIONS_PER_WRITE } from '../../../kafka/cluster/cluster.js'
+import { countUp } from '../../../lib/groups.js'
+
+/**
+ * A broker gets a further replica while it copies less than this. Copies share the rate, so with all at once, no
+ * partition would be safe before the last one, and the throttle would have to carry the producers of all of them.
+ */
+const BATCH = { replicas: 100, bytes: 2 * 2 ** 30 }
+
+/**
+ * Chooses the moves to begin beside those that are copying, and refuses those that no longer fit on their disks. Each
+ * broker gets its replicas in the order of `waiting`. A move that Kafka has begun already is always taken.
+ */
+export function nextBatch(
+  waiting: readonly PlannedMove[],
+  copying: readonly PlannedMove[],
+  bytesOf: (move: PlannedMove, broker: number) => number | null,
+  space: DiskSpace,
+): { readonly begin: PlannedMove[]; readonly refused: PlannedMove[] } {
+  const [replicas, bytes] = [new Map<number, number>(), new Map<number, number>()]
+  const closed = new Set<number>()
+  const add = (move: PlannedMove): void => {
+    for (const { broker } of move.copies) {
+      countUp(replicas, broker)
+      countUp(bytes, broker, bytesOf(move, broker) ?? 0)
+      space.take(broker, bytesOf(move, broker))
+      if ((replicas.get(broker) ?? 0) >= BATCH.replicas || (bytes.get(broker) ?? 0) >= BATCH.bytes) closed.add(broker)
+    }
+  }
+  const begin = waiting.filter(({ isBegun }) => isBegun)
+  const refused: PlannedMove[] = []
+  for (const move of [...copying, ...begin]) add(move)
+  for (const move of waiting.filter(({ isBegun }) => !isBegun)) {
+    if (begin.length >= PARTITIONS_PER_WRITE) break
+    if (move.copies.some(({ broker }) => closed.has(broker))) for (const { broker } of move.copies) closed.add(broker)
+    else if (move.copies.some(({ broker }) => !space.fits(broker, bytesOf(move, broker)))) refused.push(move)
+    else {
+      begin.push(move)
+      add(move)
+    }
+  }
+  return { begin, refused }
+}

@@ -1,0 +1,211 @@
+import { DiskSpace } from '../../../assessment/steps/disk-space.js'
+import type { PlannedMove } from '../../../assessment/steps/step.js'
+import { partitionsText } from '../../../assessment/steps/words.js'
+import { moveReplicas } from '../../../election/apply/move-replicas.js'
+import { sameMembers } from '../../../election/apply/restore-guard.js'
+import { setThrottles } from '../../../election/apply/set-throttles.js'
+import { bytesToCopy, type LogSizes, readLogSizes } from '../../../kafka/cluster/log-sizes.js'
+import { findPartition, PartitionMap } from '../../../kafka/cluster/partition-map.js'
+import { answeringBrokers, type PartitionState, partitionName } from '../../../kafka/cluster/snapshot.js'
+import {
+  NO_THROTTLE,
+  ratesIn,
+  type ThrottleSetting,
+  throttlesBy,
+  throttlesOn,
+} from '../../../kafka/cluster/throttles.js'
+import { configuredStallMs } from '../../../kafka/config/hold-time.js'
+import { copyingReplicasOf, isUnderMinIsr } from '../../../kafka/replication/in-sync.js'
+import { untilStopped } from '../../../lib/deadline.js'
+import { counted, shareText } from '../../../lib/text/wording.js'
+import { haveBrokersChanged } from '../../read/read-logs.js'
+import { throttleAdvice } from '../../wait/follower-lag.js'
+import { OutrunCopies } from '../../wait/outrun-copies.js'
+import { type Measurement, WaitMeter } from '../../wait/wait-meter.js'
+import { pauseAfterReading } from '../nodes/step-waits.js'
+import type { StepOutcome } from '../ports/operator.js'
+import type { ConfirmedStepPorts, StepJob } from '../ports/performing.js'
+import { nextBatch } from './move-batches.js'
+
+const POLL_MS = 250
+
+/**
+ * Makes the moves in batches, and keeps this program's throttle on exactly the replicas that are copying. It keeps no
+ * state outside the cluster, so any run can go on after it: the pending moves are in the next step again.
+ */
+export function performReplicate(job: StepJob<'replicate'>, ports: ConfirmedStepPorts): Promise<StepOutcome> {
+  return new MoveRun(job, ports).toEnd()
+}
+
+export async function performUnthrottle(
+  { assessment, action }: StepJob<'unthrottle'>,
+  ports: ConfirmedStepPorts,
+): Promise<StepOutcome> {
+  await setThrottles(ports, answeringBrokers(assessment.reading.snapshot), topicsOf(action.settings), NO_THROTTLE)
+  return { isDone: true, text: 'Removed the replication throttles of an earlier run.', notes: [] }
+}
+
+function topicsOf(settings: readonly ThrottleSetting[]): string[] {
+  return [...new Set(settings.flatMap(({ of, name }) => (of === 'topic' ? name : [])))]
+}
+
+class MoveRun {
+  #waiting: readonly PlannedMove[]
+  #copying: readonly PlannedMove[] = []
+  #moved = 0
+  readonly #notes: string[] = []
+  readonly #brokers: readonly number[]
+  /** The partitions and their logs as they were last read. */
+  readonly #states = new PartitionMap<PartitionState>()
+  #sizes: LogSizes | undefined
+  /** When each move was last seen in the metadata, or sent. */
+  readonly #seenMs = new Map<PlannedMove, number>()
+  /** The topics that may have an entry of this program, the throttle that was last set, and what the cluster then had. */
+  readonly #topics: Set<string>
+  #throttle: string | null
+  #settings: readonly ThrottleSetting[]
+  readonly #outrun = new OutrunCopies(configuredStallMs())
+
+  constructor(
+    private readonly job: StepJob<'replicate'>,
+    private readonly ports: ConfirmedStepPorts,
+  ) {
+    const { snapshot, throttles = [] } = job.assessment.reading
+    const own = throttlesBy('us', throttles)
+    this.#waiting = job.action.moves
+    this.#brokers = answeringBrokers(snapshot)
+    this.#topics = new Set(topicsOf(own))
+    this.#throttle = own.length === 0 ? JSON.stringify(NO_THROTTLE) : null
+    this.#settings = throttles
+  }
+
+  async toEnd(): Promise<StepOutcome> {
+    const { cluster, clock, stop, onEvent, isWaitOver } = this.ports
+    const meter = new WaitMeter(configuredStallMs())
+    const begunMs = clock.monotonicMs()
+    while (!stop.aborted) {
+      const lookMs = clock.monotonicMs()
+      if (!(await this.#readCopying())) {
+        // The driver reads the whole cluster now, since partitions may be offline or refuse writes.
+        return this.#outcome(true, 'A broker has come or gone, so the steps are worked out again.')
+      }
+      const { sizes, logDirs } = await readLogSizes(cluster, this.#brokers, [...this.#copying, ...this.#waiting])
+      this.#sizes = sizes
+      const pauseMs = pauseAfterReading(POLL_MS, clock.monotonicMs() - lookMs)
+      await this.#beginBatch(new DiskSpace(logDirs))
+      if (this.#copying.length + this.#waiting.length === 0) return this.#outcome(this.#notes.length === 0)
+      const waitedMs = clock.monotonicMs() - begunMs
+      const progress = meter.after(this.#measure(waitedMs), waitedMs)
+      onEvent({ type: 'waiting', ...progress })
+      if (isWaitOver?.(progress, waitedMs)) return { ...this.#left(), isTimedOut: true }
+      await untilStopped(clock.sleep(pauseMs), stop).catch(() => {})
+    }
+    return this.#left()
+  }
+
+  #left(): StepOutcome {
+    const copying = `Kafka goes on with the ${counted(this.#copying.length, 'move')} that it has begun.`
+    return this.#outcome(false, `${copying} recover does the rest and removes its throttles, from any machine.`)
+  }
+
+  #outcome(isDone: boolean, ...more: readonly string[]): StepOutcome {
+    const moved = shareText(this.#moved, this.job.action.moves.length, 'partition')
+    return { isDone, text: [`Restored full replication of ${moved}.`, ...more].join(' '), notes: this.#notes }
+  }
+
+  /** Takes the moves that have ended out of those that are copying. Returns false if a broker has come or gone. */
+  async #readCopying(): Promise<boolean> {
+    if (this.#copying.length === 0) return true
+    const { cluster, clock, requestTimeoutMs } = this.ports
+    const { found, brokersUp } = await cluster.readPartitions(this.#copying, { elr: false })
+    for (const move of this.#copying) this.#states.delete(move)
+    for (const state of found) this.#states.set(state, state)
+    this.#copying = this.#copying.filter((move) => {
+      const { replicas = [] } = this.#states.get(move) ?? {}
+      if (sameMembers(replicas, move.to)) {
+        this.#moved += 1
+        return false
+      }
+      if (move.to.every((id) => replicas.includes(id))) this.#seenMs.set(move, clock.monotonicMs())
+      // A broker's view can lag behind the controller, so a move counts as undone only if that lasts.
+      if (clock.monotonicMs() - (this.#seenMs.get(move) ?? 0) <= requestTimeoutMs) return true
+      this.#notes.push(`${partitionName(move)}: someone else has reassigned or deleted it`)
+      return false
+    })
+    return !haveBrokersChanged(this.job.assessment.reading.snapshot, brokersUp)
+  }
+
+  async #beginBatch(space: DiskSpace): Promise<void> {
+    const { cluster, clock, stop, requestTimeoutMs: timeoutMs } = this.ports
+    const { begin, refused } = nextBatch(
+      this.#waiting,
+      this.#copying,
+      (move, broker) => this.#bytesLeft(move, broker),
+      space,
+    )
+    const decided = new Set([...begin, ...refused])
+    this.#waiting = this.#waiting.filter((move) => !decided.has(move))
+    for (const move of refused) this.#notes.push(`${partitionName(move)}: its copy would fill a disk by now`)
+    await this.#throttleOnly([...this.#copying, ...begin])
+    const { clusterId } = this.job.assessment.reading.snapshot
+    const results = await moveReplicas(cluster, begin, { clusterId, timeoutMs, stop })
+    const sent = begin.filter((move, index) => {
+      const problem = results[index]?.problem ?? null
+      if (problem !== null) this.#notes.push(`${partitionName(move)}: ${problem}`)
+      this.#seenMs.set(move, clock.monotonicMs())
+      return problem === null
+    })
+    this.#copying = [...this.#copying, ...sent]
+    await this.#throttleOnly(this.#copying)
+  }
+
+  /** Throttles the new replicas of these moves, unless their partition refuses writes until they have caught up. */
+  async #throttleOnly(moves: readonly PlannedMove[]): Promise<void> {
+    const { bytesPerSecond } = this.job.action
+    const [slowed, exempt] = [this.#replicasOf(moves, false), this.#replicasOf(moves, true)]
+    const wanted = bytesPerSecond === 0 || slowed.length === 0 ? NO_THROTTLE : { bytesPerSecond, slowed, exempt }
+    if (JSON.stringify(wanted) === this.#throttle) return
+    for (const { topic } of moves) this.#topics.add(topic)
+    this.#settings = await setThrottles(this.ports, this.#brokers, [...this.#topics], wanted)
+    this.#throttle = JSON.stringify(wanted)
+  }
+
+  #replicasOf(moves: readonly PlannedMove[], refusesWrites: boolean) {
+    const { snapshot } = this.job.assessment.reading
+    return moves.flatMap((move) => {
+      const state = this.#states.get(move) ?? findPartition(snapshot.partitions, move)
+      const isMeant = state !== undefined && isUnderMinIsr(state, snapshot) === refusesWrites
+      return isMeant
+        ? copyingReplicasOf(
+            state,
+            move.copies.map(({ broker }) => broker),
+          )
+        : []
+    })
+  }
+
+  #bytesLeft(move: PlannedMove, broker: number): number | null {
+    return this.#states.get(move)?.isr.includes(broker) ? 0 : bytesToCopy(this.#sizes, move, broker)
+  }
+
+  #measure(atMs: number): Measurement {
+    const sum = (move: PlannedMove, bytesOn: (broker: number) => number | null | undefined): number =>
+      move.copies.reduce((bytes, { broker }) => bytes + (bytesOn(broker) ?? 0), 0)
+    const leftOf = (move: PlannedMove): number => sum(move, (broker) => this.#bytesLeft(move, broker))
+    const heldOf = (move: PlannedMove): number => sum(move, (broker) => this.#sizes?.get(move)?.get(broker))
+    const left = [...this.#copying, ...this.#waiting].reduce((bytes, move) => bytes + leftOf(move), 0)
+    const measured = { work: { left, unit: 'byte' }, progress: { moved: this.#moved } } as const
+    const outrun = this.#copying.filter((move) => this.#outrun.isOutrun(move, heldOf(move), leftOf(move), atMs))
+    if (outrun.length === 0) return measured
+    const foreign = ratesIn(throttlesBy('others', this.#settings))
+    const slowing = throttlesOn(this.#settings, this.#replicasOf(outrun, false))
+    const theirs = slowing.filter((one) =>
+      foreign.some(({ broker, setting }) => broker === one.broker && setting === one.setting),
+    )
+    const { text = '', commands = [] } = throttleAdvice(theirs, this.job.assessment.reading.snapshot)
+    const advice =
+      slowing.length > theirs.length ? 'Run recover again with a higher --move-rate, or slow them.' : 'Slow them.'
+    const cause = `The move of ${partitionsText(outrun)} cannot catch up, because the producers write faster.`
+    return { ...measured, text: `${cause} ${advice} ${text}`.trim(), commands }
+  }
+}
