@@ -78,7 +78,11 @@ test('no voter starts while one that cannot be read may have the only whole log'
   const { next, run, loseMetadata, unreachable } = await blackout()
   loseMetadata(2)
   unreachable(3)
-  expect(await next()).toMatchObject({ kind: 'declare', broker: 3 })
+  expect(await next()).toMatchObject({
+    kind: 'declare',
+    broker: 3,
+    reason: expect.stringContaining('cannot be read ('),
+  })
   expect((await run('declare', '--broker', '3', '--disks', 'gone')).stdout).toContain('node 1')
   expect(await next()).toMatchObject({ id: 'restoreQuorum-1' })
 })

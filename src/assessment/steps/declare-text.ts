@@ -5,13 +5,13 @@ import type { DiskStateQuestion } from './step.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
 export function declareWords(
-  { broker, question, logDir, copy, isEarly, unread = [], ofQuorum }: ActionOf<'declare'>,
+  { broker, question, logDir, copy, isEarly, unread = [], ofQuorum, hostProblem }: ActionOf<'declare'>,
   partitions: readonly TopicPartition[],
 ): Words {
   if (ofQuorum !== undefined)
     return {
       title: `Declare the state of the disks of ${ofQuorum} ${broker}.`,
-      reason: `There is no quorum, and the metadata log of this ${ofQuorum} cannot be read. It may have later changes than any other copy. If the controllers run, name them with --bootstrap-controller.`,
+      reason: `There is no quorum, and the metadata log of this ${ofQuorum} cannot be read${hostProblem ? ` (${hostProblem})` : ''}. It may have later changes than any other copy. If the controllers run, name them with --bootstrap-controller.`,
     }
   const names = partitionsText(partitions)
   const decides =

@@ -105,13 +105,14 @@ function canReturn(world: World, { id, process, disk }: NodeOnHost): boolean {
 }
 
 /** Null if the node runs as a broker, or the operator has answered. */
-export function questionAbout(world: World, { id, isBroker }: NodeOnHost): ProposedStep | null {
+export function questionAbout(world: World, { id, isBroker, process, problem }: NodeOnHost): ProposedStep | null {
   const action = {
     kind: 'declare',
     broker: id,
     question: 'down',
     logDir: null,
     ofQuorum: isBroker ? 'node' : 'controller',
+    ...(process === null && problem !== null && { hostProblem: problem }),
   } as const
   const isAnswered = brokerDisksLookup(world.incident)(id).pending.some(({ by }) => by === 'operator')
   return isAnswered || world.hosts.get(id)?.state === 'up' ? null : { action, partitions: [] }

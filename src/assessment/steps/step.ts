@@ -191,6 +191,8 @@ export type Action =
       readonly copy?: LogCopyCandidates
       /** What the node is called, if the question is whether the quorum may be rebuilt without its metadata log. */
       readonly ofQuorum?: 'controller' | 'node'
+      /** Why the host of that node cannot be read, as a clause. */
+      readonly hostProblem?: string
       /** Set if 'mount' is asked before the starts and elections. If skipped, it is asked again once the disk is needed. */
       readonly isEarly?: true
       /** The logs that a question about the state of disks offers to read, because the broker's start can truncate them. */
