@@ -2,6 +2,7 @@ import type { Assessment } from '../assessment/assessment.js'
 import { stepsUpTo } from '../assessment/repair/broker-steps.js'
 import { diskWorkTexts } from '../assessment/repair/disk-work.js'
 import type { ReplicaProgress, ReturnProgress } from '../assessment/repair/progress.js'
+import { CUT_SHORT_UNTIL } from '../assessment/steps/forecast-end.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { count, counted, durationText } from '../lib/text/wording.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
@@ -19,6 +20,9 @@ export function repairSteps(assessment: Assessment, broker: number): Document {
     const details = step.broker === broker ? own.map((text): Fact => ['', text]) : []
     return [[numberOf(step), step.title], ...details]
   })
+  const { cutShort } = assessment
+  if (rows.length === 0 && cutShort !== undefined)
+    return sentences([`The steps for broker ${broker} are unknown until ${CUT_SHORT_UNTIL[cutShort]}.`])
   if (rows.length === 0) return sentences([`No step of the recovery is about broker ${broker}.`])
   return section(`Steps of the recovery, up to the last for broker ${broker}`, facts(...rows))
 }
