@@ -44,14 +44,14 @@ export async function linkTruncatedSegments(
       if (own.length > 0 && isInsideLogDir(aside) && !(await exists(aside)))
         await hostMachine(disks, broker).makeDir(aside, { ...(await ownershipIn(disks, dir)), mode: 0o770 })
       for (const some of chunks(own, MAX_PATHS_PER_COMMAND)) {
-        const calls = some.map((one) => `link_truncated ${pathWord(join(dir, one))} ${pathWord(join(target, one))}`)
+        const calls = some.map((one) => `link_truncated ${pathWord(join(dir, one))} ${pathWord(target)}`)
         await runOrThrow(disks.writerOf(broker), calls.join(' && '), { uses: 'disks/scripts/rescue.sh' })
       }
     } catch (error) {
       if (error instanceof HostError || error instanceof RefusedError) throw error
       problems.push(`${dir}: ${errorText(error)}`)
     }
-    if (await exists(target)) folders.push(target)
+    for (let [folder, wipe] = [target, 1]; await exists(folder); folder = `${target}-${++wipe}`) folders.push(folder)
   }
   return { folders, problems }
 }

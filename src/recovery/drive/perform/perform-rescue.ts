@@ -1,4 +1,6 @@
+import { basename } from 'node:path'
 import type { Assessment } from '../../../assessment/assessment.js'
+import type { MountedLogDir } from '../../../disks/log-dir/mounted-log-dir.js'
 import { linkTruncatedSegments, openLinkedSegments } from '../../../disks/rescue/truncated-segments.js'
 import type { Disks } from '../../../hosts/disks.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
@@ -16,7 +18,7 @@ import type { StepOutcome } from '../ports/operator.js'
 import { brokerDiskAccess, type StepPortsWithOptionalCluster } from '../ports/performing.js'
 import { lossOfWanted, timestampedName } from './perform-save.js'
 import { recordSalvage } from './record-salvage.js'
-import { saveWholeLogs } from './save-whole-logs.js'
+import { type SavedLogs, saveWholeLogs } from './save-whole-logs.js'
 
 /** The stop of an emptied leader may be next, so a slow host is left to the save, which links again. */
 const LINK_WAIT_MS = 10_000
@@ -57,22 +59,16 @@ export async function performSaveSegments(
   const linking = [...followersOfWiped(assessment)].map(([broker, names]) => linkOn(assessment, disks, broker, names))
   const linked = await untilStopped(Promise.all(linking), performer.stop)
   const dirs = await Promise.all(linked.map(({ broker, folders }) => openLinkedSegments(disks, broker, folders)))
-  const logs = withEmptyLeadersIn(assessment.reading.snapshot, assessment.incident.remembered.wiped)
-  const { folder, records, problems } = await saveWholeLogs(
-    assessment,
-    dirs.flat(),
-    logs,
-    performer,
-    unsavedOfWipes(assessment),
+  const saves = await saveLinkedSegments(assessment, dirs.flat(), performer)
+  const problems = saves.flatMap((save) => save.problems)
+  const saved = saves.flatMap(({ folder, records }) =>
+    folder === null ? [] : `Saved ${counted(records, 'record')} in ${folder}.`,
   )
-  if (folder !== null) await recordSalvage(performer, folder, { isOfStep: true })
   const unsearched = linked.filter((one) => one.problems.length > 0).map(({ broker }) => broker)
   const awaited = unsearched.filter((broker) => mayKeepSegments(assessment, broker))
   const stopped = awaited.filter((broker) => assessment.reading.planning.brokers.get(broker) !== 'up')
   const sentences = [
-    folder === null
-      ? 'Found no unsaved records in truncated segments.'
-      : `Saved ${counted(records, 'record')} in ${folder}.`,
+    saved.join(' ') || 'Found no unsaved records in truncated segments.',
     linksText(linked),
     unsearched.length > 0 && `The disks of ${brokerList(unsearched)} could not be searched completely.`,
     problems.length > 0 && 'Some truncated segments are not saved completely.',
@@ -84,6 +80,24 @@ export async function performSaveSegments(
     text: sentences.filter(Boolean).join(' '),
     notes: [...linked.flatMap((one) => one.problems), ...problems],
   }
+}
+
+/** The links of one wipe have one folder name. Each wipe gets its own salvage, because its logs reuse the same offsets. */
+async function saveLinkedSegments(
+  assessment: Assessment,
+  dirs: readonly MountedLogDir[],
+  performer: StepPortsWithOptionalCluster,
+): Promise<SavedLogs[]> {
+  const { reading, incident } = assessment
+  const wiped = new Map(incident.remembered.wiped.map((one) => [partitionName(one), one]))
+  const logs = withEmptyLeadersIn(reading.snapshot, [...wiped.values()])
+  const saves: SavedLogs[] = []
+  for (const ofOneWipe of groupBy(dirs, ({ path }) => basename(path)).values()) {
+    const save = await saveWholeLogs(assessment, ofOneWipe, logs, performer, unsavedOfWipes(assessment))
+    if (save.folder !== null) await recordSalvage(performer, save.folder, { isOfStep: true })
+    saves.push(save)
+  }
+  return saves
 }
 
 /** Whether a follower runs, or will start with a disk that has held a wiped partition. */

@@ -66,6 +66,17 @@ test('the records of all followers are replayed once, also if Kafka deletes the 
   expect(said).toMatch(/[Rr]eplayed 10 /)
 })
 
+test('a segment of a second wipe is saved beside the one that had the same name', async () => {
+  const two = madeDisk(truncated(0, 8, 3), 2)
+  const { run } = await wiped({ 2: two, 3: madeDisk({}, 3) })
+  await run('recover', '--step', 'linkSegments', '--yes')
+  for (const [name, bytes] of Object.entries(truncated(0, 3, 6))) {
+    rmSync(join(two, name))
+    writeFileSync(join(two, name), bytes)
+  }
+  expect((await run('recover', '--yes')).said).toMatch(/Saved 8 records.*Saved 3 records/)
+})
+
 test('the rescue needs no consent to the wipe, and leaves out what was written after it', async () => {
   const two = madeDisk({ ...truncated(4, 8), ...truncated(8, 12, WIPE_EPOCH) }, 2)
   const { run } = await wiped({ 2: two, 3: madeDisk({}, 3) })
