@@ -7,12 +7,12 @@ import { summedLoss } from './plan/loss-summary.js'
 import type { PlannedPartition } from './plan/plan.js'
 import type { Verdict } from './steps/verdicts.js'
 
-/** A broker as the leader of some offline partitions. */
+/** The option of electing one broker for the selected offline partitions. */
 export interface LeaderOption {
   readonly broker: number
-  /** The partitions that it can lead. */
+  /** The plans of the partitions that this broker can lead. */
   readonly plans: readonly PlannedPartition[]
-  /** What the steps then truncate of those. */
+  /** What the steps truncate in those partitions if this broker is chosen. */
   readonly loss: ShownLoss
   readonly refused: readonly (TopicPartition & { readonly reason: string })[]
 }
@@ -20,11 +20,11 @@ export interface LeaderOption {
 export interface LeaderOptions {
   /** What the steps do without any choice by hand, and what that truncates. */
   readonly recommended: { readonly verdicts: readonly Verdict[]; readonly loss: ShownLoss | null }
-  /** Each broker with a replica of one of the partitions, by id. */
+  /** One option for each broker that has a replica of any of the partitions, sorted by broker id. */
   readonly brokers: readonly LeaderOption[]
 }
 
-/** What each choice of a leader would cost, as the dry run would count it. Pure. Yields where the caller can pause. */
+/** Computes what each choice of leader would truncate, as a dry run counts it. It yields where the caller can pause. */
 export function* leaderOptions(
   assessment: Assessment,
   partitions: readonly TopicPartition[],

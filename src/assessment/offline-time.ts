@@ -4,25 +4,28 @@ import { sizeOfSave } from './save-size.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from './steps/save-rate.js'
 import type { Step } from './steps/step.js'
 
-/** How long the steps take until the last partition that they bring online has a leader. It is rough. */
+/** A rough estimate of the time until the steps have given a leader to the last partition that they bring online. */
 export interface OfflineTime {
-  /** The program's own work. Answers, work by hand and waits come on top. */
+  /** The time for the program's own work. It leaves out the operator's answers, manual work and waits. */
   readonly seconds: number
   /** The part of `seconds` that saves take. */
   readonly savingSeconds: number
-  /** The number of starts of a node, whose time nothing shows in advance. */
+  /** The number of node starts. Their duration cannot be predicted, so `seconds` leaves it out. */
   readonly starts: number
 }
 
-/** Rough times on two cores, for each partition of a step and of the reading before it. */
+/** Rough times for each partition, measured on two cores, by kind of step. `reading` precedes every step. */
 const PARTITION_MS = { reading: 0.4, save: 1.5, saveFromDisk: 4, inspect: 2.5, elect: 2.5, copy: 50 }
 const STEP_MS = 500
-/** A disk behind ssh. */
+/** The assumed speed of reading a disk over ssh. */
 const DISK_BYTES_PER_SECOND = 64_000_000
-/** Where the size of a log is not known. */
+/** The assumed size of a record if the size of its log is unknown. */
 const RECORD_BYTES = 1_000
 
-/** Null: the path brings no partition online. @param maxBytesPerSecond the limit for each broker; null: the default */
+/**
+ * Estimates the rest of the outage. Returns null if the dry run brings no partition online. `maxBytesPerSecond` is the
+ * limit of a save for each broker, or null for the default.
+ */
 export function offlineTime(
   { assessment, steps }: DryRun,
   maxBytesPerSecond: number | null = null,
@@ -46,7 +49,7 @@ export function offlineTime(
       action.disk === null
         ? [PARTITION_MS.save, maxBytesPerSecond ?? DEFAULT_MAX_BYTES_PER_SECOND]
         : [PARTITION_MS.saveFromDisk, DISK_BYTES_PER_SECOND]
-    // Brokers are read side by side, so the one with the most to give decides.
+    // Brokers are read in parallel, so the one with the most bytes to save determines the time.
     const bytes = Math.max(0, ...bytesByBroker.values()) + unsizedOffsets * RECORD_BYTES
     return eachMs * action.records.length + (1_000 * bytes) / rate
   }
@@ -59,7 +62,7 @@ export function offlineTime(
   }
 }
 
-/** From this long on, the operator may prefer a shorter outage to the records. s */
+/** If saves take at least this long, the operator may prefer a shorter outage to keeping the records. */
 export const LONG_SAVE_SECONDS = 30
 
 /** "The outage lasts about 14 s more (6 s for saves), plus the time of 1 start." */

@@ -14,32 +14,32 @@ import { type LeaderChoice, planPartition, skippedAsLed } from './plan/plan-part
 import { standingReason } from './plan/rank-reason.js'
 import { type Selection, selectPartitions } from './plan/select-partitions.js'
 
-/** What the operator asks of a plan. */
+/** The operator's options for a plan. */
 export interface PlanRequest {
   readonly strategy: Strategy
   readonly method: MethodChoice
   readonly accepted: ReadonlySet<AcceptableCode>
-  /** Which leaders suit best among equal logs; left out: none is preferred. */
+  /** The operator's preferences for choosing a leader among equal logs. */
   readonly placement?: Placement
-  /** Leaders named for this plan, by partitionName. They come before those that were chosen in the console. */
+  /** The leaders named for this plan, by partitionName. They override those that were chosen in the console. */
   readonly choices?: ReadonlyMap<string, LeaderChoice>
-  /** Partitions that have a leader are shown with their logs, too. */
+  /** Whether to include the logs of partitions that already have a leader. */
   readonly readLed?: boolean
   /** Ranks by the rule of KIP-1275 alone, as that KIP's command has to. */
   readonly ranksByKip?: boolean
 }
 
-/** A plan with what it was made from. */
+/** A plan, with the inputs from which it was made. */
 export interface Planned {
   readonly plan: Plan
   readonly snapshot: ClusterSnapshot
   readonly capabilities: Capabilities
   readonly context: PlanningContext
-  /** Of the whole cluster: alarms do not stop at the partitions that were chosen. */
+  /** The assessment covers the whole cluster, because an alarm about any partition can affect the selected ones. */
   readonly assessment: Assessment
 }
 
-/** The election of the selected partitions, from the logs of an assessment. Pure. */
+/** Plans the election of the selected partitions from the logs of an assessment. It is a pure function. */
 export function planOf(
   assessment: Assessment,
   capabilities: Capabilities,
@@ -69,7 +69,10 @@ export function planOf(
   return { plan: wordedPlan(warned, assessment), snapshot, capabilities, context, assessment }
 }
 
-/** The KIP ranks by epochs and end offsets alone. What an election loses is the same under either ranking. */
+/**
+ * Drops the facts by which the steps rank, since KIP-1275 uses only epochs and log end offsets. No loss changes by
+ * this.
+ */
 function withoutStanding({ standing: _, ...evidence }: PartitionEvidence): PartitionEvidence {
   return evidence
 }
@@ -116,8 +119,8 @@ export function wordedPlan(plan: Plan, assessment: Assessment): Plan {
 }
 
 /**
- * Adds what the assessment knows to a partition's warnings. A leader that an alarm says to stop stays planned: elected
- * now, its followers can copy the best log while that broker is still up.
+ * Returns a function that adds the assessment's facts to a partition's warnings. A leader that an alarm says to stop
+ * stays in the plan: if it is elected now, its followers can copy the best log while its broker is still up.
  */
 export function wordedBy(assessment: Assessment): (planned: PlannedPartition) => PlannedPartition {
   const alarmed = brokersToStopForAlarms(assessment.reading.alarms)

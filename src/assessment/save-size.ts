@@ -11,7 +11,7 @@ export interface SaveSize {
   readonly unsizedOffsets: number
 }
 
-/** Records that several replicas hold count once, since a save reads them from one. */
+/** Estimates the size of a save. Records that several replicas hold count once, since a save reads them from one. */
 export function sizeOfSave({ incident }: Assessment, partitions: readonly RecordsToSave[]): SaveSize {
   const bytesByBroker = new Map<number, number>()
   let unsizedOffsets = 0

@@ -32,9 +32,9 @@ import { plannedDuringMove } from './plan/warnings.js'
 import { type Planned, type PlanRequest, wordedPlan } from './plan-of.js'
 
 /**
- * Takes up a saved plan. Its choices and evidence count; all that follows from them (method, order, loss, warnings) is worked
- * out again, so that nothing depends on a number that someone changed in the file. Whether the evidence still holds is
- * checked when it is applied, or by `changesSince`. Pure.
+ * Rebuilds a plan from a plan file. Only its choices of leaders and its evidence are used. The method, the replica
+ * order, the loss and the warnings are computed again, so that nothing depends on a number that someone has edited.
+ * This pure function does not check whether the evidence is still current. `changesSince` does, as does the election.
  */
 export function savedPlanOf(
   saved: Plan,
@@ -88,7 +88,10 @@ function evidenceOf(saved: PlannedPartition, assessment: Assessment): PartitionE
   return unknownOn?.length ? { ...evidence, unknownOn } : evidence
 }
 
-/** That no replica can be elected was so when it was planned: what a broker holds that came up since is not read here. */
+/**
+ * Updates the advice for a partition that the saved plan skips. If it had no candidate and one of its brokers has come
+ * up since, the operator is asked for a new plan, because the saved one knows nothing of that broker's log.
+ */
 function withPresentReason(skipped: SkippedPartition, snapshot: ClusterSnapshot): SkippedPartition {
   // A plan has no leader for a partition that it skips, so the acknowledgement of a later command cannot add it.
   if (ACCEPTABLE_CODES.some((code) => code === skipped.code))
@@ -105,13 +108,13 @@ function withPresentReason(skipped: SkippedPartition, snapshot: ClusterSnapshot)
 }
 
 export interface PlanChange extends TopicPartition {
-  /** One line. */
+  /** What has changed, in one line. */
   readonly reason: string
-  /** Who leads it by now: it needs no election. Null: no one, and what was planned must not be done. */
+  /** The partition's present leader, which makes the election needless. If null, the plan is stale and must not run. */
   readonly leader: PartitionLeader
 }
 
-/** What of a plan does not hold any more, by what the cluster shows now. Empty: all is as planned. */
+/** Lists the partitions whose plan no longer matches the cluster. Empty if everything is as planned. */
 export function changesSince({ plan, assessment }: Pick<Planned, 'plan' | 'assessment'>): PlanChange[] {
   const { snapshot, logs, planning } = assessment.reading
   const { missing } = selectPartitions({ kind: 'named', partitions: plan.partitions }, snapshot)
@@ -134,7 +137,7 @@ export interface BrokerChange {
   readonly is: BrokerState
 }
 
-/** Of the brokers that the plan's partitions are on; by id. */
+/** The brokers of the plan's partitions whose state has changed since it was made, sorted by id. */
 export function brokersChangedSince(
   { partitions, skipped }: Pick<Plan, 'partitions' | 'skipped'>,
   { brokers }: Pick<ClusterSnapshot, 'brokers'>,
@@ -159,7 +162,7 @@ export function refuseOtherCluster(saved: Plan, { clusterId }: Pick<ClusterSnaps
   )
 }
 
-/** Who was alive when the evidence was read, as far as it says. */
+/** The brokers' states when the evidence was read. A broker counts as up unless the evidence says down or fenced. */
 function brokersAsOf({ replicas }: PartitionEvidence): ReadonlyMap<number, BrokerState> {
   return new Map(
     replicas.map((replica): [number, BrokerState] => {
@@ -170,8 +173,8 @@ function brokersAsOf({ replicas }: PartitionEvidence): ReadonlyMap<number, Broke
 }
 
 /**
- * A leader that is not simply the first by rank was chosen by someone: in the console, with --accept, or in the file itself. One whose log is as good
- * as the first was not.
+ * Infers how a saved plan's leader was chosen. Unless it ranks first, or its log is as good as the first, a person must
+ * have chosen it: in the console, with --accept, or by editing the file.
  */
 function choiceOf(entry: PlannedPartition, strategy: Strategy): LeaderChoice | undefined {
   const { designatedLeader } = entry
@@ -186,7 +189,7 @@ function handChoice(entry: PlannedPartition): LeaderChoice {
   return { designatedLeader: entry.designatedLeader, by: 'hand', accepted: acceptedIn(entry) }
 }
 
-/** What was accepted of a planned partition by its code, when the plan was made; what a choice by hand overrides was not. */
+/** The codes that were accepted explicitly when the plan was made, without those that a choice by hand overruled. */
 function acceptedIn({ warnings }: Pick<PlannedPartition, 'warnings'>): ReadonlySet<AcceptableCode> {
   return new Set(
     warnings.flatMap(({ code, overruled, byHand }) =>

@@ -15,7 +15,10 @@ export function isStartUnderWay({ action }: Step, assessment: Assessment): boole
   return phase === 'starting' && !isHeld && (isLoading || (hasCommandRun && !action.restoreRoles))
 }
 
-/** Words the starts that are under way as waits. They keep their ids, since each is done only when its broker is up. */
+/**
+ * Gives each start that is in progress the text of a wait. It keeps its id, since it is done only when its broker is
+ * up.
+ */
 export function withStartsUnderWay(assessment: Assessment): Assessment {
   if (!assessment.steps.some((step) => isStartUnderWay(step, assessment))) return assessment
   const steps = assessment.steps.map((step): Step => {

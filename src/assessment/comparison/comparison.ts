@@ -25,59 +25,61 @@ import { mayReturnWithRecords } from '../steps/partition.js'
 import { historyOf, historyOn } from './replica-history.js'
 import { type Parting, partingOf } from './ruler.js'
 
-/** One replica of a partition, beside the others. */
+/** One replica's row in the comparison of a partition's logs. */
 export interface ComparedReplica {
   readonly broker: number
   readonly host: string | null
   readonly rack: string | null
   readonly brokerState: BrokerState
   readonly read: ReplicaRead
-  /** From 1; null: not eligible, for `reason`. */
+  /** The replica's rank as a leader, from 1. Null if it cannot be elected, and `reason` then says why. */
   readonly rank: number | null
   readonly reason: string | null
   readonly ledLast: boolean
-  /** Null: the cluster reports no ELR. */
+  /** `elr` and `lastKnownElr` are null if the cluster does not report them. */
   readonly roles: { readonly isr: boolean; readonly elr: boolean | null; readonly lastKnownElr: boolean | null }
-  /** Its log: one that counts, a fenced broker's, or that on a stopped broker's disk. Null: it was not read. */
+  /** The log, as a running or fenced broker reports it, or as a stopped broker's disk holds it. Null if unread. */
   readonly log: ReplicaLog | null
-  /** Null: `log` is not from its disk. */
+  /** Null unless `log` was read from a stopped broker's disk. */
   readonly onDisk: LogOnDisk | null
-  /** Null: the controllers' metadata log was not read. */
+  /** What the controllers' metadata log shows about this replica. Null if nothing was read about it. */
   readonly history: ReplicaHistory | null
-  /** It cannot be elected, and may hold more than the first by rank. */
+  /** Whether the replica cannot be elected now, but may hold more records than the best one that can. */
   readonly isAwaited: boolean
-  /** Null: not reported. */
+  /** The leader epoch of the log's last record. Null if the log was not read. */
   readonly epoch: LastWrittenEpoch | null
 }
 
-/** What it would mean if this replica led: worked out for every eligible one, before anything is chosen. */
+/** What the election of one replica would lose. Each eligible replica is a candidate. */
 export interface Candidate {
   readonly broker: number
   readonly loss: Loss
-  /** Its own log has no record: what the partition held is not in it, also where no other log shows a loss. */
+  /** Whether the replica's log is empty. Its election then drops all records, even if no other log shows a loss. */
   readonly empty: boolean
-  /** Its plan if it is chosen by hand, or why that is refused. Made at each look-up, so that a comparison stays small. */
+  /** The plan if the operator picks this replica, or the refusal. It is computed on each access, to save memory. */
   readonly decided: DecidedPartition
 }
 
 export interface Comparison {
   readonly state: PartitionState
   readonly evidence: PartitionEvidence
-  /** Null: not read. */
+  /** Null if the topic's configuration was not read. */
   readonly config: TopicConfig | null
-  /** First those not read that may have more, the one that led last before all; then by rank; then the others that were not read. */
+  /**
+   * The awaited replicas come first, beginning with the last leader. The eligible ones follow by rank, then the rest.
+   */
   readonly replicas: readonly ComparedReplica[]
-  /** Null: no log was read that could be compared. */
+  /** Where the logs begin to differ. Null if none of them can be compared. */
   readonly parting: Parting | null
-  /** The brokers that serve records from where their logs part, ascending. Empty: those logs are the same. */
+  /** The eligible brokers whose logs were compared, in ascending order. Empty if those logs are the same. */
   readonly differing: readonly number[]
-  /** Best first. */
+  /** The eligible replicas, the best first. */
   readonly candidates: readonly Candidate[]
-  /** Why the first of them is the first; null: there is one at most. */
+  /** Why the first candidate ranks above the second. Null if there are fewer than two. */
   readonly whyFirst: string | null
-  /** Which broker an ordinary unclean election would take, as the assignment stands. */
+  /** The broker that an unclean election would elect with the present assignment. */
   readonly kafkaTakes: PredictedWinner
-  /** The `choice`, else the first by rank; null: no replica can be elected. */
+  /** The leader in `ComparisonOptions.choice`, or else the best candidate. Null if there is neither. */
   readonly chosen: number | null
   readonly isByHand: boolean
   /** No replica was ever seen with a record, and one that kept its disk is empty. */
@@ -95,7 +97,7 @@ export interface ComparisonOptions {
   readonly history?: PartitionHistory | undefined
 }
 
-/** A partition as the steps see it, with their leader. `options` overrule them, for what is newer than the assessment. */
+/** Compares a partition's logs, with the leader that the steps elect. `options` override the assessment's facts. */
 export function comparisonIn(
   { reading: { snapshot, planning }, verdicts }: Assessment,
   evidence: PartitionEvidence,
@@ -115,7 +117,7 @@ export function comparisonIn(
   })
 }
 
-/** One partition without a leader, every replica's log side by side. Pure. */
+/** Compares the logs of all replicas of an offline partition. It is a pure function. */
 export function comparePartition(
   evidence: PartitionEvidence,
   context: PlanningContext,
@@ -124,7 +126,7 @@ export function comparePartition(
   const { state } = evidence
   const ranking = rankReplicas(evidence, context)
   const replicas = comparedReplicas(evidence, ranking, context, options)
-  // A disk that ends below the live logs' start would hide where those part.
+  // Leave out a disk whose log ends before the running logs start, since it would hide where those differ.
   const start = Math.max(0, ...ranking.eligible.map(({ logStartOffset }) => logStartOffset))
   const onDisks = diskLogsOf(evidence).flatMap(({ log }) => (log.logEndOffset > start ? log : []))
   const candidates = ranking.eligible.map((log) => candidate(log, evidence, ranking, context))
@@ -194,7 +196,7 @@ function comparedReplicas(
   return compared.sort((a, b) => place(a) - place(b))
 }
 
-/** Sorting is stable: within one place the assignment's order stays. */
+/** The sort key for `Comparison.replicas`. Replicas with equal keys keep the order of the assignment. */
 function place({ rank, ledLast, isAwaited }: ComparedReplica): number {
   if (rank !== null) return rank
   if (!isAwaited) return Number.MAX_SAFE_INTEGER

@@ -13,12 +13,12 @@ import {
 } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, hasRole, type PartitionState, sameTopic } from '../../kafka/cluster/snapshot.js'
 
-/** Adds the logs on unavailable replicas' disks to freshly read evidence. The same object if there are none. */
+/** Adds the logs that were read from stopped replicas' disks to the evidence. Returns the same object if none was. */
 export type DiskLogs = (evidence: PartitionEvidence) => PartitionEvidence
 
 export const NO_DISK_LOGS: DiskLogs = (evidence) => evidence
 
-/** The logs that the incident record holds of stopped brokers' disks, as far as they still describe those disks. */
+/** Builds `DiskLogs` from the incident state. A disk that may have changed since it was read is left out. */
 export function diskLogsIn(
   incident: Incident,
   snapshot: Pick<ClusterSnapshot, 'controllers'>,
@@ -46,9 +46,9 @@ export function diskLogsIn(
     if (seen === undefined || !brokers.has(broker) || mayHaveRunSinceRead(seen, state)) return undefined
     const fate = disks(broker).fateOf(state, seen)
     if (fate === 'lost') return undefined
-    // A disk without any record may be the replacement of the one that earned the role.
+    // The broker is in the ISR, ELR or last known ELR, but its disk has no record at all. It may be a new disk.
     const mayBeNew = hasRole(broker, state) && !withRecords.has(broker)
-    // No broker loads a readable disk, so all that can be saved from it counts.
+    // No broker will load a disk that was declared readable, so every record that can be saved from it counts.
     const log = (fate === 'readable' ? seen.salvageable : undefined) ?? seen.log
     const end = endOfUnsettled(log, known, missingFolders)
     return {
@@ -72,7 +72,7 @@ export function diskLogsIn(
   }
 }
 
-/** No process writes to its log. A fenced broker runs, so it does not count. */
+/** Whether no process writes to the replica's log. A fenced broker still runs, so its replicas are not stopped. */
 function isStopped(replica: ReplicaRead): replica is ReplicaNotRead {
   return replica.kind === 'notRead' && (replica.cause === 'down' || replica.cause === 'offlineLogDir')
 }

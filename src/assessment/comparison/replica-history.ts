@@ -2,7 +2,9 @@ import type { PartitionHistory, ReplicaHistory } from '../../kafka/cluster/contr
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { utcText } from '../../lib/text/wording.js'
 
-/** Undefined: the controllers' metadata log was not read, or every replica is in sync. */
+/**
+ * The partition's history in the controllers' metadata log. Undefined if that is unread, or all replicas are in sync.
+ */
 export function historyOf(
   snapshot: Pick<ClusterSnapshot, 'controllers'> | null,
   partition: TopicPartition,

@@ -2,24 +2,27 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { epochsKnownFrom, hasUnknownEpochs } from '../../kafka/replication/truncation.js'
 
-/** Offsets from (inclusive) to (exclusive) of one log, all of one leader epoch; null: they have none. */
+/** A range of offsets in one leader epoch. `to` is exclusive. `epoch` is null if the records have no known epoch. */
 interface EpochSegment {
   readonly from: number
   readonly to: number
   readonly epoch: number | null
 }
 
-/** Where logs stop being the same. Offsets. */
+/** The point at which the logs of one partition begin to differ. */
 export interface Parting {
-  /** The first offset that is not the same in all of them; the longest one's end where nothing differs, and no empty log lacks anything. */
+  /** The first offset that is not the same in all logs. If they are all equal, it is their log end offset. */
   readonly at: number
-  /** From here up to `at` all hold the same; null: they have nothing in common. */
+  /** All logs hold the same records from this offset up to `at`. Null if no such range is known. */
   readonly sameFrom: number | null
-  /** Logs that could be compared: neither empty nor without epochs. */
+  /** The brokers whose logs were compared. A log that is empty, or has no leader epochs, cannot be compared. */
   readonly compared: readonly number[]
 }
 
-/** The part of a log from `from` on, split where its leader epoch changes; ascending, without gaps. */
+/**
+ * Splits a log, from the offset `from` on, wherever its leader epoch changes. The segments are ascending and have no
+ * gaps.
+ */
 function epochSegments(log: ReplicaLog, from: number): EpochSegment[] {
   const start = Math.max(from, log.logStartOffset)
   if (log.logEndOffset <= start) return []
@@ -36,9 +39,13 @@ function epochSegments(log: ReplicaLog, from: number): EpochSegment[] {
 }
 
 /**
- * The end of the smallest common prefix of these logs: two records are the same where epoch and offset are. Begins at the
- * offset from which all know their epochs: retention at the head is no divergence, and what has no epoch cannot be compared. Logs without epochs are left
- * out, and empty ones where the others part: these would hide it. Null: no log can be compared.
+ * Finds the first offset at which the logs differ. Returns null if no log can be compared.
+ *
+ * Two records are the same if their offsets and leader epochs are. The comparison starts at the first offset for which
+ * every log knows its epoch, so that retention does not look like divergence. Example: broker 1 has offsets 0-14, all
+ * of epoch 4. Broker 2 has 5-9 of epoch 4, and 10-12 of epoch 5. Then `sameFrom` is 5, and `at` is 10.
+ *
+ * An empty log counts only if all other logs are equal. Otherwise it would hide where those differ.
  */
 export function partingOf(logs: readonly ReplicaLog[]): Parting | null {
   const compared = logs.filter((log) => !isEmptyLog(log) && !hasUnknownEpochs(log))
@@ -48,19 +55,21 @@ export function partingOf(logs: readonly ReplicaLog[]): Parting | null {
   const start = Math.max(...compared.map(epochsKnownFrom))
   const end = Math.min(...compared.map(({ logEndOffset }) => logEndOffset))
   if (end <= start) {
-    // One ends before another begins, or before the other's epochs are known: from the end of the shortest there is nothing to compare.
+    // One log ends before another starts, or before the other's epochs are known, so no offset can be compared.
     return { at: end, sameFrom: null, compared: ids }
   }
   const at = Math.min(end, ...compared.map((log) => firstDifference(first, log, start, end)))
   const longest = Math.max(...compared.map(({ logEndOffset }) => logEndOffset))
   const empties = logs.filter(isEmptyLog).map(({ logEndOffset }) => logEndOffset)
   const lacking = Math.max(start, Math.min(longest, ...empties))
-  // All that have records have the same: what an empty one lacks is the whole difference.
+  // The logs that have records are all equal, so the only difference is what an empty log lacks.
   if (at === longest && lacking < longest) return { at: lacking, sameFrom: null, compared: ids }
   return { at, sameFrom: at > start ? start : null, compared: ids }
 }
 
-/** In [from, to), which both hold; `to` where nothing differs. */
+/**
+ * The first offset in [from, to) whose leader epoch differs between the logs, or else `to`. Both must hold that range.
+ */
 function firstDifference(a: ReplicaLog, b: ReplicaLog, from: number, to: number): number {
   const others = epochSegments(b, from)
   let index = 0

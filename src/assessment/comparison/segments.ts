@@ -11,7 +11,7 @@ import { partingOf } from './ruler.js'
  */
 export type SegmentKind = 'shared' | 'branch' | 'kept' | 'truncated' | 'expired' | 'unknown'
 
-/** Offsets of one log from (inclusive) to (exclusive). */
+/** A range of offsets of one log. `to` is exclusive. */
 export interface Segment {
   readonly kind: SegmentKind
   readonly from: number
@@ -19,8 +19,8 @@ export interface Segment {
 }
 
 /**
- * A whole log, ascending and without gaps, by what becomes of its records if `leader` is elected.
- * `logs`: all that were read. Without a leader nothing is truncated.
+ * Splits a whole log into segments, by what happens to their records if `leader` is elected. The segments are ascending
+ * and have no gaps. `logs` are all logs of the partition that were read. If `leader` is null, nothing is truncated.
  */
 export function logSegments(log: ReplicaLog, logs: readonly ReplicaLog[], leader: ReplicaLog | null): Segment[] {
   const divergence = Math.min(...logs.map((other) => divergenceOf(log, other)))
@@ -59,7 +59,7 @@ function partWithoutEpochs(log: ReplicaLog, other: ReplicaLog): Segment {
   return { kind: 'unknown', from: other.logStartOffset, to }
 }
 
-/** Each offset of the log gets the kind of the first part that has it, else `rest`. */
+/** Gives each offset of the log the kind of the first of `parts` that contains it, or `rest` if none does. */
 function cover({ logStartOffset, logEndOffset }: ReplicaLog, parts: readonly Segment[], rest: SegmentKind): Segment[] {
   const inside = parts.flatMap(({ from, to }) => [from, to]).filter((at) => at > logStartOffset && at < logEndOffset)
   const segments: Segment[] = []

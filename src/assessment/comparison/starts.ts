@@ -5,18 +5,21 @@ import { startBlockersAssumingDisks } from '../steps/advise.js'
 import { blockersText } from '../steps/start-text.js'
 import type { LogDirChangedSinceLastRun } from '../steps/step.js'
 
-/** What one partition says against the start of a broker. Other partitions may say more. */
+/** The reasons not to start a broker that come from one partition. Other partitions may add further reasons. */
 export interface StartCheck {
   readonly broker: number
-  /** new: its log of the partition is gone. */
+  /** The disk with which the broker starts. On a new disk, its log of the partition is gone. */
   readonly disk: 'old' | 'new'
-  /** One clause each. Empty: nothing. */
+  /** One clause for each reason. Empty if this partition does not prevent the start. */
   readonly objections: readonly string[]
 }
 
 const EMPTIED: readonly LogDirChangedSinceLastRun[] = [{ path: null, disks: 'emptied' }]
 
-/** For each stopped broker of an offline partition that will return: with its old disk, if it has that, and with a new one. */
+/**
+ * Checks the start of each stopped broker of an offline partition that will return. Each is checked with a new disk,
+ * and also with its old disk if it may still have that.
+ */
 export function checkStarts(
   { reading, incident, verdicts, steps }: Assessment,
   partition: TopicPartition,
@@ -31,7 +34,7 @@ export function checkStarts(
     disk: StartCheck['disk'],
     changed: readonly LogDirChangedSinceLastRun[],
   ): StartCheck => {
-    // The steps weigh all partitions, and may choose an order that this one alone would not.
+    // A start that is ready gets no objection. The steps weigh all partitions, so their order overrules this one's.
     const isNext =
       changed.length === 0 &&
       steps.some((step) => step.kind === 'start' && step.state === 'ready' && step.broker === broker)

@@ -10,8 +10,8 @@ import { unmatchedIn } from '../../kafka/replication/log-ranges.js'
 import { mayYieldRecords } from '../../kafka/replication/unknown-losses.js'
 import type { DryRun, PartitionEffect } from '../dry-run.js'
 
-/** The partitions that get a leader which lacks records, or may. */
-function losingTakeovers({ steps }: DryRun): PartitionEffect[] {
+/** The effects in which a partition gets a leader that lacks records, or may lack some. */
+function electionsThatMayLoseRecords({ steps }: DryRun): PartitionEffect[] {
   return steps
     .flatMap(({ effects }) => effects)
     .filter(
@@ -25,16 +25,16 @@ export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progr
   const replayed = new PartitionMap<number>()
   for (const replay of dryRun.steps.flatMap(({ replays }) => replays)) replayed.set(replay, replay.offsets)
   const past = consumerReportOf(progress, dryRun.assessment.reading.missingFolders, replayed)
-  const takeovers = losingTakeovers(dryRun)
+  const elections = electionsThatMayLoseRecords(dryRun)
   const unread: PartitionEffect[] = []
-  const groups = takeovers.flatMap((effect) => {
+  const groups = elections.flatMap((effect) => {
     const { state, held = [], commits = [], truncations = [] } = findPartition(progress.partitions, effect) ?? {}
     const { leaderLog, step, unknownOn } = effect
     const offset =
       step.kind === 'recreate'
         ? 0
         : leaderLog && state && truncationOffset(leaderLog, state.leaderEpoch, unmatchedIn(leaderLog, held))
-    // The groups of a partition that a later stop takes offline are still moving.
+    // If the partition still has a leader and goes offline only in a later step, its groups' offsets can still change.
     if (offset == null || state?.leader !== null) {
       if (commits.length > 0 || state?.leader !== null) unread.push(effect)
       return []
@@ -49,17 +49,17 @@ export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progr
       return affectedGroup(effect, groupInOldLog(commit, lowest), lowest, most)
     })
   })
-  const afterKill = ifKilled === null ? [] : losingTakeovers(ifKilled)
-  const listed = new Set(takeovers.map(partitionName))
+  const afterKill = ifKilled === null ? [] : electionsThatMayLoseRecords(ifKilled)
+  const listed = new Set(elections.map(partitionName))
   for (const effect of afterKill)
     if (!listed.has(partitionName(effect)) && findPartition(progress.partitions, effect)?.commits) unread.push(effect)
   const hasGroups = dryRun.assessment.reading.snapshot.partitions.some(({ topic }) => topic === OFFSETS_TOPIC)
   const notRead = [
     ...past.notRead,
-    ...(takeovers.length + afterKill.length === 0 ? [] : (progress.groupsNotRead ?? [])),
+    ...(elections.length + afterKill.length === 0 ? [] : (progress.groupsNotRead ?? [])),
     ...(hasGroups && unread.length > 0 ? [`it is not known yet where the new logs of ${someNames(unread)} end`] : []),
   ]
-  const lostCommits = takeovers.flatMap(({ topic, partition }) =>
+  const lostCommits = elections.flatMap(({ topic, partition }) =>
     topic === OFFSETS_TOPIC ? { partition, groups: [] } : [],
   )
   return {

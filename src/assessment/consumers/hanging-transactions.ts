@@ -4,20 +4,28 @@ import { knownLeader, partitionName, type TopicPartition } from '../../kafka/clu
 import { groupBy } from '../../lib/groups.js'
 import { markerFor, type TransactionImpact, transactionImpact } from './impact.js'
 
-/** Of each read, ms. */
+/** The time limit for each read of the transactions. */
 const WITHIN_MS = 10_000
 /**
- * Producers may go on writing: a transaction that has just begun, or ended, can be open in the log and unknown to the coordinator that was asked before or
- * after. One that is still so in the third read was open while a coordinator was asked.
+ * How many reads in a row must show a transaction as hanging or stuck.
+ *
+ * The logs and the coordinators are not read at the same instant, and producers may still be writing. So a transaction
+ * that has just begun or ended can be open in a log, yet unknown to its coordinator. If the third read still shows it,
+ * it was open during the whole second read, and its coordinator should have reported it.
  */
 const READS = 3
 
 type TransactionsCluster = Pick<Cluster, 'readPartitions' | 'transactions'>
 
 export interface UnendedTransactions {
-  /** Those in the leaders' logs that no coordinator is known to end, because an election has truncated their end. */
+  /**
+   * Transactions that are open in a leader's log, and that no coordinator is known to end. An election leaves such a
+   * transaction if it truncates the commit or abort marker.
+   */
   readonly hanging: readonly (TransactionImpact & OpenInLog)[]
-  /** Those that cannot end, because a leader rejects their marker. No producer can use their transactional ids again. */
+  /**
+   * Transactions whose marker a leader rejects, so that they never end. Their transactional ids cannot be used again.
+   */
   readonly stuck: readonly (ProducerInLog & { readonly transactionalId: string })[]
 }
 

@@ -9,7 +9,10 @@ import { describeCommand, resetCommand, type ShareGroupImpact } from './impact.j
 const EXAMPLES = 3
 const SHOWN = 20
 
-/** For people, in both front ends: each group and transaction, at most 20 of each unless `all`; then what is unknown. */
+/**
+ * Describes the affected groups and transactions, and then what is unknown. Lists up to 20 of each, unless `all` is
+ * set.
+ */
 export function impactLines(
   { readers, groups, shareReaders, shareGroups, transactions, notRead }: ConsumerImpact,
   all: boolean,
@@ -30,7 +33,10 @@ export function impactLines(
   ]
 }
 
-/** Each with the command that aborts it, where nothing else ends it; at most 20 unless `all`. */
+/**
+ * Describes open transactions, with the abort command for those that no coordinator ends. Up to 20, unless `all` is
+ * set.
+ */
 export function openTransactionLines(
   transactions: readonly TransactionImpact[],
   all: boolean,
@@ -137,7 +143,7 @@ function abortCommand({ topic, partition }: TopicPartition, startOffset: number,
   return commandText(['kafka-transactions.sh', ...connectingWords(tools), ...abort])
 }
 
-/** Each entry has its lines. */
+/** The lines of the first `SHOWN` entries, and a line that counts the rest. With `all`, no entry is left out. */
 function limited(entries: readonly (readonly string[])[], all: boolean, what: string): readonly string[] {
   if (all || entries.length <= SHOWN) return entries.flat()
   const rest = counted(entries.length - SHOWN, `more ${what}`)

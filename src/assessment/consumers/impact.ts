@@ -17,15 +17,17 @@ import { commandText } from '../../lib/text/command-text.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { PlannedPartition } from '../plan/plan.js'
 
-/** What electing the leaders of a plan means for those who read its partitions. */
+/** How the elections of a plan affect the consumers of its partitions. */
 export interface ConsumerImpact {
-  /** Groups that have committed offsets for these partitions. */
+  /** The number of consumer groups that have committed offsets for these partitions. */
   readonly readers: number
-  /** Those that do not go on where they were, by partition. */
+  /** The groups that do not resume at their committed offset, with one entry for each group and partition. */
   readonly groups: readonly GroupImpact[]
-  /** Share groups that read these partitions. */
+  /** The number of share groups that read these partitions. */
   readonly shareReaders: number
-  /** Those that skip new records, or whose offset is unknown, by partition. */
+  /**
+   * The share groups that skip new records, or whose offset is unknown, with one entry for each group and partition.
+   */
   readonly shareGroups: readonly ShareGroupImpact[]
   readonly transactions: readonly TransactionImpact[]
   /** What could not be read, and is therefore unknown; one line each. */
@@ -79,11 +81,11 @@ function offlineLine({ offline, partitions }: CoordinatorsRead, topic: string, w
   ]
 }
 
-/** Where a group goes on reading once this log leads. */
+/** Where a consumer group resumes once the elected replica leads. */
 type Resumption =
   /** A client that checks leader epochs (KIP-320; Kafka's own does) goes back to this offset. */
   | { readonly kind: 'offset'; readonly offset: number }
-  /** auto.offset.reset decides, which is a setting of the consumer: to the start or the end of the log, or an error. Offsets; end exclusive. */
+  /** The offset is out of range, so the consumer's auto.offset.reset picks the log start, the log end or an error. */
   | { readonly kind: 'reset'; readonly logStartOffset: number; readonly logEndOffset: number }
 
 export interface GroupImpact extends Omit<CommittedOffset, 'metadata'> {
@@ -91,9 +93,12 @@ export interface GroupImpact extends Omit<CommittedOffset, 'metadata'> {
 }
 
 /**
- * Where a group goes on that committed this offset; null: where it was. As Kafka's consumer does it (OffsetsForLeaderEpochUtils and
- * SubscriptionState.maybeCompleteValidation, 4.4.0): it asks the new leader where the epoch of its last record ends, and goes back to there. Without
- * an epoch it notices only that its offset is out of range.
+ * Predicts where a group resumes in the elected log. Returns null if it resumes at its committed offset.
+ *
+ * This follows Kafka's consumer (OffsetsForLeaderEpochUtils and SubscriptionState.maybeCompleteValidation, 4.4.0),
+ * which asks the new leader where the epoch of its last record ends. Example: the group has committed offset 120 in
+ * epoch 4, which ends at 100 in the elected log. The group goes back to 100. If the commit has no epoch, the consumer
+ * notices only an offset that is out of range.
  */
 function resumption(
   { offset, leaderEpoch }: Pick<CommittedOffset, 'offset' | 'leaderEpoch'>,
@@ -109,7 +114,10 @@ function resumption(
 export interface ShareGroupImpact extends ShareOffset {
   /** End of the elected log, where new records begin. */
   readonly logEndOffset: number
-  /** Never above `startOffset`: records from there on may be unacknowledged. Null: the start offset is unknown. */
+  /**
+   * The offset to reset the group to. It is never above `startOffset`, because records from there on may be
+   * unacknowledged. Null if the start offset is unknown.
+   */
   readonly resetTo: number | null
   /** New offsets that the group skips unless it is reset; null: its offset is unknown. */
   readonly skips: number | null
@@ -123,7 +131,9 @@ function shareGroupImpact(position: ShareOffset, logEndOffset: number): ShareGro
   return skips !== null && skips <= 0 ? null : { ...position, logEndOffset, resetTo, skips }
 }
 
-/** An offset read before the election wins: running consumers may have moved on in the new log since. */
+/**
+ * Merges two reads. An offset from before the election wins, because consumers may have moved on in the new log since.
+ */
 export function earliestKnownOffsets(before: readonly ShareOffset[], after: readonly ShareOffset[]): ShareOffset[] {
   const positions = new Map<string, ShareOffset>()
   for (const position of [...before, ...after]) {
@@ -133,7 +143,10 @@ export function earliestKnownOffsets(before: readonly ShareOffset[], after: read
   return [...positions.values()]
 }
 
-/** Has a placeholder while the target is unknown: a guess could move the group forward, past unread records. */
+/**
+ * The command that resets a share group. An unknown target stays a placeholder, since a guess could skip unread
+ * records.
+ */
 export function resetCommand({ group, topic, partition, resetTo }: ShareGroupImpact, tools: ToolConnection): string {
   const target = ['--topic', `${topic}:${partition}`, '--to-offset', String(resetTo ?? 'OFFSET')]
   return shareGroupsCommand(group, ['--reset-offsets', ...target, '--execute'], tools)
@@ -149,11 +162,12 @@ function shareGroupsCommand(group: string, action: readonly string[], tools: Too
 
 /** A transaction that is open in the designated leader's log. Until it ends, consumers with isolation.level=read_committed stop at its first record. */
 export interface TransactionImpact extends Omit<OpenInLog, 'producerEpoch' | 'coordinatorEpoch'> {
-  /** What its coordinator has of it; null: none reports it. */
+  /** The transaction as its coordinator reports it. Null if no coordinator does. */
   readonly coordinated: Pick<CoordinatedTransaction, 'transactionalId' | 'state'> | null
   /**
-   * yes: its coordinator ends it once the partition has a leader. no: the coordinator has ended it already, and the log that has the end marker loses it.
-   * unknown: not every coordinator could be read.
+   * Whether the transaction will end by itself. With `yes`, its coordinator ends it once the partition has a leader.
+   * With `no`, the coordinator has ended it already, but the elected log lacks the marker. With `unknown`, not every
+   * coordinator could be read.
    */
   readonly ends: 'yes' | 'no' | 'unknown'
 }

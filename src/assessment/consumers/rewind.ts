@@ -5,7 +5,9 @@ import { hasLeader } from '../../kafka/cluster/partition-map.js'
 import type { Assessment } from '../assessment.js'
 import type { ProposedStep } from '../steps/step.js'
 
-/** Moves the groups back that are still beyond a truncation. */
+/**
+ * The step that moves consumer groups back if their committed offsets are still above a truncation. Null if none is.
+ */
 export function moveGroupsBack({ incident, reading }: Assessment): ProposedStep | null {
   const due = incident.progress.partitions
     .filter((watched) => watched.truncations !== undefined && hasLeader(watched, reading.snapshot))
@@ -17,14 +19,18 @@ export function moveGroupsBack({ incident, reading }: Assessment): ProposedStep 
 }
 
 /**
- * Kafka's client goes back by itself if its commit has a leader epoch, but some clients store an epoch and never check
- * it. Such a group is moved while it is stopped, to where Kafka's client would go. No one has to stop it for that.
+ * Whether the step has to move this group. Kafka's consumer goes back by itself if its commit has a leader epoch, but
+ * some clients store an epoch and never check it. So a group with such a commit is moved too while it has no members.
+ * If it has members, it is left alone, and no one has to stop them.
  */
 function needsMove(group: FollowedGroup): boolean {
   return isPending(group) && group.shareStart === undefined && !(group.outcome === 'goesBack' && group.isActive)
 }
 
-/** Each group goes to its lowest truncation. Below the log start, auto.offset.reset could send it to the end instead. */
+/**
+ * Moves each group to the lowest of its truncations. The target is raised to the log start offset, because below that,
+ * auto.offset.reset could send the group to the end of the log.
+ */
 function movesOf({ topic, partition, truncations = [] }: WatchedPartition): GroupMove[] {
   const moves = new Map<string, GroupMove>()
   for (const { offset, logStartOffset: to = offset, groups } of truncations) {

@@ -5,7 +5,9 @@ import type { PlannedPartition } from './plan.js'
 import { isPlanned } from './plan.js'
 import { planPartition } from './plan-partition.js'
 
-/** What a person decided of one partition. `planned`: the plan that was looked at, with its evidence; checked again later. */
+/**
+ * The operator's choice for one partition. `planned` is the plan that they saw, whose evidence is checked again later.
+ */
 export type DraftChoice =
   | { readonly kind: 'leader'; readonly planned: PlannedPartition }
   | { readonly kind: 'accepted'; readonly codes: readonly AcceptableCode[]; readonly planned: PlannedPartition }
@@ -15,7 +17,7 @@ export interface DraftEntry extends TopicPartition {
   readonly choice: DraftChoice
 }
 
-/** Choices made by hand, one for each partition at most. Immutable: each change gives a new one. */
+/** The operator's choices, at most one for each partition. A draft is immutable, so each change returns a new one. */
 export interface Draft {
   readonly clusterId: string
   /** By partitionName. */
@@ -26,12 +28,14 @@ export function emptyDraft(clusterId: string): Draft {
   return { clusterId, entries: new Map() }
 }
 
-/** A draft with its new plan, or one line why the choice is none: the broker cannot be elected, or Kafka would take another. */
+/**
+ * The new draft with the partition's plan, or a refusal if the broker cannot be elected or Kafka would elect another.
+ */
 type Chosen =
   | { readonly kind: 'draft'; readonly draft: Draft; readonly planned: PlannedPartition }
   | { readonly kind: 'refused'; readonly reason: string }
 
-/** Chooses a leader by hand. It overrules every AcceptableCode; noCandidate, blocked and reassigning never. */
+/** Chooses a leader by hand. That overrules every AcceptableCode, but never noCandidate or blocked. */
 export function chooseLeader(
   draft: Draft,
   evidence: PartitionEvidence,
@@ -51,7 +55,7 @@ export function chooseLeaders(draft: Draft, plans: readonly PlannedPartition[]):
   )
 }
 
-/** These are not to be elected, whatever the plan says. */
+/** Excludes these partitions from elections, whatever their plans say. */
 export function takeOut(draft: Draft, partitions: Iterable<TopicPartition>): Draft {
   return withEntries(
     draft,
@@ -59,14 +63,14 @@ export function takeOut(draft: Draft, partitions: Iterable<TopicPartition>): Dra
   )
 }
 
-/** Takes choices back: these are as planned by rank again. */
+/** Removes the choices for these partitions, so that their leaders are picked by rank again. */
 export function forget(draft: Draft, partitions: Iterable<TopicPartition>): Draft {
   const entries = new Map(draft.entries)
   for (const partition of partitions) entries.delete(partitionName(partition))
   return entries.size === draft.entries.size ? draft : { ...draft, entries }
 }
 
-/** What was chosen by hand and would be elected. Null: nothing was, or it was taken out. */
+/** The plan of a choice. Null if there is no choice, or if it excludes the partition. */
 export function plannedByHand(choice: DraftChoice | undefined): PlannedPartition | null {
   return choice === undefined || choice.kind === 'takenOut' ? null : choice.planned
 }
@@ -82,16 +86,18 @@ function nameOf({ topic, partition }: TopicPartition): TopicPartition {
   return { topic, partition }
 }
 
-/** What was found of an earlier draft. damaged: what is in the file cannot be used, and is kept at `path` for a person to look at. */
+/**
+ * The result of loading a saved draft. A `damaged` file cannot be used, and is kept at `path` for a person to examine.
+ */
 export type LoadedDraft =
   | { readonly kind: 'none' }
   | { readonly kind: 'draft'; readonly draft: Draft; readonly savedAt: Date }
   | { readonly kind: 'damaged'; readonly path: string; readonly problem: string }
 
-/** Keeps one draft for each cluster between connections. A port: where it lies is not the console's business. */
+/** Stores one draft for each cluster, so that the choices outlast a connection. */
 export interface DraftStorage {
-  /** Never rejects for what is in the file; for what the system says (may not be read), it does. */
+  /** Resolves to `damaged` for invalid contents. It rejects only on a system error, such as a denied read. */
   load(clusterId: string): Promise<LoadedDraft>
-  /** Replaces the earlier one, whole or not at all. A draft without entries is taken away. */
+  /** Replaces the saved draft atomically. Saving a draft without entries deletes the saved one. */
   save(draft: Draft, now: Date): Promise<void>
 }

@@ -54,7 +54,7 @@ const WORDS: Readonly<Record<UnknownLossCause, CauseWords>> = {
   unread: { why: ['the log on % was not read', 'the logs on % were not read'], brief: 'not read', legend: unreadText },
 }
 
-/** One clause for each cause of these losses, the gravest first. */
+/** Explains why these losses are unknown, with one clause for each cause, the worst first. */
 export function unknownLossText(losses: readonly RecordedLoss[], form: keyof CauseWords = 'legend'): string {
   const ofLogs = losses.filter(isOfLog)
   const clauses = UNKNOWN_LOSS_CAUSES.flatMap((cause) => {

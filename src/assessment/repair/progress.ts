@@ -7,11 +7,11 @@ export interface ReplicaProgress extends TopicPartition {
   readonly hasLeader: boolean
   readonly logEndOffset: number | null
   readonly leaderEndOffset: number | null
-  /** At the rate at which the gap has closed since the reading before. */
+  /** The time to catch up, at the rate at which the lag has shrunk since the previous reading. */
   readonly remainingMs: number | null
 }
 
-/** How far a broker has returned, at one moment. */
+/** How far a restarted broker has caught up, as of one reading. */
 export interface ReturnProgress {
   readonly at: Date
   readonly brokerState: BrokerState
@@ -21,7 +21,7 @@ export interface ReturnProgress {
   readonly done: boolean
 }
 
-/** The assessment must have been read with the directories of this broker. `previous` gives the rates. */
+/** Measures a broker's return. The assessment must include its log directories. `previous` is used to compute rates. */
 export function returnProgress(
   { reading }: Assessment,
   broker: number,

@@ -2,12 +2,12 @@ import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 
 export type RepairCommandName = keyof RepairCommands
 
-/** What is filled into a profile's command. */
+/** The values for the placeholders in a profile's command. */
 export interface CommandPlace {
   readonly broker: number
-  /** The last known one. Null: none was ever seen. */
+  /** The broker's last known host. Null if none was ever seen. */
   readonly host: string | null
-  /** Null: the step is not about one directory. */
+  /** The log directory that the step concerns. Null unless there is exactly one. */
   readonly logDir: string | null
   /** Present if the node is a dedicated controller. Its host is `shared` unless no broker can be on it. */
   readonly controllerHost?: 'own' | 'shared'
@@ -15,14 +15,16 @@ export interface CommandPlace {
 
 export type FilledCommand =
   | { readonly kind: 'command'; readonly argv: readonly [program: string, ...args: string[]] }
-  /** The profile has none. */
+  /** The profile has no such command. */
   | { readonly kind: 'none' }
-  /** It cannot be filled; one line. */
+  /** A placeholder cannot be filled in. `reason` says why in one line. */
   | { readonly kind: 'impossible'; readonly reason: string }
 
 /**
- * A command of the profile with its placeholders filled in. It is run without a shell, so nothing in a path is ever interpreted here; a command
- * that hands its arguments to a shell elsewhere (ssh) does, which is why what such a shell would act on is refused.
+ * Fills in the placeholders of a profile's command.
+ *
+ * The command runs without a shell here, but ssh passes its arguments to a shell on the remote host. So a host name or
+ * a path is refused if it has characters that a shell would interpret, as "/data/a;b" does.
  */
 export function fillCommand(
   commands: RepairCommands | null,
@@ -56,5 +58,5 @@ export function fillCommand(
 }
 
 const SAFE_PATH = /^\/[\w./@:+,=%-]*$/
-/** Must not begin with a dash: ssh would take it for an option. */
+/** A host name must not begin with a dash, because ssh would take it for an option. */
 export const SAFE_HOST = /^(?!-)[\w.:-]+$/

@@ -69,7 +69,9 @@ function isLogGivenUp({ hosts }: World, { state, replicas }: Partition, broker: 
   return replicaOnBroker(replicas, broker)?.source !== 'disk' && hosts.get(broker)?.disks.isGivenUp(state) === true
 }
 
-/** Whether the replica may have diverged from its leader unseen. That takes another replica, and a change of leader. */
+/**
+ * Whether the replica is unread and may have diverged, which is possible only with another replica and a leader change.
+ */
 function isNotCompared({ hosts }: World, broker: number, state: PartitionState): boolean {
   return state.replicas.length > 1 && state.leaderEpoch > 0 && hosts.get(broker)?.disks.isUnread(state) === true
 }
@@ -78,11 +80,11 @@ function isNotCompared({ hosts }: World, broker: number, state: PartitionState):
 export interface UnavailableLog extends Pick<Replica, 'fate' | 'source'> {
   readonly state: PartitionState
   readonly safety: RecordSafety
-  /** Null if the partition is not at risk, so that nothing but its state is known. */
+  /** Null if the partition is not at risk. The rules then know nothing about it but `state`. */
   readonly partition: Partition | null
 }
 
-/** Every unavailable log of a broker, also those of healthy partitions. */
+/** Lists every unavailable log of a broker, including those of healthy partitions. */
 export function unavailableLogsOf(world: World, broker: number): UnavailableLog[] {
   const logs: UnavailableLog[] = []
   const atRisk = new PartitionMap<true>()

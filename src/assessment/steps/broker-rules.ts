@@ -184,7 +184,10 @@ function partitionsLedUnchecked(world: World, broker: number): Partition[] {
   )
 }
 
-/** What the precaution has left unsaved in those partitions. Null if nothing, or if an earlier step reads the disk. */
+/**
+ * The records of those partitions that the precautionary save has left unsaved (see precaution.ts). Null if there are
+ * none, or if an earlier step reads the broker's disk.
+ */
 function unsavedBeforeStart(world: World, broker: number): NonNullable<ActionOf<'start'>['unsaved']> | null {
   if (world.hosts.get(broker)?.isAssumedRead) return null
   const unsaved = { offsets: 0, bytes: 0, partitions: [] as PartitionState[] }
@@ -200,8 +203,8 @@ function unsavedBeforeStart(world: World, broker: number): NonNullable<ActionOf<
 }
 
 /**
- * Whether following with these unread logs can truncate acknowledged records, as after someone's unclean election. Only
- * the controllers can rule that out.
+ * Whether a broker that returns as a follower with these unread logs may truncate acknowledged records, as it does
+ * after an unclean election. Only the controllers' history of leaders can rule that out.
  */
 function mayTruncateOwnRecords({ reading }: World, unread: readonly PartitionState[]): boolean {
   const { snapshot, planning } = reading

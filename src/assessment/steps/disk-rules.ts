@@ -18,8 +18,8 @@ function wasMountAsked({ hosts }: World, broker: number): boolean {
 }
 
 /**
- * Asks where a disk is mounted, because its logs of `blocking` hold a step back. If that was asked before, it proposes
- * to give up these logs, and those that a disk which was declared readable is awaited for.
+ * Asks where a broker's disk is mounted, because its logs of the `blocking` partitions hold up a step. If that was
+ * asked before, it proposes to give up those logs instead, together with any others that still wait for this disk.
  */
 export function askForDiskOrGiveUp(world: World, broker: number, blocking: readonly TopicPartition[]): ProposedStep {
   const host = world.hosts.get(broker)

@@ -14,7 +14,9 @@ import type { ProposedStep, Step, StepEffect } from './step.js'
 import { brokersWithUnknownLoss, unknownLossOn } from './unknown-loss.js'
 import type { World } from './world.js'
 
-/** The effects of the step that leads from `world` to `next`. */
+/**
+ * What a step does to each partition that it affects. `world` is the state before the step, and `next` that after it.
+ */
 export function effectsOf(
   { action, partitions }: ProposedStep,
   world: World,
@@ -30,10 +32,10 @@ export function effectsOf(
     switch (action.kind) {
       case 'elect':
         if (index === undefined || typeof leader !== 'number') return null
-        return takeover(world, before, replicaOnBroker(replicas, action.leaders[index]?.leader ?? null))
+        return effectOfNewLeader(world, before, replicaOnBroker(replicas, action.leaders[index]?.leader ?? null))
       case 'start': {
         if (typeof leader !== 'number') return null
-        if (state.leader === null) return takeover(world, before, replicaOnBroker(replicas, leader))
+        if (state.leader === null) return effectOfNewLeader(world, before, replicaOnBroker(replicas, leader))
         const started = replicaOnBroker(replicas, action.broker)
         if (started?.access !== 'away') return null
         const { known, unread } = recordsAtStakeOn(world, before, started)
@@ -65,7 +67,9 @@ export function effectsOf(
   return effects.filter((effect) => effect !== null)
 }
 
-/** @param elected its new leader, as in `StepEffect`. Absent if the step brings no leader. */
+/**
+ * Builds the effect on one partition. `elected` is its new leader (see `StepEffect`), and is absent if it gets none.
+ */
 function effectOn(
   partition: Partition,
   lacked: readonly LostRange[],
@@ -80,8 +84,10 @@ function effectOn(
   return { state, logs: heldLogsOf(replicas), leader, leaderLog, recovers, lacked, unknownOn, beginsEmpty: null }
 }
 
-/** An offline partition gets this leader. Null: the best of replicas that are not read yet. */
-function takeover(world: World, before: Partition, leader: Replica | null): StepEffect {
+/**
+ * The effect of giving an offline partition this leader. `leader` is null if it will be picked among unread replicas.
+ */
+function effectOfNewLeader(world: World, before: Partition, leader: Replica | null): StepEffect {
   const log = leader?.log ?? null
   const lacked = heldLogsOf(before.replicas).flatMap((held) =>
     log === null || held === log ? [] : rangesLackedBy(log, held),

@@ -49,8 +49,8 @@ function electReason({ alternative, missing }: ActionOf<'elect'>): string {
 }
 
 /**
- * A sentence on why the election does not wait for a start. Null if no broker could start first. The amount compares
- * one kind of harm, and leaves out superseded records, so it is no difference of the two totals.
+ * Says why the election does not wait for a start. Null if no broker could start first. Its number counts only the
+ * worst kind of harm, without superseded records, so it is not the difference between the two total losses.
  */
 export function electionAlternativeText({ alternative }: ActionOf<'elect'>): string | null {
   if (alternative == null) return null

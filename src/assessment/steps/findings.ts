@@ -31,7 +31,7 @@ import {
 import { nextOfUnknownBranch } from './precaution.js'
 import { PARTITIONS_BETWEEN_YIELDS, type World } from './world.js'
 
-/** The findings of a partition. Most are computed once for its whole class. The unsaved offsets are computed per partition. */
+/** The risks of one partition. Most are computed once for its whole `PartitionClass`, but not the unsaved offsets. */
 export function risksOfPartition(partition: Partition): PartitionRisks {
   if (partition.findings !== null) return partition.findings
   partition.peers.findings ??= classFindings(partitionWith(partition, { secured: NONE, saves: 0 }))
@@ -130,7 +130,9 @@ function offlineFindings(partition: Partition): PartitionClassRisks {
     exposed: exposed.map(({ broker }) => broker),
     starts: [...returning.keys()].map((replica) => startEffect(replica, partition, contest)),
   }
-  const exposures = replicas.map((replica) => exposureOf(replica, partition, contest)).filter((one) => one !== null)
+  const exposures = replicas
+    .map((replica) => offsetsToSaveRuleOf(replica, partition, contest))
+    .filter((one) => one !== null)
   return { common, exposures: exposures.filter((exposure) => unsavedOf(partition, exposure) !== null) }
 }
 
@@ -279,7 +281,11 @@ export function unsavedOffsetsLostIfElected(
  * Example: broker 2 holds offsets 0-12 with high watermark 10, and the unread broker 1 is in the ELR. Kafka may elect
  * broker 1, whose role promises only the committed records, so offsets 10-12 are saved from broker 2.
  */
-function exposureOf(replica: Replica, { state, replicas }: Partition, contest: Contest): OffsetsToSaveRule | null {
+function offsetsToSaveRuleOf(
+  replica: Replica,
+  { state, replicas }: Partition,
+  contest: Contest,
+): OffsetsToSaveRule | null {
   const { broker, held, returns, fate, source, access } = replica
   if (held === null) return null
   const { best, live, mayLead } = contest

@@ -15,10 +15,12 @@ export const CUT_SHORT_UNTIL: Readonly<Record<ForecastCut, string>> = {
 }
 
 /**
- * Why the forecast ends after this step, or null if it goes on. Without a quorum the metadata may be stale, and stray
- * logs cannot be read before they are returned. In ZooKeeper mode, only a running broker shows the partitions, and the
- * looks at the disks decide which one starts first.
- * @param world the world after the step
+ * Says why the forecast cannot see beyond this step, or returns null if it goes on. `world` is the state after the
+ * step.
+ *
+ * Without a quorum, the metadata may be stale. Stray logs cannot be read until they are returned to their broker. In
+ * ZooKeeper mode, only a running broker reports the partitions, and the inspections of the disks decide which broker
+ * starts first.
  */
 export function forecastEndAfter(world: World, action: Action): ForecastEnd | null {
   const { snapshot } = world.reading

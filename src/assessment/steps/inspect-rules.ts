@@ -13,11 +13,11 @@ export function inspectViaMountOrProfileCommand(world: World): ProposedStep | nu
   return { action: { kind: 'inspect', broker: host.id, mounts: host.disks.mounts }, partitions: [] }
 }
 
-/** All brokers whose disks that rule will read, one after the other. */
+/** The brokers whose disks `inspectViaMountOrProfileCommand` will read, in that order. */
 export function brokersToInspect(world: World): BrokerWithDisks[] {
   const hosts = [...world.hosts.values()]
   const mounted = hosts.filter((host) => host.disks.unreadMounts.length > 0 && !usesItsDisks(host))
-  return mounted.concat(hosts.filter((host) => isToFetch(world, host)))
+  return mounted.concat(hosts.filter((host) => offersInspectCommand(world, host)))
 }
 
 /** Whether a step runs the profile's inspect command, instead of reading a mounted disk. */
@@ -26,7 +26,7 @@ export function runsInspectCommand(action: Action): boolean {
 }
 
 /** Whether to offer the profile's inspect command. After a failure, it is offered again only after a new declaration. */
-function isToFetch(
+function offersInspectCommand(
   { reading, incident, settled }: World,
   { id, state, disks, isAssumedRead }: BrokerWithDisks,
 ): boolean {
@@ -54,8 +54,8 @@ export function withInspectableBrokers(
 }
 
 /**
- * A node's host name, or null. Older clusters report none while a broker is down. If the hosts were searched for it, that
- * result counts, since they may have shown that the address in the incident state is another node's by now.
+ * A node's last known host name, or null. Older clusters report none while a broker is down. A host on which a search
+ * has found the node comes first, because the address in the incident state may belong to another node by now.
  */
 export function lastKnownHostname(
   broker: number,

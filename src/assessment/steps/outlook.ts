@@ -142,7 +142,10 @@ export class ElectOrWaitCosts {
   }
 }
 
-/** Caches each class's outlook (`ElectOrWaitCosts`). Null if each partition needs its own (see `costsOffsets`). */
+/**
+ * An "outlook" is a partition's `ElectOrWaitCosts`. This caches it for a whole class, or holds null if each partition
+ * of the class needs its own (see `costDependsOnOffsets`).
+ */
 const outlooksByClass = new WeakMap<PartitionClass, ElectOrWaitCosts | null>()
 /** Caches per-partition outlooks by the array of replicas. A forecast save keeps that array, and does not change the costs. */
 const outlooksByReplicas = new WeakMap<Partition['replicas'], ElectOrWaitCosts>()
@@ -154,7 +157,7 @@ export function electOrWaitCostsOf(world: World, partition: Partition): ElectOrW
   const { peers, replicas, choice } = partition
   const shared = choice?.kind === 'leader' ? null : outlooksByClass.get(peers)
   if (shared === undefined) {
-    outlooksByClass.set(peers, costsOffsets(partition) ? null : sharedOutlook(world, partition))
+    outlooksByClass.set(peers, costDependsOnOffsets(partition) ? null : sharedOutlook(world, partition))
     return electOrWaitCostsOf(world, partition)
   }
   if (shared !== null) return shared
@@ -216,7 +219,7 @@ export function electionCandidateOf(world: World, partition: Partition): Replica
  * Whether the partition's costs may depend on its offsets, because electing the best live replica or another possible
  * leader (`isRival`) may truncate known records. If not, partitions with equal replica states can share their costs.
  */
-function costsOffsets(partition: Partition): boolean {
+function costDependsOnOffsets(partition: Partition): boolean {
   const { state, replicas } = partition
   const { live } = risksOfPartition(partition)
   // A suspect log can cost more than a shorter one, so any running replica may then be elected in its place.

@@ -5,19 +5,21 @@ import { type LostRange, offsetsIn, within, withoutRanges } from '../../kafka/re
 import type { Partition, Replica } from './partition.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from './save-rate.js'
 
-// A killed broker can lose records that it had not flushed, even committed ones, and still be elected. So the best live
-// log is saved as a precaution before an unread replica may lead. Example: broker 2 holds offsets 0-12, all committed.
-// The killed last leader, broker 1, returns with 0-9 and leads, and broker 2 truncates 10-12.
+// A killed broker can lose records that it had not flushed, even committed ones, and still be elected. So before an
+// unread replica may lead, the best running log is saved. That save is called the precaution. Example: broker 2 holds
+// offsets 0-12, all committed. The killed last leader, broker 1, returns with 0-9 and leads, and broker 2 truncates
+// 10-12.
 //
-// One bad sector can make Kafka truncate a whole segment, so the precaution takes whole logs, the newest records first.
-// It is needless once the replica's disk is read. If no host is reached, it comes before the questions about the disks,
-// since a supervisor may start the broker at any moment. What does not fit is a risk of the start (`unreadLog`).
+// One bad sector can make Kafka truncate a whole segment, so the precaution saves whole logs, the newest records first.
+// It is needless once the replica's disk is read. Without access to the hosts, it comes before the questions about the
+// disks, since a supervisor may start the broker at any moment. If some records exceed its limit, the operator has to
+// accept the risk `unreadLog` for the start.
 
 /** How long one precaution may prolong the outage, at the default rate of a save. */
 const PRECAUTION_SECONDS = 60
 /** The assumed size of a record in bytes, if the broker does not report the size of the log. */
 const ASSUMED_RECORD_BYTES = 10_000
-/** How many offsets of an unknown branch are saved before the others. */
+/** The number of newest offsets that `nextOfUnknownBranch` saves before the older ones. */
 const NEWEST_OF_BRANCH = 1_000
 
 /** Maximum bytes of a precaution. It leaves half of the room to the saves of records that are known to be truncated. */
@@ -77,9 +79,11 @@ export function unsavedSizeOf({ secured }: Partition, log: ReplicaLog): { offset
 }
 
 /**
- * Of the records that a leader has either deleted or never had, those to save next. A branch diverges at the end of a
- * log, so the newest come first. The older ones can be the whole log of a broker that was down for weeks. They get a
- * save of their own, which the operator can skip without giving up anything else.
+ * Picks the offsets to save next from `ranges`, which are records that the leader has either deleted or never had.
+ *
+ * Logs diverge at their end, so the newest records are the likeliest to exist nowhere else, and come first. The older
+ * ones can be the whole log of a broker that was down for weeks. They get a save of their own, which the operator can
+ * skip without giving up anything else.
  */
 export function nextOfUnknownBranch(ranges: readonly LostRange[], secured: readonly LostRange[]): readonly LostRange[] {
   const last = ranges.at(-1)

@@ -59,7 +59,7 @@ export function nextStepsWithSafeguards(
     const safe = proposals.map((proposed) => adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed)))
     // Several starts are offered together only if none of them has to wait or changes a voter's roles.
     if (proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart)) return safe
-    // Their order is free, so a stopped voter goes before one whose restart would end the quorum.
+    // The starts may run in any order, so a stopped voter comes before one whose restart would end the quorum.
     return safe.toSorted((a, b) => Number(endsQuorum(a)) - Number(endsQuorum(b))).slice(0, 1)
   }
   const guarded = (of: World): readonly ProposedStep[] => awaitingStartingBroker(of, adapted(of))
@@ -85,7 +85,7 @@ export function nextStepsWithSafeguards(
     : [restoreQuorumStep(world, voters, [lost.text, stallText(nodes)].filter(Boolean).join('. '))]
 }
 
-/** A node whose broker hangs may still vote. */
+/** Adds the risk 'endQuorum' to the stop of a hung broker if the quorum needs its node, which may still be voting. */
 function withQuorumRisk(voters: VoterRunModes, hold: ProposedStep): ProposedStep {
   const { action, accept = [] } = hold
   const mayVote = action.kind === 'stop' && action.hang !== undefined && voters.size > 1

@@ -46,11 +46,11 @@ type DueRecords = (partition: Partition) => readonly UnsavedOffsets[]
 const UNSAVED_FINDINGS: DueRecords = (partition) => risksOfPartition(partition).unsaved
 
 /**
- * Saves at-risk records from running brokers before any decision. While a look at a host is still due, the extent is
- * only 'urgent', because reading the unknown logs on that host may make the precautionary save needless.
+ * Saves at-risk records from running brokers before any decision. While the disks on a host are still to be inspected,
+ * the extent is only 'urgent', because reading those logs may make the precautionary save needless.
  *
- * A broker that someone else has launched is not looked at, and may lead with an unread log within seconds. So the
- * precaution is saved at once. A hung one may go on at any moment.
+ * The precaution is saved at once if such a broker is starting, restarting or hung, and no step has started it. Its
+ * disks cannot be inspected in time, and it may lead with an unread log within seconds.
  */
 export function saveAtRiskRecordsFirst(world: World): ProposedStep | null {
   const looks = inspectDisksOnHosts(world).filter(({ action }) => !world.settled.has(stepKey(action)))
@@ -67,9 +67,12 @@ export function saveBeforeTruncation(world: World, due: DueRecords): ProposedSte
 }
 
 /**
- * The step that saves at-risk records from running brokers, or null if there are none. `toStop` limits it to a broker
- * that is about to be stopped. If Kafka may elect it at any moment, or it hangs, the default `extent` is 'urgent'. If it
- * leads with an emptied log, its precaution takes only seconds, since the return of another replica would wipe that one.
+ * The step that saves at-risk records from running brokers, or null if there are none.
+ *
+ * `toStop` limits the save to a broker that is about to be stopped, and the cause of that stop sets how long the save
+ * may take. If Kafka may elect the broker at any moment, or it hangs, the default `extent` is 'urgent'. If it leads
+ * with an emptied log, the precaution is limited to `URGENT_SAVE_BYTES`, because any replica that returns in the
+ * meantime would truncate to that log.
  */
 export function saveFromBrokers(
   world: World,
@@ -84,7 +87,7 @@ export function saveFromBrokers(
       source === 'broker' && (toStop === null || broker === toStop.broker) && isFailing(broker) === failing
     const wanted = wantedFrom(world, isSource, extent, due, maxBytes)
     if (toStop === null) return wanted
-    // What a stop leaves unsaved stays on the broker's disk, so its limit is no risk to name.
+    // Records that are left unsaved before a stop stay on the broker's disk, so the step does not warn of its limit.
     const beforeStop = wanted.map((one) => ({ ...one, isCapped: false }))
     return [...beforeStop, ...unreachableAfterStop(world, isSource, extent, wanted, maxBytes)]
   }

@@ -39,9 +39,12 @@ export function awaitingStartingBroker(world: World, proposals: readonly Propose
 }
 
 /**
- * Until it is remedied, a fault is all that keeps an unknown supervisor from starting the broker. So a remedy waits out
- * the longest pause of one, unless the logs show that this start is the next anyway. Example: broker 1 has a torn log, and
- * has exited on a damaged checkpoint. A shell loop starts it again 10 s later. Once that shows, the broker is held.
+ * Returns a wait that has to come before a remedy, or null.
+ *
+ * A fault may be all that keeps an unknown supervisor from starting the broker out of turn. So the remedy waits for the
+ * longest pause that a supervisor makes between attempts, unless this broker is the next to start anyway. Example:
+ * broker 1 has a torn log, and has exited on a damaged checkpoint. A shell loop starts it again 10 s later. The wait
+ * reveals the loop, and the broker is then held down before the remedy.
  */
 function waitBeforeRemedy(world: World, { action }: ProposedStep): ProposedStep | null {
   if (action.kind !== 'remedy' || world.hosts.size === 1) return null
@@ -77,9 +80,11 @@ export function waitUntilStarted({ settled }: World, brokers: readonly number[])
 }
 
 /**
- * A starting broker is about to lock its disks, and would load whatever a remedy leaves there. Example: broker 1 has a torn
- * log, and exits once on a damaged checkpoint. If that were remedied while the next JVM boots, broker 1 would lead out of
- * turn. A look or a remedy can run before its turn, so the forecast offers none either.
+ * Whether the proposed `actions` have to wait for this node, because it is starting.
+ *
+ * A starting broker is about to lock its disks, and would load whatever a remedy leaves there. Example: broker 1 has a
+ * torn log, and exits once on a damaged checkpoint. If that were remedied while the next JVM boots, broker 1 would lead
+ * out of turn. An inspection or a remedy can be run ahead of its turn, so the forecast does not offer them either.
  */
 function mustWaitFor(world: World, { id, phase, restarts }: NodeState, actions: readonly Action[]): boolean {
   const { reading, settled, isForecast } = world

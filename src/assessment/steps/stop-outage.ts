@@ -16,7 +16,7 @@ export function outageOfStop(world: World, broker: number, isUrgent: boolean): S
   return withEffectsDecided(world.reading, broker, { offline: [], unwritable: [], minIsrUnknown: states })
 }
 
-/** Decides the partitions of `minIsrUnknown`, as far as the reading has the configurations of their topics. */
+/** Works out the effect on the partitions in `minIsrUnknown`, if the reading has the configurations of their topics. */
 export function withEffectsDecided(reading: Reading, broker: number, outage: StopOutage): StopOutage {
   const byEffect = groupBy(outage.minIsrUnknown, (state) => effectOn(reading, state, broker))
   return {

@@ -5,10 +5,12 @@ import { hasAllCommitted, mayBeAheadOfLeader } from '../../kafka/replication/rol
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
 
 /**
- * The brokers whose logs may hold, or have held, more than is known if an offline partition gets this leader. The dry
- * run asks here, and `assessedEvidence` hands the answer to plans and comparisons.
+ * The brokers whose loss is unknown if an offline partition gets this leader, because their logs may hold, or have
+ * held, more records than were seen. The dry run calls this, and plans and comparisons get it through
+ * `assessedEvidence`.
  *
- * Example: a step has read the log of broker 1 and stopped it. No one can read that log now, but the loss is known.
+ * A log need not be readable now. Example: a step has read the log of broker 1, and then stopped that broker. Its loss
+ * is still known.
  */
 export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: Replica | null): number[] {
   const log = leader?.log ?? null
@@ -38,7 +40,7 @@ export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: R
     .map(({ broker }) => broker)
 }
 
-/** One of those brokers, with the reason why its loss is unknown. */
+/** Says why the loss on a broker from `brokersWithUnknownLoss` is unknown. */
 export function unknownLossOn({ replicas }: Partition, broker: number, leaderLog: ReplicaLog | null): UnknownLoss {
   return { broker, cause: causeOf(replicaOnBroker(replicas, broker), leaderLog) }
 }

@@ -10,7 +10,7 @@ import { manualFixBeforeStart } from './host-rules.js'
 import { type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
-/** ZooKeeper drops the registration of a killed broker within this time, unless its maxSessionTimeout was raised. ms */
+/** ZooKeeper drops the registration of a killed broker within this time, unless its maxSessionTimeout was raised. */
 const SESSION_MS = 40_000
 
 /**
@@ -95,7 +95,9 @@ function offsetsLackedBy(looks: readonly (readonly [number, NonNullable<HostRead
   return lacked
 }
 
-/** A broker whose port is open on its host may be serving, and no other one starts blindly beside it. */
+/**
+ * Waits for each broker that does not answer although its port is open. It may be serving, so no other may start yet.
+ */
 export function awaitBrokerWithOpenPort({ hosts }: World): ProposedStep[] {
   return [...hosts.values()].flatMap(({ id, state }) =>
     state === 'unreachable' ? { action: { kind: 'wait', until: 'answers', broker: id }, partitions: [] } : [],
