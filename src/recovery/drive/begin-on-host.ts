@@ -16,7 +16,7 @@ import { type HostJob, runHostStep } from './nodes/run-host-command.js'
 import { type HostCommand, type HostStep, untilStopped } from './ports/operator.js'
 import { brokerDiskAccess } from './ports/performing.js'
 
-/** Has a step on a host confirmed, and then runs its command or asks the operator to do it. */
+/** Asks for the confirmation of a step on a host, and then runs its command or asks the operator to do it by hand. */
 export async function beginOnHost<R extends AssessedCluster>(
   run: DriveRun<R>,
   step: Step,
@@ -26,7 +26,8 @@ export async function beginOnHost<R extends AssessedCluster>(
   const { operator, session } = run
   const { assessment } = first
   run.waits.reset()
-  // The operator may demand a second start, but no restart, which would repeat the recovery of the logs.
+  // The operator can force a second start by naming the step. A restart cannot be forced, because the broker would have
+  // to recover its logs from the beginning.
   const isRestart = step.action.kind === 'start' && step.action.isFenced
   const isDemanded = isNamed && !isRestart && (operator.takesTimeToAnswer || session.timeLimitMs !== undefined)
   if (!isDemanded && isStartUnderWay(step, assessment)) {
@@ -42,7 +43,8 @@ export async function beginOnHost<R extends AssessedCluster>(
   const awaitsRepair = followsRepair(step) && run.performed.some(({ step: done }) => isStopForRepair(step.broker, done))
   if (!operator.isPresent && (command === null || awaitsRepair)) {
     if (!isStartThatRisksRecords(step)) return 'byHand'
-    // People and scripts do what they are asked to, so a start that can lose records is asked for only with consent.
+    // Whether a person or a script reads the instruction, it will be followed. So a start that can lose records has to
+    // be confirmed before it is requested.
     const confirmed = await confirmAndRecheck(run, await previewStep(run, step, first), first, false)
     return typeof confirmed === 'string' ? confirmed : 'byHand'
   }
@@ -76,8 +78,9 @@ export async function beginOnHost<R extends AssessedCluster>(
 }
 
 /**
- * In a blackout, the nodes' recovery is tested before the first of them is held. Elsewhere each hold tests only itself,
- * since no hold depends on another. A step that the operator names is not held up, so a refusal here has a way around it.
+ * In a blackout, tests that all the nodes can be recovered before the first one is held down. Outside a blackout, no
+ * hold depends on another, so each tests only its own node. A step that the operator names skips this test, which lets
+ * them go on after a refusal.
  */
 async function verifyBeforeFirstHold<R extends AssessedCluster>(
   run: DriveRun<R>,
@@ -96,7 +99,7 @@ async function verifyBeforeFirstHold<R extends AssessedCluster>(
     run.note(limit)
 }
 
-/** A confirmed command, with the watch of the start that it brings. */
+/** Bundles a confirmed command with the callbacks that watch the broker's start on its host. */
 function hostJobOf<R extends AssessedCluster>(
   { session, awaited }: DriveRun<R>,
   step: HostStep,

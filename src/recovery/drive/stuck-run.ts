@@ -6,7 +6,7 @@ import type { AssessedCluster } from './drive-session.js'
 import { offerRelease, readMarkedNodes } from './nodes/release-holds.js'
 import { brokerDiskAccess } from './ports/performing.js'
 
-/** Offers to release the holds of this run and of earlier ones. Returns whether it was taken. */
+/** Offers to release the holds of this run and of earlier ones. Returns whether the operator has accepted. */
 export async function offerReleaseOfRun<R extends AssessedCluster>(
   { session, operator, performed }: DriveRun<R>,
   last: R,

@@ -59,7 +59,8 @@ export class AutoApproval {
    * The obstacles that the operator has to see before this step, and that no approved dry run has shown.
    *
    * An election can come before the save from a stopped broker's disk, and cannot be undone if that save then finds no
-   * room. An urgent step is never held up, because records can be lost at any moment until it is done.
+   * room. So the room for all remaining saves is checked first. An urgent step is never held up, because records can be
+   * lost at any moment until it is done.
    */
   async unapprovedObstaclesBefore(step: Step, assessment: Assessment, ports: PreflightPorts): Promise<Obstacle[]> {
     if (step.isUrgent || !STEPS_THAT_RELY_ON_SAVES.has(step.kind)) return []

@@ -10,7 +10,9 @@ import { runInSlices, sharedSlices } from '../../../lib/slices.js'
 import { capitalized } from '../../../lib/text/wording.js'
 import type { Obstacle } from '../ports/operator.js'
 
-/** Partitions are offline meanwhile, so what takes longer to read stays unknown. */
+/**
+ * The time limit for each of these checks. Partitions stay offline while they run, so a slower answer is not awaited.
+ */
 const TIMEOUT_MS = 2_000
 
 /** Finds the remaining steps that the brokers would refuse, for a missing permission or for min.insync.replicas. */

@@ -35,7 +35,10 @@ export async function recordOptions(
   await record(stores, reading.snapshot.clusterId, { type: 'optionsChosen', options, at: reading.snapshot.readAt })
 }
 
-/** A mistyped name would replay the very topic that was meant. Null if each exists, or no broker can list the topics. */
+/**
+ * Reports a topic that is excluded from the replay but does not exist. After a typing mistake, the topic that was meant
+ * would be replayed. Returns null if all topics exist, or if no broker can list them.
+ */
 export function unknownTopicText({ reading }: Assessment, topics: readonly string[]): string | null {
   const unknown = topics.find((name) => !reading.snapshot.partitions.some(({ topic }) => topic === name))
   return unknown === undefined || !reading.isLive ? null : `This cluster has no topic "${unknown}". Check its spelling.`

@@ -14,10 +14,10 @@ import { readBrokerObstacles } from './broker-obstacles.js'
 
 export type PreflightPorts = Pick<WithOptionalCluster<DrivePorts>, 'cluster' | 'folders' | 'groups'>
 
-/** Partitions are offline meanwhile, so a broker that takes longer leaves its topics unknown. */
+/** The time limit for asking which topics have transactions. It is short, since partitions stay offline meanwhile. */
 const PRODUCERS_TIMEOUT_MS = 2_000
 
-/** Reads what a dry run shows beside its forecast. It writes nothing. */
+/** Reads the facts that a dry run shows in addition to its forecast, such as the room for saves. It writes nothing. */
 export async function readPreflight(assessment: Assessment, ports: PreflightPorts): Promise<Preflight> {
   const [{ room, obstacles }, ofBrokers, transactional, withCommits] = await Promise.all([
     readSaveRoom(assessment, ports),
@@ -29,7 +29,9 @@ export async function readPreflight(assessment: Assessment, ports: PreflightPort
   return { room, obstacles: [...obstacles, ...ofBrokers], transactional, withCommits, isRewindPlanned }
 }
 
-/** Finds the obstacles that hold up a risky step. A missing Read is not among them, since the steps themselves wait for it. */
+/**
+ * Finds the obstacles that hold up a risky step. A missing Read permission is left out, since the steps wait for it.
+ */
 export async function findObstacles(assessment: Assessment, ports: PreflightPorts): Promise<readonly Obstacle[]> {
   return (await readSaveRoom(assessment, ports)).obstacles
 }
@@ -79,7 +81,7 @@ async function readSaveRoom(
   }
 }
 
-/** Asks the running replicas of each partition that has saved records, or will have. */
+/** Asks the running replicas which topics have transactions, for each partition whose records are or will be saved. */
 async function readTransactionalTopics(
   assessment: Assessment,
   { cluster }: PreflightPorts,

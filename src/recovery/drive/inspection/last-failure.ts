@@ -10,16 +10,20 @@ import { parseHostPath, pathOnHost } from '../../../lib/files/host-path.js'
 
 export interface LastFailure {
   readonly text: string
-  /** False if the failure may have been one of the log directories, and these show no fault now. */
+  /**
+   * Whether the failure is still expected at the next start. False if its cause may have been in the log directories,
+   * and those show no fault now.
+   */
   readonly isStanding: boolean
 }
 
-/** A log that was written this long after an exit is of a later process, which the supervisor did not start. */
+/** If the server log was written this long after the supervisor's last exit, another process has run since. */
 const LATER_RUN_SECONDS = 60
 
 /**
- * Joins the failure in a broker's log with the exit that its supervisor recorded. An event explains why the process was
- * ended from outside, which the log can only guess. A mere status adds nothing to an error that the log names.
+ * Combines the failure in a broker's server log with the exit that its supervisor recorded. An event, such as a stop
+ * that timed out, explains why the process was ended from outside, which the log can only guess. A bare exit status
+ * adds nothing to an error in the log, so it is used only if the log has none.
  */
 export function failureWithExit(logged: StartFailure | null, exit: NodeExit | null): StartFailure | null {
   const text = failedExitText(exit)

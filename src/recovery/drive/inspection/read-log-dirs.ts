@@ -29,7 +29,7 @@ interface OpenLogDirs extends Pick<InspectOptions, 'broker' | 'unchanged' | 'may
 
 export interface LogDirsReading {
   readonly inspection: Inspection
-  /** The diagnosis is a second call, since it depends on which of the logs that were read are spare. */
+  /** Checks whether the broker can start. This is a separate call, because `spare` is computed from the inspection. */
   diagnose(spare?: StartCheckContext['spare']): Promise<StartDiagnosis>
 }
 

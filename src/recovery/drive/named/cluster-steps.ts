@@ -23,7 +23,8 @@ import { recordWholeDisks } from '../perform/record-salvage.js'
 import type { DrivePorts } from '../ports/performing.js'
 import type { NamedStep } from './named-step.js'
 
-// The named steps that elect, save, replay or restore. `clusterName` is what a confirmation calls it.
+// The named steps (see named-step.ts) that elect, save, replay or restore. `clusterName` is the cluster's name in a
+// confirmation phrase.
 
 export function electionStep(ports: DrivePorts, election: ElectionJob): NamedStep<CompletedElection> {
   return { perform: (operator) => runElection(ports, election, operator) }
@@ -38,7 +39,7 @@ export function saveStep(
   return { perform: (operator) => saveRecordsToBeTruncated(ports, plan, options, operator) }
 }
 
-/** Saves whole logs from disks, which no election has to be known for. */
+/** Saves whole logs from disks. Unlike `saveStep`, it needs no planned election. */
 export function saveDisksStep(
   stores: IncidentStores,
   { disk, plan }: { readonly disk: ClusterToSave; readonly plan: PlanToSave },
@@ -56,7 +57,8 @@ export function saveDisksStep(
         acceptedBrokers: new Set<number>(),
       }
       const report = await takeSalvage(disk, plan, folder, ports, options, (event) =>
-        // The opening line speaks of what partitions lose, and is not printed for none.
+        // The opening line says how many partitions lose records. None does here, and a count of 0 suppresses that
+        // line.
         progress({ type: 'salvage', event: event.type === 'started' ? { ...event, partitions: 0 } : event }),
       )
       progress({ type: 'saved', report })
@@ -104,7 +106,7 @@ export function restoreStep(
   options: RestoreOptions & { readonly toRestore: number; readonly clusterName: string },
 ): NamedStep<RestoreReport> {
   const check = async (): Promise<void> => {
-    // A cluster that cannot be asked may allow it, which the request will show.
+    // If the permissions cannot be read, try anyway. The request itself will show whether it is allowed.
     const { mayElect } = await cluster.capabilities().catch(() => ({ mayElect: null }))
     if (mayElect === false) throw new RefusedError('step', RESTORE_NOT_ALLOWED)
   }

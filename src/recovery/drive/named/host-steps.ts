@@ -14,8 +14,8 @@ import type { NamedStep } from './named-step.js'
 const refused = 'nothing is changed'
 
 /**
- * Holds restarting nodes, and resolves to the errors of the holds that have failed. `stillNeeded` gives the holds as they
- * are needed after the confirmation.
+ * Holds restarting nodes down, and resolves to the errors of the holds that have failed. `stillNeeded` is called after
+ * the confirmation, and returns the holds that are needed by then.
  */
 export function holdStep(
   ports: Omit<ChangePorts, 'operator'>,
@@ -39,7 +39,7 @@ export function releaseStep(ports: Omit<ReleasePorts, 'operator'>, cause: string
   return { perform: (operator) => offerRelease(cause, { ...ports, operator }) }
 }
 
-/** `check` lists only the logs that the preview has shown. */
+/** Undoes a log copy. `check` lists only the logs that the preview has shown. */
 export function undoCopyStep(
   stores: IncidentStores,
   disks: Disks,
@@ -56,7 +56,7 @@ export function undoCopyStep(
   }
 }
 
-/** `changes` is the number of the remedy's changes that are still in place. */
+/** Undoes a remedy. `changes` is the number of its changes that are still in place. */
 export function undoRemedyStep(
   stores: IncidentStores,
   disks: Disks,

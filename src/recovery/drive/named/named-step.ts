@@ -10,7 +10,10 @@ import { type Operator, untilStopped } from '../ports/operator.js'
  * keeps a journal of its own, and checks each partition or file again before it writes.
  */
 export interface NamedStep<Result> {
-  /** Absent if the step only reads, or if its work refuses and asks by itself, as an election does. */
+  /**
+   * The checks and the confirmation before a write. Absent if the step only reads, or if it does these itself, as an
+   * election does.
+   */
   readonly write?: {
     /** Ends the refusal of a read-only session, as in "nothing is replayed". */
     readonly refused: string
@@ -18,7 +21,7 @@ export interface NamedStep<Result> {
     readonly cluster?: Pick<Cluster, 'refuseMixedClusters'>
     /** Any further check that must pass before the operator is asked. @throws RefusedError */
     check?(): Promise<void>
-    /** What a person types to confirm it. Null: its preview found nothing to change. */
+    /** The phrase that a person types to confirm the step. Null if the preview found nothing to change. */
     readonly phrase: string | null
   }
   perform(operator: Operator): Promise<Result>
@@ -28,7 +31,10 @@ interface NamedStepSession {
   readonly readOnly: boolean
 }
 
-/** The driver's turn for a named step: refuse, confirm, perform. @throws RefusedError if nothing was sent */
+/**
+ * Checks that a named step is allowed, asks for its confirmation, and performs it. @throws RefusedError if nothing was
+ * sent
+ */
 export async function takeNamedStep<Result>(
   step: NamedStep<Result>,
   session: NamedStepSession,
@@ -37,7 +43,10 @@ export async function takeNamedStep<Result>(
   return (await confirmNamedStep(step, session, operator))()
 }
 
-/** The first half of that turn, for a front end that shows the work differently from the question. Resolves to the second half. */
+/**
+ * Checks and confirms a named step, and resolves to the function that performs it. A front end can use this to change
+ * its display between the question and the work.
+ */
 export async function confirmNamedStep<Result>(
   step: NamedStep<Result>,
   { readOnly }: NamedStepSession,

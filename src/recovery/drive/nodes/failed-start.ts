@@ -1,7 +1,7 @@
 import type { Assessment } from '../../../assessment/assessment.js'
 import { holdsRestartingNode, type Step } from '../../../assessment/steps/step.js'
 
-/** A process that has failed may still be exiting. Its supervisor gets this many readings to show a restart. */
+/** How many readings to wait for a supervisor's restart. A process that has failed may still be exiting. */
 const READINGS_FOR_A_RESTART = 5
 
 interface HoldPorts<R> {
@@ -15,7 +15,9 @@ export function startsNode({ kind }: Step): boolean {
   return kind === 'start' || kind === 'restoreQuorum'
 }
 
-/** Whether the step holds a node that this run has started. To go on would start and hold that node forever. */
+/**
+ * Whether the step holds down a node that this run has started. Without this check, the two could alternate forever.
+ */
 export function undoesOwnStart({ action }: Step, performed: readonly { readonly step: Step }[]): boolean {
   return holdsRestartingNode(action) && performed.some(({ step }) => startsNode(step) && step.broker === action.broker)
 }

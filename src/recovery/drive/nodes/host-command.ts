@@ -43,7 +43,7 @@ export function hostCommandOf(
     logDir: onlyDirectoryOf(action, progress),
     ...(id === broker && roles === 'own' && { isControllerOnly: true }),
   })
-  if (name === 'inspect') return readingCommandOf(name, placeOf(broker), settings)
+  if (name === 'inspect') return inspectCommandOf(name, placeOf(broker), settings)
   const plan = (kind: ChangeKind, id: number) => planNodeChange(kind, placeOf(id), settings)
   const own = plan(name === 'stop' ? 'hold' : roles === 'controller' ? 'startController' : name, broker)
   if (!isChange(own)) return own
@@ -63,8 +63,8 @@ export function hostCommandOf(
   }
 }
 
-/** The operator's command that only reads a host, or why it cannot be used. Null if there is none. */
-function readingCommandOf(
+/** The profile's inspect command, or a string that says why it cannot be used. Null if the profile has none. */
+function inspectCommandOf(
   name: 'inspect',
   place: NodePlace,
   { repairCommands }: Pick<HostCommandSettings, 'repairCommands'>,
@@ -92,9 +92,12 @@ function nodesToStopFirst(action: Action): readonly number[] {
 }
 
 /**
- * How the step changes the node's roles. A combined node is switched to the controller role alone, provided that the
- * program can edit its server.properties. The broker role is restored only if this program removed it, as the
- * node's mark or the timeline shows. The mark is all that a colleague with another state folder has.
+ * Says how the step changes the node's process.roles, or returns null if it leaves them alone.
+ *
+ * To restore the quorum, a combined node is switched to the controller role alone ('controller'), provided that the
+ * program can edit its server.properties. A start restores the node's own roles ('own') only if this program removed
+ * the broker role. Either the timeline shows that, or the mark that the change left on the node. A colleague with
+ * another state folder sees only the mark.
  */
 function rolesOf(
   action: Action,

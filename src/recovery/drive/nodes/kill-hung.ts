@@ -7,9 +7,11 @@ import type { DrivePorts } from '../ports/performing.js'
 const POLL_MS = 500
 
 /**
- * Runs the stop of a hung broker, and kills its process if that outlasts the grace period. A shutdown hangs on the same
- * disk, and many stop commands wait for it without a limit. Only the process that was seen before the stop is killed.
- * Returns whether it was.
+ * Runs the stop command of a hung broker, and kills its process if it still runs after `KILL_AFTER_SECONDS`. Returns
+ * whether it was killed.
+ *
+ * The shutdown hangs on the same disk as the broker did, and many stop commands wait for it without a limit. Only the
+ * process that was seen before the stop is killed, never one that was started since.
  */
 export async function stopOrKill(
   disks: Disks,

@@ -15,7 +15,7 @@ export interface ChangePorts {
   readonly timeLimitMs: number | undefined
   /** Measures the effect of a command while it runs. */
   readonly probe?: HostProbe
-  /** Gets the result of each command and each wait, in a sentence. */
+  /** Is called with a sentence about the result of each command and each wait. */
   readonly onResult?: (text: string, command?: CommandResult) => void
 }
 

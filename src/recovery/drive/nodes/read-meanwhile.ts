@@ -7,10 +7,10 @@ import { faultsWithoutCluster } from '../inspection/examine.js'
 import { faultsFoundText } from '../inspection/look.js'
 
 /**
- * Adds to a wait what the disks of the waiting node show, if the supervisor makes them readable meanwhile.
+ * Wraps the wait for a hold, so that it also reports the faults on the node's disks if those are already readable.
  *
  * The operator can then prepare a fix during a wait of minutes. The node may still restart and change its files, so
- * nothing is recorded, and the steps read the disks again once it is held. The reading never prolongs the wait.
+ * nothing is recorded, and the steps read the disks again once it is held. The read never prolongs the wait.
  */
 export function readingMeanwhile(
   waitFor: ChangeContext['waitFor'],

@@ -13,7 +13,9 @@ import { type ChangePorts, performChange } from './perform-change.js'
 
 export interface ReleasePorts extends ChangePorts {
   read(): Promise<readonly MarkedNode[]>
-  /** Absent while nothing names the cluster, which then has no incident state. */
+  /**
+   * Records an event in the incident state. Absent while the cluster id is unknown, since there is no such state then.
+   */
   readonly record?: (event: IncidentEvent) => Promise<unknown>
 }
 

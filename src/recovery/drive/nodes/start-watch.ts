@@ -131,7 +131,9 @@ export class BrokerStartWatch {
     return now.runId !== this.#runId || now.phase === 'stopped' || now.phase === 'restarting'
   }
 
-  /** @param ended the supervisor's state, if its last exit is that of this start */
+  /**
+   * Describes a failed start. `ended` is the supervisor's state if its last exit belongs to this start, and else null.
+   */
   #failed({ log, isRunning }: HostObservation, ended: SupervisedState | null): BrokerStartState {
     const isReplaced = isRunning || ended?.phase === 'running'
     const logged = typeof log === 'string' ? null : isReplaced ? log.failureIfRetried : log.failureIfStopped
@@ -173,7 +175,10 @@ export class BrokerStartWatch {
   }
 }
 
-/** In a restart, the old process closes its segments before the new one opens and reads them. */
+/**
+ * The counters whose growth shows that a restart advances. The old process closes its segment files, and then the new
+ * one opens and reads them.
+ */
 function countersOf({ startTime, openSegments, readBytes }: ProcessActivity): Counters {
   return {
     [`closed by ${startTime}`]: -openSegments,

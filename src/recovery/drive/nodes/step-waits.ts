@@ -33,8 +33,8 @@ const REST_PER_READING = 20
 const [SHORTEST_REST_MS, LONGEST_REST_MS] = [5_000, 30_000]
 
 /**
- * How long the wait for a start does without a full reading, and only asks which brokers are up. Full readings of 3,000
- * partitions can double the time of a start. The result is 0 if readings are cheap.
+ * How long the wait for a start may go without a full reading, and ask only which brokers are up. Full readings of
+ * 3,000 partitions can double the time that a start takes. The result is 0 if readings are quick.
  */
 export function restDuringStart(readingMs: number): number {
   const restMs = Math.min(LONGEST_REST_MS, REST_PER_READING * readingMs)
@@ -48,15 +48,18 @@ export async function hasSameBrokers(cluster: Cluster | null, { reading: { snaps
 }
 
 /**
- * Measures the steps that are waited for. Each keeps its history while another step is next, because a crash loop can
- * make two waits alternate forever.
+ * Measures the progress of the steps that the driver waits for. A wait keeps its measurements while another step is
+ * next. Otherwise a crash loop could make two waits alternate forever, and neither would count as stalled.
  */
 export class StepWaits {
   readonly #stallMs = configuredStallMs()
   readonly #waits = new Map<string, StepWait>()
   #lastMs: number | null = null
 
-  /** @param start the state of the step's start, if the caller watches it on the host. Null if the host cannot be read. */
+  /**
+   * Measures one wait. If the caller watches the step's start on its host, it passes that state as `start`, or null if
+   * the host cannot be read.
+   */
   async measure(
     step: Step,
     assessment: Assessment,
@@ -72,7 +75,7 @@ export class StepWaits {
     return wait.meter.after(measurement, wait.waitedMs)
   }
 
-  /** Call it when something other than waiting is done, after which every wait begins afresh. */
+  /** Forgets all measurements. Call it when a step does something other than waiting. */
   reset(): void {
     this.#waits.clear()
     this.#lastMs = null

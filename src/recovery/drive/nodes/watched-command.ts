@@ -57,7 +57,7 @@ export async function runWatchedCommand(
       const ranMs = performance.now() - begunMs
       // A command such as `systemctl stop` is silent while it works, so it counts as active unless its broker has failed.
       const activity = onlyReads ? { lines } : measured?.kind === 'failed' ? {} : { ranMs }
-      // The cluster is not read meanwhile, so a broker that only runs may also be serving.
+      // The cluster is not read while the command runs, so the text "has not joined the cluster yet" could be wrong.
       const text = measured?.kind === 'waiting' ? '' : (measured?.text ?? '')
       const progress = meter.after({ ...measured, text, activity }, ranMs)
       operator.progress({ type: 'waiting', ...progress })

@@ -68,8 +68,8 @@ export interface ElectionSalvageOptions {
 
 interface ElectionSaving extends Omit<ElectionSalvageOptions, 'timeLimitMs'> {
   /**
-   * The operator has named this very folder. It is then made even if nothing is truncated, since a script may replay it
-   * next. If it cannot hold a salvage, the command is wrong, and nothing is elected.
+   * Set if the operator has named the folder. It is then created even if nothing is truncated, since a script may
+   * replay it next. If records cannot be saved there, the command line is wrong, and nothing is elected.
    */
   readonly isNamed?: true
 }

@@ -10,8 +10,9 @@ import type { ConfirmedStepPorts, StepJob } from '../ports/performing.js'
 const placeOf = (one: PartitionOffset): string => `${partitionName(one)} at offset ${one.offset}`
 
 /**
- * Aborts the transactions that the preview showed. The coordinators are asked again first, because a producer that has
- * gone on has made the old records a part of a live transaction. The leaders then have to show that each has ended.
+ * Aborts the transactions that the preview showed. The coordinators are asked again first: if a producer has resumed
+ * since, its old records now belong to a live transaction, which must not be aborted. Afterwards, the leaders are read
+ * to confirm that each transaction has ended.
  */
 export async function performAbort(
   { assessment, step, action }: StepJob<'abortTransactions'>,
@@ -34,7 +35,8 @@ export async function performAbort(
     const place = placeOf({ ...partition, offset })
     return shown.has(place) ? `${place}: ${problems.get(place) ?? 'the transaction is still open'}` : []
   })
-  // The next reading searches the batches of an 'ending' transaction, which shows whether it has run into another one.
+  // Mark each partition as 'ending', so that the next reading searches its batches. They show whether the aborted
+  // transaction has run into another one.
   const ending = step.partitions.map(
     ({ topic, partition }) => ({ topic, partition, kind: 'ending', offset: null }) as const,
   )

@@ -17,7 +17,7 @@ const WITHOUT_SAVE = 'To delete them without a copy, use kafka-delete-records.sh
 const ABOUT_COPY =
   'If the deleted records were meant to go, remove their salvage. Otherwise "salvage produce FOLDER --include-deleted" replays them.'
 
-/** A deletion that fits the leader's present `log`. */
+/** A deletion that was checked against the leader's present `log`. */
 interface Deletion extends PartitionOffset {
   readonly evidence: PartitionEvidence
   readonly log: ReplicaLog
@@ -53,7 +53,7 @@ export async function performDeletion(job: StepJob<'repeatDeletion'>, ports: Con
   const records = await recordsWithinRetention(checked, ports)
   const save = records.length === 0 ? null : await saveBeforeRemoving(job, records, evidences, ports)
   const unsaved = new Set(save?.isDone === false ? records.map(partitionName) : [])
-  // A save can take long.
+  // A save can take long, so read the leaders again after one.
   const now = save === null ? evidences.map(({ state }) => state) : (await cluster.readPartitions(states)).found
   const epochs = new Map(now.map((state) => [partitionName(state), state.leaderEpoch]))
   const byLeader = new Map<number, PartitionOffset[]>()
@@ -95,8 +95,8 @@ export async function performDeletion(job: StepJob<'repeatDeletion'>, ports: Con
 }
 
 /**
- * The records of these deletions that their topics are meant to keep. Each replica applies retention by itself, so log
- * starts often differ by whole segments that the leader would soon delete anyway.
+ * The records to save before these deletions. Those that retention would delete anyway are left out. Each replica
+ * applies retention by itself, so log starts often differ by whole segments that the leader is about to delete.
  */
 async function recordsWithinRetention(
   deletions: readonly Deletion[],

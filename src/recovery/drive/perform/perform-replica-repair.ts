@@ -20,9 +20,11 @@ import { saveBeforeRemoving } from './perform-save.js'
 const POLL_MS = 250
 
 /**
- * Makes differing replicas copy their leaders' logs: saves what only they hold, removes them, and adds them again.
- * The incident state has each repair before anything is sent, and every phase goes by the state of the cluster, so a
- * killed run is finished by the next one.
+ * Makes replicas that differ from their leaders copy the leaders' logs. It saves the records that only they hold,
+ * removes them from the assignment, and adds them again.
+ *
+ * Each repair is written to the incident state before any request is sent, and each phase works from the cluster's
+ * present state. So if a run is killed, the next one finishes its repairs.
  */
 export async function performReplicaRepair(
   job: StepJob<'repairReplicas'>,
@@ -31,7 +33,7 @@ export async function performReplicaRepair(
   const run = new RepairRun(job, ports)
   const { repairs } = job.action
   const current = await run.stillAsPlanned(repairs)
-  const saved = await run.save(await run.withWholeSource(current.filter(({ isRemoved }) => !isRemoved)))
+  const saved = await run.save(await run.withIntactRemainingReplica(current.filter(({ isRemoved }) => !isRemoved)))
   const removed = await run.remove(saved)
   const repaired = await run.addAgain([...current.filter(({ isRemoved }) => isRemoved), ...removed])
   return {
@@ -41,7 +43,9 @@ export async function performReplicaRepair(
   }
 }
 
-/** Each phase returns the repairs that may go on, and notes why the others may not. */
+/**
+ * The phases of one repair step. Each returns the repairs that may go on, and adds a note for each one that may not.
+ */
 class RepairRun {
   readonly notes: string[] = []
   /** The partitions as they were last read. */
@@ -52,7 +56,7 @@ class RepairRun {
     private readonly ports: ConfirmedStepPorts,
   ) {}
 
-  /** Ends the repairs whose partitions someone else has changed, and those that cannot begin after all. */
+  /** Drops the repairs whose partitions someone else has changed, and those that can no longer begin safely. */
   async stillAsPlanned(repairs: readonly ReplicaRepair[]): Promise<ReplicaRepair[]> {
     const { missing } = await this.#read(repairs)
     const pending = await this.ports.cluster.pendingMoves(repairs)
@@ -72,8 +76,11 @@ class RepairRun {
     return current
   }
 
-  /** A damaged replica may have the only intact copy of another batch. So a replica that stays alone is read to its end first. */
-  async withWholeSource(repairs: readonly ReplicaRepair[]): Promise<ReplicaRepair[]> {
+  /**
+   * If the removal of a damaged replica leaves only one other, reads that one to its end first. It may be damaged at
+   * another offset, and the replica to be removed would then have the only intact copy of that batch.
+   */
+  async withIntactRemainingReplica(repairs: readonly ReplicaRepair[]): Promise<ReplicaRepair[]> {
     const lone = repairs.filter(
       ({ kept, differences }) => kept.length === 1 && differences.some((one) => one.isDamaged),
     )
@@ -127,7 +134,10 @@ class RepairRun {
     )
   }
 
-  /** A broker that learns of its removal and its return at once keeps its log, so each must be seen without it. */
+  /**
+   * Removes the differing replicas, and waits until their brokers no longer list the logs. A broker that learned of its
+   * removal and its return at the same time would keep its log.
+   */
   async remove(repairs: readonly ReplicaRepair[]): Promise<ReplicaRepair[]> {
     const moved = await this.#reassign(repairs, ({ kept }) => kept)
     const removed = await this.#awaiting(moved, 'a broker has not deleted its differing log yet', async (open) => {
@@ -178,7 +188,7 @@ class RepairRun {
     return this.#passing(repairs, (repair) => problems.get(partitionName(repair)))
   }
 
-  /** Looks until all are ready, the operator interrupts, or nothing has advanced for the time that ends every wait. */
+  /** Polls until all repairs are ready, the operator interrupts, or nothing has advanced for `configuredStallMs()`. */
   async #awaiting(
     repairs: readonly ReplicaRepair[],
     problem: string,

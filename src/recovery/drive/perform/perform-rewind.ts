@@ -52,7 +52,10 @@ export async function performRewind(
   return { isDone: notes.length === 0, text, notes }
 }
 
-/** Reads the groups. A killed consumer stays a member until its session times out, so a group that commits nothing is awaited. */
+/**
+ * Reads the groups, and first waits for any group that has members but has not committed since the preview. A killed
+ * consumer stays a member until its session times out.
+ */
 async function onceSessionsEnd(
   moves: readonly GroupMove[],
   read: () => Promise<GroupsReading>,

@@ -7,10 +7,10 @@ import { findingsIn, type ProduceReport } from '../../../salvage/produce/produce
 import type { ProducePlan } from '../../../salvage/produce/produce-plan.js'
 import { ReplayedRecords } from '../../../salvage/produce/replayed-records.js'
 
-/** By partitionName, the records that this run and earlier ones have stored in each partition whose replay is finished. */
+/** The records that this run and earlier ones have replayed, by partitionName. Only finished replays are included. */
 export function finishedReplays(plan: ProducePlan, report: ProduceReport): ReadonlyMap<string, ReplayedRecords> {
   return new Map([
-    // No retry helps records that have expired.
+    // A partition with expired records counts as finished, because no retry can replay those.
     ...plan.finished
       .concat(plan.routes.filter(({ expired }) => expired > 0))
       .map(({ to, replayed }) => [partitionName(to), replayed] as const),
@@ -44,7 +44,10 @@ export function replayedEvent(plan: ProducePlan, report: ProduceReport, at: Date
   return { type: 'produced', partitions, at }
 }
 
-/** Records a replay that was made outside the steps. One into another topic or cluster leaves the own topic as it was. */
+/**
+ * Records a replay that was made outside the steps. A replay into another topic or cluster is not recorded, because the
+ * original topic still lacks the records.
+ */
 export async function recordReplay(stores: IncidentStores, plan: ProducePlan, report: ProduceReport): Promise<void> {
   const isIntoOwnTopics = plan.routes.concat(plan.finished).every(({ saved, to }) => saved.topic === to.topic)
   if (isIntoOwnTopics && plan.choice.newCluster !== true)

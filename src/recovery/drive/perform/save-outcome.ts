@@ -9,9 +9,9 @@ import type { StepOutcome } from '../ports/operator.js'
 import type { StepJob } from '../ports/performing.js'
 import { mergeRangesByPartition } from './record-salvage.js'
 
-interface FinishedTake {
+interface FinishedSave {
   readonly report: TakeReport
-  /** What the take does not know, such as why a log could not be opened. One line each. */
+  /** Problems that `report` does not cover, such as a log that could not be opened. One line each. */
   readonly problems: readonly string[]
   readonly isStopped: boolean
   readonly at: Date
@@ -21,13 +21,13 @@ interface FinishedTake {
 const NAMED_RANGES = 10
 
 /**
- * What a save step has achieved. It gives up an offset only if the operator confirmed a step that named it as damaged,
- * and this take has found it damaged again on every replica. Offsets that retention has deleted meanwhile are no longer at
- * stake on that replica. All other missing offsets stay to be saved.
+ * Builds the outcome of a save step. An offset is given up only if the operator confirmed a step that named it as
+ * damaged, and this save has found it damaged again on every replica. Offsets that retention has deleted in the
+ * meantime are no longer at risk on that replica. All other missing offsets still have to be saved.
  */
 export function saveOutcome(
   { step, action }: StepJob<'save'>,
-  { report, problems, isStopped, at }: FinishedTake,
+  { report, problems, isStopped, at }: FinishedSave,
 ): StepOutcome {
   const unread = unreadOffsets(action, report)
   const unreadOf = new Map(unread.map((one) => [partitionName(one), one.ranges]))
@@ -66,7 +66,7 @@ export function saveOutcome(
   }
 }
 
-/** Includes the partitions that the take did not get, because no log of them could be opened. */
+/** The offsets that the save has not read. They include those of partitions in which no log could be opened. */
 function unreadOffsets({ records }: StepJob<'save'>['action'], { partitions, unsaved }: TakeReport): PartitionRanges[] {
   const taken = new Set(partitions.filter(({ onDisks }) => onDisks === undefined).map(partitionName))
   return mergeRangesByPartition([

@@ -42,7 +42,7 @@ export class SavesUntilStopped {
     return [...this.#copies.values()].some(({ isOver }) => !isOver)
   }
 
-  /** Does a whole run. However that ends, the shutdowns get their time, and every copy is saved. */
+  /** Wraps a whole run of the driver. However the run ends, this waits for pending shutdowns, and saves every copy. */
   async during<T>(run: () => Promise<T>): Promise<T> {
     try {
       return await run()
@@ -54,8 +54,8 @@ export class SavesUntilStopped {
   }
 
   /**
-   * Has the broker of this step copied, if it is an emptied leader. Call it before the stop begins, and while it is
-   * awaited. It resolves once the broker has answered, so that a quick stop cannot overtake the copy.
+   * Begins to copy the broker's new records if this step stops an emptied leader. Call it before the stop begins, and
+   * while the stop is awaited. It waits for the first fetch, so that a quick stop cannot overtake the copy.
    */
   async cover(step: Step, assessment: Assessment, ports: StepPortsWithOptionalCluster): Promise<void> {
     if (!stopsEmptiedLeader(step)) return
@@ -66,8 +66,8 @@ export class SavesUntilStopped {
   }
 
   /**
-   * Waits for the shutdowns that `next` does not wait for, since the steps after a stop depend on what was saved.
-   * True: records were saved, so the cluster must be read again.
+   * Waits for the shutdowns that `next` does not wait for itself, since the steps after a stop depend on what was
+   * saved. Returns true if records were saved, in which case the cluster must be read again.
    */
   async settleBefore(next: Step | undefined): Promise<boolean> {
     const awaited = next !== undefined && stopsEmptiedLeader(next) ? next.broker : null
@@ -81,9 +81,9 @@ export class SavesUntilStopped {
   }
 }
 
-/** The copy of one broker. It begins at once, and none of its methods rejects. */
+/** Copies the records that one emptied leader still accepts. It begins at once, and none of its methods rejects. */
 class LeaderCopy {
-  /** Whether it has stopped fetching. Its save may still be under way. */
+  /** Whether the copy has stopped fetching. Its save may still be running. */
   isOver = false
   readonly #end = new AbortController()
   readonly #firstFetch: Promise<GrowingLogs | null>
@@ -106,13 +106,15 @@ class LeaderCopy {
       })
   }
 
-  /** Waits for the first fetch. The shutdown may only begin now, so it gets its whole time again. */
+  /** Waits for the first fetch. The shutdown may begin only now, so `awaitShutdown` will wait for it again. */
   async expectStop(): Promise<void> {
     this.#wasShutdownAwaited = false
     await answeredWithin(FIRST_FETCH_MS, this.#firstFetch)
   }
 
-  /** The time is limited, and is given only once, because it may be that no one has stopped the broker. */
+  /**
+   * Waits for the shutdown and the save. It waits only once, and not forever, since no one may have stopped the broker.
+   */
   async awaitShutdown(): Promise<void> {
     if (this.isOver || this.#wasShutdownAwaited) return
     this.#wasShutdownAwaited = true
@@ -121,7 +123,7 @@ class LeaderCopy {
     await answeredWithin(Math.min(SHUTDOWN_MS, configuredStallMs()), this.#hasSaved)
   }
 
-  /** Resolves to whether it has saved any record. */
+  /** Ends the copy, and resolves to whether it has saved any record. */
   end(): Promise<boolean> {
     this.#end.abort()
     return this.#hasSaved
@@ -178,7 +180,10 @@ async function saveCopy(
   return true
 }
 
-/** For each partition of the step that its broker leads, the offset behind the last one that is saved or given up. */
+/**
+ * The offset at which the copy begins, for each partition of the step that its broker leads. It is the one after the
+ * last offset that is saved or given up.
+ */
 function unsavedEndsOf({ broker, partitions }: Step, { reading, incident }: Assessment): WantedRecords[] {
   return partitions.flatMap(({ topic, partition }) => {
     const evidence = reading.logs.get(partitionName({ topic, partition }))

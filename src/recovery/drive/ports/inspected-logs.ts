@@ -19,7 +19,9 @@ export class InspectedLogCache {
   /** By the path of the log's folder. */
   readonly #logs = new Map<string, { readonly fingerprint: string; readonly log: InspectedLog }>()
 
-  /** Works as `inspectDirs`. If the caller names the `unchanged` logs itself, only those are reused. */
+  /**
+   * Inspects like `inspectDirs`, but reuses cached logs. If the caller passes `unchanged`, only those logs are reused.
+   */
   async inspect(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
     // The fingerprints come first, so that a change during the inspection makes them differ from the next ones.
     const fingerprints = new Map((await Promise.all(dirs.map((dir) => fingerprintsIn(dir, options)))).flat())
