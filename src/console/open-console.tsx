@@ -7,10 +7,10 @@ import type { ConsoleServices } from './model/services.js'
 import { lookOf } from './terminal/look.js'
 import { type AppEnd, runFullScreen } from './terminal/terminal.js'
 
-/** A screen reader speaks every change, so what changes by itself waits this long. */
+/** A screen reader speaks every change, so changes that the operator did not cause are shown at most this often. */
 const SPOKEN_QUIET_MS = 10_000
 
-/** Opens the console. Resolves when it was left and nothing is half done, with what is to be printed then. */
+/** Opens the console. Resolves once the operator has quit and running work has stopped, with the text to print then. */
 export async function openConsole(
   place: Place,
   services: ConsoleServices,

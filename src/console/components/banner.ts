@@ -21,7 +21,7 @@ export interface Warning {
   readonly stepId?: string
 }
 
-/** All that the operator must know whatever is on the screen, the gravest first. */
+/** The warnings that the operator must see on every tab, the most severe first. */
 export function warningsOf({ watched, steps, outage, choicesProblem }: ConsoleData): Warning[] {
   const { snapshot, failure, failingSince } = watched
   const { assessment, problem } = steps
@@ -30,7 +30,7 @@ export function warningsOf({ watched, steps, outage, choicesProblem }: ConsoleDa
   const since =
     failingSince && snapshot && `Since ${clockText(failingSince)}. This is the state of ${clockText(snapshot.readAt)}. `
   const urgent = assessment?.steps.find(({ isUrgent }) => isUrgent)
-  const alarms = (outage?.alarms ?? []).filter((alarm) => urgent === undefined || !answers(urgent, alarm))
+  const alarms = (outage?.alarms ?? []).filter((alarm) => urgent === undefined || !coversAlarm(urgent, alarm))
   const doubts = (snapshot?.problems ?? []).filter(
     ({ code, broker }) =>
       code === 'hiddenTopics' || code === 'fromControllers' || (code === 'staleView' && broker !== null),
@@ -40,7 +40,7 @@ export function warningsOf({ watched, steps, outage, choicesProblem }: ConsoleDa
     ...(urgent === undefined ? [] : [dangerOf(urgent)]),
     ...all('ALARM', 'danger', alarmTexts(alarms)),
     ...all('NO STEPS', 'warning', [problem]),
-    ...all('', 'offline', assessment === null ? [] : ofAssessment(assessment)),
+    ...all('', 'offline', assessment === null ? [] : assessmentTexts(assessment)),
     ...all('', 'warning', [choicesProblem, snapshot && viewIsOld(snapshot), ...doubts.map(({ text }) => text)]),
   ]
 }
@@ -49,26 +49,26 @@ function dangerOf({ id, title, reason }: Step): Warning {
   return { label: 'DANGER', text: `${title} ${reason}`, token: 'danger', stepId: id }
 }
 
-/** Each frame asks, and these sentences count all partitions. */
-const known = new WeakMap<Assessment, readonly (string | null)[]>()
+/** Caches these sentences, because every frame needs them, and computing them scans all partitions. */
+const assessmentTextsCache = new WeakMap<Assessment, readonly (string | null)[]>()
 
-function ofAssessment(assessment: Assessment): readonly (string | null)[] {
-  const texts = known.get(assessment) ?? [
+function assessmentTexts(assessment: Assessment): readonly (string | null)[] {
+  const texts = assessmentTextsCache.get(assessment) ?? [
     ...shownOutcomeLines(assessment),
     ...serviceFaultTexts(assessment),
     nearlyFullText(assessment.reading.snapshot),
   ]
-  known.set(assessment, texts)
+  assessmentTextsCache.set(assessment, texts)
   return texts
 }
 
 /** Whether the reason of an urgent step already says what an alarm says. */
-function answers({ kind, broker }: Step, alarm: Alarm): boolean {
+function coversAlarm({ kind, broker }: Step, alarm: Alarm): boolean {
   if (kind === 'stop') return alarm.broker === broker
   return alarm.code === (kind === 'disableUnclean' ? 'uncleanElection' : kind === 'acknowledgeWiped' ? 'wiped' : null)
 }
 
-/** One text for each kind of alarm: the gravest in full, and the other brokers by name. */
+/** One text for each alarm code. It gives the first alarm in full, and only names the brokers of the others. */
 function alarmTexts(alarms: readonly Alarm[]): string[] {
   return [...groupBy(alarms, ({ code }) => code).values()].map(([first, ...others]) => {
     const brokers = others.flatMap(({ broker }) => broker ?? [])
@@ -82,8 +82,8 @@ export function keepStoppedText(assessment: Assessment): string | null {
   return brokers.length === 0 ? null : `Do NOT start ${brokerList(brokers)} yet.`
 }
 
-/** Whose turn it is. The Steps tab says that itself. */
-function turnOf({ work, steps: { assessment } }: ConsoleData): Warning[] {
+/** The line that says what is running, or which step is next. The Steps tab does not need it. */
+function activityOf({ work, steps: { assessment } }: ConsoleData): Warning[] {
   if (work !== null)
     return [
       { label: work.isByHand ? 'WAITING FOR YOU' : 'RUNNING', text: work.step?.title ?? work.text, token: 'title' },
@@ -96,23 +96,24 @@ function turnOf({ work, steps: { assessment } }: ConsoleData): Warning[] {
 
 interface BannerRoom {
   readonly isOnSteps: boolean
-  /** A dialog or a question lies over the tab. */
+  /** Whether a dialog or a question covers the tab. */
   readonly isCovered: boolean
   readonly width: number
   readonly rows: number
 }
 
-/** The warnings in at most so many rows. The last row then names the key that shows them whole. */
+/** Lays the warnings out in at most `rows` rows. If they do not fit, the last row names the key that shows them all. */
 export function bannerLines(
   data: ConsoleData,
   { isOnSteps, isCovered, width, rows }: BannerRoom,
   { glyphs }: Look,
 ): Line[] {
   const all = warningsOf(data)
-  // A question needs the room, and the Steps tab has the losses in its figures.
+  // Only warnings with a label are shown above a dialog or a question, which needs the room. The same holds on the
+  // Steps tab once no step is left, because its figures already show the losses.
   const grave = all.filter((warning) => warning.label !== '' && !isAskedAbout(warning, data))
   const ended = data.steps.assessment?.steps.length === 0 && isOnSteps
-  const warnings = isCovered || ended ? grave : isOnSteps ? all : [...all, ...turnOf(data)]
+  const warnings = isCovered || ended ? grave : isOnSteps ? all : [...all, ...activityOf(data)]
   const lines = warnings.flatMap(({ label, text, token }) =>
     wrapSentence(`${label === '' ? '' : `${label}: `}${text}`, width - 1).map((part, index): Line => {
       if (index > 0 || label === '') return [' ', span(token, part)]

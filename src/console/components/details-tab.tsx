@@ -17,12 +17,12 @@ interface DetailsTabProps<Row> {
   readonly columns: readonly Column<Row>[]
   readonly rows: readonly Row[]
   readonly keyOf: (row: Row) => string
-  /** The title and the text of the lower panel. `row` undefined: the list is empty. */
+  /** Returns the title and the text of the lower panel. `row` is undefined if the list is empty. */
   readonly details: (row: Row | undefined) => readonly [string, Document]
   readonly show: (title: string, document: Document) => void
 }
 
-/** A table, and below it the details of the selected row. Enter opens them whole. */
+/** A table, with the details of the selected row below it. Enter opens the details in full. */
 export function DetailsTab<Row>({ title, columns, rows, keyOf, details, show }: DetailsTabProps<Row>) {
   const look = useContext(LookContext)
   const { width, height } = useContext(Room)

@@ -3,7 +3,7 @@ import { type Document, type Fact, facts } from '../../views/document.js'
 import { pad } from '../../views/layout/cut.js'
 import { type Span, span } from '../../views/layout/line.js'
 
-/** The same document with its facts in two columns, where each of them fits one. That leaves the steps more rows. */
+/** Lays a document's facts out in two columns wherever both of a pair fit, which leaves more rows for the steps. */
 export function inTwoColumns(document: Document, width: number): Document {
   return document.flatMap((block): Document => {
     if (!('facts' in block)) return [block]

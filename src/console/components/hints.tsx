@@ -6,7 +6,9 @@ import { TextLine } from './line.js'
 
 export type Hint = readonly [key: string, action: string]
 
-/** The keys that matter now, in the last row. Where they do not fit, the last two stay, and those before them go. */
+/**
+ * Shows the available keys in the last row. If they do not fit, hints are dropped from the end, except the last two.
+ */
 export function Hints({ hints }: { readonly hints: readonly (Hint | false)[] }) {
   const { width } = useContext(Room)
   const hasKeyboard = useContext(HasKeyboard)

@@ -34,7 +34,7 @@ export function Lines({ lines }: { readonly lines: readonly Line[] }) {
   return lines.map((line, row) => <TextLine key={row} line={line} />)
 }
 
-/** A short document in lines of this width. */
+/** Renders all lines of a document at this width. Use `usePanelLines` for a long one. */
 export function linesOf(document: Document, width: number, { glyphs }: Look): Line[] {
   return documentLines(document, { width, all: true, glyphs }).map((make) => make())
 }

@@ -12,14 +12,14 @@ import { type Hint, Hints } from './hints.js'
 import { Lines } from './line.js'
 import { FRAME, Panel } from './panel.js'
 
-/** The lines of a document in a panel of this room, each made when it is shown. */
+/** The lines of a document at the width of a panel. Each is a function, so that only visible lines are rendered. */
 export function usePanelLines(document: Document): readonly (() => Line)[] {
   const { glyphs } = useContext(LookContext)
   const width = useContext(Room).width - FRAME.width
   return useMemo(() => documentLines(document, { width, all: true, glyphs }), [document, width, glyphs])
 }
 
-/** Scrolls `height` rows through the lines. No key moves further than `most` rows. */
+/** Scrolls a window of `height` rows through the lines. One key moves it by at most `most` rows. */
 export function useScroll(lines: readonly (() => Line)[], height: number, most = Infinity, hasLetters = true) {
   const { glyphs } = useContext(LookContext)
   const [wanted, scrollTo] = useState(0)
@@ -37,7 +37,7 @@ interface PagerProps {
   readonly onClose: () => void
 }
 
-/** A document that fills the room, and scrolls. */
+/** Shows a document in a scrolling panel that fills the available area. */
 export function Pager({ title, document, hints = [], onClose }: PagerProps) {
   const height = useContext(Room).height - 1
   const { shown, more } = useScroll(usePanelLines(document), height - FRAME.height)

@@ -5,13 +5,13 @@ import { LookContext } from '../terminal/look.js'
 import { Area, Room, type Size } from '../terminal/screen.js'
 import { TextLine } from './line.js'
 
-/** What a panel's border and padding take. */
+/** The columns and rows that a panel's border and padding take up. */
 export const FRAME: Size = { width: 4, height: 2 }
 
 interface PanelProps {
   readonly title: Line
   readonly footer?: Line
-  /** With the border. */
+  /** The height in rows, including the border. */
   readonly height: number
   readonly children: ReactNode
 }

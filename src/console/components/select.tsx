@@ -14,9 +14,9 @@ interface SelectProps<Option> {
   readonly title: string
   readonly columns: readonly Column<Option>[]
   readonly options: readonly Option[]
-  /** The index that is selected at first. -1: none, so that Enter alone answers nothing. */
+  /** The index that is selected at first. With -1 nothing is selected, so that Enter alone gives no answer. */
   readonly initial: number
-  /** Stands below the options. */
+  /** Returns the help text for the selected option, which is shown below the list. */
   readonly explain: (option: Option | undefined) => Document
   readonly onSelect: (option: Option) => void
   readonly onCancel: () => void

@@ -9,21 +9,21 @@ import { LookContext } from '../terminal/look.js'
 import { Room } from '../terminal/screen.js'
 import { Lines } from './line.js'
 
-/** Columns before each row, for the cursor and the mark. */
+/** The screen columns to the left of each row, which hold the cursor and the mark. */
 const GUTTER = 3
 
 interface TableProps<Row> {
-  /** A column without a width is measured, which a long table has no time for. */
+  /** A column without `min` and `want` gets its width by measuring cells, which is slow in a long table. */
   readonly columns: readonly Column<Row>[]
   readonly cursor: Omit<Cursor<Row>, 'reset'>
   readonly isMarked?: (row: Row) => boolean
-  /** Rows of the room that are taken by something above the table. */
+  /** The number of rows of the available area that something above the table uses. */
   readonly above?: number
-  /** False: j and k belong to a line of text. */
+  /** Whether j and k move the cursor. Pass false while they are typed into a text field. */
   readonly hasLetters?: boolean
 }
 
-/** The titles, and the rows around the cursor. Only those are formatted, so a table may have 200,000. */
+/** Shows the column titles and the rows around the cursor. Only visible rows are formatted, so there may be 200,000. */
 export function Table<Row>({ columns, cursor, isMarked, above = 0, hasLetters = true }: TableProps<Row>) {
   const { glyphs } = useContext(LookContext)
   const { width, height } = useContext(Room)
@@ -43,7 +43,7 @@ export function Table<Row>({ columns, cursor, isMarked, above = 0, hasLetters = 
     const mark = isMarked?.(row) ? span('marked', glyphs.mark) : ' '
     const cells = spansOf(layout.row(row))
     if (first.current + at !== index) return [' ', mark, ' ', ...cells]
-    // An inverse bar would look empty, so only the first cell is highlighted.
+    // A bar in inverse video would look empty, so only the first cell of the selected row is highlighted.
     return [span('title', glyphs.cursor), mark, ' ', span('selected', textOf(cells[0] ?? '')), ...cells.slice(1)]
   })
   return <Lines lines={[[' '.repeat(GUTTER), ...spansOf(layout.titles)], ...lines]} />

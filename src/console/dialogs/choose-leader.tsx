@@ -28,7 +28,7 @@ interface Option {
   readonly leads: Span
   readonly cost: Span
   readonly help: Document
-  /** Null: it can lead none of the partitions. */
+  /** How this option changes the operator's choices. Null if the broker can lead none of the partitions. */
   readonly choice: { readonly change: (draft: Draft) => Draft; readonly notice: string } | null
 }
 
@@ -68,7 +68,7 @@ export function ChooseLeader({ assessment, partitions, onClose, onChosen }: Choo
   )
 }
 
-/** Beside "at least 100", a bare "unknown" would make the cheapest choice look the worst. */
+/** Formats a loss. It says "none known", because beside "at least 100", "unknown" would look like the worse choice. */
 function costCell(loss: ShownLoss | null): Span {
   const isNoneKnown = loss?.known === null && loss.atLeast === 0 && loss.all !== true && loss.allIn === undefined
   return isNoneKnown ? span('unknown', 'none known') : truncationCell(loss)

@@ -32,7 +32,7 @@ export function useDryRunDocument(path: DryRunPreview | null | undefined) {
   }, [path, width])
 }
 
-/** Where the steps for marked partitions reach beyond those, and what they leave for later. */
+/** Says which unmarked partitions the steps for the marked ones also affect, and what they leave for later. */
 function markedTexts({ dryRun: { assessment, steps, totals } }: DryRunPreview): (string | null)[] {
   const { selection } = assessment.choices
   if (selection?.kind !== 'named') return []
@@ -55,7 +55,7 @@ function markedTexts({ dryRun: { assessment, steps, totals } }: DryRunPreview): 
   ]
 }
 
-/** What `r` would do. It stays as it was worked out, so that its lines do not move while they are read. */
+/** Shows what the key `r` would do. The dry run is not refreshed, so that its lines do not move while they are read. */
 export function DryRun({ selection, onClose }: { readonly selection: Selection | null; readonly onClose: () => void }) {
   const { model, data } = useConsole()
   const { assessment, isCurrent } = data.steps

@@ -10,7 +10,10 @@ import { useAsync } from '../hooks/use-async.js'
 import { useConsole } from '../hooks/use-console.js'
 import { type ConsoleData, commandOn, type Place } from '../model/console-data.js'
 
-/** The warnings in full, what `incident show` prints, and what this console has seen. Only that last part grows, so no line moves. */
+/**
+ * Shows the warnings in full, the incident summary, and the events that this console has seen. Only the events are
+ * updated while the dialog is open. They come last, so that no line moves while it is read.
+ */
 export function Incident({ onClose }: { readonly onClose: () => void }) {
   const { model, data: now } = useConsole()
   const [data] = useState(now)

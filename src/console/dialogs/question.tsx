@@ -22,7 +22,7 @@ export function QuestionDialog({ question }: { readonly question: OpenQuestion }
   const redraws = useContext(Redraws)
   const hasKeyboard = useContext(HasKeyboard)
   const drawnMs = useDrawn(true)
-  // What was seen and typed on a screen of another size does not count.
+  // The key resets the confirmation after a redraw, since the lines that were seen at the old size no longer count.
   if (question.kind === 'confirmation') return <Confirmation key={redraws} question={question} />
   // A question can appear at any moment, and a key that was meant for the list must not answer it.
   return (
@@ -32,10 +32,10 @@ export function QuestionDialog({ question }: { readonly question: OpenQuestion }
   )
 }
 
-/** Ink draws a frame up to 34 ms late. A question waits this long, and then until the terminal has taken that frame. */
+/** Ink draws a frame up to 34 ms late. A question waits this long, and then until the output is flushed. */
 const DRAWN_MS = 150
 
-/** The time from which the terminal shows what was rendered when `isRendered` became true. Null: it does not yet. */
+/** Returns the time at which the terminal showed the frame in which `isRendered` became true. Null until then. */
 function useDrawn(isRendered: boolean): number | null {
   const { stdout } = useStdout()
   const [drawnMs, setDrawnMs] = useState<number | null>(null)
@@ -99,8 +99,8 @@ function FreeText({ question: { title, body, label, initial, answer } }: Asking<
 const NO_DETAILS: Document = []
 
 /**
- * The phrase counts only if it is typed after every line of the question has been on the screen. Until then there is
- * no prompt, and keys other than those that scroll or cancel do nothing. A paste never counts.
+ * Asks the operator to type a phrase. It counts only if it is typed after every line of the question has been on the
+ * screen. Until then there is no prompt, and only the keys that scroll or cancel work. A paste never counts.
  */
 function Confirmation({ question }: Asking<'confirmation'>) {
   const { phrase, others = {}, answer } = question
@@ -114,7 +114,7 @@ function Confirmation({ question }: Asking<'confirmation'>) {
   const rows = height - FRAME.height
   const [seen, setSeen] = useState(0)
   const isRead = seen >= required.length
-  // End moves by one page as long as lines are unread, so that it cannot jump over them.
+  // While lines are unread, the End key moves by only one page, so that it cannot jump over them.
   const { shown, end, more } = useScroll(lines, rows, isRead ? Infinity : rows, false)
   if (isShown && end > seen) setSeen(end)
 

@@ -7,7 +7,7 @@ export interface Loaded<Value> {
   readonly problem: string | null
 }
 
-/** Runs `load` whenever it changes, one call at a time. A call that is outdated before its turn is left out. */
+/** Runs `load` whenever it changes, one call at a time. A queued call is skipped if `load` has changed again. */
 export function useAsync<Value>(load: () => Promise<Value>): Loaded<Value> {
   const [loaded, setLoaded] = useState<Loaded<Value>>({ value: null, problem: null })
   const previous = useRef(Promise.resolve())

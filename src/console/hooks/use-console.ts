@@ -4,7 +4,7 @@ import type { ConsoleModel } from '../model/console-model.js'
 
 export const ConsoleContext = createContext<{ readonly model: ConsoleModel; readonly data: ConsoleData } | null>(null)
 
-/** What is known of the cluster now, and the model that takes the operator's orders. */
+/** Returns the console's current data, and the model on which components call the operator's actions. */
 export function useConsole() {
   const value = useContext(ConsoleContext)
   if (value === null) throw new TypeError('a component of the console is rendered outside its App')

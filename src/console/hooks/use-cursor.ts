@@ -3,7 +3,7 @@ import { useMemo, useState } from 'react'
 
 export interface Cursor<Row> {
   readonly rows: readonly Row[]
-  /** -1: the list is empty. */
+  /** The index of the selected row, or -1 if the list is empty. */
   readonly index: number
   readonly row: Row | undefined
   move(rows: number): void
@@ -13,15 +13,22 @@ export interface Cursor<Row> {
 
 interface CursorOptions<Row> {
   readonly keyOf: (row: Row) => string
-  /** The selected row as it is now, once it has left the list. Absent: it stays as it was last listed. */
+  /**
+   * Returns the current state of a selected row that has left the list. Without it, the row is shown as last listed.
+   */
   readonly refreshed?: (row: Row) => Row
-  /** The cursor follows this index until it is moved. Absent: it stays on the row that was first. */
+  /**
+   * The cursor follows this index until the operator moves it. Without it, the cursor stays on the initial first row.
+   */
   readonly follows?: number
 }
 
 /**
- * The selected row of a list that changes by itself. The selection is a key, never a place. A selected row that leaves
- * the list stays in it until the cursor moves, so that a key can never hit the row that has taken its place.
+ * Tracks the selected row of a list that changes by itself. The selection is the row's key, never its index.
+ *
+ * A selected row that leaves the list is still shown until the cursor moves. Example: orders-1 gets a leader just as
+ * the operator presses a key. That key must not act on orders-2, which has taken its place among the offline
+ * partitions.
  */
 export function useCursor<Row>(listed: readonly Row[], { keyOf, refreshed, follows }: CursorOptions<Row>): Cursor<Row> {
   const [selected, select] = useState<{ readonly row: Row; readonly index: number } | null>(null)

@@ -2,14 +2,14 @@ import { useRef } from 'react'
 import { useKeys } from '../terminal/use-keys.js'
 
 /**
- * A held page key turns at most one page in this time. Each page redraws the screen, and a slow line would otherwise
- * go on showing old pages long after the key is released.
+ * A page key that is held down turns at most one page in this time. Each page redraws the screen, and a slow connection
+ * would otherwise go on showing old pages long after the key is released.
  */
 const PAGE_MS = 160
 
 /**
- * The keys that move through rows. `move` gets their distance, which is infinite for Home and End.
- * `hasLetters` false: j and k belong to a line of text.
+ * Binds the keys that move through rows. `move` gets the distance in rows, which is infinite for Home and End. Pass
+ * false for `hasLetters` while j and k are typed into a text field.
  */
 export function useMoves(move: (rows: number) => void, pageRows: number, hasLetters = true): void {
   const turnedMs = useRef(Number.NEGATIVE_INFINITY)

@@ -16,7 +16,10 @@ export interface Place {
   readonly savedAs: string | null
   readonly readOnly: boolean
   readonly colour: ProfileColour | null
-  /** The words by which this program was started, and those that connect it. They make commands to copy, and hold no secret. */
+  /**
+   * The arguments that start this program, and those that connect it to the cluster. The console builds the commands
+   * that it displays from them, so they hold no secret.
+   */
   readonly program: readonly string[]
   readonly connectionOptions: readonly string[]
   /** False in a demo, whose files are deleted at its end. */
@@ -36,9 +39,9 @@ export function commandOn({ program, connectionOptions }: Place, ...words: reado
 export interface Work {
   /** Null: the work belongs to no step, as the first reading does. */
   readonly step: Step | null
-  /** What it reads or waits for. */
+  /** What the driver is reading or waiting for. */
   readonly text: string
-  /** It waits until the operator has done the step on a host. */
+  /** Whether the driver waits for the operator to do the step on a host. */
   readonly isByHand: boolean
   /** The finished share from 0 to 1, with the amount and the time left. Null: nothing is measured. */
   readonly progress: { readonly share: number | null; readonly text: string } | null
@@ -47,7 +50,7 @@ export interface Work {
   readonly commands: readonly (readonly string[])[]
 }
 
-/** How a run has ended, unless the steps show that. paused: nothing has failed. */
+/** How a run has ended, if the steps do not show that. `paused` means that it stopped without a failure. */
 export interface RunEnd {
   readonly kind: 'done' | 'paused' | 'failed'
   readonly texts: readonly string[]
@@ -59,30 +62,32 @@ export type Question = { readonly title: string; readonly body: Document } & (
   | { readonly kind: 'text'; readonly label: string; readonly initial: string }
   | {
       readonly kind: 'confirmation'
-      /** The text that agrees. It counts only once all of `body` has been on the screen. */
+      /** The text that confirms. It counts only once all of `body` has been on the screen. */
       readonly phrase: string
       /** Other words that can be typed, each with its effect. */
       readonly others?: Readonly<Record<string, string>>
-      /** Follows `body`, and need not be read. */
+      /** Further text below `body`, which the operator need not scroll through. */
       readonly details?: Document
-      /** The dry run that is to be approved. Its figures and steps come before `body`. */
+      /**
+       * The dry run that is to be approved. Its figures and steps follow `body`, and must also have been on the screen.
+       */
       readonly dryRun?: DryRunPreview
     }
 )
 
 export type OpenQuestion = Question & { readonly id: number; answer(text: string | null): void }
 
-/** All that the components display. Each change makes a new object. */
+/** Everything that the components display. It is immutable, so each change makes a new object. */
 export interface ConsoleData extends Watched {
   readonly place: Place
   readonly watched: WatchedCluster
-  /** What is remembered of the log directories. Null: it has not been loaded. */
+  /** What was last seen of the log directories, as it is stored on this machine. Null until it is loaded. */
   readonly directories: SeenCluster | null
   readonly choices: OperatorChoices
   /** Why the choices or the contents of directories cannot be read or kept. */
   readonly choicesProblem: string | null
   readonly directoriesProblem: string | null
-  /** Null: no recovery runs. */
+  /** What the driver is doing. Null while no recovery runs. */
   readonly work: Work | null
   readonly question: OpenQuestion | null
   readonly runEnd: RunEnd | null

@@ -8,7 +8,7 @@ import { shownOutcomeLines } from '../../views/outcome.js'
 import { heldSentences } from '../../views/supervised-nodes.js'
 import { type ConsoleData, commandOn } from './console-data.js'
 
-/** What stays on the normal screen: where things stand, and how to go on. */
+/** The text that is printed when the console closes: the state of the cluster, and how to go on. */
 export function farewellOf({ place, watched, steps: { assessment } }: ConsoleData): Document {
   const newest = assessment?.reading.snapshot
   const snapshot = newest && watched.snapshot && newest.readAt > watched.snapshot.readAt ? newest : watched.snapshot

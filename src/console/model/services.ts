@@ -9,18 +9,22 @@ import type { DrivePorts } from '../../recovery/drive/ports/performing.js'
 import type { RecordPorts } from '../../recovery/read/read-assessment.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
 
-/** The cluster and this machine, as the command hands them to the console. */
+/**
+ * The console's dependencies, which the command supplies: the cluster client, this machine's stores and the settings.
+ */
 export interface ConsoleServices
   extends Pick<DrivePorts, 'cluster' | 'journals' | 'folders' | 'replayRate' | 'requestTimeoutMs'> {
   readonly recordPorts: RecordPorts & DiskDeclarationPorts
   readonly drafts: DraftStorage
   readonly method: MethodChoice
   readonly refreshMs: number
-  /** How long the logs of offline partitions may take. */
+  /** How long to wait for the replicas of offline partitions to report their logs. */
   readonly recoveryDurationMs: number
-  /** Null: the cluster is not a demo's. */
+  /** Null unless the cluster is that of a demo. */
   readonly demo: DemoHands | null
-  /** The summary of an incident with this machine's reports, and the reports that cannot be read. */
+  /**
+   * Builds an incident's summary with the reports on this machine. `problems` names the reports that cannot be read.
+   */
   summary(
     clusterId: string,
     progress: Progress,
@@ -31,7 +35,7 @@ export interface ConsoleServices
 export interface DemoHands {
   /** The true state of the disk that is asked about. Null: only paths are asked for. */
   stateOf(question: StepQuestion): DiskAnswer | null
-  /** Mounts what can be read of a disk in this state. */
+  /** Mounts whatever can be read of a disk in this state, and resolves to its paths. */
   pathsOf(question: StepQuestion, disks: DiskAnswer | null): Promise<readonly string[]>
   /** Stops or starts the step's broker, after any work on its disks that the step names. */
   onHost(step: Step): Promise<void>

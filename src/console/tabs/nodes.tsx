@@ -20,7 +20,7 @@ import type { ConsoleData } from '../model/console-data.js'
 
 interface NodeRow {
   readonly id: number
-  /** Null: it is only a controller. */
+  /** Null if the node is not a known broker, as with a dedicated controller. */
   readonly broker: Broker | null
   readonly controller: ReturnType<typeof controllerRole>
   /** Null: the quorum does not report it as a voter. */

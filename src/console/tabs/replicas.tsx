@@ -16,7 +16,7 @@ import { type ConsoleData, commandOn } from '../model/console-data.js'
 import { type Look, LookContext } from '../terminal/look.js'
 import { Room } from '../terminal/screen.js'
 
-/** The rows of the panel for so many replicas: its border, the titles, the bars and one sentence. */
+/** The height of the panel for this many replicas: its border, the titles, one bar for each replica, and a sentence. */
 export function replicasHeight(replicas: number): number {
   return FRAME.height + Math.max(2, replicas) + 2
 }
@@ -59,7 +59,7 @@ function remark({ state, kafkaTakes, chosen }: Comparison, { verdicts }: Assessm
   return sentences([waits + kafka], kafkaTakes.kind === 'broker' && kafkaTakes.broker !== chosen ? 'warning' : 'muted')
 }
 
-/** A partition that has a leader, or whose logs have not been read. */
+/** The panel's text for a partition without a comparison, because it has a leader or its logs are not read yet. */
 function withoutLogs(row: PartitionRow, snapshot: ClusterSnapshot | null): Document {
   const state = stateOf(row)
   if (state.leader === null || snapshot === null) return sentences(['Its logs are being read.'], 'muted')

@@ -14,7 +14,7 @@ import { progressBar } from '../components/progress-bar.js'
 import type { Work } from '../model/console-data.js'
 import type { Look } from '../terminal/look.js'
 
-/** A row of the one list that is the dry run, the approval, the progress and the result. */
+/** A row of the list of steps. The same list shows the dry run, the approval, the progress and the result. */
 export interface StepRow {
   readonly number: string
   readonly step: StepSummary
@@ -33,7 +33,7 @@ export function stepRows({ dryRun, onHosts }: DryRunPreview): StepRow[] {
   return [...done, ...left].map((row) => ({ ...row, number: numberOf(row.step) }))
 }
 
-/** `work`: its step shows the progress in the place of its forecast. */
+/** The columns of the list. The step that `work` is running shows its progress instead of its forecast effects. */
 export function stepColumns(look: Look, work: Work | null): Column<StepRow>[] {
   const isRunning = ({ step, forecast }: StepRow): boolean => forecast !== null && step.id === work?.step?.id
   const { ok, current } = look.isSpoken ? { ok: 'done', current: 'running' } : look.glyphs
@@ -54,7 +54,7 @@ export function stepColumns(look: Look, work: Work | null): Column<StepRow>[] {
             ? listed(effectsOf(row))
             : [...progressBar(progress.share, 10, look), ` ${progress.text}`]
         if (room === null || effect.length === 0) return title
-        // The effects stand in one column, and take room from a long title only as far as they need it.
+        // The effects are aligned in one column. A long title is shortened only as far as they need the room.
         const column = Math.floor(room.width * 0.45)
         const titleWidth = Math.max(column, Math.min(lineWidth(title), room.width - lineWidth(effect) - 2))
         const cut = cutLine(title, titleWidth, look.glyphs.ellipsis)
@@ -64,7 +64,7 @@ export function stepColumns(look: Look, work: Work | null): Column<StepRow>[] {
   ]
 }
 
-/** The steps for an approval, where nothing may be cut. Effects that do not fit beside their title stand below it. */
+/** Lays the steps out for an approval, where no text may be shortened. Effects that do not fit go below their title. */
 export function wholeSteps(rows: readonly StepRow[], width: number): Document {
   const indent = Math.max(0, ...rows.map(({ number }) => number.length)) + 2
   const room = width - indent
@@ -99,14 +99,16 @@ function inLines(phrases: readonly Span[], width: number): Span[][] {
 const listed = (phrases: readonly Span[]): Span[] =>
   phrases.flatMap((part, index) => (index === 0 ? part : [', ', part]))
 
-/** The recorded title of a deleted save begins with a number of records, which in a list reads like a loss. */
+/** A step's title in the list. That of `deleteSave` is reworded, since its number of records would read like a loss. */
 export function titleOf({ step }: StepRow): string {
   return step.kind === 'deleteSave'
     ? `Delete the safety copy of ${partitionsText(step.partitions)}, which is no longer needed`
     : step.title.replace(/\.$/, '')
 }
 
-/** What the step does, the gravest first. It uses only the forecast, so it holds for every kind of step. */
+/**
+ * The effects of a step in short phrases, the worst first. It uses only the forecast, so it works for any kind of step.
+ */
 function effectsOf({ forecast, isByHand }: StepRow): Span[] {
   if (forecast === null) return []
   const { totals, risks, replays, step } = forecast
@@ -127,7 +129,7 @@ function effectsOf({ forecast, isByHand }: StepRow): Span[] {
   return effects.filter((effect) => effect !== false)
 }
 
-/** The approval and the step's details have a whole sentence for each. */
+/** A short phrase for each risk. The approval and the step's details explain each in a whole sentence. */
 const RISK_PHRASES: Readonly<Record<StepRiskCode, string>> = {
   committedLoss: 'some committed',
   empty: 'an empty log leads',

@@ -51,7 +51,7 @@ const STYLES: Readonly<Record<Token, Style>> = {
   'label.gray': { colour: 'whiteOnGray', bold: true },
 }
 
-/** The props of the Text that shows this meaning. */
+/** The props of Ink's `Text` that show a token, such as `danger`, on this terminal. */
 export function styleOf(token: Token, { hasColours, isSpoken }: Look): TextProps {
   const { colour, ...attributes } = STYLES[token]
   if (isSpoken) return {}

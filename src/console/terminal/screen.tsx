@@ -8,10 +8,10 @@ export interface Size {
   readonly height: number
 }
 
-/** The room of the component below it, in columns and rows. */
+/** The columns and rows that are available to the components inside this context. */
 export const Room = createContext<Size>({ width: 79, height: 23 })
 
-/** Counts the times that the terminal was resized or taken back from the shell. Each has erased what was on it. */
+/** Counts how often the terminal was resized, or the app was resumed after Ctrl-Z. Both erase the screen. */
 export const Redraws = createContext(0)
 
 const SMALLEST = { columns: 60, rows: 20 }
@@ -56,7 +56,8 @@ function Sized({ onInterrupt, children }: Omit<ScreenProps, 'look'>) {
   // A serial line reports no size.
   const [columns, rows] = [stdout.columns || 80, stdout.rows || 24]
   const fits = columns >= SMALLEST.columns && rows >= SMALLEST.rows
-  // Ink clears the screen for each frame that fills the last row, and its erasing of a line takes the last column too.
+  // Leave the last row and column unused. Ink clears the screen for each frame that fills the last row, and its erasing
+  // of a line also erases the last column.
   const room = { width: Math.max(columns, SMALLEST.columns) - 1, height: Math.max(rows, SMALLEST.rows) - 1 }
   return (
     <Redraws value={redraws}>

@@ -5,7 +5,7 @@ import { uncaughtError } from '../../lib/text/error-text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import type { Look } from './look.js'
 
-/** How an app has ended. failed: by a mistake of the program. */
+/** How an app has ended. `failed` means an uncaught error in this program. */
 export type AppEnd =
   { readonly kind: 'quit'; readonly exit: number } | { readonly kind: 'failed'; readonly error: unknown }
 
@@ -15,11 +15,14 @@ export interface TerminalControl {
   suspend(): void
 }
 
-/** Reports of the mouse that an earlier program has left on would be read as keys. */
+/** Switches mouse reporting off. If an earlier program has left it on, its reports would be read as keys. */
 const NO_MOUSE = '\x1b[?9l\x1b[?1000l\x1b[?1002l\x1b[?1003l'
 const CLEAR = '\x1b[2J\x1b[H'
 
-/** The alternate screen, no cursor, no wrapping, bracketed paste. The screen is cleared because not all terminals have a second one. */
+/**
+ * Switches to the alternate screen, hides the cursor, turns line wrapping off and bracketed paste on. The screen is
+ * also cleared, because not all terminals have an alternate one.
+ */
 const FULL_SCREEN = {
   enter: `${NO_MOUSE}\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?2004h${CLEAR}`,
   leave: `\x1b[0m${CLEAR}\x1b[?2004l\x1b[?7h\x1b[?25h\x1b[?1049l`,
@@ -28,10 +31,10 @@ const SPOKEN = { enter: `${NO_MOUSE}\x1b[?2004h`, leave: '\x1b[?2004l\n' }
 
 const END_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const
 
-/** A job that no shell controls is not stopped, and goes on after this time. */
+/** SIGTSTP does not stop a process that no shell controls, so the app resumes by itself after this time. */
 const STOP_MS = 250
 
-/** Runs an Ink app on the whole terminal. However it ends, the terminal is as it was. Never rejects. */
+/** Runs an Ink app on the whole terminal, and restores the terminal however the app ends. It never rejects. */
 export async function runFullScreen(look: Look, app: (control: TerminalControl) => ReactElement): Promise<AppEnd> {
   const { stdin, stdout } = process
   const { enter, leave } = look.isSpoken ? SPOKEN : FULL_SCREEN
@@ -69,7 +72,8 @@ export async function runFullScreen(look: Look, app: (control: TerminalControl) 
   }
   const onExit = (): void => giveBack()
 
-  // These stay: work that ends cleanly after the app must outlive a second signal, and a terminal that is gone.
+  // These handlers are never removed. Work that is still finishing after the app has closed must survive a second
+  // signal, or the loss of the terminal.
   for (const signal of END_SIGNALS) process.on(signal, onSignal)
   stdin.on('end', onHangUp).on('error', onHangUp)
   stdout.on('error', onHangUp)
@@ -91,15 +95,15 @@ export async function runFullScreen(look: Look, app: (control: TerminalControl) 
   return how
 }
 
-/** Node writes to a terminal synchronously, so an SSH session that hangs would stop an election half-way. */
+/** Node's writes to a terminal block by default, so an SSH session that hangs would stop an election half-way. */
 function setBlocking(isBlocking: boolean): void {
   ;(process.stdout as unknown as { _handle: { setBlocking(on: boolean): void } })._handle.setBlocking(isBlocking)
 }
 
-/** Lines of stderr that are kept. */
+/** The maximum number of lines that `holdStderr` keeps. */
 const HELD_LINES = 50
 
-/** Keeps warnings off the screen. The result prints the last of them. */
+/** Holds back output to stderr, which would garble the screen. The returned function prints its last lines. */
 function holdStderr(): () => void {
   const { stderr } = process
   const { write } = stderr

@@ -15,7 +15,7 @@ import type { KeyName } from './keys.js'
 export interface KeyPress {
   /** A `KeyName`, another character, or `paste`. */
   readonly name: string
-  /** What it adds to a line of text. */
+  /** The text that the key or the paste adds to a text field. */
   readonly text: string
   /** When it was read, by `performance.now()`. */
   readonly atMs: number
@@ -31,7 +31,7 @@ export const HasKeyboard = createContext(true)
 /** The marks around a bracketed paste. Ink removes their escape character. */
 const PASTE = { begin: '[200~', end: '[201~' }
 
-/** More characters at once than anyone types are a paste by a terminal that does not mark pastes. */
+/** Input that is longer than this cannot have been typed. It is a paste in a terminal that does not mark pastes. */
 const MOST_TYPED = 64
 
 /**
@@ -108,7 +108,7 @@ function pressesOf(input: string, key: Key): KeyPress[] {
   const named = NAMED.find(([flag]) => key[flag])
   if (named !== undefined) return [press(named[1])]
   if (key.ctrl) return [press(`ctrl-${input}`)]
-  // What is left of an escape sequence that Ink does not know, such as a report of the mouse.
+  // Ignore the rest of an escape sequence that Ink does not know, such as a mouse report.
   if (/^\[[0-?]*[ -/]*[@-~]$/.test(input)) return []
   const typed = [...input].map((one) => press(one === ' ' ? 'space' : (CONTROLS[one] ?? one), printable(one)))
   // Esc and a quick second key arrive like that key with Alt.
