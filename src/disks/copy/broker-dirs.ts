@@ -52,7 +52,7 @@ export async function openBrokerDirs(
   return opened
 }
 
-/** A running broker's checkpoints lag behind its logs, so they are left out. */
+/** Opens the directory of a running broker. Its checkpoints lag behind its logs, so they are left out. */
 async function runningDir(files: Disks, path: string): Promise<MountedLogDir> {
   const [identity, folders] = [await identityOf(files, path), groupBy(await files.list(path), withoutSuffix)]
   return {
@@ -100,7 +100,7 @@ export function refuseFolderInLogDir(folder: string): void {
   }
 }
 
-/** @throws RefusedError unless the folder is new, empty, or of a copy between the same brokers */
+/** @throws RefusedError unless the folder is new, empty, or holds an earlier copy between the same brokers */
 export async function refuseUsedFolder({ folder, clusterId, source }: CopyRequest, target: BrokerDirs): Promise<void> {
   const earlier = await readHeader(folder)
   if (earlier === null) {

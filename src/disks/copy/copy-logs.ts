@@ -34,7 +34,7 @@ import {
 } from './run-jobs.js'
 import { changedRefusal, copySourceLog, haveSameEnd, openSource } from './source-log.js'
 
-/** Displaced logs stay on the broker's disk only if it has this many times the space that the copy then needs. */
+/** A log that the copy replaces stays on the broker's disk only if this many times the needed space is free. */
 const HEADROOM = 2
 
 interface OpenedCopy {
@@ -59,8 +59,8 @@ export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
 }
 
 /**
- * Replaces the target's logs with the source's, one partition after the other. Run again with the same folder, it
- * finishes what a killed run left.
+ * Replaces the target's logs with the source's, one partition after the other. The replaced logs are called displaced,
+ * and are kept for an undo. A second run with the same folder finishes the work of a run that was killed.
  * @throws RefusedError, with nothing changed; InputFileError for a damaged journal in the folder
  */
 export async function copyLogs(request: CopyRequest, options: CopyOptions = {}): Promise<CopyResult> {

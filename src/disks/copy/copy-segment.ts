@@ -7,8 +7,8 @@ import { type WriteOptions, writeVerified } from './owned-files.js'
 import { PartitionRefusal } from './request.js'
 
 /**
- * Maximum bytes that are cached until they are verified. A damaged length, or preallocation, can make a scan read much
- * further ahead.
+ * Maximum bytes of a segment that are cached until the scan has verified them. The limit is needed because a damaged
+ * batch length, or a preallocated file, can make the scan read far ahead.
  */
 const KEPT_BYTES = 64 * 1024 * 1024
 

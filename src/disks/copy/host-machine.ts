@@ -93,7 +93,7 @@ export function hostMachine(disks: Disks, broker: number): Machine {
   }
 }
 
-/** Holds the broker down until the release, or until the shell ends. */
+/** Keeps the broker from starting by replacing its meta.properties, until the release or the shell's exit. */
 async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): Promise<Hold> {
   const started = `broker ${broker} was started meanwhile`
   const asides = `${stagingName('*')}/${SCRATCH}/${ASIDE}/*-[0-9]*`

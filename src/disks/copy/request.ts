@@ -66,7 +66,7 @@ export interface CopyCheck {
   readonly writtenBytes: number
   /** The folders beside the log directories that get displaced logs. */
   readonly keptIn: readonly string[]
-  /** Whether an interrupted run still holds the target down. The next run releases it, and may then refuse less. */
+  /** Whether an interrupted run still holds the target down. The next run releases it, which may lift refusals. */
   readonly isHeld: boolean
   readonly space: readonly Space[]
   readonly partitions: readonly PartitionCheck[]

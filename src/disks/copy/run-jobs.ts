@@ -47,7 +47,7 @@ export async function planPreservation(
   return { target, displacedBytes: target.bytes, keptAt, keptIn, leavingBytes }
 }
 
-/** `work` is null for a refused partition. */
+/** The plan for one partition. `work` is null if the partition is refused. */
 export type Job = PartitionCheck & { readonly work: PartitionWork | null }
 
 /** Bytes that stay free for checkpoints, the journal and directory entries. */
@@ -106,8 +106,8 @@ function bytesWrittenBy(work: PartitionWork | null): number {
 }
 
 /**
- * Computes the peak use of each file system, less what a killed run left there. The old and the new log both take space
- * in the log directory until the exchange.
+ * Computes the peak disk use on each file system. The old and the new log both take space in the log directory until
+ * the exchange. Files that a killed run left behind count as free space, because this run removes them.
  */
 async function spaceFor(disks: Disks, jobs: readonly Job[], folder: string): Promise<Space[]> {
   const systems = new Map<string, { path: string; freeBytes: number; used: number; peak: number }>()

@@ -22,7 +22,7 @@ interface IntactSegment {
 }
 
 /**
- * Opens the source log, which counts up to its last intact batch.
+ * Opens the source log. Only the part up to its last intact batch is copied.
  * @throws PartitionRefusal if its end is damaged, or if it is not the log that the caller saw
  */
 export async function openSource(source: ReplicaFolder, wanted: PartitionToCopy, depth: Depth): Promise<StoredLog> {

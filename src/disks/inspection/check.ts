@@ -41,7 +41,7 @@ export interface StartCheck {
   readonly byHand?: MessageText
   /** Set if this fault may make Kafka give up on the directory before it reads any log, which hides other faults. */
   readonly isMetFirst?: true
-  /** Set if the fault ends once another broker leads the partition or its records are saved, with no change on the disk. */
+  /** Set if the fault stops mattering once another broker leads the partition, or once its records are saved. */
   readonly endsOnceSecured?: true
   find(dir: LogDirFacts, facts: BrokerFacts): readonly FaultyPath[]
 }

@@ -38,7 +38,7 @@ export interface StartDiagnosis {
   readonly writable: ReadonlyMap<string, string>
   /** Whether the topic ids on disk were compared with a complete list of the cluster's partitions. */
   readonly isCompared: boolean
-  /** Whether the verdict assumes ZooKeeper mode because of the disks alone. */
+  /** Whether ZooKeeper mode was inferred from the disks alone, because the node's settings do not show it. */
   readonly isZookeeperAssumed: boolean
 }
 

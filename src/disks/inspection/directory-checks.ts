@@ -157,7 +157,7 @@ function moveForeign(
   return remedyAutomaticIfProven(isProven, [{ kind: 'rename', path, to }])
 }
 
-/** Names what an unproven move takes along, so that the operator can judge whether anything needs it. */
+/** Lists the files that moving a foreign folder takes along, so that the operator can judge who needs them. */
 function foreignFolderRisk({ foreign }: LogDirFacts, _: BrokerFacts, moved: readonly string[]): string {
   const paths = foreign
     .filter(({ path }) => moved.includes(path))
@@ -200,7 +200,7 @@ function withoutLogStarts({ path, checkpoints }: LogDirFacts, facts: BrokerFacts
   }
 }
 
-/** The file is replaced where its absence would be the fault `noLogStart`, and otherwise only moved. */
+/** Moves a damaged log-start-offset-checkpoint out. If that would cause the fault `noLogStart`, it writes a new one. */
 function damagedLogStartRemedy(path: string, dir: LogDirFacts, facts: BrokerFacts): Remedy {
   if (dir.logs.some(beginsWithinSegment)) return withoutLogStarts(dir, facts)
   const isAtRisk = dir.logs.some((log) => isCurrentLogWithRecords(log) && mayRevealDeletedRecords(log, facts))

@@ -300,8 +300,9 @@ function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
 }
 
 /**
- * Whether a -stray folder may be the best log of its partition. In an offline partition, that of a replica which has
- * left the ISR can be too. Example: two brokers die one after the other, and the last leader loses its unflushed tail.
+ * Whether a -stray folder may be the best log of its partition. That is so if the broker was in sync or is the only
+ * replica. In an offline partition, a replica that has left the ISR can have the best log too. Example: two brokers die
+ * one after the other, and the last leader loses its unflushed tail.
  */
 function mayBeNeededToLead(log: LogFacts, facts: BrokerFacts): boolean {
   const isOffline = partitionStateOfLog(log, facts)?.leader === null
@@ -367,7 +368,7 @@ function twinsBestFirst(log: LogFacts, facts: BrokerFacts): LogFacts[] {
   return logsCheckedForDuplicates(log, facts).toSorted((a, b) => keepingOrder(a, b, facts))
 }
 
-/** Names the folder to keep for each of `paths`. Both are saved first, since each may have records that the other lacks. */
+/** Advises which of two duplicate folders to keep. Both are saved first, as each may have records of its own. */
 function twinAdvice({ logs }: LogDirFacts, facts: BrokerFacts, paths: readonly string[]): string {
   const moved = logs.filter(({ path }) => paths.includes(path))
   const described = (log: LogFacts): string =>
@@ -408,8 +409,9 @@ function keepingOrder(a: LogFacts, b: LogFacts, facts: BrokerFacts): number {
 }
 
 /**
- * Whether `longer` begins no later than this log, and has its last batch in the same epoch. Example: a directory fails at
- * the start of Kafka 3.9, which copies its replicas from their leaders into another directory. The old folders remain.
+ * Whether the second log contains the first: it covers all of its offsets, and has its last batch in the same leader
+ * epoch. Example: a directory fails at the start of Kafka 3.9, which copies its replicas from their leaders into
+ * another directory. The old folders remain.
  */
 function isContinuedBy({ offsets: own, damage }: LogFacts, { offsets: longer }: LogFacts): boolean {
   if (own === null || longer === null || damage.length > 0) return false

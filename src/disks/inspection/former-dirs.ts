@@ -95,7 +95,7 @@ async function siblingsOf(files: Files, path: string): Promise<string[]> {
   return names.length > MAX_SIBLINGS ? [] : names.sort().map((name) => join(parent, name))
 }
 
-/** Measures those of `paths` that are log directories of this broker, are none of `current`, and have no lock holder. */
+/** Measures those of `paths` that are this broker's log directories, except `current` and any locked ones. */
 async function unusedDirsAmong(
   files: Files,
   paths: readonly string[],

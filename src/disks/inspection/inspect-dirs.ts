@@ -47,7 +47,7 @@ export interface InspectOptions {
   readonly stop?: AbortSignal
   /** Reports progress as a number of logs, over all directories. */
   readonly onCount?: OnCount
-  /** Reports the progress of the check of large segments, which follows. */
+  /** Reports the progress of the second phase, which checks large segments, in bytes. */
   readonly onBytes?: OnCount
 }
 
@@ -64,7 +64,7 @@ export async function inspectDirs(dirs: readonly MountedLogDir[], options: Inspe
   const counted = counting(dirs.flatMap(logFoldersIn).length, options.onCount)
   let countBytes = (_: number): void => {}
   const walker = new SegmentWalker(first.files, (bytes) => countBytes(bytes), options.stop)
-  // The ends of all logs come first, so that the total of the long part is known when it begins.
+  // Read the ends of all logs first. That shows how many bytes the slow check of whole segments has to read.
   const opened: (readonly [MountedLogDir, OpenedLog[]])[] = []
   for (const given of dirs) {
     const dir = { ...given, path: absolutePath(given.path) }
@@ -155,7 +155,7 @@ interface OpenedLog {
   readonly finish: () => Promise<InspectedLog | null>
 }
 
-/** A finished log keeps nothing but its result in memory. */
+/** Wraps a log that needs no further reading, so that only its result stays in memory. */
 function finished(log: InspectedLog | null): OpenedLog {
   return { bytesLeft: 0, finish: async () => log }
 }

@@ -172,7 +172,7 @@ export function parseInspection(bytes: Uint8Array, file: string): Inspection {
   return parsed.data
 }
 
-/** Whether the log may have gone further than its readable batches. */
+/** Whether the log may once have had records after its last readable batch. */
 export function isTorn({ offsets, damage, formerEndOffset }: InspectedLog): boolean {
   return offsets === null || damage.length > 0 || formerEndOffset !== undefined
 }

@@ -8,11 +8,11 @@ export const LOGIN_ERROR_PATTERN = /jaas|LoginModule|LoginException/i
 const FILE_FAULT = 'That points to a fault in its log directories.'
 
 /**
- * Where the cause of a failure lies.
+ * Where the cause of a failed start lies.
  * - deployment: outside the log directories, so healthy files do not show that it is fixed.
- * - quorum: the same, and the broker reached no active controller.
- * - files: perhaps in the log directories, whose checks show whether it is still there.
- * - permission: the same, and the broker's user was denied a file.
+ * - quorum: outside them too. The broker has reached no active controller.
+ * - files: perhaps in the log directories. The start checks show whether the fault is still there.
+ * - permission: as for `files`, and the broker's user was denied access to a file.
  */
 export type StartFailureScope = 'deployment' | 'quorum' | 'files' | 'permission'
 

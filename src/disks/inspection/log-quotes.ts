@@ -1,5 +1,5 @@
 const QUOTED_LENGTH = 240
-/** Maximum lines that are quoted of output that is not Kafka's. */
+/** Maximum lines that are quoted from the output of a start script or the JVM. */
 export const QUOTED_LINES = 3
 
 const MAY_HOLD_SECRET = /jaas|sasl|passw|passphrase|secret|token|credential|(api|access|private).?key|:\/\/\S*@/i

@@ -3,8 +3,8 @@ import { listOf } from '../../hosts/layout.js'
 import { pathWord } from '../../hosts/shell.js'
 
 /**
- * The log.dirs of each successful start as a broker that the node's server log shows, oldest first. Kafka logs its
- * settings, with overrides, at each start. @throws InputFileError
+ * Reads from the server log which log.dirs the node had at each successful start as a broker, oldest first. Kafka logs
+ * its settings, with overrides, at each start. @throws InputFileError
  */
 export async function loggedLogDirs(disks: Disks, broker: number): Promise<string[][]> {
   const { serverLog } = await disks.layoutOf(broker)

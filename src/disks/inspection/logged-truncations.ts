@@ -14,8 +14,8 @@ interface LoggedTruncation extends TopicPartition {
 }
 
 /**
- * The logs that a broker has truncated at its starts, without those from the days before `since`. A line has its host's
- * time zone, so the previous day counts too. So does a line without a date.
+ * Finds the logs that a broker has truncated at its starts, from the day before `since` on. That day is included
+ * because the server log is in the host's time zone. Lines without a date are included too.
  */
 export function truncationsInServerLog(log: string, since: Date): LoggedTruncation[] {
   const firstDay = new Date(since.getTime() - DAY_MS).toISOString().slice(0, 10)

@@ -4,9 +4,9 @@ import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import type { MetadataLog } from './metadata-log.js'
 
 /**
- * A clause that says how to write a meta.properties whose cluster id no other disk or node has. The metadata log does not
- * hold that id, so no remedy can write it. A start script that formats would reject an invented one.
- * @param isOnlyDir whether the node has no other directory, so that the id which it registered is this one's
+ * Tells the operator how to rewrite a lost meta.properties when no other disk or node has the cluster id. The metadata
+ * log does not hold that id, so no remedy can write the file. A start script that formats would reject an invented id.
+ * @param isOnlyDir whether this is the node's only directory, and so has the directory id that the node registered
  */
 export function lostIdentityAdvice(
   dir: string,
@@ -15,7 +15,7 @@ export function lostIdentityAdvice(
   isOnlyDir: boolean,
 ): string {
   const registered = isOnlyDir ? (image?.history.brokers.get(id)?.directories ?? []) : []
-  // A dynamic quorum knows its voter by the id of this directory, which may be none of the broker's log directories.
+  // A dynamic quorum identifies a voter by the id of its metadata directory, which need not be in log.dirs.
   const directoryId =
     voters?.find((voter) => voter.id === id)?.directoryId ?? (registered.length === 1 ? registered[0] : undefined)
   const lines = ['version=1', `node.id=${id}`, ...(directoryId === undefined ? [] : [`directory.id=${directoryId}`])]

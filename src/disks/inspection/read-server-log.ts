@@ -26,8 +26,9 @@ export async function readStreams(
 }
 
 /**
- * The lines of a broker's recent server logs that have a phrase. A large broker logs more than `END_BYTES` in one start,
- * so files are searched on the host. Of a log command, it returns the whole end. Empty if there is no log to read.
+ * Returns the lines of a broker's recent server logs that contain a phrase. A large broker logs more than `END_BYTES`
+ * in one start, so the files are searched on the host. If the log comes from a command, the end of its output is
+ * returned unfiltered. The result is empty if there is no log to read.
  * @throws InputFileError if the host cannot be reached
  */
 export async function searchServerLog(disks: Disks, broker: number, phrase: string): Promise<string> {

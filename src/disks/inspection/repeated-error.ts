@@ -8,7 +8,7 @@ const RECENT_ENTRIES = 200
 
 /**
  * Quotes the error that best explains why a running broker does not work: the last one that names one of these
- * partitions, or else the one that recurs most. Null: there is none, or it may hold a secret.
+ * partitions, or else the most frequent one. Returns null if there is none, or if it may hold a secret.
  */
 export function repeatedErrorIn(log: string, partitions: ReadonlySet<string>): string | null {
   const { entries } = parseServerLog(log)
@@ -28,8 +28,8 @@ const ELECTION = { pattern: /\[RaftManager\b|apiKey=VOTE\b/, leastRepeats: 10 }
 const FRESH_START = /\bStarting controller\b|Completed transition to (Leader|FollowerState)\(/
 
 /**
- * Quotes what a voter keeps logging about its election, whether or not the cause is a known one. An error goes before a
- * warning, and one with an exception before a bare error code. Null: nothing recurs, or it may hold a secret.
+ * Quotes what a voter keeps logging about its election, even if the cause is not a known one. It prefers an error with
+ * an exception, then any error, and then a warning. Returns null if nothing recurs, or if the line may hold a secret.
  */
 export function electionComplaintIn(log: string): ControllerOnHost['complaint'] | null {
   const { entries } = parseServerLog(log)
@@ -44,7 +44,7 @@ export function electionComplaintIn(log: string): ControllerOnHost['complaint'] 
   return quote === null ? null : { quote, isError: errors.length > 0 }
 }
 
-/** The last entry of each kind that occurs at least so often, the most frequent kind first. Numbers do not count. */
+/** Groups entries that differ only in numbers. Returns the last of each large enough group, largest group first. */
 function recurring(entries: readonly ServerLogEntry[], least: number): ServerLogEntry[] {
   return [...groupBy(entries, ({ lines }) => lines[0]?.replace(/\d+/g, '')).values()]
     .filter(({ length }) => length >= least)

@@ -264,7 +264,7 @@ function truncateAtDamage(flaw: SegmentFlaw, path: string, log: LogFacts, facts:
   ])
 }
 
-/** Without a clean stop and recovery points, Kafka reads every segment, and notes its leader epochs again. */
+/** Whether Kafka will recover all segments and rebuild the epochs, as after an unclean stop without recovery points. */
 function recoversEverySegment({ isCleanShutdown, checkpoints }: LogDirFacts): boolean {
   return !isCleanShutdown && !checkpoints.some(({ name }) => name === 'recovery-point-offset-checkpoint')
 }

@@ -32,7 +32,7 @@ export interface LastBrokerStart {
    * failure of the attempt before.
    */
   readonly failureIfRetried: StartFailure | null
-  /** The same, if a temporary controller was launched after the hold. That launch is no attempt of the broker. */
+  /** Like `failureIfRetried`, but skips the last launch, which was that of a temporary controller after the hold. */
   readonly failureBeforeController: StartFailure | null
   /** A sentence about the progress of log recovery, or null if the broker is not loading its logs. */
   readonly recovery: string | null
@@ -54,7 +54,7 @@ export interface LogLoading {
  */
 const END_LENGTH = 32_000
 
-/** Nothing is being loaded at these entries. A broker begins its start once the metadata log is recovered. */
+/** Matches the entries that end a loading phase. A broker's start is one: it follows the metadata log's recovery. */
 const NOT_LOADING = new RegExp(`Loaded \\d+ logs in|${STARTING_PATTERN.source}`, 'g')
 
 /**

@@ -9,8 +9,9 @@ import type { MetadataLog } from './metadata-log.js'
 import { type BrokerFacts, endOffsetOfLog, isCurrentLogWithRecords } from './scene.js'
 
 /**
- * These checks compare a node's settings with those that its disks were written under. They give advice, and have no
- * remedy. A start command can override the settings that were read, so only a danger to records holds up a start.
+ * These checks compare a node's settings with those under which its disks were written. They give advice, and have no
+ * remedy. A start command can override the settings that were read, so a fault here blocks a start only if it endangers
+ * records.
  */
 export const SETTINGS_CHECKS = {
   zookeeperDisk: {
@@ -66,9 +67,9 @@ export const SETTINGS_CHECKS = {
 } as const satisfies Record<string, StartCheck>
 
 /**
- * Whether a disk of ZooKeeper mode is under KRaft settings without a migration. A migrated broker can keep version 0 in
- * meta.properties, so that version proves nothing alone. But such a broker has a metadata log, or else other
- * controllers know its partitions.
+ * Whether the settings are for KRaft, although the disks were written in ZooKeeper mode and never migrated. Version 0
+ * in meta.properties does not prove that, because a migrated broker can keep it. But a migrated broker has a metadata
+ * log, or else the other controllers know its partitions.
  */
 export function isUnmigrated({ layout, formattedFor, dirs, role, voters, partitions }: BrokerFacts): boolean {
   if (layout?.config?.mode !== 'kraft' || formattedFor !== 'zookeeper') return false

@@ -95,7 +95,7 @@ export interface LogDirFacts {
   readonly device: number
   /** The folder that takes what a remedy moves. */
   readonly aside: string
-  /** If this directory has no records: the unused directories beside it that have this broker's. */
+  /** If this directory has no records, lists the unused directories beside it that hold this broker's records. */
   readonly formerDirs: readonly NearbyLogDir[]
 }
 

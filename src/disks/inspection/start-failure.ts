@@ -26,7 +26,7 @@ const NON_FATAL_FAILURE = /Error while .*(log dir|in dir|checkpoint file|metadat
 const SIGNALLED = /Terminating process due to signal/
 export const LOADING = /Loading logs from log dirs|(Recovering|Skipping recovery of) \d+ logs from|\d+ completed in \//
 const LOADED = /Loaded \d+ logs in/
-/** Shows that output is Kafka's own in an unknown format, where a harmless error looks like a fatal one. */
+/** Matches Kafka's own output in an unknown log format. It is not searched, as harmless errors would look fatal. */
 const KAFKA_LOGGER = /\bkafka\.(server|log|cluster|clients|raft)\.[A-Z]/
 const SCRIPT_ERROR = /\b(error|fatal|failed|denied|not (found|set)|no such|cannot|could not|invalid|is required)\b/i
 

@@ -12,7 +12,7 @@ import {
 
 /** One process of a node, as its server log shows it. */
 export interface LoggedRun {
-  /** How far it came. A process that is killed logs nothing, and so stays at its last stage. */
+  /** The last stage that the process reached. A killed process logs no failure, and so keeps its stage. */
   readonly stage: 'begun' | 'loading' | 'started' | 'failed'
   /** The time from its first and its last entry to the end of the log. Null if the log has no times. */
   readonly beforeEndMs: { readonly first: number; readonly last: number } | null
@@ -25,7 +25,7 @@ const DAY_MS = 86_400_000
 const SHORT_RUN_MS = 120_000
 const RECOVERING_PARTITION = /partition=(?!__cluster_metadata).*Recovering unflushed segment/
 
-/** The runs in the end of a server log, oldest first. Empty if no start is marked in it, as without INFO lines. */
+/** Lists the processes in the end of a server log, oldest first. Without INFO lines, it finds none. */
 export function runsInServerLog(log: string): LoggedRun[] {
   const { entries, output } = parseServerLog(log)
   const { unmarked, runs } = splitIntoRuns(entries)

@@ -13,14 +13,14 @@ export type ParentState = 'usable' | 'otherMount' | 'denied'
 export async function parentStateOf(files: Files, logDir: string): Promise<ParentState> {
   const read = (path: string) => Promise.all([files.stat(path).catch(unusable), files.space(path).catch(unusable)])
   const [[dir, dirSpace], [parent, parentSpace]] = await Promise.all([read(logDir), read(`${dirname(logDir)}/`)])
-  // The device alone misses a bind mount, such as a local claim inside an emptyDir on the same disk.
+  // Comparing devices misses a bind mount, such as a local volume inside an emptyDir on the same disk.
   if (dir?.device !== parent?.device || dirSpace?.mountId !== parentSpace?.mountId) return 'otherMount'
   return parentSpace?.isDenied === true ? 'denied' : 'usable'
 }
 
 /**
- * The folder that takes what remedies move out of Kafka's sight. It is on the log directory's own mount, so a move is a
- * rename, and what is moved lasts as long as the logs.
+ * Chooses the folder into which remedies move files, so that Kafka ignores them. It is on the log directory's own
+ * mount, so a move is only a rename, and the moved files last as long as the logs.
  * @param taken the names in the broker's other directories
  */
 export function asideFolderOf(realDir: string, parent: ParentState, taken: ReadonlySet<string>): string {

@@ -48,6 +48,8 @@ export class BatchRuns {
     // One wrong base offset cannot open a gap on both sides of its batch.
     if (skips.some((sides) => sides.length === 2 && !sides.includes(0))) this.showsCompaction = true
     if (this.rules.isCompacted || this.showsCompaction) return this.runs
+    // Without compaction, a lone batch that fits no neighbour has a damaged base offset, unless `isAnchored` confirms
+    // it.
     return this.runs.filter((run, index) => {
       const sides = skips[index] ?? []
       return run.batches > 1 || sides.length === 0 || sides.includes(0) || this.isAnchored(run)
@@ -80,14 +82,20 @@ export class BatchRuns {
     this.runs.splice(index, 2, joined(first, second))
   }
 
-  /** Whether an end of the segment confirms the offsets of a run. */
+  /** Whether a run begins the file at the segment's base offset, or plausibly ends it. That confirms its offsets. */
   private isAnchored({ at, end, from, to, batches }: Run): boolean {
     const { baseOffset, endOffset, fileBytes } = this.rules
     return (at === 0 && from === baseOffset) || (end === fileBytes && (to + 1 === endOffset || batches > 1))
   }
 }
 
-/** Appends a run. Where offsets or epochs would go backwards, only the better confirmed side stays. */
+/**
+ * Appends a run, and keeps offsets and leader epochs ascending. If the run contradicts earlier ones, one side has a
+ * damaged header, and is dropped. A side that `isAnchored` confirms wins, and otherwise the side with more batches.
+ *
+ * Example: offsets 0-99 are followed by one batch that claims 5100-5109, and then by nine batches with 110-199. The
+ * nine batches outnumber the one, so it is dropped.
+ */
 export function appendAscending(runs: Run[], run: Run, isAnchored: (run: Run) => boolean = () => false): void {
   const kept = runs.findLastIndex(({ to, epoch }) => to < run.from && epoch <= run.epoch) + 1
   const rivals = runs.slice(kept)
@@ -112,7 +120,7 @@ export function fitsEpochs({ from, to, epoch }: Extent, epochs: readonly EpochSt
  */
 function isLastEpochDropped({ to, epoch }: Extent, epochs: readonly EpochStart[]): boolean {
   const last = epochs.at(-1)
-  // An only entry can also have been moved there by DeleteRecords.
+  // If the checkpoint has only one entry, DeleteRecords may have moved that entry to the log end instead.
   return epochs.length > 1 && last?.startOffset === to + 1 && last.epoch <= epoch
 }
 

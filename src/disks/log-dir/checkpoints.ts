@@ -54,8 +54,8 @@ export function parseCheckpoint(text: string, entry: RegExp): string[][] | null 
 }
 
 /**
- * How Kafka treats a checkpoint file. It fails on a `refused` one. It cannot have written an `odd` one, and may read
- * less from it than the file once held.
+ * How Kafka treats a checkpoint file. A `refused` file makes Kafka fail. An `odd` file is one that Kafka cannot have
+ * written, such as one that was cut off. Kafka may read it without an error, and miss some of its contents.
  */
 export type CheckpointState = 'sound' | 'empty' | 'refused' | 'odd'
 

@@ -48,6 +48,6 @@ export function foldersOf(
   return [...new Set([...(folders.get(name) ?? []), ...longest])]
 }
 
-/** Kafka does not close a log that it has set aside, and the padding of its time index dates it to 1970. */
+/** Kafka never closes a -stray log, so its time index stays padded with zeros. Retention reads that as 1970. */
 export const CHECK_AFTER_RENAME =
   'Inspect the disk again before the start: retention can delete a renamed log that still has its old indexes.'

@@ -19,7 +19,7 @@ export interface SegmentOnHost {
   readonly size: number
 }
 
-/** The host prints a dot for each of these. They move the progress bar, and show that the connection is alive. */
+/** The host prints a dot per this many bytes. The dots move the progress bar, and show that the shell is alive. */
 const BYTES_PER_DOT = 4 * 1024 * 1024
 /** More threads for one log directory would make the head of a spinning disk move all the time. */
 const THREADS_PER_LOG_DIR = 4

@@ -44,7 +44,7 @@ export interface ScanRange {
 
 export const WHOLE_FILE: ScanRange = { from: 0, zeros: Number.POSITIVE_INFINITY }
 
-/** The batches with a valid CRC, in file order, resuming after damage. The CRC covers neither base offset nor epoch. */
+/** Yields the batches with a valid CRC in file order, and skips damage. No CRC covers base offset or epoch. */
 export async function* intactBatches(
   file: DiskFile,
   bounds: OffsetBounds,
@@ -107,6 +107,7 @@ async function crcMatches(file: DiskFile, at: number, end: number): Promise<bool
   return stored === crc32c(await file.bytes(from, end - from))
 }
 
+/** Searches byte by byte for the next intact batch after damage. It skips batches that are a record's value. */
 async function nextIntact(file: DiskFile, damagedAt: number, bounds: OffsetBounds): Promise<BatchHeader | null> {
   let damaged = await headerAt(file, damagedAt)
   for (let at = damagedAt + 1; at + AT.records <= file.size; ) {

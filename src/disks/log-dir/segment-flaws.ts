@@ -49,13 +49,13 @@ export interface SegmentToCheck {
   readonly recovery: SegmentFlaw['recovery']
   /** Whether the broker stopped uncleanly and the segment reaches beyond the recovery point. */
   readonly isUnflushed: boolean
-  /** Why the whole segment is read even without a sign of damage. Null if it is not. */
+  /** Why the whole segment is read even without a sign of damage (see `CheckDepth`). Null if it is not. */
   readonly readWhole: 'allowance' | 'recovery' | null
 }
 
 /** How much of a log is read beyond its end. */
 export interface CheckDepth {
-  /** The newest segments are read whole as far as this many bytes reach, which finds damage that only consumers meet. */
+  /** The newest segments are read whole until this many bytes are spent. That finds damage that a start would miss. */
   readonly allowance: number
   /** Whether to read all that a starting broker reads, however large it is. */
   readonly coversRecovery: boolean
@@ -65,14 +65,14 @@ export interface CheckDepth {
 const OPENING_BYTES = 16 * 1024
 
 /**
- * Decides how much of each segment to read, after the way of Kafka's LogLoader. Kafka recovers a segment that has no
- * offset index, and after an unclean stop each one from the recovery point on. It keeps the batches up to the first bad
- * one, and trusts all other segments unread. Example: with segments 0, 100 and 200, recovery point 150 and a lost sector
- * at offset 120, a start truncates offsets 120 to 199 and deletes segment 200. A lost sector at offset 20 only stops
+ * Decides how much of each segment to read, following Kafka's LogLoader. Kafka recovers a segment that has no offset
+ * index, and after an unclean stop each one from the recovery point on. It keeps the batches up to the first bad one,
+ * and trusts all other segments unread. Example: with segments 0, 100 and 200, recovery point 150 and a lost sector at
+ * offset 120, a start truncates offsets 120 to 199 and deletes segment 200. A lost sector at offset 20 only stops
  * consumers there.
  *
- * Reading all of a broker's segments would take hours. So only the ends of the last one and of the unflushed ones are
- * always read, and `depth` says what else.
+ * Reading all of a broker's segments would take hours. So only the ends of the last segment and of the unflushed ones
+ * are always read, and the `CheckDepth` decides which segments are read whole.
  */
 export function planSegmentCheck(
   segments: readonly StoredSegment[],
@@ -96,7 +96,7 @@ export function planSegmentCheck(
   return newestFirst.reverse()
 }
 
-/** The bytes beyond the allowance that a check reads. A small segment does not count, since its end is all of it. */
+/** Totals the segments that are read whole because Kafka recovers them. Small ones were read with the log's end. */
 export function bytesToCheck(planned: readonly SegmentToCheck[]): number {
   return planned.reduce(
     (sum, { size, readWhole }) => (readWhole === 'recovery' && size > TAIL_BYTES ? sum + size : sum),

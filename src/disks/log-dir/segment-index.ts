@@ -67,7 +67,7 @@ export function searchIndexBackwards<T>(
   return DiskFile.use(files, indexPath(segmentPath, '.index'), search, PAGE_BYTES).catch(unusable)
 }
 
-/** Whether the batches at an index entry reach exactly its offset. That vouches for base offsets, which no CRC covers. */
+/** Whether a batch at or after the entry's position ends at its offset. That confirms offsets, which no CRC covers. */
 export async function batchesMatchIndexEntry(
   file: DiskFile,
   { offset, position }: IndexEntry,
@@ -79,10 +79,11 @@ export async function batchesMatchIndexEntry(
 }
 
 /**
- * The names of a segment's index files that do not fit its batches. Kafka trusts each one that it finds: it takes the
- * log end from the last entry of the offset index, and the age of a segment from that of the time index. So a time
- * index that ends with zeros dates a segment to 1970, and retention deletes it, even if it is the active one.
- * @param names the files of the log. `endOffset`: after its intact batches.
+ * Lists a segment's index files that do not match its batches. Kafka trusts each one that it finds: it takes the log
+ * end from the last entry of the offset index, and the age of a segment from that of the time index. So a time index
+ * that ends with zeros dates a segment to 1970, and retention deletes it, even if it is the active one.
+ * @param names the names of the log's files
+ * @param endOffset the offset that follows the segment's intact batches
  */
 export async function unsoundIndexes(
   { files, path, baseOffset }: { readonly files: Files; readonly path: string; readonly baseOffset: number },
@@ -176,7 +177,7 @@ async function lastEntry(file: DiskFile, entryBytes: number): Promise<Buffer | n
   return entry.some((byte) => byte !== 0) ? entry : null
 }
 
-/** An active index keeps stale entries after a truncation, so only entries that point into existing bytes count. */
+/** The last indexed offset of a batch in these bytes. An active index has stale entries past the segment's end. */
 async function lastOffsetWithin(file: DiskFile, from: number, end: number): Promise<number | null> {
   let last: number | null = null
   if (from >= end) return null

@@ -124,7 +124,7 @@ export class StoredLog {
     return offset > (runs.at(-1)?.to ?? -1) ? [found] : [found, await this.findIn(swap, offset, undefined)]
   }
 
-  /** Whether the log ends inside a batch. A power loss leaves that, and nothing shows how many batches had followed. */
+  /** Whether the log ends inside a batch, as after a power loss. Nothing then shows how many batches were lost. */
   async endsInsideBatch(): Promise<boolean> {
     return (await this.segments.at(-1)?.ending())?.tail === 'torn'
   }
@@ -207,7 +207,7 @@ export class StoredLog {
     const at = before?.end ?? 0
     const end = Math.min(run?.from ?? Number.POSITIVE_INFINITY, next?.name.baseOffset ?? this.log.logEndOffset)
     const gap = (damage: string | null): Gap => ({ kind: 'gap', end, damage })
-    // Bytes that are no batch lie where the offset should be.
+    // The bytes at which the offset should be are not a valid batch.
     if (run === undefined ? tail !== 'none' : run.at > at) return gap(damageText(at, run?.at))
     if (run !== undefined) {
       // Two adjacent batches skip the offset, which only compaction explains.
@@ -243,12 +243,12 @@ function truncationAt({ file, rest, recovery, endOffset, leavesGap }: SegmentFla
   return [rest === 'repeats' ? Number.parseInt(file, 10) : endOffset]
 }
 
-/** Whether records of the log follow the flaw. */
+/** Whether the flaw lies inside the log, so that more records follow it. */
 function isInner({ rest, leavesGap }: SegmentFlaw): boolean {
   return leavesGap === true || rest === 'records'
 }
 
-/** A line about an inner flaw, unless one of the `known` lines names its file. */
+/** Describes a flaw inside the log, unless one of the `known` messages already names its file. */
 function innerDamageOf(flaw: SegmentFlaw, folder: string, known: readonly string[]): string[] {
   const path = join(folder, flaw.file)
   if (!isInner(flaw) || known.some((line) => line.includes(path))) return []
@@ -297,7 +297,7 @@ async function epochHistoryOf(
   return [...read, ...checkpoint].filter(({ epoch }, index, all) => epoch !== all[index - 1]?.epoch)
 }
 
-/** Without a checkpoint, unreadable offsets at the log end may be of an epoch that the leader never had. */
+/** Describes unreadable offsets at the log end. Without an epoch checkpoint, their leader epoch is unknown too. */
 async function unknownLastEpoch(segments: readonly StoredSegment[], log: ReplicaLog): Promise<string | null> {
   const from = Math.max(log.logStartOffset, ((await newestRuns(segments)).at(-1)?.to ?? -1) + 1)
   if (from >= log.logEndOffset) return null
