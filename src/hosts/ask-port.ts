@@ -9,8 +9,8 @@ const REQUESTS = { kafka: String.raw`\0\0\0\12\0\22\0\0\0\0\0\1\377\377`, zookee
 const ANSWER_SECONDS = 4
 
 /**
- * Asks a server from a broker's host. A `silent` one has accepted the connection, as the kernel does for a frozen
- * process too. `unknown`: there was no connection, or the host lacks the tools. @throws HostError
+ * Sends a request to a server from a broker's host. `silent` means that the connection was accepted without a reply, as
+ * it is for a frozen process. `unknown` means that it failed, or that the host lacks the tools. @throws HostError
  */
 export async function askPort(
   shell: Pick<Shell, 'run'>,

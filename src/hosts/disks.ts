@@ -10,26 +10,26 @@ import type { Shell } from './shell.js'
  */
 export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
-  /** That part of the layout. It is known also if the log directories are not. */
+  /** The `LogSources` of the layout, which can be known even if the log directories are not. */
   logSourcesOf(broker: number): Promise<LogSources>
   settingsOf(broker: number): Promise<NodeSettings>
   processOf(broker: number): Promise<NodeProcess>
   /** What the node's supervisor reports, or null if none does. */
   stateOf(broker: number): Promise<SupervisedState | null>
-  /** Asks the supervisor before a write, where locks would not show a start. @throws HostError unless it holds the node */
+  /** Checks the hold before a write, for shells that cannot see Kafka's locks. @throws HostError if it is gone */
   verifyHold(broker: number): Promise<void>
   /** The shell on a broker's host, for scripts that only read. */
   shellOf(broker: number): Shell
   /**
-   * Returns a shell for reading, and reconnects it if it was lost. Reads that may hang use the spare line.
+   * Returns a shell for reading, and reconnects it if it was lost. Reads that may hang use the second, `spare` shell.
    * @param broker null for this machine
    */
   liveShellOf(broker: number | null, line: ShellLine): Shell
   /** The shell for scripts that write. @throws RefusedError if nothing may be changed */
   writerOf(broker: number): Shell
   /**
-   * Runs one reading of a stopped broker's disks, in which its host is asked only once for each listing and each file's
-   * size and owner. Contents and locks are read each time, and so is the metadata log, which a controller may be writing.
+   * Caches directory listings and file metadata on hosts while `read` inspects a stopped broker's disks. Contents and
+   * locks are not cached, and neither is the metadata log, which a controller may be writing.
    */
   inOneReading<Result>(read: () => Promise<Result>): Promise<Result>
 }

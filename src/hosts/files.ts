@@ -64,7 +64,7 @@ export interface Files {
 /** A host cannot be reached, or its connection has ended. The message is one line. */
 export class HostError extends InputFileError {}
 
-/** The supervisor has no shell on a node for now, as in a pod whose container does not run. Nothing was tried. */
+/** The supervisor cannot open a shell on a node for now, as in a pod whose container does not run. */
 export class NoShellError extends HostError {}
 
 /** One call hung, or failed for a reason that says nothing about its file, such as a network file system's timeout. */
@@ -117,9 +117,10 @@ export async function readEnd(files: Files, path: string, most = Number.POSITIVE
 }
 
 /**
- * The process for which /proc/locks lists the inode. Its command line may hold secrets, so only its program is named.
- * @param mountOf /proc/self/fdinfo of the open file, and /proc/self/mountinfo: on btrfs and overlayfs, stat gives
- * another device than the list has
+ * Names the process that holds a lock on the inode, according to /proc/locks. Its command line may hold secrets, so
+ * only its program is named.
+ * @param mountOf reads /proc/self/fdinfo of the open file, and /proc/self/mountinfo. They give the device, because on
+ * btrfs and overlayfs, stat reports another device than /proc/locks does.
  */
 export async function holderIn(
   locks: string,

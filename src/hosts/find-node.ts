@@ -41,7 +41,7 @@ export async function findSettings(search: NodeSearch): Promise<NodeSettings> {
   const all = [...running, ...known.map((node) => mergedWithService(node, services)), ...services]
   const clusterId = search.clusterId ?? all.find((node) => listensOn(node, search.servers))?.clusterId ?? null
   const isOurs = (node: Candidate) => clusterId === null || (node.clusterId ?? clusterId) === clusterId
-  // A stopped node may have another cluster's disk, which is a fault to report. One that runs belongs to that cluster.
+  // Skip a running node of another cluster. Keep a stopped one: it may be ours with a wrong disk, which is a fault.
   const named = all.filter((node) => (id ?? node.id) === node.id && (isOurs(node) || node.source !== 'process'))
   const ours = preferring(named, isOurs)
   const [node, ...others] = preferring(ours, ({ values }) => hasBrokerRole(values))

@@ -14,7 +14,7 @@ import { Shell } from './shell.js'
 import { shellFiles } from './shell-files.js'
 import type { NodeAddress, Supervisor } from './supervisor.js'
 
-/** The placeholder id of the node at an address, until its settings or its disks name it. No real id is this high. */
+/** A placeholder id for the node at an address, until its settings or disks give the real one, which is lower. */
 export const UNNAMED_NODE = 2 ** 31
 
 interface Connection {
@@ -33,7 +33,7 @@ export class Hosts {
   /** The connections, keyed by broker and prefix, because a node may be looked for at several addresses. */
   readonly #connections = new Map<string, Connection>()
   readonly #noted = new Set<number>()
-  /** Gets one line for each node whose settings were found and not given. `isKnown`: an earlier run has found them. */
+  /** Receives a line about each node whose settings were detected. `isKnown` is true if an earlier run found them. */
   note: (line: string, isKnown?: boolean) => void = () => {}
 
   /** @param settings those that the operator has given, or null if there is no prefix */
@@ -44,12 +44,12 @@ export class Hosts {
     readonly supervisor: Supervisor = prefixSupervisor(settings),
   ) {}
 
-  /** Identifies the way to the hosts. Null if only this machine is reached. */
+  /** Identifies how the hosts are reached (see `keyOf`). It is null if only this machine's disks can be read. */
   get key(): string | null {
     return this.supervisor.key
   }
 
-  /** The same hosts with shells of their own, for reading. End them with `closeShells`. */
+  /** A read-only copy with separate shells. The caller must close those with `closeShells`. */
   withOwnShells(): Hosts {
     return new Hosts(this.settings, true, null, this.supervisor)
   }

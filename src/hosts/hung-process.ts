@@ -10,13 +10,13 @@ export const SUSPENDED_TEXT =
 interface SignOfHang {
   readonly text: string
   /**
-   * Whether it only leaves new connections waiting in the kernel. A frozen process does that, and so does a healthy broker
-   * at max.connections, which goes on serving the clients and followers that it has.
+   * Whether the only sign is that new connections wait in the kernel's queue. A frozen process causes that, but so does
+   * a healthy broker at max.connections, which goes on serving the clients and followers that it has.
    */
   readonly mayBeFull: boolean
 }
 
-/** Null: the host shows no sign of a hang. @throws HostError */
+/** Checks on a broker's host whether its process hangs. Returns null if it finds no sign. @throws HostError */
 export async function hangOnHost(disks: Disks, broker: number): Promise<SignOfHang | null> {
   const process = await activityOn(disks, (await disks.layoutOf(broker)).logDirs)
   if (process === null) return null
@@ -28,7 +28,8 @@ export async function hangOnHost(disks: Disks, broker: number): Promise<SignOfHa
       (await askPort(disks.shellOf(broker), { host: boundHostOf(listener) ?? 'localhost', port }, 'kafka')) === 'silent'
     const hasAccepted = async (): Promise<boolean> => (await waitingConnections(disks, broker, port)) === 0
     if (!(await isSilent())) continue
-    // A full listener accepts one more connection, and then waits for a free slot. So it takes a second one to tell.
+    // A broker at max.connections accepts one more connection, and then waits for a free slot. So only a second
+    // connection that is accepted and not answered proves a hang.
     if (await hasAccepted()) {
       if (!(await isSilent())) continue
       if (await hasAccepted())

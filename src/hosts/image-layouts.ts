@@ -11,7 +11,7 @@ export interface ImageLayout {
   readonly settingsFile: string
   /** Where an operator may mount settings of their own. */
   readonly mountedFile: string
-  /** Begins the names of the variables that become settings. Null if none does. */
+  /** The prefix of the environment variables that the image turns into settings, or null if it turns none. */
   readonly variablePrefix: string | null
   /** Whether those variables also override a mounted file. */
   readonly variablesWin: boolean
@@ -19,7 +19,7 @@ export interface ImageLayout {
   readonly logDir: string | null
   /** The script with which `runScript` makes key and trust stores, and their folder. Each run gives them a new password. */
   readonly stores?: readonly [script: string, folder: string]
-  /** The container may only have Kafka's files, as one of Kafka Connect has, so its settings prove no node. */
+  /** Set if the container has Kafka's files but may run something else, such as Kafka Connect. */
   readonly isUnproven?: true
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 
-/** Identifies a way to the hosts from run to run. It is a hash, since a command may hold a secret. */
+/** Hashes the settings by which hosts are reached, to recognise them in a later run. They may hold a secret. */
 export function keyOf(settings: object): string {
   return createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16)
 }

@@ -25,8 +25,9 @@ const NEEDED_OVERRIDE =
   /^(log\.dirs?|metadata\.log\.dir|process\.roles|(node|broker)\.id|zookeeper\.connect|controller\.quorum\.(voters|bootstrap\.servers)|(advertised\.)?listeners|(controller|inter\.broker)\.listener\.names?|remote\.log\.storage\.system\.enable|confluent\.tier\.feature|unclean\.leader\.election\.enable)=(?<value>.*)/s
 
 /**
- * The key under which a hold keeps its node's launch in the unit, where systemd ignores it. A stopped unit with a
- * wrapper script shows no node, so a colleague without the state folder could not find the held node otherwise.
+ * The key under which a hold stores its node's launch in the unit. systemd ignores keys that begin with X-. If the unit
+ * runs a wrapper script, nothing else names the node once it is stopped, so a colleague without the state folder could
+ * not find it.
  */
 export const HELD_LAUNCH_KEY = 'X-KafkaRecoveryLaunch'
 

@@ -35,11 +35,11 @@ export interface NodeConfig {
   readonly mode: 'kraft' | 'zookeeper' | null
   readonly isController: boolean
   /**
-   * The number of nodes in controller.quorum.voters. Null: the file lists none. The addresses of
+   * The number of nodes in controller.quorum.voters, or null if the file lists none. The addresses of
    * controller.quorum.bootstrap.servers do not count, since one of them is enough to find any number of voters.
    */
   readonly voters: number | null
-  /** Set if only the node itself can resolve its list of voters. `voters` is then null. */
+  /** Set if the list of voters comes from a config provider, which only the node can read. `voters` is then null. */
   readonly hasUnreadVoters?: true
   /** The directory of the metadata log. It is null in ZooKeeper mode, and if the log directories are named by hand. */
   readonly metadataDir: string | null
@@ -67,7 +67,7 @@ export interface NodeSettings {
   readonly values: ReadonlyMap<string, string>
   /** The keys that its command line sets with --override, so that a change of the file does not reach them. */
   readonly overridden: readonly string[]
-  /** Whether this program has set the file up for a controller only. `values` are the node's own nevertheless. */
+  /** Whether this program has edited the file for a controller only. `values` are those from before that edit. */
   readonly isControllerOnly: boolean
   /** How the node was found. It is absent if the host showed no process or unit, so that only the options count. */
   readonly found?: FoundNode
@@ -149,7 +149,7 @@ export function layoutOf(
   const metadataDir = isComplete && !usesZookeeper ? (ownDirs[0] ?? dataDirs[0] ?? null) : null
   const isOn = (key: string): boolean => config.get(key)?.trim().toLowerCase() === 'true'
   const voters = listOf(config.get('controller.quorum.voters'))
-  // One reference can stand for any number of voters, and must not pass for a quorum of one.
+  // One reference to a config provider can stand for any number of voters, so it must not count as one voter.
   const hasUnreadVoters = voters.some((voter) => voter.includes('${') && !/^\d+@/.test(voter))
   const node: NodeConfig = {
     mode: usesZookeeper ? 'zookeeper' : hasRoles ? 'kraft' : null,
@@ -184,7 +184,7 @@ export function logSourcesOf(broker: number, found: NodeSettings['found'], setti
   }
 }
 
-/** The absolute paths of a node's log directories. That of the metadata log comes first. */
+/** The absolute paths of a node's log directories, with metadata.log.dir first if that is set. */
 export function logDirsIn(values: NodeSettings['values'], workingDir: string): string[] {
   const lists = [values.get('metadata.log.dir'), values.get('log.dirs') ?? values.get('log.dir') ?? DEFAULT_LOG_DIR]
   return lists.flatMap((list) => listOf(list)).map((dir) => resolve(workingDir, dir))
@@ -201,7 +201,7 @@ export function hasControllerRole(values: NodeSettings['values']): boolean {
   return listOf(values.get('process.roles')).includes('controller')
 }
 
-/** Whether a recovery may start the node as a controller only. The only node of a cluster brings its own quorum. */
+/** Whether the node may be started as a controller only. A cluster's only node need not: it is its own quorum. */
 export function mayRunAsControllerOnly(values: NodeSettings['values'], nodeCount: number): boolean {
   return nodeCount !== 1 && hasBrokerRole(values) && hasControllerRole(values)
 }

@@ -3,7 +3,7 @@ import { type Files, unusable } from './files.js'
 import { configIn, hasBrokerRole, listenersIn, type NodeSettings } from './layout.js'
 import { pathWord, type Shell } from './shell.js'
 
-/** The settings of a temporary controller in a container. The folder is in memory. */
+/** The settings file of a twin: a temporary container that runs a node as a controller only. It is in memory. */
 export const TWIN_SETTINGS = '/dev/shm/kafka-recovery-controller.properties'
 
 /** Lists the open files, threads and listening sockets of the processes that have one of these lock files open. */

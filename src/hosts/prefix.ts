@@ -6,8 +6,9 @@ import { keyOf } from './key.js'
 import type { NodeAddress, Supervisor } from './supervisor.js'
 
 /**
- * Hosts that are reached with the operator's prefix, and whose supervisor is unknown. It changes no node, and has a
- * state only for a node whose settings this program has edited. With `settings` null, it reaches no host.
+ * The supervisor for hosts that are reached with --host-prefix, where the real supervisor is unknown. It stops and
+ * starts no node, and reports a state only for a node whose settings this program has edited. If `settings` is null, it
+ * reaches no host.
  */
 export function prefixSupervisor(settings: HostSettings | null): Supervisor {
   return {

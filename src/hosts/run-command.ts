@@ -7,11 +7,12 @@ import { errorCode } from './files.js'
 
 /** How a command has ended. */
 export interface CommandResult {
-  /** Null: unknown, for a recorded command whose end was not seen. */
+  /** Null if the command is known only from the incident state, and its end was not seen. */
   readonly durationMs: number | null
   /**
-   * `timedOut` and `stopped`: this program ended the command, unless it is `leftRunning`. `signal`: it crashed, or another
-   * process killed it. `notSeen`: it may still run, for example because this user may not stop it.
+   * With `timedOut` and `stopped`, this program stopped the command, unless `leftRunning` is set. With `signal`, the
+   * command crashed or another process killed it. With `notSeen`, it may still run, for example because this user may
+   * not stop it.
    */
   readonly end:
     | { readonly kind: 'exited'; readonly code: number }
@@ -195,10 +196,10 @@ const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'it may not be run',
 }
 
-/** Splits stdout and stderr into lines, shows them up to a size limit, and keeps the last ones. */
+/** Splits stdout and stderr into lines, and passes them on up to a size limit. */
 class BoundedLines {
   #shown = 0
-  #told = false
+  #isLimitReported = false
 
   constructor(private readonly onLine: (line: string) => void) {}
 
@@ -230,8 +231,8 @@ class BoundedLines {
     const bytes = Buffer.byteLength(line) + 1
     const cut = line.length > LINE_LENGTH ? `${line.slice(0, LINE_LENGTH)}...` : line
     if (this.#shown + bytes > MAX_SHOWN_OUTPUT_BYTES) {
-      if (this.#told) return
-      this.#told = true
+      if (this.#isLimitReported) return
+      this.#isLimitReported = true
       this.onLine(`(more than ${MAX_SHOWN_OUTPUT_BYTES / 1024} KiB: the rest is not shown)`)
       return
     }

@@ -24,10 +24,10 @@ interface Span {
 }
 
 /**
- * The files behind a shell. A process for each file would take minutes for a broker's logs, so requests that are made
- * at the same time share one command.
+ * Reads a host's files through a shell. Starting a process for each file would take minutes for a broker's logs, so
+ * requests that are made at the same time share one command.
  * @param reading applies to the commands that read the contents of files
- * @param isUnchanging nothing changes the files while this object is used, so each path is examined and listed once
+ * @param isUnchanging whether the files stay unchanged while this object is used, so that listings can be cached
  */
 export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchanging = false): Files {
   const byPath: typeof batchWithCache = isUnchanging ? batchWithCache : batchWithBisection

@@ -72,7 +72,7 @@ export interface NodeChange {
 
 /** Whatever starts and restarts the nodes of a cluster. Only `NodeChange.perform` changes a node. */
 export interface Supervisor {
-  /** Identifies the way to the disks from run to run. Null if this supervisor gives no shell on them. */
+  /** Identifies from run to run how the disks are reached. Null if this supervisor cannot open a shell on them. */
   readonly key: string | null
   /** How long a shell may take to open, if that needs more time than a login. */
   readonly shellStartMs?: number
