@@ -18,7 +18,7 @@ import { firstIssue } from '../lib/schema-issue.js'
 import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import { errorText } from '../lib/text/error-text.js'
 
-/** Drafts in a folder of this machine, one file for each cluster, for their owner alone (folder 0700, file 0600). */
+/** Stores the operator's draft of an election in a folder, as one file for each cluster. Only this user can read it. */
 export function nodeDraftStorage(folder: string): DraftStorage {
   return {
     async load(clusterId) {
@@ -27,7 +27,7 @@ export function nodeDraftStorage(folder: string): DraftStorage {
       if (bytes === null) return { kind: 'none' }
       const loaded = parsed(bytes, path, clusterId)
       if (loaded.kind !== 'damaged') return loaded
-      // Out of the way of the next save, which would replace it.
+      // Move the damaged file away, because the next save would overwrite it.
       const kept = `${path}.damaged-${randomBytes(4).toString('hex')}`
       const moved = await rename(path, kept).then(
         () => true,
@@ -49,7 +49,7 @@ export function nodeDraftStorage(folder: string): DraftStorage {
   }
 }
 
-/** The saved draft, for the steps. A damaged file stays where it is, so that the console still reports it. */
+/** Reads the saved draft for an assessment. A damaged file stays in place, so that the console still reports it. */
 export async function savedChoices(folder: string, clusterId: string): Promise<OperatorChoices> {
   const path = pathOf(folder, clusterId)
   try {
@@ -91,14 +91,14 @@ const contents = z.object({
   plan: z.unknown(),
 })
 
-/** A draft as text. What was looked at when each choice was made stands in `plan`, in the form of a plan file. */
+/** Serializes a draft. The choices and the evidence behind them are stored under `plan`, in the plan file format. */
 function draftFileText({ clusterId, entries }: Draft, savedAt: Date): string {
   const all = [...entries.values()]
   const plan: Plan = {
     planId: 'draft',
     clusterId,
     createdAt: savedAt,
-    // Of single choices; each has its own.
+    // The format requires these two keys. They are placeholders, since each partition has its own choice.
     method: 'reorder',
     strategy: 'rank',
     partitions: all.flatMap(({ choice }) => (choice.kind === 'takenOut' ? [] : [choice.planned])),
@@ -116,7 +116,7 @@ function draftFileText({ clusterId, entries }: Draft, savedAt: Date): string {
   })}\n`
 }
 
-/** Throws InputFileError at the first thing that does not fit. */
+/** Parses a draft file. @throws InputFileError at the first invalid value */
 export function draftOf(bytes: Uint8Array, file: string): { readonly draft: Draft; readonly savedAt: Date } {
   const document = readStrictJson(bytes, file)
   const parsed = contents.safeParse(document.value)
@@ -128,7 +128,7 @@ export function draftOf(bytes: Uint8Array, file: string): { readonly draft: Draf
   const codes = new Map(accepted.map((entry) => [partitionName(entry), entry.codes]))
   const entries: DraftEntry[] = [
     ...takenOut.map(({ topic, partition }): DraftEntry => ({ topic, partition, choice: { kind: 'takenOut' } })),
-    ...planFromDocument(inside(document, plan)).partitions.map((planned) =>
+    ...planFromDocument(planDocumentOf(document, plan)).partitions.map((planned) =>
       entryOf(planned, codes.get(partitionName(planned))),
     ),
   ]
@@ -146,8 +146,8 @@ function entryOf(
   return { topic, partition, choice }
 }
 
-/** The part under `plan`, whose errors still name their place in the whole file. */
-function inside(document: JsonDocument, value: unknown): JsonDocument {
+/** Wraps the value of the key `plan` as a document whose errors name their place in the whole file. */
+function planDocumentOf(document: JsonDocument, value: unknown): JsonDocument {
   return {
     file: document.file,
     value,

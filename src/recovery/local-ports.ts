@@ -15,18 +15,18 @@ import { hasSalvageOnDisk } from './read/missing-salvages.js'
 import type { RecordPorts } from './read/read-assessment.js'
 import { StrayFolderReader } from './read/stray-folders.js'
 
-/** What a front end has of a cluster before it is connected. */
+/** What the command line and the console know about a cluster before they connect to it. */
 export interface LocalState {
-  /** The folder of the incident record. */
+  /** The folder of the incident state. */
   readonly folder: string
   readonly memory: RememberedFactsStore
   readonly journals: Omit<JournalPlace, 'now'>
   readonly servers: readonly string[]
-  /** Absent: no host is reached. */
+  /** Absent if the brokers' hosts cannot be reached. */
   readonly hosts?: Hosts
 }
 
-/** The guide's ports on this machine's files. */
+/** Builds the stores and the readers of hosts that a recovery uses, on this machine's files. */
 export function localPorts({
   folder,
   memory,
@@ -46,7 +46,7 @@ export function localPorts({
     ...(hosts && { hosts, strayFolders: new StrayFolderReader(hosts), historyStarts: new HistoryStartReader(hosts) }),
     ...(finder && { findHosts: finder.complete.bind(finder), nameHost: finder.name.bind(finder) }),
     async leftByElections(clusterId) {
-      // That the journals cannot be read is said when a command starts, and refuses every election.
+      // Unreadable journals are ignored here. Each command reports them when it starts, and they block every election.
       const found = unfinishedOn(await findRestorable(journals.storage, journals.processes).catch(() => []), clusterId)
       const ordersLeft = found
         .flatMap(({ contents }) => contents?.left ?? [])

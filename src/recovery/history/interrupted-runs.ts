@@ -4,7 +4,7 @@ import type { ProcessTable } from '../../lib/files/process-table.js'
 import { counted, utcText } from '../../lib/text/wording.js'
 import type { EarlierRun } from './list-runs.js'
 
-/** An election that was killed: it has kept no report, and its journal says what was sent. */
+/** An election whose process was killed. It has written no report, but its journal shows what was sent. */
 export interface InterruptedRun {
   readonly startedAt: Date
   readonly clusterId: string

@@ -59,12 +59,12 @@ function userName(): string | null {
 
 /** The JSON of a report file: the output of `elect --json`, plus the plan and the details of the run. */
 export function keptRunToJson(run: KeptRun) {
-  return { ...aroundPlan(run), plan: planToJson(run.plan) }
+  return { ...fieldsExceptPlan(run), plan: planToJson(run.plan) }
 }
 
 /** The text of a report file, in pieces that can be iterated more than once. */
 function keptRunPieces(run: KeptRun): Iterable<string> {
-  const open = JSON.stringify(aroundPlan(run)).slice(0, -1)
+  const open = JSON.stringify(fieldsExceptPlan(run)).slice(0, -1)
   return {
     *[Symbol.iterator]() {
       yield `${open},"plan":`
@@ -74,7 +74,7 @@ function keptRunPieces(run: KeptRun): Iterable<string> {
   }
 }
 
-function aroundPlan({ endedAt, by, clusterName, report, salvage }: KeptRun) {
+function fieldsExceptPlan({ endedAt, by, clusterName, report, salvage }: KeptRun) {
   return {
     endedAt: endedAt.toISOString(),
     by,

@@ -56,7 +56,7 @@ async function eachReport(folder: string, use: (report: KeptReport, id: string) 
   return damaged
 }
 
-/** The elections whose reports are in this folder; none where there is no such folder. @throws InputFileError if it cannot be read */
+/** Lists the elections whose reports are in this folder, if it exists. @throws InputFileError if it is unreadable */
 export async function earlierRuns(folder: string): Promise<EarlierRuns> {
   const runs: EarlierRun[] = []
   const damaged = await eachReport(folder, ({ path, run }, id) => runs.push(summaryOf(id, path, run)))
@@ -90,7 +90,7 @@ export async function reportsOf(
   return { reports, problems: damaged.map(({ problem }) => problem).reverse() }
 }
 
-/** @throws InputFileError for what is missing, damaged or no report */
+/** @throws InputFileError if the file is missing, damaged or not a report */
 export async function readRun(path: string): Promise<KeptRun> {
   const value = parseJson(new TextDecoder().decode(await readRegularFile(path)))
   if (value === undefined) throw new InputFileError(`${path}: damaged: it is not JSON`)

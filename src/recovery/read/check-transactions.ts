@@ -30,7 +30,7 @@ const SEARCHED_OUTAGES = 2
 /** The search begins this many offsets before an outage. */
 const OFFSETS_BEFORE_OUTAGE = 1_000
 
-/** Finds the transactions that have lost their end marker. Only the batches of topics with transactional producers are read. */
+/** Finds the transactions that have lost their commit or abort marker. Only transactional topics are fetched. */
 export async function checkTransactions(
   cluster: TransactionsCluster,
   { reading: { snapshot }, incident }: Assessment,
@@ -48,9 +48,10 @@ export async function checkTransactions(
 }
 
 /**
- * A transaction that its coordinator has forgotten can begin to block consumers even after the last step, because brokers
- * before Kafka 3.6 do not ask the coordinator. Example: the only broker returns with an empty disk. A second later, a
- * producer retries a record of its old transaction, and no marker ever follows.
+ * Waits until producers have had time to retry, if a coordinator may have lost transactions. Such a transaction can
+ * begin to block consumers even after the last step, because brokers before Kafka 3.6 do not verify a write with the
+ * coordinator. Example: the only broker returns with an empty disk. A second later, a producer retries a record of its
+ * old transaction, and no marker ever follows.
  */
 async function untilProducersHaveRetried(progress: Progress, now: Date): Promise<void> {
   if (progress.finishedAt === null || !mayCoordinatorsLackRecords(progress)) return
@@ -87,7 +88,7 @@ function findingOf(
   return { topic, partition, kind, offset }
 }
 
-/** The transactions in these partitions that their coordinators do not end. Never rejects. */
+/** Finds the transactions in these partitions that their coordinators will not complete. It never rejects. */
 export function findUnendedTransactions(
   cluster: TransactionsCluster,
   partitions: readonly TopicPartition[],

@@ -4,7 +4,7 @@ import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { failedVotersOf } from '../../kafka/cluster/voters.js'
 
-/** A broker's own configuration names the voters if there is no quorum, and their hosts before Kafka 3.9. */
+/** Reads the voters from a broker's settings if there is no quorum to ask, or it names no hosts (before 3.9). */
 export async function configuredVoters(
   cluster: Pick<Cluster, 'brokerConfig'>,
   snapshot: ClusterSnapshot,

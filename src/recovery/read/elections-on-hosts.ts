@@ -11,16 +11,17 @@ import { batchesIn } from '../../kafka/records/read-batches.js'
 import { sharedSlices } from '../../lib/slices.js'
 import { readMetadataOnAnyHost } from './on-any-host.js'
 
-/** The end of the metadata log that is searched. An idle quorum writes this much in 14 hours. */
+/** How many bytes at the end of the metadata log are searched. An idle quorum writes this much in 14 hours. */
 const SEARCHED_BYTES = 7 * 1024 * 1024
-/** For all hosts together. ms */
+/** The time limit for all hosts together. */
 const PATIENCE_MS = 5_000
 
 type Elections = readonly UncleanElection[] | null
 
 /**
  * Reads the unclean elections of a running KRaft cluster from one broker's copy of the metadata log. Every election
- * raises a leader epoch, so the hosts are asked again only after one has changed. Null: no host gave its log in time.
+ * raises a leader epoch, so the hosts are asked again only after one has changed. The result is null if no host has
+ * returned its log in time.
  */
 export function electionsOnHosts(hosts: Hosts): (snapshot: ClusterSnapshot) => Promise<Elections> {
   let last: { readonly epochs: number; readonly read: Promise<Elections> } = { epochs: 0, read: Promise.resolve([]) }

@@ -3,12 +3,12 @@ import { answeredWithin } from '../../lib/deadline.js'
 import { chunks } from '../../lib/groups.js'
 import { identitiesOn } from './host-identity.js'
 
-/** One node of the right cluster ends the search, so a large cluster needs no shell on each of its nodes. */
+/** Nodes are checked in small groups. The first match ends the search, so few shells are opened. */
 const NODES_AT_ONCE = 3
 
 /**
- * The id of the cluster to which a supervisor's nodes belong, if it is none of the expected ones. Null if one of their
- * disks names an expected cluster, since a single wrong disk is a fault to report, or if no disk can be read.
+ * Detects that a supervisor manages the nodes of another cluster, and returns that cluster's id. Returns null if no
+ * disk can be read, or if any disk belongs to an expected cluster: a single wrong disk is only a fault of its node.
  */
 export async function foreignClusterOf(
   hosts: Hosts,

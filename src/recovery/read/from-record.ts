@@ -9,8 +9,8 @@ import { missingFoldersOf } from './missing-salvages.js'
 import { observeAndAssess, type RecordPorts } from './read-assessment.js'
 
 /**
- * The steps while no broker answers, from the record alone: a step may have stopped the last broker that was up.
- * Null: the cluster has no open incident, or its steps need the hosts. Rejects with one line if the record is damaged.
+ * Assesses the cluster from the incident state alone, for when a step has stopped the last running broker. Returns null
+ * if no incident is open, or if it began as a blackout, whose steps need the hosts. Rejects if the state is damaged.
  */
 export async function assessFromRecord(ports: RecordPorts, clusterId: string, now: Date): Promise<Assessment | null> {
   const incident = await loadIncident(ports, clusterId)

@@ -15,26 +15,26 @@ import { answeredWithin } from '../../lib/deadline.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { type GroupsCluster, readGroups } from './read-groups.js'
 
-/** The pause between two readings in the background, unless a leader changes. */
+/** The pause between two background reads of the groups. A change of leader ends it early. */
 const REST_MS = 10_000
-/** How long a dry run that is to be approved waits for a reading in progress. */
+/** How long a dry run waits for a read of the groups that is in progress. */
 const DRY_RUN_WAIT_MS = 500
-/** How long an election waits for the commits, which may prove a loss that the operator has to accept. */
+/** How long an election waits for committed offsets, which may prove a loss that the operator has to accept. */
 const ELECTION_WAIT_MS = 2_000
-/** The kinds of step that bring no leader. */
+/** The kinds of step that come after the elections, and give no partition a leader. */
 const CLOSING_STEPS: readonly Step['kind'][] = ['produce', 'restoreUnclean']
 
 /**
- * How groups are read while partitions wait for a leader.
- * - briefly: the assessment waits a moment, since a short command would end before a background reading.
- * - background: it waits that moment only if the next step is an election.
- * - awaited: it waits for the whole reading.
+ * How long an assessment waits for the consumer groups while partitions are offline.
+ * - briefly: up to `ELECTION_WAIT_MS`, because a short command would exit before a background read finishes.
+ * - background: equally long if the next step is an election, and otherwise not at all.
+ * - awaited: until all groups are read.
  */
 type InOutage = 'briefly' | 'background' | 'awaited'
 
 /**
- * Keeps the consumer groups in the incident state up to date. While a step can still bring a leader, a slow coordinator
- * holds up no assessment for long: one begins a reading, and a later one records it.
+ * Keeps the committed offsets of consumer groups up to date in the incident state. During an outage, a slow coordinator
+ * must not delay an election. So one assessment starts a read in the background, and a later one records the result.
  */
 export class GroupFollower {
   #underWay: Promise<unknown> | null = null
@@ -59,7 +59,7 @@ export class GroupFollower {
     const readings = [...this.#arrived.splice(0), ...(fresh === null ? [] : [fresh[0]])]
     if (wanted.length === 0 || readings.length === 0) return assessment
     const events = readings.map((reading) => ({ type: 'groupsRead', reading, at: snapshot.readAt }) as const)
-    // A state that cannot be stored has an alarm of its own, and no move is sent without its journal entry.
+    // A failed write is ignored: it raises its own alarm, and no offset is moved without a journal entry.
     await record(stores, snapshot.clusterId, ...events).catch(() => {})
     const incident = { ...assessment.incident, progress: readings.reduce(observeGroups, progress) }
     if (offsetsShownIn(incident.progress) === offsetsShownIn(progress)) return { ...assessment, incident }
@@ -67,7 +67,7 @@ export class GroupFollower {
     return { ...assessment, ...again }
   }
 
-  /** The incident's progress with the newest commits, for a dry run. Groups that are not read by then are unknown. */
+  /** Adds the newest committed offsets to the incident state, for a dry run. Groups not read in time are unknown. */
   async latest({ incident, reading }: Assessment): Promise<Progress> {
     if (this.#underWay !== null) await answeredWithin(DRY_RUN_WAIT_MS, this.#underWay)
     const progress = this.#arrived.reduce(observeGroups, incident.progress)
@@ -115,7 +115,7 @@ function offsetsShownIn({ partitions }: Progress): number {
   return offsetsIn(partitions.flatMap(rangesShownOnlyByCommits))
 }
 
-/** Whether a wait for the coordinators would hold up a leader or an urgent step. */
+/** Whether waiting for the coordinators would delay an election, a save or an urgent step. */
 function isPressing({ steps, reading }: Assessment): boolean {
   if (steps.every(({ kind }) => CLOSING_STEPS.includes(kind))) return false
   return (

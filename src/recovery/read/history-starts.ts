@@ -11,10 +11,11 @@ import { disksOnHosts } from './disks-on-hosts.js'
 import { HostListings } from './host-listings.js'
 
 /**
- * Reads on the hosts where the epoch histories start that their brokers do not report.
+ * Reads leader-epoch-checkpoint on the hosts, for the logs whose brokers do not report where the epoch history starts.
  *
  * Example: broker 3 is killed just after DeleteRecords up to offset 284, and returns with offsets 0-355. Its
- * leader-epoch-checkpoint has "epoch 0 from 284", which is how far the deletion went. No request shows where epoch 0 starts.
+ * leader-epoch-checkpoint has "epoch 0 from 284", which is how far the deletion went. No Kafka request returns that
+ * offset.
  */
 export class HistoryStartReader {
   readonly #listings = new HostListings<Map<string, number | undefined>>()

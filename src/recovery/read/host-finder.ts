@@ -11,21 +11,21 @@ import { answeredWithin } from '../../lib/deadline.js'
 import { type HostIdentity, identifyHost } from './host-identity.js'
 import { readMetadataOnAnyHost } from './on-any-host.js'
 
-/** How long a reading waits for a survivor's metadata log. ms */
+/** How long a reading waits for the metadata log of a running broker. */
 const LOG_PATIENCE_MS = 15_000
-/** How long a reading waits for a host's first answer. A later one counts from the next reading on. ms */
+/** How long a reading waits for a host's first answer. A later answer is used by the next reading. */
 const HOST_PATIENCE_MS = 5_000
-/** An address can pass to another machine, so its host is identified again after this time. ms */
+/** An address can pass to another machine, so its host is identified again after this time. */
 const IDENTIFY_AGAIN_MS = 30_000
 
 /** An address at which a stopped broker may be. */
 interface Candidate {
   readonly host: string
-  /** Whether it is known to be the broker's in this incident, and not only from an earlier time. */
+  /** Whether the address is known to be the broker's now, and is not merely remembered from before this incident. */
   isCurrent: boolean
   /** Null until its host has answered. */
   identity: HostIdentity | null
-  /** Monotonic, and infinite while its host is being asked. ms */
+  /** When the host last answered, by `performance.now()`. It is infinite while the host is being asked. */
   askedAt: number
 }
 
@@ -38,7 +38,7 @@ interface Candidate {
  */
 export class HostFinder {
   static readonly #finders = new WeakMap<Hosts, HostFinder>()
-  /** By cluster and broker, for as long as that broker is stopped. */
+  /** The search for each stopped broker, by cluster id and broker id. It is dropped when the broker runs again. */
   readonly #candidates = new Map<string, Promise<Candidate | null>>()
   readonly #noted = new Set<string>()
 
@@ -47,7 +47,7 @@ export class HostFinder {
     private readonly folder: string,
   ) {}
 
-  /** All ports of a run share one finder, so that each host is searched once. */
+  /** Returns the one finder of these hosts, so that a run searches for each broker only once. */
   static of(hosts: Hosts, folder: string): HostFinder {
     const finder = HostFinder.#finders.get(hosts) ?? new HostFinder(hosts, folder)
     HostFinder.#finders.set(hosts, finder)
@@ -61,7 +61,7 @@ export class HostFinder {
     const running = brokers.flatMap(({ id, host, state }) =>
       state === 'up' && host !== null ? [[id, host] as const] : [],
     )
-    // ZooKeeper mode has no other source, so its addresses are also kept for a later run with a prefix.
+    // ZooKeeper mode has no metadata log with addresses, so they are always stored, for a later run with a prefix.
     if (needsHost || (snapshot.quorum === null && !snapshot.simulated)) await this.#remember(clusterId, running)
     for (const [id] of running) this.#candidates.delete(`${clusterId} ${id}`)
     const isRead = (id: number) => snapshot.nodes?.some((node) => node.id === id && node.host !== null) === true
@@ -89,7 +89,7 @@ export class HostFinder {
     return { ...reading, foundHosts: new Map(await Promise.all(found)) }
   }
 
-  /** Takes the host that the operator has named. Returns why it is not used, or null. */
+  /** Uses the host that the operator has named for a broker. Returns null, or the reason why it is rejected. */
   async name(broker: number, host: string, clusterId: string): Promise<string | null> {
     if (!SAFE_HOST.test(host)) return 'That is not a host name or an IP address.'
     const identity = await identifyHost(

@@ -16,14 +16,14 @@ import { errorText } from '../../lib/text/error-text.js'
 export type HostIdentity =
   { readonly kind: 'own' } | { readonly kind: 'blank' | 'other' | 'unknown'; readonly problem: string }
 
-/** What the readable log directories of a node say about their owner. @throws InputFileError in one line */
+/** Reads the node id and cluster id in each readable log directory of a node. @throws InputFileError in one line */
 export async function identitiesOn(disks: Disks, node: number): Promise<Identity[]> {
   const { logDirs } = await disks.layoutOf(node)
   const read = await Promise.all(logDirs.map((dir) => metaIn(throughHold(disks), dir).catch(nullIfUnreadable)))
   return read.filter((meta) => meta !== null)
 }
 
-/** It only reads, and never rejects. */
+/** Checks whether a host has this broker of this cluster. It only reads, and never rejects. */
 export async function identifyHost(disks: Disks, broker: number, clusterId: string): Promise<HostIdentity> {
   try {
     const id = nodeIdIn((await disks.settingsOf(broker)).values) ?? broker

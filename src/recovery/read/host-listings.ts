@@ -3,7 +3,7 @@ import { answeredWithin } from '../../lib/deadline.js'
 /** How long a reading waits for a host's listing. */
 const LISTING_PATIENCE_MS = 5_000
 
-/** The listings on brokers' hosts that have not ended. A host that hangs therefore delays only one reading. */
+/** Runs one search of files at a time on each broker's host, so that a hanging host delays only one reading. */
 export class HostListings<Found> {
   readonly #pending = new Map<number, Promise<Found | null>>()
 

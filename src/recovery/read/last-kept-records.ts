@@ -14,7 +14,7 @@ import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.j
 import { batchesIn } from '../../kafka/records/read-batches.js'
 import { groupBy } from '../../lib/groups.js'
 
-/** Reads from the leaders when the last record before each loss was written. What is not read now is left to the next reading. */
+/** Fetches the timestamp of the last record before each loss. The next reading retries those that time out. */
 export async function findLastKeptRecords(
   cluster: BatchesCluster,
   { reading: { snapshot, missingFolders }, incident: { progress } }: Assessment,

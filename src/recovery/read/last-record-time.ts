@@ -3,19 +3,20 @@ import { type PartitionState, partitionName, type TopicPartition } from '../../k
 import { addTo } from '../../lib/groups.js'
 import { errorText } from '../../lib/text/error-text.js'
 
-/** The time of a replica's last record as the operator asked for it, or one line why it was not looked up. */
+/** The timestamp of a replica's last record, or the reason why it was not read. */
 export type RecordTimeRead = LastRecordTime
 
-/** Replicas of one partition. */
+/** The replicas of one partition whose last timestamps are wanted. */
 export interface WantedTimes {
   readonly state: PartitionState
   readonly brokers: readonly number[]
 }
 
 /**
- * The times of the last records of these replicas, by `recordTimeKey`. It makes their brokers read segments, and an I/O error there takes the whole directory
- * offline (docs/contributing/kafka.md): only for what the operator looks at, and never on a broker that has a failed
- * directory, or of which that is not known. Never rejects.
+ * Reads the timestamp of the last record of each replica, keyed by `recordTimeKey`. It never rejects.
+ *
+ * The brokers have to read segments for this, and an I/O error there takes the whole log directory offline. So call it
+ * only for the replicas that the operator looks at. A broker that has, or may have, a failed directory is not asked.
  */
 export async function lastRecordTimes(
   cluster: Pick<Cluster, 'lastRecordTimes'>,
@@ -42,7 +43,6 @@ export async function lastRecordTimes(
   return times
 }
 
-/** Key of an answer for one replica. */
 export function recordTimeKey(partition: TopicPartition, broker: number): string {
   return `${partitionName(partition)} ${broker}`
 }

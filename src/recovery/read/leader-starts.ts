@@ -4,18 +4,18 @@ import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { LogStart } from '../../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 
-/** How long the leaders are waited for. */
+/** How long to wait for the leaders' answers. */
 const ANSWER_MS = 5_000
 
 /**
- * Where the logs begin whose leader may have restarted since it first led. The start shows a log that Kafka has created
- * again, or a deletion that a kill has undone. Neither can begin to lead without a new leader epoch, so each leader is
- * asked once in each epoch.
+ * Reads and caches the log start of each leader that may have restarted since it first led. The start reveals a log
+ * that Kafka has recreated empty, or a DeleteRecords that a kill has undone. Such a log cannot begin to lead without a
+ * new leader epoch, so each leader is asked once in each epoch.
  */
 export class LeaderStarts {
   readonly #known = new PartitionMap<LogStart & { readonly leaderEpoch: number; readonly topicId: string | null }>()
 
-  /** Asks no one while a partition is offline, so that no election is delayed. */
+  /** Returns nothing while any partition is offline, because the requests would delay an election. */
   async read(
     cluster: Pick<Cluster, 'leaderStarts'>,
     { partitions }: Pick<ClusterSnapshot, 'partitions'>,

@@ -7,8 +7,9 @@ import { type ClusterSnapshot, type PartitionState, partitionName, passedOverIn 
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 
 /**
- * The partitions with a leader whose logs are read: those that may have lost records since the incident state last saw
- * them, those that may lose records when an unavailable replica returns, and those that may serve deleted records.
+ * Selects the online partitions whose logs have to be read: those that may have lost records since the incident state
+ * last saw them, those that may lose records when an unavailable replica returns, and those that may serve deleted
+ * records.
  */
 export function ledToRead(
   snapshot: ClusterSnapshot,
@@ -22,14 +23,17 @@ export function ledToRead(
     progress.brokers.flatMap(({ id, state }) => (state !== 'up' && emptied.has(id) ? id : [])),
   )
 
-  // In ZooKeeper mode no partition is known until a broker runs. Only its brokers' past then shows that it is not healthy.
+  // In ZooKeeper mode, no partition is known until a broker runs. A partition that the incident state has not seen is
+  // therefore suspect if all of its brokers were down and declared emptied.
   const mayHaveLost = (state: PartitionState): boolean => {
     const known = watched.size === 0 ? undefined : watched.get(partitionName(state))
     return known === undefined
       ? state.replicas.every((id) => wasAwayEmptied.has(id))
       : known.logs.length > 0 || known.state?.leaderEpoch !== state.leaderEpoch
   }
-  // A fenced replica can still be read, a lone leader could come back shorter, and a replica that was passed over is truncated.
+  // Records are at risk in three cases. An unavailable replica is only fenced, so its log can still be read. The leader
+  // is alone in the ISR, and could return with a shorter log. Or an unclean election has passed over an offline
+  // replica, which will truncate when it returns.
   const mayLose = (state: PartitionState): boolean => {
     if (state.isr.length === state.replicas.length) return false
     const away = unavailableReplicasOf(state, brokers)
@@ -38,7 +42,7 @@ export function ledToRead(
       passedOverIn(snapshot, state).length > 0
     )
   }
-  // A deletion that a kill has undone leaves an epoch history that does not reach back to the log start.
+  // If a kill has undone a DeleteRecords, the leader's epoch history does not reach back to its log start.
   const mayServeDeleted = (state: PartitionState): boolean => starts?.get(state)?.epoch === null
   return snapshot.partitions.filter(
     (state) => state.leader !== null && (mayHaveLost(state) || mayLose(state) || mayServeDeleted(state)),

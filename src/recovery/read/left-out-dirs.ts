@@ -27,10 +27,10 @@ import { loadOrNothing } from './read-directories.js'
 
 type LeftOutCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'topicConfigs'>
 
-/** A partition whose log Kafka may have created again on these brokers. `firstEpoch` is null if that log is offline and empty. */
+/** A partition whose log Kafka may have recreated on these brokers. `firstEpoch` is null if it is offline and empty. */
 type NewLog = PartitionState & { readonly brokers: readonly number[]; readonly firstEpoch: number | null }
 
-/** How long the brokers are waited for. */
+/** How long to wait for the brokers' answers. */
 const ANSWER_MS = 5_000
 
 /**
@@ -42,7 +42,7 @@ const ANSWER_MS = 5_000
  */
 export class LeftOutDirSearch {
   readonly #listings = new HostListings<LeftOutLogDir[]>()
-  /** The sum of the leader epochs at which no leader lacked a directory. No empty log begins to lead without raising it. */
+  /** The sum of all leader epochs when a search last found nothing. Electing an empty log would raise that sum. */
   #epochsWithAllDirs: number | null = null
 
   constructor(
@@ -50,7 +50,7 @@ export class LeftOutDirSearch {
     private readonly hosts: Hosts | undefined,
   ) {}
 
-  /** Adds `leftOutDirs` to a reading. Leaders are checked only once no partition is offline, so that they delay no election. */
+  /** Adds `leftOutDirs` to a reading. Leaders are not checked during an outage, which would delay elections. */
   async complete(
     cluster: LeftOutCluster,
     starts: LeaderStarts,
@@ -97,7 +97,7 @@ function unreportedDirs({ logDirs }: ClusterSnapshot, seen: SeenCluster): SeenDi
   return seen.directories.filter(({ broker, path }) => pathsOf(broker).length > 0 && !pathsOf(broker).includes(path))
 }
 
-/** The offline partitions in which the cluster counts on a running broker whose log has never had a record. */
+/** Finds the offline partitions with a never-written log on a running broker of the ISR, ELR or last known ELR. */
 function emptyOfflineLogs({ logs }: Reading): NewLog[] {
   return [...logs.values()].flatMap(({ state, replicas }) => {
     const brokers = (state.leader === null ? replicas : [])
@@ -116,7 +116,7 @@ function lateLogsOfLeaders({ partitions }: ClusterSnapshot, starts: Pick<Partiti
   })
 }
 
-/** A folder that begins in the same epoch as the leader's log is only a leftover of a copy. */
+/** Finds the folders on a host that are older than the leader's log. One of the same first epoch is only a copy. */
 async function dirsOnHost(
   disks: Disks,
   broker: number,
@@ -138,7 +138,10 @@ async function dirsOnHost(
   return Promise.all(older)
 }
 
-/** A log that starts at offset 0 has lost nothing to retention. Unless it is compacted, it cannot have become smaller. */
+/**
+ * Finds the logs that are smaller now than they were in a directory that the broker no longer reports. These logs start
+ * at offset 0, so retention cannot explain that. Compaction can, so a compacted log counts only if it is empty.
+ */
 async function withShrunkLogs(
   cluster: LeftOutCluster,
   { path, replicas }: SeenDirectory,

@@ -16,7 +16,7 @@ import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot
 import { answeredWithin } from '../../lib/deadline.js'
 import { disksOnHosts } from './disks-on-hosts.js'
 
-/** How long a host, and then the brokers, are waited for. */
+/** The time limit for searching a server log, and again for reading the replicas' logs. */
 const ANSWER_MS = 10_000
 
 type LogsCluster = Pick<Cluster, 'readReplicaLogs'>
@@ -28,9 +28,10 @@ interface LoadedEnd {
 }
 
 /**
- * The events for the logs that a broker has truncated at an earlier start, unless some replica still has the records.
- * After that start, only the server log shows the loss: the disk is sound again, and its next stop can be clean.
- * A server log that cannot be read gives no event, which is why no summary vouches for the time before its readings.
+ * Searches a broker's server log for partitions that an earlier start has truncated, and returns an event for those
+ * whose lost records no replica has. After that start, only the server log shows the loss: the disk is sound again, and
+ * the next stop can be clean. An unreadable server log gives no event, which is why the incident summary makes no claim
+ * about the time before the first reading.
  * @param onDisk the logs that were just read on the broker's disks
  */
 export async function loggedTearEvents(
@@ -52,7 +53,7 @@ export async function loggedTearEvents(
   return torn.length === 0 ? [] : [{ type: 'tearsFound', broker, partitions, reused: torn, at }]
 }
 
-/** Those of the ends at which the partition itself was truncated, because no replica has kept the later records. */
+/** Keeps the truncations that are a loss for the whole partition, because no replica has the later records. */
 export async function endsThatNoLogContinues(
   { incident: { progress } }: Assessment,
   ends: readonly LoadedEnd[],
@@ -78,7 +79,7 @@ export async function endsThatNoLogContinues(
   })
 }
 
-/** At the reading that ends an incident, asks the hosts of the running brokers, at which no step may have looked. */
+/** When an incident ends, searches the server logs of all running brokers, since no step may have inspected them. */
 export async function withLoggedTears(
   cluster: LogsCluster,
   ports: IncidentStores & { readonly hosts?: Hosts },
@@ -91,7 +92,7 @@ export async function withLoggedTears(
   const running = brokers.filter(({ state }) => state === 'up')
   const events = (await Promise.all(running.map(({ id }) => loggedTearEvents(assessment, id, disks, cluster)))).flat()
   if (events.length === 0) return assessment
-  // A state that cannot be stored has an alarm of its own.
+  // A failed write is ignored here, because it raises its own alarm.
   await record(ports, clusterId, ...events).catch(() => {})
   return { ...assessment, incident: events.reduce(update, incident) }
 }

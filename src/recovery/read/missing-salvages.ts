@@ -11,7 +11,7 @@ export function hasSalvageOnDisk(folder: string): Promise<boolean> {
   )
 }
 
-/** The salvage folders of the record that this machine cannot open. */
+/** Lists the salvage folders that the incident state names, but that this machine cannot open. */
 export async function missingFoldersOf(
   progress: Progress,
   hasSalvage: (folder: string) => Promise<boolean>,

@@ -5,7 +5,7 @@ import { isController } from '../../incident/nodes/node-state.js'
 import { markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
 
 /**
- * What a stop or a start of the node is planned from.
+ * Gathers the facts from which a supervisor plans a stop or a start of the node.
  * @param state the supervisor's state of the node, if the caller has read it since the reading
  */
 export function nodePlaceOf(
@@ -17,7 +17,7 @@ export function nodePlaceOf(
   const host = hostOf(id)
   const place = { broker: id, host, logDir: null, isControllerOnly: markOf(state, 'controllerOnly') !== null }
   if (!isController({ reading, incident }, id)) return place
-  // A host that is unknown can be the same one.
+  // If either host is unknown, the controller and the broker may share one.
   const mayHaveBroker = host === null || reading.snapshot.brokers.some((other) => (hostOf(other.id) ?? host) === host)
   return { ...place, controllerHost: mayHaveBroker ? 'shared' : 'own' }
 }

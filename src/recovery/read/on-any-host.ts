@@ -3,7 +3,7 @@ import type { Hosts } from '../../hosts/hosts.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { answeredWithin } from '../../lib/deadline.js'
 
-/** Reads the metadata directory of one running broker after another, until one gives a result. Null: none did in time. */
+/** Tries `read` on the metadata directory of each running broker in turn. Returns the first result in time, or null. */
 export async function readMetadataOnAnyHost<Result>(
   shared: Hosts,
   { brokers, clusterId }: ClusterSnapshot,
@@ -12,7 +12,7 @@ export async function readMetadataOnAnyHost<Result>(
 ): Promise<Result | null> {
   const deadline = performance.now() + patienceMs
   for (const { id, host } of brokers.filter(({ state }) => state === 'up')) {
-    // A shell of its own can be closed in the middle of a read, and holds up no step.
+    // Use a separate shell: it can be closed in the middle of a slow read, and no step has to wait behind it.
     const hosts = shared.withOwnShells()
     const disks = hosts.disks(() => host, clusterId)
     const reading = disks

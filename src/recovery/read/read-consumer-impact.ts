@@ -6,18 +6,18 @@ import type { GroupOffsetsRead, TransactionsRead } from '../../kafka/cluster/con
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { errorText } from '../../lib/text/error-text.js'
 
-/** Groups and transactions that are not read within this time are unknown: they hold up no plan. ms */
+/** Groups and transactions that are not read within this time count as unknown, so that they delay no plan. */
 export const CONSUMERS_WITHIN_MS = 10_000
 
 type Coordinators = Pick<Cluster, 'groupOffsets' | 'transactions'>
 
-/** What coordinators say of the partitions of a plan. */
+/** The committed offsets and the transactions of a plan's partitions. */
 export interface ConsumersRead {
   readonly groups: GroupOffsetsRead
   readonly transactions: TransactionsRead
 }
 
-/** Takes at most 10 s; what was not read by then is unknown. */
+/** Reads the groups and transactions that a plan affects. What is not read within `CONSUMERS_WITHIN_MS` is unknown. */
 export async function readConsumers(
   cluster: Coordinators,
   planned: readonly PlannedPartition[],
@@ -31,8 +31,10 @@ export async function readConsumers(
 }
 
 /**
- * What the elections of a report meant. Consumers that run have committed lower offsets since: what was read before the election counts. Groups whose
- * coordinator had no leader then may be readable now. Null: nothing was elected. Never rejects: the election is done.
+ * Works out how an election has affected consumers. Returns null if nothing was elected, and never rejects.
+ *
+ * The offsets from before the election are used, because running consumers have reset theirs since. The groups are read
+ * again only to add those whose coordinator had no leader before.
  */
 export async function impactAfterElection(
   cluster: Coordinators,

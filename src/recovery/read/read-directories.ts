@@ -18,17 +18,17 @@ export type DirectoryCluster = Pick<Cluster, 'directories' | 'brokerConfig' | 't
 
 /** Which log directories a reading is to describe. */
 export interface DirectoryQuery {
-  /** Only this broker's are described, and the logs that it is catching up with are read. Absent: all brokers. */
+  /** Limits the result to one broker, and reads the logs in which it is out of sync. If absent, all are described. */
   readonly broker?: number
 }
 
-/** Partitions with a leader whose logs are read at most. For the rest the metadata has to do. */
+/** Maximum online partitions whose logs are read. The others are described from the metadata alone. */
 const LOGS_READ = 20_000
 const BROKERS_AT_ONCE = 8
 
 /**
- * The reader's last phase, for views of log directories: adds `view.directories`, and records what the directories
- * hold. Sends nothing that writes. @param durationMs for the logs
+ * Adds `reading.directories` to an assessment, and stores which replicas each log directory holds. It does not write to
+ * the cluster. @param durationMs the time limit for reading the logs
  */
 export async function withDirectories(
   cluster: DirectoryCluster,
@@ -60,8 +60,8 @@ export async function withDirectories(
 }
 
 /**
- * The record with its directories, which are loaded only where one has failed or a broker is down. A new failure is
- * recorded, because nothing shows its replicas once the broker is stopped. Sends nothing, and never rejects.
+ * Loads the remembered log directories into the incident, but only if one has failed or a broker is not up. It stores a
+ * new failure at once, because nothing shows the directory's replicas after the broker stops. It never rejects.
  */
 export async function withFailedDirectories(
   { reading: { snapshot }, incident }: Assessment,

@@ -13,7 +13,7 @@ import { CONSUMERS_WITHIN_MS } from './read-consumer-impact.js'
 
 export type GroupsCluster = Pick<Cluster, 'groupOffsets' | 'readPartitions' | 'readReplicaLogs'>
 
-/** Reads the commits of these partitions, and then the leaders of those that have any. Never rejects. */
+/** Reads the committed offsets of these partitions, and then the leaders' logs of those with any. It never rejects. */
 export function readGroups(cluster: GroupsCluster, wanted: readonly PartitionState[]): Promise<GroupsReading> {
   return readOrReject(cluster, wanted).catch((error: unknown) => ({
     partitions: new PartitionMap(),

@@ -33,24 +33,24 @@ import { eachInSlices, runInSlices, sharedSlices } from '../../lib/slices.js'
 export type LogsCluster = LedCluster & Pick<Cluster, 'snapshot' | 'readPartitions'>
 
 export interface LogOptions {
-  /** How long the logs may take. ms */
+  /** The time limit for reading the logs. */
   readonly durationMs: number
   /** Logs that were read for this snapshot already. Those of offline partitions are not read again. */
   readonly known?: readonly PartitionEvidence[]
-  /** Logs as they were at some earlier time: they save round trips (ReplicaLogOptions.expected). */
+  /** Logs from an earlier read. They save round trips (see `ReplicaLogOptions.expected`). */
   readonly expected?: readonly PartitionEvidence[]
   /** Partitions whose leaders need not be asked again for the start of their logs. */
   readonly wellLed?: WellLed
   readonly holdsNothing?: NonNullable<EmptiedLeaderEvidence['holdsNothing']>
-  /** Partitions with a leader whose logs are wanted, too. */
+  /** Selects online partitions whose logs are read as well. */
   readonly alsoRead?: (snapshot: ClusterSnapshot) => readonly PartitionState[]
   readonly onProgress?: (progress: LogReadProgress) => void
 }
 
-/** The safety facts during one read. */
+/** Gives access to the remembered facts, such as which logs were seen empty, while the logs are read. */
 export interface Facts {
   readonly before: RememberedFacts
-  /** Resolves to the facts with this event. Never rejects. */
+  /** Records the event, and returns the updated facts. It never rejects. */
   add(last: RememberedFacts, event: FactEvent): Promise<RememberedFacts>
 }
 
@@ -58,11 +58,11 @@ export interface LogsRead {
   readonly examined: ReadingWithAlarmFindings
   /** All logs that were read, of partitions with and without a leader. */
   readonly logs: readonly PartitionEvidence[]
-  /** The safety facts with all that this read has shown. */
+  /** The remembered facts, including everything that this read has shown. */
   readonly remembered: RememberedFacts
 }
 
-/** A cluster whose leaders keep changing must still be reported. */
+/** Maximum attempts. A cluster whose leaders keep changing must still be reported. */
 const MAX_READS = 3
 
 /**
@@ -102,7 +102,7 @@ export async function readLogs(
     const proofs = [...overtaken].flatMap(([evidence, now]) =>
       evidence.state.leader === null ? (proofOfWipe(evidence, now) ?? []) : [],
     )
-    // No later read can show these records, so they are stored before the next one may fail.
+    // The followers are about to truncate these records, so the proof is stored before the next attempt can fail.
     if (proofs.length > 0) {
       const shown = { emptied: [], doubtful: [] }
       remembered = await facts.add(remembered, { type: 'sighted', shown, snapshot, logs: logsOf(proofs) })
@@ -128,7 +128,7 @@ export async function readLogs(
   }
 }
 
-/** Whether every host shows that its broker is not even starting, so that a leader in the metadata is a dead one. */
+/** Whether the hosts show that no broker runs or is starting, so that every leader in the metadata is dead. */
 function hasNoBrokerProcess(snapshot: ClusterSnapshot): boolean {
   const isAbsent = ({ process }: NodeOnHost): boolean => process === 'stopped' || process === 'controller'
   return isBlackout(snapshot) && snapshot.nodes?.every(isAbsent) === true
@@ -141,8 +141,8 @@ function hasUnlistedLeader(snapshot: ClusterSnapshot): boolean {
 }
 
 /**
- * Whether a broker died or returned during the read. The partitions that it led are then offline, or its logs can be
- * elected, whether or not they were read.
+ * Whether a broker died or returned during the read. Either one outdates the snapshot: a dead broker's partitions may
+ * be offline now, and a returned broker has logs that were not read and could be elected.
  */
 export function haveBrokersChanged({ brokers }: ClusterSnapshot, brokersUp: ReadonlySet<number> | null): boolean {
   if (brokersUp === null) return false
@@ -159,7 +159,7 @@ export function brokersReturned(
   return brokers.flatMap(({ id, state }) => (state === 'up' && wasUnavailable(states.get(id)) ? id : []))
 }
 
-/** A snapshot lists the brokers before the partitions, so an unchanged partition can still have a replica that was not asked. */
+/** Whether a partition's logs are still valid: its state is the same, and no broker with a replica has returned. */
 function isUnchanged(
   { state }: PartitionEvidence,
   { partitions }: ClusterSnapshot,
@@ -172,14 +172,14 @@ function isUnchanged(
 interface Recheck {
   /** Logs whose partition changed its leader or epoch during the read, each with the partition's new state. */
   readonly overtaken: ReadonlyMap<PartitionEvidence, PartitionState>
-  /** The brokers that the controller counts on now. Null: it was not asked, or did not answer. */
+  /** The brokers that the controller considers alive now. Null if the cluster was not asked, or did not answer. */
   readonly brokersUp: ReadonlySet<number> | null
 }
 
 /**
- * Checks leaders and epochs again after logs were read, with one Metadata request. Followers truncate as soon as a
- * partition has a leader, so overtaken logs do not describe the state that they were requested for.
- * A failed check finds nothing: the logs are still the best knowledge, and remembered log ends never shrink.
+ * Finds the logs that are overtaken: their partition changed its leader or epoch while they were read. Followers
+ * truncate as soon as a partition has a leader, so such logs may mix the states before and after. If the Metadata
+ * request fails, no log counts as overtaken. They are still the best knowledge, and remembered log ends never shrink.
  */
 async function findOvertaken(
   cluster: Pick<Cluster, 'readPartitions'>,
@@ -200,14 +200,17 @@ async function findOvertaken(
 }
 
 /**
- * The part of overtaken logs that proves a wipe: the new leader's empty log, and the older records that others still
- * held. No later read can see those records. Undefined: the logs prove no wipe.
+ * Returns the logs which prove that an empty log became leader during the read, or undefined if they do not. Example:
+ * broker 1 now leads with end offset 0, and broker 2 still had records of an older epoch. Broker 2 is about to truncate
+ * them, so no later read can show the loss.
  */
 function proofOfWipe(evidence: PartitionEvidence, now: PartitionState): PartitionEvidence | undefined {
   const leader = logOfLeader(now, evidence)
   if (leader?.logEndOffset !== 0) return undefined
-  const isUncut = (log: ReplicaRead) => log.kind === 'read' && hasRecordsBeforeEpoch(now.leaderEpoch, log)
-  return evidence.replicas.some(isUncut) ? keepLogs(evidence, (log) => log === leader || isUncut(log)) : undefined
+  const hasOlderRecords = (log: ReplicaRead) => log.kind === 'read' && hasRecordsBeforeEpoch(now.leaderEpoch, log)
+  return evidence.replicas.some(hasOlderRecords)
+    ? keepLogs(evidence, (log) => log === leader || hasOlderRecords(log))
+    : undefined
 }
 
 /** Marks the logs that `keep` rejects as not read. */
@@ -222,13 +225,13 @@ function keepLogs(evidence: PartitionEvidence, keep: (log: ReplicaLog) => boolea
 
 type LedCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'directories'>
 
-/** States of partitions whose leader's log was found to have older records: that stays so as long as the state does. */
+/** Partition states whose leader is known to have records of older epochs, and so cannot be an emptied leader. */
 type WellLed = WeakSet<PartitionState>
 
 /**
- * Logs of partitions that have a leader, where an emptied log may lead. First where the leaders' logs begin, of all that have unavailable
- * replicas; then all logs of the few that this leaves in doubt, and of those that are remembered. `well` is filled, and what is in it is not
- * asked again.
+ * Reads the evidence for emptied leaders in two rounds. First, the leaders of partitions with unavailable replicas are
+ * asked where their logs start. Then all logs are read for the few partitions that remain in doubt, and for those with
+ * a log that was seen empty. A leader with older records is added to `well`, and is not asked again.
  */
 async function readLedLogs(
   cluster: LedCluster,
@@ -261,7 +264,7 @@ async function readLedLogs(
   return {
     suspects: read,
     holdsNothing,
-    // Directories that were not read must not pass for blank ones.
+    // If the leaders' directories were not read, assume that they have records.
     records: doubtful
       ? directoriesWithRecords(disks, snapshot, suspects)
       : [...leaders].map((broker) => ({ broker, logDir: null })),
@@ -281,7 +284,7 @@ async function disksOf(
   )
 }
 
-/** All its directories are reported, and no replica in them has a byte. */
+/** Whether all directories of a broker are reported, and all replicas in them are empty. */
 function isBlank(logDirs: LogDirsOfBroker['logDirs']): boolean {
   return logDirs?.every(({ replicas }) => replicas?.every(({ sizeBytes }) => sizeBytes === 0) === true) === true
 }

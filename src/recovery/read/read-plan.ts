@@ -12,7 +12,7 @@ import { type ClusterToRead, type ReadOptions, type RecordPorts, readAssessment 
 
 export type PlanningOptions = PlanRequest & Pick<ReadOptions, 'durationMs' | 'onProgress'>
 
-/** Assesses the cluster, and plans the election of the selected partitions. Sends nothing that writes. */
+/** Assesses the cluster, and plans the election of the selected partitions. It does not write to the cluster. */
 export async function readPlan(
   cluster: ClusterToRead,
   ports: RecordPorts,
@@ -32,7 +32,7 @@ export async function readPlan(
   return planOf(assessment, capabilities, selection, options, randomUUID())
 }
 
-/** Takes up a saved plan. Its evidence may be old, so the steps rest on the logs as they are now. @throws RefusedError for a plan of another cluster */
+/** Assesses a saved plan against the present logs, which may have changed. @throws RefusedError for another cluster */
 export async function readSavedPlan(
   cluster: ClusterToRead,
   ports: RecordPorts,
@@ -47,9 +47,9 @@ export async function readSavedPlan(
 }
 
 /**
- * A saved plan without what has a leader by now: that is skipped as `hasLeader`, so that nothing which is counted, lost or asked for is about it. A topic that
- * was created again stays as planned: it is another one, and found to be stale.
- * @param durationMs how long the logs of unplanned leaders may take
+ * Moves the partitions that have a leader by now to the skipped ones of a saved plan, so that they count in no loss and
+ * need no confirmation. A topic that was deleted and created again stays in the plan, and is later found to be stale.
+ * @param durationMs the time limit for reading the logs of leaders other than the planned ones
  */
 export async function withoutLed(
   cluster: Pick<Cluster, 'readReplicaLogs'>,

@@ -4,12 +4,12 @@ import { withEffectsDecided } from '../../assessment/steps/stop-outage.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { answeredWithin } from '../../lib/deadline.js'
 
-/** The stop may be urgent, so a slow broker leaves its cost unknown instead of delaying it. */
+/** A stop may be urgent, so its cost stays unknown if the topics' settings are not read within this time. */
 const CONFIGS_WITHIN_MS = 2_000
 
 /**
- * Completes the outage of each stop. A snapshot has the configurations of troubled topics only, but a stop also takes a
- * healthy topic below min.insync.replicas if that equals its replication factor.
+ * Works out which partitions each stop takes below min.insync.replicas. A snapshot has the settings of troubled topics
+ * only, but a stop also affects a healthy topic whose min.insync.replicas equals its replication factor.
  */
 export async function withStopCosts(
   cluster: Pick<Cluster, 'topicConfigs'>,

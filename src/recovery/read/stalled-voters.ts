@@ -8,8 +8,8 @@ import { type ControllerOnHost, hasMajorityRunning, isRunning, type NodeOnHost }
 import type { NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 
 /**
- * Adds why the voters elect no leader. A majority that runs is no quorum yet: only a metadata log that grows proves one.
- * The voters that have stopped are read too, since their next start would fail in the same way.
+ * Adds what the voters log about failing to elect a leader. A running majority does not prove a quorum, but a growing
+ * metadata log does. The logs of stopped voters are read too, since their next start would fail in the same way.
  */
 export async function withStalledVoters(
   read: NodesRead,
@@ -24,7 +24,7 @@ export async function withStalledVoters(
     voters.map(({ node, disks }) => complaintOf(node, disks).catch(nullIfUnreadable)),
   )
   const settings = await Promise.all(voters.map(({ node, disks }) => disks.settingsOf(node.id)))
-  // An idle quorum appends nothing if that is switched off, and neither does a simulated one.
+  // An idle quorum appends no-op records, unless they are switched off or the cluster is simulated.
   const appendsWhenIdle =
     !clusterId.startsWith('SIMULATED') &&
     settings.every(({ values }) => values.get('metadata.max.idle.interval.ms')?.trim() !== '0')
@@ -41,7 +41,7 @@ export async function withStalledVoters(
   return { ...read, nodes: nodes.map(explained) }
 }
 
-/** The log of a stopped voter counts only if it is known to be newer than any correction of its settings or its metadata. */
+/** Reads a voter's recurring election error. If it is stopped, a log older than its settings or metadata is ignored. */
 async function complaintOf(node: NodeOnHost, disks: Disks): Promise<ControllerOnHost['complaint'] | null> {
   const [layout, { file }] = [await disks.layoutOf(node.id), await disks.settingsOf(node.id)]
   if (!isRunning(node)) {

@@ -18,8 +18,8 @@ import { groupBy } from '../../lib/groups.js'
 import { HostListings } from './host-listings.js'
 
 /**
- * Finds the stray logs on the hosts of running brokers. A KRaft broker renames each log that is not assigned to it to a
- * -stray folder as it starts, and no answer reports those.
+ * Finds the stray logs on the hosts of running brokers. When a KRaft broker starts, it renames each log that is not
+ * assigned to it to a -stray folder, and no Kafka API reports those folders.
  */
 export class StrayFolderReader {
   readonly #listings = new HostListings<StrayLogs>()
@@ -40,9 +40,9 @@ export class StrayFolderReader {
 }
 
 /**
- * A broker that may have a new id is searched in every outage. The others are
- * searched only if an offline partition may have no copy left, since each search needs a shell. A declaration that has
- * ended still counts, because the stray logs that ended it must be found again.
+ * Selects the hosts to search. A broker that may have a new id is searched in every outage. The others are searched
+ * only if an offline partition may have no copy left, since each search needs a shell. Declarations that have ended
+ * still count, because the stray logs that ended them must be found again.
  */
 function brokersToSearch(
   snapshot: ClusterSnapshot,

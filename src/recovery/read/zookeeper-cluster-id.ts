@@ -15,14 +15,14 @@ export function zookeeperAddressOf(server: string): Endpoint {
 }
 
 /**
- * The id of the cluster that a broker on `brokerHost` joins with this zookeeper.connect. Kafka lets anyone read it, also
- * with zookeeper.set.acl. Null: no server answers this machine, or no cluster has used that path.
+ * Reads the cluster id from the ZooKeeper that a broker on `brokerHost` uses. Anyone may read it, even with
+ * zookeeper.set.acl. Returns null if no server answers this machine, or if no cluster has used that path.
  */
 export async function clusterIdInZookeeper(setting: string, brokerHost: string | null): Promise<string | null> {
   const [, servers = '', root = ''] = /^([^/]*)(.*?)\/?$/.exec(setting.trim()) ?? []
   const addresses = servers.split(',').map((server) => {
     const { host, port } = zookeeperAddressOf(server.trim())
-    // A ZooKeeper on this machine's loopback address may be that of another cluster.
+    // Loopback means the broker's own host. A ZooKeeper on this machine may belong to another cluster.
     return { host: isLoopback(host) ? (brokerHost ?? host) : host, port }
   })
   const nodes = await Promise.all(addresses.map((address) => readNode(address, `${root}/cluster/id`).catch(() => '')))

@@ -11,14 +11,14 @@ interface FoundBroker extends Pick<NodeOnHost, 'id' | 'host' | 'process'> {
   readonly meta: { readonly clusterId: string | null } | null
 }
 
-/** A cluster in ZooKeeper mode, as its brokers' hosts show it. A string: why its disks name no cluster. */
+/** Describes a cluster in ZooKeeper mode from its hosts. Returns a message instead if its cluster id is unclear. */
 export async function zookeeperClusterOf(found: readonly FoundBroker[]): Promise<NodesRead | string> {
   const named = groupBy(
     found.flatMap(({ meta }) => meta?.clusterId ?? []),
     String,
   )
   const [most, second] = [...named.values()].sort((a, b) => b.length - a.length)
-  // If every disk is empty, the incident still needs its cluster, or nothing would remember that loss after a start.
+  // If all disks are empty, ask ZooKeeper. Without a cluster id, the incident state could not remember that loss.
   const clusterId = most?.[0] ?? (await clusterIdOf(found[0]))
   if (clusterId === null)
     return 'no disk on the hosts has a meta.properties that names a cluster, and ZooKeeper names none to this machine; mount the original disks, or if they are lost, start one broker and run this again'

@@ -19,7 +19,7 @@ export async function faultsFoundBy(cluster: BatchCluster, searches: readonly Se
   return found.filter((one) => one !== null)
 }
 
-/** Where a save has found damage in the log of a broker that leads now. After a clean stop, Kafka can load such a log whole. */
+/** Selects the leaders' logs in which a save has found damage. After a clean stop, Kafka loads them unrepaired. */
 export function searchesAtKnownDamage(progress: Progress, { partitions }: ClusterSnapshot): Search[] {
   return progress.partitions.flatMap((watched) =>
     (watched.damaged ?? []).flatMap(({ broker, ranges: [first] }) => {
@@ -31,7 +31,7 @@ export function searchesAtKnownDamage(progress: Progress, { partitions }: Cluste
   )
 }
 
-/** The batch at which a leader's readers stop, with an in-sync replica that is whole there. Null: there is none. */
+/** Finds the damaged batch that stops a leader's readers, and an in-sync replica that is intact there, if any. */
 async function faultInLeaderLog(cluster: BatchCluster, search: Search): Promise<ServiceFault | null> {
   const { state, leader } = search
   const { end, isDamaged, firstEpoch = 0 } = await intactPart(cluster, leader, search)

@@ -24,9 +24,12 @@ import { faultsFoundBy, searchesAtKnownDamage } from './blocking-batches.js'
 import { laggingFollowers, type Suspects, unloadedCoordinators } from './suspects.js'
 import { isZookeeperUp } from './zookeeper.js'
 
-/** A suspect's batches are searched after `search`, and it is a fault after `fault`. */
+/**
+ * A suspect is something that is normal for a moment, such as a follower that does not advance. Once it is unchanged
+ * for `search` ms, the leader's log is searched for a damaged batch. After `fault` ms, it is reported as a fault.
+ */
 const UNCHANGED_MS = { search: 1_500, fault: 15_000 }
-/** A simulated broker has no pauses to allow for. */
+/** A simulated broker has no garbage collections or slow disks, so shorter times are enough. */
 const SIMULATED_UNCHANGED_MS = { search: 0, fault: 400 }
 const POLL_MS = 500
 /** Maximum hosts that are asked for their logs, or about ZooKeeper. */
@@ -35,9 +38,9 @@ const HOST_ANSWER_MS = 5_000
 /** ZooKeeper's state is kept for this long, because a wait reads the cluster every second. */
 const ZOOKEEPER_KEPT_MS = 5_000
 
-/** Gathers the evidence that a cluster serves, without writing. It waits only while something is suspect. */
+/** Checks that replication, coordinators and ZooKeeper work. It only reads, and waits only while there is a suspect. */
 export class ServiceReader implements ServiceChecks {
-  /** By a suspect's key: when it was first seen, and the damage once it has been searched. */
+  /** When each suspect was first seen, by its key. `damage` is set once the leader's log has been searched. */
   #suspects = new Map<string, { readonly sinceMs: number; damage?: readonly ServiceFault[] }>()
   #config: BrokerConfigRead | null = null
   #zookeeper: { readonly isUp: boolean | null; readonly lacksController: boolean; readonly atMs: number } | null = null
@@ -77,7 +80,7 @@ export class ServiceReader implements ServiceChecks {
     mayWait: boolean,
   ): Promise<Service> {
     const config = await this.#configOf(cluster, snapshot)
-    const lasting = await this.#lasting(cluster, snapshot, mayWait)
+    const lasting = await this.#lastingFaults(cluster, snapshot, mayWait)
     const minIsr = await this.#tooFewReplicas(cluster, snapshot, config?.strictMinIsr ?? 0)
     const known = await this.#knownDamage(cluster, snapshot, progress, lasting)
     const faults = [
@@ -89,7 +92,7 @@ export class ServiceReader implements ServiceChecks {
     const isZookeeperUnknown = config?.zookeeper !== undefined && this.#zookeeper?.isUp === null
     return {
       faults,
-      notes: [...(await this.#quotes(snapshot, faults)), ...lasting.notes, ...known.notes, ...minIsr.notes],
+      notes: [...(await this.#serverLogQuotes(snapshot, faults)), ...lasting.notes, ...known.notes, ...minIsr.notes],
       notChecked: [
         ...(isZookeeperUnknown
           ? [
@@ -116,7 +119,7 @@ export class ServiceReader implements ServiceChecks {
   }
 
   /** Follows the present suspects until each has advanced, is explained by damage, or has lasted long enough. */
-  async #lasting(cluster: ClusterToRead, snapshot: ClusterSnapshot, mayWait: boolean): Promise<Service> {
+  async #lastingFaults(cluster: ClusterToRead, snapshot: ClusterSnapshot, mayWait: boolean): Promise<Service> {
     const find = async (states: readonly PartitionState[]): Promise<Suspects[]> =>
       Promise.all([unloadedCoordinators(cluster, snapshot, states), laggingFollowers(cluster, snapshot, states)])
     const partitions = snapshot.partitions.filter(
@@ -139,7 +142,7 @@ export class ServiceReader implements ServiceChecks {
         if (seen === undefined) continue
         const unchangedMs = performance.now() - seen.sinceMs
         if (unchangedMs >= limits.search) seen.damage ??= await faultsFoundBy(cluster, searches)
-        // A step waits for a coordinator that is loading.
+        // A loading coordinator is reported early, because a step then waits for it.
         const isFault = unchangedMs >= (fault.code === 'loadingCoordinator' ? limits.search : limits.fault)
         const own = seen.damage?.length ? seen.damage : isFault ? [fault] : []
         for (const one of own) faults.set(one.cause, one)
@@ -156,7 +159,7 @@ export class ServiceReader implements ServiceChecks {
     }
   }
 
-  /** Without a whole replica, consumers are moved past the damage, which stays. That is a note, since a fault would never end. */
+  /** Checks damage that a save has found. Without an intact replica it is a note, as a fault would never clear. */
   async #knownDamage(
     cluster: ClusterToRead,
     snapshot: ClusterSnapshot,
@@ -171,7 +174,7 @@ export class ServiceReader implements ServiceChecks {
     }
   }
 
-  /** Other topics may be written with acks=1 on purpose, so only an internal one is a fault. */
+  /** Finds topics with fewer replicas than min.insync.replicas. A user topic is only a note: it may use acks=1. */
   async #tooFewReplicas(
     cluster: ClusterToRead,
     snapshot: ClusterSnapshot,
@@ -200,8 +203,8 @@ export class ServiceReader implements ServiceChecks {
     }
   }
 
-  /** The errors in the logs of the brokers that do not serve. For a damaged log, its stuck followers have the error. */
-  async #quotes(snapshot: ClusterSnapshot, faults: readonly ServiceFault[]): Promise<string[]> {
+  /** Quotes the server logs of faulty brokers. Out-of-sync followers are included, as they log a leader's damage. */
+  async #serverLogQuotes(snapshot: ClusterSnapshot, faults: readonly ServiceFault[]): Promise<string[]> {
     const { unserved, ledByUnreachable } = reachabilityOf(snapshot)
     const named = [
       ...faults.flatMap(({ broker, partitions }) =>
@@ -230,7 +233,7 @@ export class ServiceReader implements ServiceChecks {
   }
 }
 
-/** Kafka creates the topic for the first group, and refuses that for as long as it has fewer brokers than replicas. */
+/** Detects that __consumer_offsets is missing, and cannot be created because it needs more brokers than exist. */
 function missingOffsetsTopic(snapshot: ClusterSnapshot, replicas = 0): ServiceFault[] {
   const { brokers, partitions } = snapshot
   if (replicas <= brokers.length || mayHideTopics(snapshot)) return []

@@ -9,14 +9,15 @@ import { answeredWithin } from '../../lib/deadline.js'
 import { zookeeperAddressOf } from '../read/zookeeper-cluster-id.js'
 
 const ANSWER_MS = { server: 500, host: 5_000 }
-/** A broker whose server has restarted has found another one by then. */
+/** A broker whose ZooKeeper server has restarted connects to another one within this time. */
 const RECONNECT_MS = 3_000
 
 /**
- * Whether ZooKeeper works. Null: it does not answer this machine, which may only be cut off, and no host has shown more.
+ * Whether ZooKeeper works. Returns null if it does not answer this machine, which may just be cut off, and the brokers'
+ * hosts do not settle the question.
  *
- * No broker is asked. It answers from memory as if nothing had happened, and each request that does need ZooKeeper
- * occupies one of its few request threads until ZooKeeper returns.
+ * No broker is asked. A broker answers from memory as if nothing had happened, and each request that does need
+ * ZooKeeper occupies one of its few request threads until ZooKeeper returns.
  */
 export async function isZookeeperUp(
   servers: readonly string[],
@@ -42,7 +43,7 @@ async function isServing(address: { host: string; port: number }): Promise<boole
   return false
 }
 
-/** A connection alone proves nothing, since a frozen server keeps its connections. Null: the host does not show it. */
+/** Whether a broker is connected to ZooKeeper, and that server is not frozen. Null if its host does not show it. */
 async function reachesZookeeper(disks: Disks, broker: number, servers: readonly Endpoint[]): Promise<boolean | null> {
   const connected = await answeredWithin(
     ANSWER_MS.host,
@@ -62,7 +63,7 @@ async function reachesZookeeper(disks: Disks, broker: number, servers: readonly 
   return !isAnySilent
 }
 
-/** Whether the broker's network has a connection to one of these ports. Null: its process is not visible. */
+/** Whether the broker's network has a connection to one of these ports. Null if its process is not visible. */
 async function isConnected(disks: Disks, broker: number, ports: readonly number[]): Promise<boolean | null> {
   const sockets = await socketsOn(disks, broker)
   // The state 01 is ESTABLISHED. A running broker has at least the connection of this program.

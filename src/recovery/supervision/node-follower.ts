@@ -16,12 +16,12 @@ export interface NodeQuery extends ClusterSigns {
   readonly isServing: boolean
 }
 
-/** A host that does not answer costs a timeout, so it is not tried at each reading. */
+/** The pause after a host has failed to answer. Asking it at each reading would cost a timeout each time. */
 const RETRY_MS = 30_000
-/** A steady node is left alone for this many times as long as its host took to answer. */
+/** If nothing about a node changes, its host rests for this many times as long as its last answer took. */
 const REST_FACTOR = 8
 const LONGEST_REST_MS = 30_000
-/** An older answer says nothing about the present. That exceeds a rest together with the longest wait for a host. */
+/** An answer is discarded at this age, which exceeds the longest rest plus the longest wait for a host. */
 const OUTDATED_MS = 120_000
 /** Most crash loops fail within this time after they begin to load their logs. */
 const BRIEF_LOADING_MS = 2_000
@@ -42,7 +42,7 @@ export class NodeFollower {
     private readonly nowMs: () => number,
   ) {}
 
-  /** Asks the host, unless it is being asked or may rest. */
+  /** Asks the host, unless it is already being asked, or is resting and nothing about the node has changed. */
   ask(query: NodeQuery): void {
     if (this.node !== null && this.nowMs() - this.seenAtMs > OUTDATED_MS) {
       this.node = null
@@ -55,7 +55,8 @@ export class NodeFollower {
     const situation = `${query.isServing} ${query.showsWork} ${query.host} ${changes.length + releases.length}`
     const isSame = this.#answered?.situation === situation
     const last = changes.at(-1)?.step
-    // An answer from the middle of a start still shows the hold, and the console would then ask for that start again.
+    // Keep asking during a stop or start. An old answer would still show the hold, and the start would be offered
+    // again.
     const isChanging = last?.result === 'begun' && (last.kind === 'stop' || markOf(this.node, 'held') !== null)
     const hasFailed = isSame && this.node === null
     const isSteady = isSame && this.node?.restarts == null && !isChanging
@@ -65,14 +66,14 @@ export class NodeFollower {
     this.#asking ??= { done: this.#ask(query, situation), sinceMs: performance.now() }
   }
 
-  /** Asks the host in spite of its rest, unless it was asked since that time. A host that has failed keeps its rest. */
+  /** Asks a resting host too, unless it was asked since `sinceMs`. A host that has failed to answer keeps resting. */
   askIfOlder(sinceMs: number, query: NodeQuery): void {
     if (this.node === null || this.#answered === null || this.#answered.askedAtMs >= sinceMs) return
     this.#answered = null
     this.ask(query)
   }
 
-  /** Waits until the question is `patienceMs` old at most. A recent answer of a steady node stands, and so does an error. */
+  /** Waits for the answer until `patienceMs` after the request, unless the node is steady or its host has failed. */
   async answer(patienceMs: number): Promise<void> {
     if (this.#asking === null || !this.#isAwaited) return
     await answeredWithin(this.#asking.sinceMs + patienceMs - performance.now(), this.#asking.done)
@@ -100,7 +101,7 @@ export class NodeFollower {
       )
     const node = await sight()
     if (!node.restarts?.isCrashLoop || !node.restarts.isLoading || this.node?.restarts?.isLoading) return node
-    // Without a second sighting, the hold would come and go with each turn of the loop.
+    // Look again: a crash loop that loads its logs only briefly would otherwise make the hold step come and go.
     await sleep(BRIEF_LOADING_MS, undefined, { ref: false })
     return sight()
   }

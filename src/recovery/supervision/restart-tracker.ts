@@ -4,26 +4,27 @@ import { LAUNCH_MS, type NodeExit } from '../../kafka/cluster/supervision.js'
 import { failureWithExit } from '../drive/inspection/last-failure.js'
 import type { NodeSighting } from './sight-node.js'
 
-/** One restart may be a person's second try, or follow a single crash. */
+/** A crash loop needs this many restarts. One alone may be a person's second try, or follow a single crash. */
 const RESTARTS_OF_A_LOOP = 2
 
-/** How long after an exit the next restart is overdue. Supervisors may double their pause, and times are in whole seconds. */
+/** How long after an exit a restart is overdue. Supervisors may double the pause, and logs round to seconds. */
 function overdueAfter(pauseMs: number): number {
   return Math.min(LONGEST_PAUSE_MS, 2 * pauseMs + 3_000)
 }
 
 /**
- * Decides from the sightings of one node whether it is in a crash loop.
+ * Decides from successive sightings of one node whether it is in a crash loop.
  *
- * A supervisor's count does not prove one: a broker may have been restarted seven times in a year, and be starting
- * normally now. So a start must also have failed, as the server log or two sightings show. A log without INFO lines
- * marks no starts, and then the supervisor shows it, by how soon the last process exited. An unknown supervisor is
- * recognised by its rhythm. Example: three starts have failed, each 2 s after the last. The node counts as restarting
- * until 7 s have passed without a process, and a start after that is a person's.
+ * A supervisor's restart count is no proof: a broker may have been restarted seven times in a year, and be starting
+ * normally now. So a start must also have failed. The evidence is the server log, or two sightings of different young
+ * processes. If the log has no INFO lines, it is the supervisor's report that the last process exited early.
+ *
+ * An unknown supervisor is recognised by its regular pauses. Example: three starts have failed, each 2 s after the
+ * last. The node counts as restarting until 7 s have passed without a process. A later start is taken for a person's.
  */
 export class RestartTracker {
   #lastRun: { readonly id: string; readonly seenAtMs: number; readonly isYoung: boolean } | null = null
-  /** How often a young process was seen to be replaced, and the longest time for which none was seen in between. */
+  /** How often a young process was replaced between sightings, and the longest pause without a process. */
   #seen = { restarts: 0, pauseMs: 0 }
   /** For how long no process had been seen at the last sighting. */
   #idleMs = 0
@@ -59,7 +60,7 @@ export class RestartTracker {
     const cause = failureWithExit(failure ?? null, state?.lastExit ?? null)?.text ?? this.#last?.cause ?? null
     this.#last = isShown ? { count, isCrashLoop, isLoading: mayBeLoading(sighting), cause } : null
     const { name = null, obstacle } = state ?? {}
-    // A loop has shown its rhythm, and has ended once its next restart is overdue.
+    // After a failed start, an unknown supervisor may still restart the node. In a crash loop, that is already overdue.
     const hasJustFailed =
       state === null && phase === 'stopped' && failed.length > 0 && !isCrashLoop && quietMs < LONGEST_PAUSE_MS
     const node = {
@@ -111,13 +112,13 @@ function endedRunsOf(sighting: NodeSighting): readonly LoggedRun[] {
   return hasLogged(sighting) && logged.at(-1)?.stage !== 'failed' ? logged.slice(0, -1) : logged
 }
 
-/** A broker locks its directories before it loads them. Without a log, nothing shows what it does from then on. */
+/** Whether the broker may be loading its logs. It locks its directories first; without a server log, that counts. */
 function mayBeLoading({ run, process, logged }: NodeSighting): boolean {
   const stage = logged.at(-1)?.stage
   return run !== null && process !== 'stopped' && stage !== 'begun' && stage !== 'failed'
 }
 
-/** Counts the last starts that each followed a failed one in a steady rhythm, within the last `sinceMs`. */
+/** Counts the regularly spaced restarts after failed starts, within the last `sinceMs` of the server log. */
 function restartsInLog(sighting: NodeSighting, failed: readonly LoggedRun[], sinceMs: number) {
   const { logged, run, logAgeMs } = sighting
   let [restarts, pauseMs] = [0, 0]

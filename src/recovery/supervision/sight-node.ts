@@ -23,18 +23,18 @@ export interface NodeSighting {
   readonly marks: SupervisedState['marks']
   /** The node's present process. Null if none runs. */
   readonly run: { readonly id: string; readonly uptimeMs: number } | null
-  /** As in `SupervisedNode`. */
+  /** A sentence with the proof that the process hangs, if there is one. */
   readonly hang?: string
   /** Whether its process is suspended. This is read only if the supervisor is unknown. */
   readonly isSuspended?: boolean
   /** What the locks of its directories show. This and `logged` are read only if the node may be starting. */
   readonly process: NodeProcess | null
   readonly logged: readonly LoggedRun[]
-  /** As in `SupervisedNode`. */
+  /** Whether the server log shows that the running broker is loading its logs. */
   readonly isLoading?: boolean
   /** The last failure in a log that marks no starts. Its age is unknown, so it is no evidence of a loop. */
   readonly undatedFailure?: StartFailure | null
-  /** As in `SupervisedNode`. */
+  /** Why the node has exited, if its supervisor reports it as stopped and it is not held. */
   readonly failure?: string
   /** How long ago its server log was written, by the host's clock. Null if that is unknown. */
   readonly logAgeMs: number | null
@@ -46,13 +46,13 @@ const NOTHING_READ = { process: null, logged: [], logAgeMs: null } as const
 
 /** What the cluster shows of a broker that does not answer. */
 export interface ClusterSigns {
-  /** Whether the cluster counts on it. */
+  /** Whether the controller considers the broker alive. */
   readonly isListed: boolean
-  /** As `showsWorkOf` gives it. */
+  /** Whether the broker still sends heartbeats and replicates, or null if that is unknown (see `showsWorkOf`). */
   readonly showsWork: boolean | null
 }
 
-/** Adds the proof of a hang, if the node's host gives one. A port that may only be full needs the node's work to have stopped too. */
+/** Adds `hang` to a sighting if the node's host proves that its process hangs. */
 export async function withHang(
   sighting: NodeSighting,
   disks: Disks,
@@ -68,7 +68,11 @@ export async function withHang(
   return hang === null ? sighting : { ...sighting, hang }
 }
 
-/** Where the cluster shows nothing, the node's metadata log does: a working quorum appends to it twice a second. */
+/**
+ * Describes the proof of a hang, or returns null. A port that takes no connection is not enough, since a healthy broker
+ * at max.connections looks the same. The broker must also have stopped working. If the cluster cannot show that, the
+ * node's metadata log does: a working quorum appends to it twice a second.
+ */
 async function provenHang(disks: Disks, node: number, showsWork: boolean | null): Promise<string | null> {
   const before = showsWork === null ? await metadataBytesOf(disks, node) : null
   const sign = await hangOnHost(disks, node)
@@ -83,11 +87,11 @@ async function metadataBytesOf(disks: Disks, node: number): Promise<number> {
   return entries.flat().reduce((sum, { info }) => sum + info.size, 0)
 }
 
-/** Asks the supervisor about a node, and reads its host as far as that leaves a doubt. @throws InputFileError */
+/** Asks the supervisor about a node, and reads from its host what that leaves open. @throws InputFileError */
 export async function sightNode(disks: Disks, node: number, isServing: boolean): Promise<NodeSighting> {
   const reported = await disks.stateOf(node)
   const marks = reported?.marks ?? []
-  // A state that neither counts nor identifies processes only carries marks.
+  // A state without a restart count or a process id comes from `prefixSupervisor`, and only carries marks.
   const state = reported?.restarts == null && reported?.runId == null ? null : reported
   if (isServing) return { state, marks, run: null, ...NOTHING_READ, process: 'serving' }
   if (state === null) {
@@ -102,7 +106,7 @@ export async function sightNode(disks: Disks, node: number, isServing: boolean):
     run !== null || isRestarted || state.phase === 'restarting'
       ? await readProgress(disks, node).catch(nullIfUnreadable)
       : null
-  // The restarts of a node have their cause already, and a hold has ended its last run by itself.
+  // `RestartTracker` finds the cause for a restarting node, and a held node was stopped on purpose.
   const hasExited = state.phase === 'stopped' && markOf(state, 'held') === null
   const failure = hasExited ? await readFailure(disks, node, state).catch(nullIfUnreadable) : null
   return { state, marks, run, ...NOTHING_READ, ...progress, ...(failure !== null && { failure: failure.text }) }
@@ -131,7 +135,7 @@ async function readProgress(
   const log = await readServerLogEnd(disks, await disks.logSourcesOf(node))
   const text = Buffer.isBuffer(log) ? String(log) : ''
   const logged = runsInServerLog(text)
-  // A broker that began to load while its log was read would pass for one that was killed while it loaded.
+  // Read the locks again. A broker that has just begun to load would otherwise seem to have been killed while loading.
   const process = before === 'stopped' && logged.at(-1)?.stage === 'loading' ? await disks.processOf(node) : before
   const last = lastStartInServerLog(text)
   return {

@@ -13,11 +13,11 @@ import { answeredWithin } from '../../lib/deadline.js'
 import type { Supervision } from '../read/read-assessment.js'
 import { NodeFollower, type NodeQuery } from './node-follower.js'
 
-/** How long a host is waited for by a reading that is only shown, and by one whose steps are performed. */
+/** How long a reading waits for a host, depending on whether its steps are only shown or also performed. */
 export const HOST_PATIENCE_MS = { shown: 8_000, performed: 60_000 } as const
 /** Most hosts answer within this time, which saves assessing the cluster twice. */
 const QUICK_ANSWER_MS = 300
-/** The shortest time between two questions that no reading has prompted. */
+/** The shortest pause between two background polls of the hosts. */
 const POLL_MS = 5_000
 
 /** Adds to each reading what the supervisors and hosts show of the nodes that do not serve, or that a step changes. */
@@ -44,7 +44,7 @@ export class SupervisionReader implements Supervision {
     if (this.hosts.key === null) return assess(reading)
     const { snapshot } = reading
     const begunMs = this.nowMs()
-    // A node that serves can have a mark left, too. That is read once, where the supervisor lists its nodes.
+    // A serving node can still have a mark, such as a hold. So each node that the supervisor lists is asked once.
     this.#listed ??= this.hosts.supervisor.findNodes().then((nodes) => nodes.map(({ broker }) => broker))
     const listed = (await answeredWithin(QUICK_ANSWER_MS, this.#listed)) ?? []
     const isNew = (id: number): boolean => this.#followers.get(id)?.node == null
@@ -82,7 +82,7 @@ export class SupervisionReader implements Supervision {
     return !isDeepStrictEqual(this.#known(reading.snapshot), reading.supervised)
   }
 
-  /** The nodes that do not serve, and those whose last answer has to be revised now that they do. */
+  /** The nodes that do not serve, and the serving ones whose last answer shows a stop, a mark or a hang. */
   #unsteadyNodes(snapshot: ClusterSnapshot): number[] {
     const ids = [...snapshot.brokers, ...(snapshot.nodes ?? snapshot.quorum?.voters ?? [])].map(({ id }) => id)
     return [...new Set([...ids, ...this.#followers.keys()])].filter((id) => {
@@ -131,7 +131,7 @@ export class SupervisionReader implements Supervision {
     }
   }
 
-  /** Of a node that serves, only marks are of interest, and an answer from before its start is outdated. */
+  /** Collects the answers. A serving node is included only if it has marks, and its answer shows it running. */
   #known(snapshot: ClusterSnapshot): SupervisedNodes {
     const nodes = [...this.#followers].flatMap(([id, { node }]) =>
       node === null ||

@@ -2,7 +2,7 @@ import { metadataLagOf } from '../../kafka/cluster/metadata-lag.js'
 import type { Quorum } from '../../kafka/cluster/snapshot.js'
 import type { Measurement } from './wait-meter.js'
 
-/** The end of the old process is one interruption, and a long garbage collection may be another. */
+/** A healthy restart can interrupt the fetches twice: when the old process exits, and in a long garbage collection. */
 const MAX_INTERRUPTIONS = 2
 
 /**

@@ -6,7 +6,7 @@ import type { Clock } from '../../lib/clock.js'
 import { type Measurement, WaitMeter, type WaitProgress } from './wait-meter.js'
 
 const POLL_MS = 200
-/** Most shutdowns end sooner, and are never measured. */
+/** The pause between two measurements. Most shutdowns finish before the first. */
 export const MEASURE_EVERY_MS = 1_000
 
 /** Measures a shutdown by the segments that the broker still has to flush and close. */

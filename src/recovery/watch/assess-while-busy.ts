@@ -5,8 +5,9 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { type FollowedRecord, unwritten } from './followed-record.js'
 
 /**
- * Looks for alarms while this program changes the cluster. Only safety facts are recorded. During an election they are
- * recorded only for a new alarm about other partitions, because this program itself changes the `elected` ones.
+ * Checks for alarms while this program changes the cluster. It stores the remembered facts, such as logs that were seen
+ * empty, but not the incident's progress. An election changes the `elected` partitions itself, so a new alarm about
+ * only those is dropped, and the facts are stored only if there is another new alarm.
  */
 export async function assessWhileBusy(
   assess: (stores: IncidentStores) => Promise<Assessment>,

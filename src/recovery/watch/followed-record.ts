@@ -6,11 +6,11 @@ import type { SeenCluster } from '../../incident/state/seen-placements.js'
 import type { ClusterStore } from '../../lib/files/cluster-store.js'
 import { errorText } from '../../lib/text/error-text.js'
 
-/** The incident record as a watcher uses it: it tells other programs' changes from its own. */
+/** Wraps the stores of the incident state, to detect when another process writes to them. */
 export class FollowedRecord implements IncidentStores {
   readonly memory: FollowedStore<RememberedFacts>
   readonly progress: FollowedStore<Progress>
-  /** Followed only so that `close` covers it. */
+  /** Its changes are not followed. It is wrapped only so that `close` also ends its writes. */
   readonly directories?: FollowedStore<SeenCluster>
 
   constructor({ memory, progress, directories }: IncidentStores) {
@@ -19,7 +19,7 @@ export class FollowedRecord implements IncidentStores {
     if (directories !== undefined) this.directories = followStore(directories, () => null)
   }
 
-  /** What another writer has changed since the last call. steps: one was done, so the cluster may have changed too. */
+  /** Reports another writer's change since the last call. With `steps`, the cluster may have changed too. */
   async takeChange(clusterId: string): Promise<'steps' | 'facts' | null> {
     const [facts, steps] = await Promise.all([this.memory.takeChange(clusterId), this.progress.takeChange(clusterId)])
     return steps ? 'steps' : facts ? 'facts' : null
@@ -30,7 +30,7 @@ export class FollowedRecord implements IncidentStores {
   }
 }
 
-/** The store with its updates worked out, and not written. */
+/** Wraps a store so that an update returns the changed value without writing it. */
 export function unwritten<T>(store: ClusterStore<T>): ClusterStore<T> {
   return {
     load: (clusterId) => store.load(clusterId),
@@ -38,7 +38,7 @@ export function unwritten<T>(store: ClusterStore<T>): ClusterStore<T> {
   }
 }
 
-/** A store that tells the changes of other writers from those that are made through it. */
+/** A store that distinguishes the changes of other writers from those that are made through it. */
 interface FollowedStore<T> extends ClusterStore<T> {
   /** Whether another writer has changed the facts since the last call, or they became readable or unreadable. */
   takeChange(clusterId: string): Promise<boolean>
@@ -46,7 +46,7 @@ interface FollowedStore<T> extends ClusterStore<T> {
   close(): Promise<void>
 }
 
-/** `factsOf`: the part of a value that counts as a change. */
+/** @param factsOf selects the part of a value that is compared to detect a change */
 function followStore<T>(store: ClusterStore<T>, factsOf: (value: T) => unknown): FollowedStore<T> {
   type Loaded = { readonly value: T } | { readonly problem: string }
   let known: Loaded | null = null

@@ -6,7 +6,7 @@ import type { WaitProgress } from '../wait/wait-meter.js'
 /** The shortest pause between two measurements. */
 const POLL_MS = 1_500
 
-/** Measures the next step while it ends by itself and no driver runs. A slow host delays no assessment. */
+/** Measures the progress of a wait or a start while no recovery runs. It does so in the background. */
 export class FollowedWait {
   readonly #waits = new StepWaits()
   #measured: { readonly id: string; readonly progress: WaitProgress } | null = null
@@ -18,7 +18,7 @@ export class FollowedWait {
     private readonly onChange: () => void,
   ) {}
 
-  /** The assessment in which starts in progress read as waits, and the progress of its next step. */
+  /** Returns the assessment with running starts shown as waits, and the progress of its next step. */
   shown(advised: Assessment | null): {
     readonly assessment: Assessment | null
     readonly waiting: WaitProgress | undefined
@@ -35,7 +35,7 @@ export class FollowedWait {
     if (begunMs < this.#dueMs) return
     this.#dueMs = Infinity
     void this.#measure(advised)
-      // The watcher reports a cluster that cannot be read.
+      // The error is dropped, because the watcher already reports a cluster that cannot be read.
       .catch(() => this.#measure(null))
       .then(() => {
         this.#dueMs = performance.now() + pauseAfterReading(POLL_MS, performance.now() - begunMs)

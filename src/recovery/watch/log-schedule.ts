@@ -7,59 +7,59 @@ import { errorText } from '../../lib/text/error-text.js'
 import type { LogReading } from './outage.js'
 import type { Tracked, Tracker } from './tracker.js'
 
-/** Reading all logs again may take this share of the time: a sick cluster is not to be loaded. */
+/** The largest share of the time that rereading all logs may take, to limit the load on a sick cluster. */
 const READING_SHARE = 0.2
 
 /** A log read in progress. */
 interface LogRead {
-  /** It only looks whether all is as it was. */
+  /** Whether no partition has changed, so that the read only checks that the logs are still the same. */
   readonly onlyConfirms: boolean
   /** Never rejects. */
   readonly logs: Promise<readonly PartitionEvidence[]>
-  /** Gives the tracker what has arrived. @returns whether any of it is new */
+  /** Passes the logs to the tracker. @returns whether any of them is new */
   take(logs: readonly PartitionEvidence[]): Promise<boolean>
 }
 
 export interface ScheduleSources {
   readonly cluster: Pick<Cluster, 'readReplicaLogs' | 'capabilities'>
   readonly timers: Timers
-  /** How long the logs of offline partitions may take. ms */
+  /** The time limit for reading the logs of offline partitions. */
   readonly durationMs: number
-  /** All logs are read again no sooner than this after the last time. ms */
+  /** The shortest pause between two reads of all logs. */
   readonly rereadMs: number
 }
 
 /**
- * Reads the logs of new and changed offline partitions at once, and all of them now and then, less often where that
- * takes long.
+ * Decides when the logs of offline partitions are read. A new or changed partition is read at once. All of them are
+ * read again from time to time, and less often if that takes long.
  */
 export class LogSchedule {
-  /** Null: no read is in progress, or one that only looks whether all is as it was. */
+  /** The progress of the current read. Null if there is none, or if it only confirms known logs. */
   reading: LogReading | null = null
   capabilities: Capabilities | null = null
-  /** Of the last read, one line each. */
+  /** The errors of the last read, one line each. */
   problems: readonly string[] = []
 
   #isAllDue = false
   #allNotBefore = 0
   #areCapabilitiesDue = true
-  /** Something was not reported, and is not requested again before the next snapshot. */
+  /** Whether the last read was incomplete. The missing logs are not requested again before the next snapshot. */
   #isWaiting = false
 
   constructor(
     private readonly sources: ScheduleSources,
     private readonly tracker: Tracker,
-    /** A broker has answered. */
+    /** Called each time a broker has answered. */
     private readonly onChange: () => void,
   ) {}
 
-  /** Other brokers may offer something else. */
+  /** Allows a retry of missing logs. If brokers have changed, their supported APIs are read again too. */
   snapshotSeen({ haveBrokersChanged }: { readonly haveBrokersChanged: boolean }): void {
     this.#isWaiting = false
     this.#areCapabilitiesDue ||= haveBrokersChanged
   }
 
-  /** After a full read of the cluster the logs are due too, unless it is too soon. */
+  /** Schedules a read of all logs after a full read of the cluster, unless the last one was too recent. */
   everythingRead(): void {
     this.#isAllDue ||= this.sources.timers.now() >= this.#allNotBefore
   }
@@ -101,7 +101,7 @@ export class LogSchedule {
     return { onlyConfirms: isOfAll && changed.length === 0, logs, take }
   }
 
-  /** Never rejects. The assessment detects whether a new leader has overtaken these logs. */
+  /** Reads the logs, and never rejects. The assessment checks whether a leader was elected meanwhile. */
   async #read(due: readonly Tracked[]): Promise<readonly PartitionEvidence[]> {
     const { cluster, durationMs } = this.sources
     const problems: string[] = []

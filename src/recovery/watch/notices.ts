@@ -15,13 +15,13 @@ export type Notice = { readonly at: Date } & (
       readonly kind: 'leadersCameBack'
       readonly leader: Exclude<PartitionLeader, null>
       readonly partitions: readonly TopicPartition[]
-      /** False: this program had an election in progress for them. */
+      /** False if this program was electing these partitions at the time. */
       readonly byItself: boolean
     }
   | { readonly kind: 'wentOffline'; readonly partitions: readonly TopicPartition[] }
-  /** Deleted, or not shown to this user any more. */
+  /** The partitions were deleted, or this user may no longer describe them. */
   | { readonly kind: 'vanished'; readonly partitions: readonly TopicPartition[] }
-  /** Null: in no list of the cluster. */
+  /** A broker has changed its state. A null state means that the cluster does not list it. */
   | {
       readonly kind: 'broker'
       readonly broker: number
@@ -35,12 +35,12 @@ export type Notice = { readonly at: Date } & (
       readonly broker: number | null
       readonly text: string
     }
-  /** What the alarm warned of has happened: its broker leads these now, and the others lose what it lacks. */
+  /** The danger of an alarm has come true: its broker now leads these partitions, and followers lose what it lacks. */
   | {
       readonly kind: 'alarmCameTrue'
       readonly broker: number
       readonly partitions: readonly TopicPartition[]
-      /** Brokers whose replicas are unavailable: not cut yet. By id. */
+      /** The brokers whose replicas are unavailable, and so have not been truncated yet, sorted by id. */
       readonly whole: readonly number[]
       readonly text: string
     }
@@ -48,7 +48,7 @@ export type Notice = { readonly at: Date } & (
   | { readonly kind: 'readWorksAgain' }
 )
 
-/** Which brokers are in another state than before, with both; by id. */
+/** Lists the brokers whose state has changed, with the old and the new state, sorted by id. */
 export function changedBrokers(before: readonly Broker[], now: readonly Broker[]) {
   const was = new Map(before.map(({ id, state }) => [id, state]))
   const is = new Map(now.map(({ id, state }) => [id, state]))
@@ -59,8 +59,8 @@ export function changedBrokers(before: readonly Broker[], now: readonly Broker[]
 }
 
 /**
- * Log directories that failed, or are there again. A directory that is not reported, as its broker is down, has not changed: `known` keeps
- * the last state of each between reads.
+ * Builds a notice for each log directory that has failed or returned. `known` keeps each one's last state between
+ * calls, so a directory that is not reported while its broker is down counts as unchanged.
  */
 export function logDirNotices(known: Map<string, 'failed' | 'good'>, now: readonly LogDir[], at: Date): Notice[] {
   const notices: Notice[] = []
@@ -77,7 +77,7 @@ export function logDirNotices(known: Map<string, 'failed' | 'good'>, now: readon
   return notices
 }
 
-/** What became of partitions that are offline no more: one notice for each leader, and for whether it came by itself. */
+/** Builds the notices for partitions that are no longer offline, grouped by leader and by `byItself`. */
 export function leftNotices(
   left: readonly TopicPartition[],
   { partitions, readAt: at }: ClusterSnapshot,

@@ -22,11 +22,11 @@ interface OpenAlarm {
 }
 
 /**
- * Follows alarms until evidence shows them resolved or come true. A reading without the alarm is no such evidence:
- * it may lack a log, or have logs that were cut before the metadata named the new leader.
+ * Follows each alarm until evidence shows that it is resolved or has come true. A reading without the alarm is no such
+ * evidence: it may lack a log, or have logs that were truncated before the metadata named the new leader.
  */
 export class OpenAlarms {
-  /** By code and broker. */
+  /** The open alarms, keyed by code and broker. */
   #open: ReadonlyMap<string, OpenAlarm> = new Map()
 
   /** @returns the alarms that came true, were raised or ended since the last call */
@@ -57,7 +57,7 @@ export class OpenAlarms {
         const state = findPartition(snapshot.partitions, evidence.state)
         if (state === undefined || !sameTopic(evidence.state, state.topicId)) return
         if (state.leader === broker) lost.push(state)
-        // A stopped broker may return with another disk: the memory of emptied logs follows it from here.
+        // Stop following a broker that is down, as it may return with another disk. The remembered empty logs cover it.
         if (!isCountedOn(brokers.get(broker)) || active.some((other) => findPartition(other.partitions, state))) return
         if (isUnresolved(broker, evidence, state, logs.get(partitionName(state)))) entry.endangered.push(evidence)
       })

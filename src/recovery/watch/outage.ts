@@ -4,7 +4,7 @@ import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 
-/** before: it was offline already at the first read, which was made `at`. */
+/** When a partition went offline. With `before`, it was already offline at the first read, whose time is `at`. */
 export interface OfflineSince {
   readonly kind: 'before' | 'at'
   readonly at: Date
@@ -12,30 +12,30 @@ export interface OfflineSince {
 
 /** A partition without a leader. It stays the same object until something about it changes. */
 export interface OfflinePartition extends TopicPartition {
-  /** From the newest snapshot. */
+  /** The state in the newest snapshot. */
   readonly state: PartitionState
   readonly since: OfflineSince
-  /** The logs that its verdict rests on. Null: it has no verdict yet. */
+  /** The logs on which its last assessment was based, or null if it has not been assessed yet. */
   readonly evidence: PartitionEvidence | null
-  /** It has changed since its verdict. */
+  /** Whether the partition has changed since that assessment. */
   readonly outdated: boolean
 }
 
-/** A log read in progress. `brokers` null: none has answered yet. */
+/** The progress of a log read. `brokers` is null until the first broker has answered. */
 export interface LogReading {
   readonly partitions: number
   readonly brokers: LogReadProgress | null
 }
 
-/** The offline partitions of the newest snapshot, which arrives seconds before their verdicts do. */
+/** The offline partitions of the newest snapshot. They are shown at once, seconds before they are assessed. */
 export interface Outage {
   readonly clusterId: string
-  /** By topic, then partition. */
+  /** Sorted by topic and partition. */
   readonly partitions: readonly OfflinePartition[]
-  /** The number of partitions without a verdict, and of those whose verdict is outdated. */
+  /** The number of partitions that are not assessed yet, and of those whose assessment is outdated. */
   readonly notRead: number
   readonly outdated: number
-  /** The last assessment for which brokers answered. Null: there was none yet. */
+  /** The last assessment for which brokers answered, or null if there has been none. */
   readonly assessment: Assessment | null
   readonly alarms: readonly Alarm[]
   readonly reading: LogReading | null

@@ -11,10 +11,10 @@ import {
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import type { OfflinePartition, OfflineSince, Outage } from './outage.js'
 
-/** An offline partition, and whether its logs and its verdict have kept up with it. */
+/** An offline partition, with counters that show whether its logs and its assessment are up to date. */
 export interface Tracked extends TopicPartition {
   shown: OfflinePartition
-  /** As the brokers reported them. Null: not read yet. */
+  /** The logs as the brokers reported them, or null if they have not been read yet. */
   logs: PartitionEvidence | null
   /** Grows with each change after which its logs have to be read again. */
   version: number
@@ -32,17 +32,17 @@ export interface Merged {
 
 type Listed = Pick<Outage, 'partitions' | 'notRead' | 'outdated'>
 
-/** Follows the offline partitions through snapshots, log reads and assessments. One call at a time. */
+/** Follows the offline partitions through snapshots, log reads and assessments. Calls must not overlap. */
 export class Tracker {
   #all: Tracked[] = []
   #listed: Listed | null = null
 
-  /** By topic, then partition. */
+  /** The offline partitions, sorted by topic and partition. */
   get all(): readonly Tracked[] {
     return this.#all
   }
 
-  /** The same object until a partition changes. */
+  /** Returns the same object until a partition changes, so that callers can compare by identity. */
   listed(): Listed {
     if (this.#listed !== null) return this.#listed
     const partitions = this.#all.map(({ shown }) => shown)
@@ -51,7 +51,7 @@ export class Tracker {
     return this.#listed
   }
 
-  /** `brokers`: those that came or went, whose replicas may report something else now. */
+  /** Applies a snapshot. @param brokers those whose state has changed, so that their logs must be read again */
   async merge(snapshot: ClusterSnapshot, brokers: readonly number[], since: OfflineSince): Promise<Merged> {
     const before = this.#all
     const all: Tracked[] = []
@@ -60,7 +60,7 @@ export class Tracker {
     let hasChanged = false
     await eachInSlices(snapshot.partitions, sharedSlices, 256, (state) => {
       if (state.leader !== null) return
-      // Both lists have one order, so an unchanged partition needs no search.
+      // Both lists are sorted alike, so an unchanged partition needs no search.
       const known = before[next]?.shown.state === state ? before[next] : findPartition(before, state)
       if (known === undefined) appeared.push({ topic: state.topic, partition: state.partition })
       else next += 1
@@ -70,7 +70,7 @@ export class Tracker {
       hasChanged ||= tracked !== known
       if (tracked !== known) return
       if (sameState(tracked.shown.state, state) && !brokers.some((id) => state.replicas.includes(id))) return
-      outdate(tracked, state)
+      invalidate(tracked, state)
       hasChanged = true
     })
     const isAnyLeft = before.length + appeared.length > all.length
@@ -92,7 +92,7 @@ export class Tracker {
     const isNewest = tracked.version === version
     if (!isSame) tracked.logs = logs
     if (wasRead) {
-      outdate(tracked, tracked.shown.state)
+      invalidate(tracked, tracked.shown.state)
       this.#listed = null
     }
     tracked.readVersion = isNewest ? tracked.version : version
@@ -109,7 +109,7 @@ export class Tracker {
     return known
   }
 
-  /** Shows the logs that an assessment rests on. */
+  /** Publishes the logs on which an assessment is based, and marks the partitions that have changed since. */
   async takeAssessed({ reading }: Assessment): Promise<void> {
     await eachInSlices(this.#all, sharedSlices, 256, (tracked) => {
       const { shown } = tracked
@@ -129,7 +129,7 @@ function newlyTracked(state: PartitionState, since: OfflineSince): Tracked {
   return { topic, partition, shown, logs: null, version: 0, readVersion: null, assessedVersion: null }
 }
 
-function outdate(tracked: Tracked, state: PartitionState): void {
+function invalidate(tracked: Tracked, state: PartitionState): void {
   tracked.version += 1
   tracked.shown = { ...tracked.shown, state, outdated: tracked.shown.evidence !== null }
 }

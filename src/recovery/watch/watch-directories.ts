@@ -20,20 +20,20 @@ export interface DirectorySources {
   readonly timers: Timers
 }
 
-/** Replicas seldom move between directories, so a calm broker is asked this often. ms */
+/** How often a broker with unchanged directories is asked. Replicas seldom move between directories. */
 const ROUTINE_MS = 300_000
 
 /**
- * Records which replicas each directory holds, since nothing shows that once it has failed and its broker is stopped.
- * Brokers are asked one at a time: routinely, at once when their directories change, and with each full read while
- * lost replicas are not back. Sends nothing that writes.
+ * Records which replicas each log directory holds, since nothing shows that once it has failed and its broker is
+ * stopped. Brokers are asked one at a time: every `ROUTINE_MS`, at once when their directories change, and after each
+ * full read of the cluster while they have lost replicas. It does not write to the cluster.
  */
 export class DirectoryWatch {
-  /** Null: the record was not loaded yet. */
+  /** The stored directories, or null until they are loaded. */
   recorded: SeenCluster | null = null
-  /** Why the record cannot be read or kept, one line. */
+  /** Why the stored directories cannot be read or written, in one line. */
   problem: string | null = null
-  /** Resolves when the answers in progress are recorded. Null: there are none. Never rejects. */
+  /** Resolves when the pending answers are stored, and never rejects. Null if no broker is being asked. */
   underWay: Promise<void> | null = null
 
   readonly #asked = new Map<number, { at: number; states: string; fullReadAt: Date | null; hasConfig: boolean }>()
@@ -44,8 +44,8 @@ export class DirectoryWatch {
     private readonly sources: DirectorySources,
     private readonly onChange: () => void,
   ) {
-    this.#unsubscribe = sources.watcher.subscribe(() => this.#look())
-    this.#look()
+    this.#unsubscribe = sources.watcher.subscribe(() => this.#askIfDue())
+    this.#askIfDue()
   }
 
   stop(): void {
@@ -53,17 +53,17 @@ export class DirectoryWatch {
     this.#unsubscribe()
   }
 
-  #look(): void {
+  #askIfDue(): void {
     const { snapshot } = this.sources.watcher.current()
-    if (this.underWay !== null || snapshot === null || this.#due() === undefined) return
+    if (this.underWay !== null || snapshot === null || this.#nextBroker() === undefined) return
     this.underWay = this.#record(snapshot).finally(() => {
       this.underWay = null
-      this.#look()
+      this.#askIfDue()
     })
   }
 
   /** The next broker to ask. One whose directories have changed comes first. */
-  #due(): number | undefined {
+  #nextBroker(): number | undefined {
     const { snapshot, fullReadAt } = this.sources.watcher.current()
     if (snapshot?.logDirs == null || this.#isStopped) return undefined
     const up = new Set(snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? id : [])))
@@ -75,7 +75,7 @@ export class DirectoryWatch {
       const hasLost = this.recorded?.directories.some((dir) => dir.broker === broker && dir.lost !== null) === true
       return asked.states !== statesOf(dirs) || (hasLost && asked.fullReadAt !== fullReadAt)
     })
-    // Where there are more replicas than can be kept, only failures are recorded.
+    // If the cluster has too many replicas to store, only brokers whose directories have changed are asked.
     const replicas = snapshot.logDirs.reduce((sum, { replicaCount }) => sum + (replicaCount ?? 0), 0)
     if (changed !== undefined || replicas > REPLICAS_KEPT) return changed?.[0]
     const askedBefore = this.sources.timers.now() - ROUTINE_MS
@@ -87,11 +87,11 @@ export class DirectoryWatch {
     const problems: string[] = []
     const directories = await loadOrNothing(ports, snapshot, problems)
     if (this.recorded === null) this.#publish(directories)
-    // These events concern the directories alone.
+    // These events change only the directories, so the rest of the incident can be empty.
     const before: Incident = { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS, directories }
     const events: IncidentEvent[] = []
     let after = before
-    for (let broker = this.#due(); broker !== undefined; broker = this.#due()) {
+    for (let broker = this.#nextBroker(); broker !== undefined; broker = this.#nextBroker()) {
       const event = await this.#ask(broker)
       if (event === null) continue
       events.push(event)
@@ -105,7 +105,7 @@ export class DirectoryWatch {
     this.#publish(after.directories ?? directories)
   }
 
-  /** Null: it did not answer. It is not asked again any sooner for that. */
+  /** Reads a broker's directories. Returns null if it does not answer, and it is then not retried early. */
   async #ask(broker: number): Promise<IncidentEvent | null> {
     const { cluster, watcher, timers } = this.sources
     const { snapshot: first, fullReadAt } = watcher.current()

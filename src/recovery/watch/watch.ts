@@ -34,20 +34,20 @@ export interface WatchSources extends ScheduleSources {
   isBusy(): boolean
 }
 
-/** The steps as they were last advised. */
+/** The recovery steps of the last assessment. */
 interface AdvisedSteps {
-  /** Null: none were advised yet. */
+  /** Null until the first assessment has finished. */
   readonly assessment: Assessment | null
-  /** False: the cluster, the record or a choice has changed since, and the steps must not be followed. */
+  /** False if the cluster, the incident state or a choice has changed since. The steps must not be followed then. */
   readonly isCurrent: boolean
-  /** Why the last assessment failed, one line. Null: it did not. */
+  /** Why the last assessment failed, in one line, or null if it succeeded. */
   readonly problem: string | null
-  /** The progress of the next step, if that ends by itself. */
+  /** The progress of the next step, if that is a wait or a start in progress. */
   readonly waiting?: WaitProgress | undefined
 }
 
 export interface Watched {
-  /** Null: the cluster was not read yet. */
+  /** Null until the cluster has been read. */
   readonly outage: Outage | null
   readonly steps: AdvisedSteps
   /** Oldest first. */
@@ -55,21 +55,22 @@ export interface Watched {
 }
 
 const NOTICES_KEPT = 2_000
-/** An assessment is followed by a rest this many times as long, unless something urgent happens. */
+/** After an assessment, the watch rests this many times as long as it took, unless something urgent happens. */
 const REST_FACTOR = 4
 /** Caps the rest, because an assessment that only waited for a silent broker has caused no load. */
 const LONGEST_REST_MS = 30_000
 const RETRY_MS = 5_000
-/** The pause between two assessments during a `wait` step while no broker answers, so that no snapshot prompts one. */
+/** The pause between two assessments in a `wait` step while no broker answers, when no snapshot triggers one. */
 const WAIT_MS = 1_000
 /** Maximum log reads before an assessment. Partitions that keep changing must not hold the alarms back. */
-const MOST_READS = 2
+const MAX_LOG_READS = 2
 
 type Urgency = 'now' | 'afterRest'
 
 /**
  * Keeps the assessment of a watched cluster up to date, in one loop: it takes the newest snapshot, reads the logs that
- * are due, assesses both, and publishes the result. All other methods only leave a note for it. Sends nothing that writes.
+ * are due, assesses both, and publishes the result. Other methods only request work from that loop, except for
+ * `assessNow`. It does not write to the cluster.
  */
 export class Watch {
   readonly #listeners = new Set<() => void>()
@@ -97,20 +98,20 @@ export class Watch {
   #live: Assessment | null = null
 
   #due: Urgency | null = null
-  /** Null: no rest is in progress. */
+  /** Cancels the rest after an assessment. Null if the watch is not resting. */
   #cancelRest: (() => void) | null = null
-  /** assessing: the steps are current once the assessment in progress has renewed them. */
+  /** With `assessing`, the steps become current when the running assessment finishes, unless more changes. */
   #steps: 'outdated' | 'assessing' | 'current' = 'outdated'
-  #isRecordDue = false
-  /** A step has changed the cluster, or an assessment has read it, since the watcher did. */
+  #isStateCheckDue = false
+  /** Whether the watcher's snapshot is older than a step's change, or than the snapshot of an assessment. */
   #isSnapshotOld = false
   #wasBusy = false
   #isStopped = false
-  /** Resolve the calls of `readNow` that no round has begun yet. */
+  /** The resolvers of the `readNow` calls that wait for the next round of the loop. */
   readonly #awaitingRead: (() => void)[] = []
   #hasNews = true
   #resume = (): void => {}
-  /** The loop and `assessNow` both write the incident state, which must see readings in their order. */
+  /** Serializes the loop and `assessNow`. Both write the incident state, which must get readings in order. */
   readonly #oneReading = pLimit(1)
   #lastNotified: Watched | null = null
 
@@ -129,22 +130,22 @@ export class Watch {
     return this.#shown
   }
 
-  /** @returns ends the subscription */
+  /** @returns a function that ends the subscription */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
-  /** Checks the incident state and the supervisors for changes, and measures a wait. Call it regularly, since nothing announces these. */
+  /** Polls the incident state, the supervisors and a running wait. Call it regularly, as they send no events. */
   look(): void {
     const advised = this.#isBusy() || this.#isStopped ? null : this.#advised
     this.#wait.poll(advised)
     if (advised !== null && this.sources.ports.supervision?.hasNewsFor(advised)) this.#request('afterRest')
-    this.#isRecordDue = true
+    this.#isStateCheckDue = true
     this.#wake()
   }
 
-  /** The cluster may have changed since the last snapshot: it is read and assessed again. */
+  /** Marks the snapshot and the steps as outdated, so that the cluster is read and assessed again. */
   outdate(): void {
     this.#isSnapshotOld = true
     this.#changed('now')
@@ -157,7 +158,7 @@ export class Watch {
     this.#changed('now')
   }
 
-  /** Marks partitions that this program is electing, so that their changes raise no alarm. Call the result to end that. */
+  /** Marks partitions that this program is electing, so that they raise no alarm. Call the result to unmark them. */
   electing(partitions: readonly TopicPartition[]): () => void {
     const names = partitions.map(partitionName)
     for (const name of names) this.#electing.add(name)
@@ -174,13 +175,13 @@ export class Watch {
   }
 
   /**
-   * An assessment from a new reading. It rests on nothing read earlier, as the check before a write needs.
+   * Assesses the cluster from a new reading, without any cached snapshot or log, as the check before a write requires.
    * Rejects if the cluster cannot be read.
    */
   assessNow(): Promise<Assessment> {
     return this.#oneReading(async () => {
       const assessment = await this.#read({})
-      // An automated recovery is busy from its first step to its last, and only these readings show how far it is.
+      // In Auto mode the program is busy from the first step to the last, so only these readings can update the steps.
       if (this.#isBusy()) {
         this.#advised = assessment
         this.#notify()
@@ -204,7 +205,7 @@ export class Watch {
   }
 
   async #loop(): Promise<void> {
-    while (await this.#news()) {
+    while (await this.#waitForNews()) {
       const awaiting = this.#awaitingRead.splice(0)
       await this.#round(awaiting.length > 0)
       for (const resolve of awaiting) resolve()
@@ -212,31 +213,34 @@ export class Watch {
     for (const resolve of this.#awaitingRead) resolve()
   }
 
-  /** `isForced`: reads and assesses everything, whether or not it is due. */
+  /** Runs the loop's body once. With `isForced`, it reads and assesses everything, whether or not that is due. */
   async #round(isForced: boolean): Promise<void> {
     if (isForced || this.#needsSnapshot()) {
       this.#isSnapshotOld = false
-      await this.#meanwhile(this.sources.watcher.readNow())
+      await this.#awaitWhilePublishing(this.sources.watcher.readNow())
     }
     await this.#takeSnapshot()
     if (isForced) this.#logSchedule.demandAll()
-    for (let reads = 0; reads < MOST_READS && !this.#isStopped; reads += 1) {
+    for (let reads = 0; reads < MAX_LOG_READS && !this.#isStopped; reads += 1) {
       const read = this.#logSchedule.begin()
       if (read === null) break
       // A read that only confirms the logs can wait long for a silent broker, and must not hold up anything urgent.
-      const logs = await this.#meanwhile(read.logs, () => !isForced && read.onlyConfirms && this.#due === 'now')
+      const logs = await this.#awaitWhilePublishing(
+        read.logs,
+        () => !isForced && read.onlyConfirms && this.#due === 'now',
+      )
       if (logs === undefined) break
       if (await read.take(logs)) this.#changed('now')
     }
     const clusterId = this.#seen.snapshot?.clusterId
     if (clusterId === undefined || this.#isStopped) return
-    if (this.#mayAssess()) await this.#noteRecord(clusterId)
+    if (this.#mayAssess()) await this.#checkIncidentState(clusterId)
     if (isForced || this.#mayAssess()) await this.#assess(isForced)
     this.#publish()
   }
 
-  /** Awaits slow work, and keeps showing the snapshots that arrive. Undefined: it was given up, or the watch has stopped. */
-  async #meanwhile<T>(work: Promise<T>, givesUp = (): boolean => false): Promise<T | undefined> {
+  /** Awaits slow work, and publishes new snapshots meanwhile. Returns undefined if it gives up, or the watch stops. */
+  async #awaitWhilePublishing<T>(work: Promise<T>, givesUp = (): boolean => false): Promise<T | undefined> {
     let isSettled = false
     const settle = (): void => {
       isSettled = true
@@ -244,14 +248,14 @@ export class Watch {
     }
     work.then(settle, settle)
     do await this.#takeSnapshot()
-    while (!isSettled && !givesUp() && (await this.#news()))
+    while (!isSettled && !givesUp() && (await this.#waitForNews()))
     // What has arrived meanwhile may need a round of its own.
     this.#hasNews = true
     return isSettled ? work : undefined
   }
 
-  /** Waits until something may have changed. False: the watch has stopped. */
-  async #news(): Promise<boolean> {
+  /** Waits until something may have changed. Returns false once the watch has stopped. */
+  async #waitForNews(): Promise<boolean> {
     if (!this.#hasNews) await new Promise<void>((resolve) => (this.#resume = resolve))
     this.#hasNews = this.#isStopped
     return !this.#isStopped
@@ -287,7 +291,7 @@ export class Watch {
 
   #isElecting = (partition: TopicPartition): boolean => this.#electing.has(partitionName(partition))
 
-  #note(notices: readonly Notice[]): void {
+  #addNotices(notices: readonly Notice[]): void {
     if (notices.length > 0) this.#notices = [...this.#notices, ...notices].slice(-NOTICES_KEPT)
   }
 
@@ -297,7 +301,7 @@ export class Watch {
     const { snapshot, fullReadAt, failure } = this.sources.watcher.current()
     if (failure !== before.failure) {
       const at = new Date()
-      this.#note([failure === null ? { at, kind: 'readWorksAgain' } : { at, kind: 'readFailed', text: failure }])
+      this.#addNotices([failure === null ? { at, kind: 'readWorksAgain' } : { at, kind: 'readFailed', text: failure }])
       this.#changed('now')
     }
     if (snapshot !== null && snapshot !== before.snapshot) await this.#mergeSnapshot(snapshot, before.snapshot)
@@ -311,9 +315,9 @@ export class Watch {
     }
     if (this.#wasBusy && !this.#isBusy()) this.#changed('now')
     this.#wasBusy = this.#isBusy()
-    // A reading in progress may be writing the record.
-    if (snapshot !== null && this.#isRecordDue && this.#oneReading.activeCount === 0)
-      await this.#noteRecord(snapshot.clusterId)
+    // Skip the check while a reading runs, because that may be writing the incident state.
+    if (snapshot !== null && this.#isStateCheckDue && this.#oneReading.activeCount === 0)
+      await this.#checkIncidentState(snapshot.clusterId)
     this.#publish()
   }
 
@@ -326,7 +330,7 @@ export class Watch {
       kind: before === null ? 'before' : 'at',
       at,
     })
-    this.#note([
+    this.#addNotices([
       ...brokers.map((change): Notice => ({ at, kind: 'broker', ...change })),
       ...logDirNotices(this.#dirs, snapshot.logDirs ?? [], at),
       ...(before === null || appeared.length === 0 ? [] : [{ at, kind: 'wentOffline', partitions: appeared } as const]),
@@ -336,12 +340,12 @@ export class Watch {
       before === null ||
       brokers.length > 0 ||
       hasChanged ||
-      !isDeepStrictEqual(surroundingsOf(before), surroundingsOf(snapshot))
+      !isDeepStrictEqual(otherStepInputsOf(before), otherStepInputsOf(snapshot))
     ) {
       this.#changed(brokers.length > 0 || this.#live?.reading.alarms.length ? 'now' : 'afterRest')
     }
     if (this.#due !== null) return
-    // The steps also depend on partitions with a leader, and a wait ends with time.
+    // Assess again anyway if an online partition has changed, or if the next step is a wait, which can end at any time.
     if (this.#isWaiting() || !isDeepStrictEqual(before?.partitions, snapshot.partitions)) this.#request('afterRest')
   }
 
@@ -351,8 +355,8 @@ export class Watch {
     return step.kind === 'wait' || (step.kind === 'start' && pendingStopOrStartCommand(step, this.#advised) !== null)
   }
 
-  async #noteRecord(clusterId: string): Promise<void> {
-    this.#isRecordDue = false
+  async #checkIncidentState(clusterId: string): Promise<void> {
+    this.#isStateCheckDue = false
     const change = await this.#record.takeChange(clusterId)
     if (change === null) return
     this.#isSnapshotOld ||= change === 'steps'
@@ -368,10 +372,10 @@ export class Watch {
       ;[startedAt, isBusy] = [timers.now(), this.#isBusy()]
       this.#due = null
       if (this.#steps === 'outdated') this.#steps = 'assessing'
-      return isBusy ? this.#readWhileBusy(this.#known()) : this.#read(this.#known())
+      return isBusy ? this.#readWhileBusy(this.#reusableReads()) : this.#read(this.#reusableReads())
     })
     try {
-      const assessment = await this.#meanwhile(read)
+      const assessment = await this.#awaitWhilePublishing(read)
       if (assessment === undefined) return
       if (assessment.reading.isLive) await this.#takeAssessment(assessment)
       // The steps stay as they were while one runs, but a check before a write needs the alarms.
@@ -400,8 +404,8 @@ export class Watch {
     })
   }
 
-  /** What the watcher and the schedule have read. Nothing while the cluster does not answer. */
-  #known(): Partial<ReadOptions> {
+  /** The snapshot and logs that an assessment can reuse. Empty if they are outdated, or the cluster does not answer. */
+  #reusableReads(): Partial<ReadOptions> {
     const { snapshot, failure } = this.#seen
     const { capabilities } = this.#logSchedule
     if (snapshot === null || failure !== null) return {}
@@ -442,7 +446,7 @@ export class Watch {
 
   async #takeAssessment(assessment: Assessment): Promise<void> {
     await this.#tracker.takeAssessed(assessment)
-    this.#note(await this.#alarms.update(assessment.reading))
+    this.#addNotices(await this.#alarms.update(assessment.reading))
     this.#live = assessment
   }
 
@@ -478,7 +482,7 @@ function hasSameFields<T extends object>(a: T, b: T): boolean {
 }
 
 /** The parts of a snapshot, other than brokers and partitions, that can change the next step. */
-function surroundingsOf({
+function otherStepInputsOf({
   topicConfigs,
   internalTopics,
   logDirs,
