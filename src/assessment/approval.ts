@@ -10,7 +10,10 @@ import { STEP_TRAITS } from './steps/traits.js'
 /** Whether a step can cost records or take a broker down, so that it is confirmed with a typed phrase. */
 export function isRisky({ step: { action }, totals, risks }: ForecastStep): boolean {
   const emptied = action.kind === 'start' ? action.emptied.length : 0
-  return STEP_TRAITS[action.kind].isRisky || risks.length + emptied + totals.truncated + totals.lostEntirely.length > 0
+  return (
+    STEP_TRAITS[action.kind].consent !== 'yes' ||
+    risks.length + emptied + totals.truncated + totals.lostEntirely.length > 0
+  )
 }
 
 /** The changes that a step makes, each as one key. A step is within another if that has all of its keys. */

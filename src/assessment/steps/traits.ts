@@ -16,47 +16,52 @@ interface Traits {
    * timeline before it begins, and is refused by --read-only.
    */
   readonly writes: boolean
-  /** Whether the kind alone makes a step need a typed phrase. `isRisky` in approval.ts adds the step's own risks. */
-  readonly isRisky: boolean
+  /**
+   * How the operator consents, unless the step's own risks ask for more (`isRisky` in approval.ts).
+   * - yes: a yes is enough.
+   * - phrase: the operator types a phrase, for the step or for a dry run that shows it.
+   * - alone: the operator types a phrase for this step. It destroys records, which a dry run has no room to name.
+   */
+  readonly consent: 'yes' | 'phrase' | 'alone'
   /** Whether the operator may skip the step and go on. `stepOf` in advise.ts overrides this for some steps. */
   readonly isOptional: boolean
 }
 
 export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
-  fixRecord: { phase: 'contain', needs: 'operator', writes: false, isRisky: false, isOptional: false },
-  restoreQuorum: { phase: 'contain', needs: 'operator', writes: false, isRisky: false, isOptional: false },
-  rebuildQuorum: { phase: 'contain', needs: 'disks', writes: true, isRisky: true, isOptional: false },
-  disableUnclean: { phase: 'contain', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
-  linkSegments: { phase: 'contain', needs: 'disks', writes: true, isRisky: false, isOptional: true },
-  saveSegments: { phase: 'contain', needs: 'disks', writes: true, isRisky: false, isOptional: true },
-  acknowledgeWiped: { phase: 'contain', needs: 'cluster', writes: false, isRisky: false, isOptional: false },
-  restoreAssignments: { phase: 'contain', needs: 'cluster', writes: true, isRisky: false, isOptional: false },
-  stop: { phase: 'contain', needs: 'operator', writes: false, isRisky: true, isOptional: false },
-  declare: { phase: 'ask', needs: 'operator', writes: false, isRisky: false, isOptional: false },
-  inspect: { phase: 'ask', needs: 'disks', writes: false, isRisky: false, isOptional: false },
-  remedy: { phase: 'ask', needs: 'disks', writes: true, isRisky: false, isOptional: true },
-  save: { phase: 'save', needs: 'cluster', writes: false, isRisky: false, isOptional: false },
-  giveUp: { phase: 'save', needs: 'disks', writes: false, isRisky: false, isOptional: false },
-  fix: { phase: 'restore', needs: 'disks', writes: false, isRisky: false, isOptional: true },
-  copy: { phase: 'restore', needs: 'disks', writes: true, isRisky: true, isOptional: false },
-  elect: { phase: 'restore', needs: 'cluster', writes: true, isRisky: true, isOptional: false },
-  start: { phase: 'restore', needs: 'operator', writes: false, isRisky: false, isOptional: false },
-  recreate: { phase: 'restore', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
-  reassign: { phase: 'restore', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
-  moveLeader: { phase: 'restore', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
-  cancelMoves: { phase: 'restore', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
-  addVoter: { phase: 'restore', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
-  returnLogs: { phase: 'restore', needs: 'operator', writes: false, isRisky: false, isOptional: true },
-  chooseLeader: { phase: 'restore', needs: 'operator', writes: false, isRisky: false, isOptional: true },
-  wait: { phase: 'restore', needs: 'operator', writes: false, isRisky: false, isOptional: true },
-  restoreUnclean: { phase: 'restore', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
-  repeatDeletion: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
-  abortTransactions: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
-  repairReplicas: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
-  rewind: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
-  produce: { phase: 'replay', needs: 'cluster', writes: true, isRisky: true, isOptional: true },
-  replicate: { phase: 'replicate', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
-  unthrottle: { phase: 'replicate', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
-  preferLeaders: { phase: 'replicate', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
-  unregister: { phase: 'replicate', needs: 'cluster', writes: true, isRisky: false, isOptional: true },
+  fixRecord: { phase: 'contain', needs: 'operator', writes: false, consent: 'yes', isOptional: false },
+  restoreQuorum: { phase: 'contain', needs: 'operator', writes: false, consent: 'yes', isOptional: false },
+  rebuildQuorum: { phase: 'contain', needs: 'disks', writes: true, consent: 'phrase', isOptional: false },
+  disableUnclean: { phase: 'contain', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
+  linkSegments: { phase: 'contain', needs: 'disks', writes: true, consent: 'yes', isOptional: true },
+  saveSegments: { phase: 'contain', needs: 'disks', writes: true, consent: 'yes', isOptional: true },
+  acknowledgeWiped: { phase: 'contain', needs: 'cluster', writes: false, consent: 'yes', isOptional: false },
+  restoreAssignments: { phase: 'contain', needs: 'cluster', writes: true, consent: 'yes', isOptional: false },
+  stop: { phase: 'contain', needs: 'operator', writes: false, consent: 'phrase', isOptional: false },
+  declare: { phase: 'ask', needs: 'operator', writes: false, consent: 'yes', isOptional: false },
+  inspect: { phase: 'ask', needs: 'disks', writes: false, consent: 'yes', isOptional: false },
+  remedy: { phase: 'ask', needs: 'disks', writes: true, consent: 'yes', isOptional: true },
+  save: { phase: 'save', needs: 'cluster', writes: false, consent: 'yes', isOptional: false },
+  giveUp: { phase: 'save', needs: 'disks', writes: false, consent: 'alone', isOptional: false },
+  fix: { phase: 'restore', needs: 'disks', writes: false, consent: 'yes', isOptional: true },
+  copy: { phase: 'restore', needs: 'disks', writes: true, consent: 'phrase', isOptional: false },
+  elect: { phase: 'restore', needs: 'cluster', writes: true, consent: 'phrase', isOptional: false },
+  start: { phase: 'restore', needs: 'operator', writes: false, consent: 'yes', isOptional: false },
+  recreate: { phase: 'restore', needs: 'cluster', writes: true, consent: 'alone', isOptional: true },
+  reassign: { phase: 'restore', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
+  moveLeader: { phase: 'restore', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
+  cancelMoves: { phase: 'restore', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
+  addVoter: { phase: 'restore', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
+  returnLogs: { phase: 'restore', needs: 'operator', writes: false, consent: 'yes', isOptional: true },
+  chooseLeader: { phase: 'restore', needs: 'operator', writes: false, consent: 'yes', isOptional: true },
+  wait: { phase: 'restore', needs: 'operator', writes: false, consent: 'yes', isOptional: true },
+  restoreUnclean: { phase: 'restore', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
+  repeatDeletion: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
+  abortTransactions: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
+  repairReplicas: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
+  rewind: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
+  produce: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
+  replicate: { phase: 'replicate', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
+  unthrottle: { phase: 'replicate', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
+  preferLeaders: { phase: 'replicate', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
+  unregister: { phase: 'replicate', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
 }

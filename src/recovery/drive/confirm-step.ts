@@ -52,9 +52,7 @@ export async function confirmAndRecheck<R extends AssessedCluster>(
 ): Promise<StepAttemptResult | { step: Step; assessed: R }> {
   const { operator, session } = run
   const { step, forecast, command } = preview
-  // A dry run has no room to name the records that such a step destroys, so the operator sees its preview and confirms it.
-  const destroysRecords = step.kind === 'giveUp' || step.kind === 'recreate'
-  const isApproved = !destroysRecords && run.approval.covers(preview)
+  const isApproved = run.approval.covers(preview)
   // Auto's approval accepts the risks, but only the operator can confirm that manual work on a host is finished.
   const followsManualWork =
     step.kind === 'fix' || (command !== null && (step.accept.includes('supervised') || followsRepair(step)))

@@ -2,6 +2,7 @@ import { Approval, isRisky } from '../../../assessment/approval.js'
 import type { Assessment } from '../../../assessment/assessment.js'
 import { isClosingStep } from '../../../assessment/closing/closing-steps.js'
 import type { Step } from '../../../assessment/steps/step.js'
+import { STEP_TRAITS } from '../../../assessment/steps/traits.js'
 import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { untilStopped } from '../../../lib/deadline.js'
 import type { HostCommandSettings } from '../nodes/host-command.js'
@@ -73,6 +74,7 @@ export class AutoApproval {
   covers({ forecast, command, replay, remedy }: StepPreview): boolean {
     // No dry run can forecast what a closing step changes, so each is confirmed by itself.
     if (isClosingStep(forecast.step)) return false
+    if (STEP_TRAITS[forecast.step.action.kind].consent === 'alone') return false
     const approval = this.#approval
     if (approval === null || approval.exceededBy(forecast) !== null) return false
     const shownRemedy = this.#remedies.get(forecast.step.id)

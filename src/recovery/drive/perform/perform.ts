@@ -54,7 +54,7 @@ export async function performStep(
     await performer.cluster?.refuseMixedClusters()
     await record(performer, clusterId, { type: 'step', step, result: 'begun', text: step.title, at: clock.now() })
   }
-  const accepted = step.accept.length === 0 ? '' : ` Acknowledged: ${step.accept.join(', ')}.`
+  const accepted = step.accept.length === 0 ? '' : ` The operator accepted its risks (${step.accept.join(', ')}).`
   const outcome = await run(assessment, step, performer).catch(async (error: unknown) => {
     const text = `${step.title} Failed: ${errorText(error)}`
     await record(performer, clusterId, { type: 'step', step, result: 'failed', text, at: clock.now() }).catch(() => {})
