@@ -6,7 +6,7 @@ import { planToJson } from '../../election/files/plan-json.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { readInputFile } from '../../lib/files/input-file.js'
 import { inputName } from '../../lib/standard-input.js'
-import { withoutLed } from '../../recovery/read/read-plan.js'
+import { withoutOnlinePartitions } from '../../recovery/read/read-plan.js'
 import { closingLines } from '../../views/advice-text.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -86,7 +86,7 @@ async function plannedOf(
     }
     const planned = await savedPlanFor(context, connected, file.plan, planningOptions(options))
     noteProblems(context.output, planned.snapshot.problems)
-    return withoutLed(connected.cluster, planned, planningOptions(options).durationMs)
+    return withoutOnlinePartitions(connected.cluster, planned, planningOptions(options).durationMs)
   }
   const choices = new Map(
     file.partitions.map((entry) => [

@@ -76,7 +76,7 @@ export class ConsoleModel {
     this.#directories = new DirectoryWatch(sources, () => this.#takeReadings())
     watcher.subscribe(() => this.#takeReadings())
     this.#watch.subscribe(() => this.#takeReadings())
-    this.#timer = setInterval(() => this.#watch.look(), LOOK_MS)
+    this.#timer = setInterval(() => this.#watch.poll(), LOOK_MS)
   }
 
   /** With `subscribe`, a store for `useSyncExternalStore`. */

@@ -131,7 +131,7 @@ export class RecoveryRun {
       })
       .then((runEnd) => {
         this.#settleElections()
-        this.watch.outdate()
+        this.watch.invalidate()
         this.store.update({ ...this.watch.current(), work: null, question: null, runEnd }, 'now')
         return runEnd.kind === 'done'
       })

@@ -40,7 +40,7 @@ export interface LogOptions {
   /** Logs from an earlier read. They save round trips (see `ReplicaLogOptions.expected`). */
   readonly expected?: readonly PartitionEvidence[]
   /** Partitions whose leaders need not be asked again for the start of their logs. */
-  readonly wellLed?: WellLed
+  readonly withOldRecords?: WithOldRecords
   readonly holdsNothing?: NonNullable<EmptiedLeaderEvidence['holdsNothing']>
   /** Selects online partitions whose logs are read as well. */
   readonly alsoRead?: (snapshot: ClusterSnapshot) => readonly PartitionState[]
@@ -73,7 +73,7 @@ export async function readLogs(
   cluster: LogsCluster,
   first: ClusterSnapshot,
   facts: Facts,
-  { durationMs, expected = [], wellLed, alsoRead, onProgress, ...options }: LogOptions,
+  { durationMs, expected = [], withOldRecords, alsoRead, onProgress, ...options }: LogOptions,
 ): Promise<LogsRead> {
   let snapshot = first
   let known = options.known ?? []
@@ -93,7 +93,7 @@ export async function readLogs(
         snapshot,
         withReplacedDisks(remembered, snapshot),
         durationMs,
-        wellLed,
+        withOldRecords,
         options.holdsNothing,
       ),
     ])
@@ -226,7 +226,7 @@ function keepLogs(evidence: PartitionEvidence, keep: (log: ReplicaLog) => boolea
 type LedCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'directories'>
 
 /** Partition states whose leader is known to have records of older epochs, and so cannot be an emptied leader. */
-type WellLed = WeakSet<PartitionState>
+type WithOldRecords = WeakSet<PartitionState>
 
 /**
  * Reads the evidence for emptied leaders in two rounds. First, the leaders of partitions with unavailable replicas are
@@ -238,20 +238,20 @@ async function readLedLogs(
   snapshot: ClusterSnapshot,
   { seenEmpty }: Pick<RememberedFacts, 'seenEmpty'>,
   durationMs: number,
-  well: WellLed = new WeakSet(),
+  withOldRecords: WithOldRecords = new WeakSet(),
   holdsNothing: LogOptions['holdsNothing'] = () => false,
 ): Promise<EmptiedLeaderEvidence> {
   const { brokers } = clusterContext(snapshot)
   const inQuestion = partitionsToCheckForEmptiedLeader(snapshot, brokers)
   const isAtStake = (state: PartitionState): boolean =>
     !unavailableReplicasOf(state, brokers).every((id) => holdsNothing(id, state, null))
-  const unasked = inQuestion.filter((state) => !well.has(state) && isAtStake(state))
+  const unasked = inQuestion.filter((state) => !withOldRecords.has(state) && isAtStake(state))
   const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, durationMs)
   const suspects = new Map<string, PartitionState>()
   for (const state of unasked) {
     const start = firstRecordEpochKindOfLeader(state, starts?.get(state))
     if (needsAllLogsRead(state, start)) suspects.set(partitionName(state), state)
-    else if (start === 'older') well.add(state)
+    else if (start === 'older') withOldRecords.add(state)
   }
   const doubtful = suspects.size > 0
   for (const state of seenEmptyPartitionsWithLeader(snapshot, seenEmpty)) suspects.set(partitionName(state), state)

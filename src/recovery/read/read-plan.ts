@@ -51,7 +51,7 @@ export async function readSavedPlan(
  * need no confirmation. A topic that was deleted and created again stays in the plan, and is later found to be stale.
  * @param durationMs the time limit for reading the logs of leaders other than the planned ones
  */
-export async function withoutLed(
+export async function withoutOnlinePartitions(
   cluster: Pick<Cluster, 'readReplicaLogs'>,
   planned: Planned,
   durationMs: number,

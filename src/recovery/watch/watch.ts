@@ -78,7 +78,7 @@ export class Watch {
   readonly #alarms = new OpenAlarms()
   readonly #dirs = new Map<string, 'failed' | 'good'>()
   readonly #electing = new Set<string>()
-  readonly #wellLed: NonNullable<ReadOptions['wellLed']> = new WeakSet()
+  readonly #withOldRecords: NonNullable<ReadOptions['withOldRecords']> = new WeakSet()
   readonly #logSchedule: LogSchedule
   readonly #record: FollowedRecord
   readonly #wait: FollowedWait
@@ -137,7 +137,7 @@ export class Watch {
   }
 
   /** Polls the incident state, the supervisors and a running wait. Call it regularly, as they send no events. */
-  look(): void {
+  poll(): void {
     const advised = this.#isBusy() || this.#isStopped ? null : this.#advised
     this.#wait.poll(advised)
     if (advised !== null && this.sources.ports.supervision?.hasNewsFor(advised)) this.#request('afterRest')
@@ -146,7 +146,7 @@ export class Watch {
   }
 
   /** Marks the snapshot and the steps as outdated, so that the cluster is read and assessed again. */
-  outdate(): void {
+  invalidate(): void {
     this.#isSnapshotOld = true
     this.#changed('now')
   }
@@ -411,7 +411,7 @@ export class Watch {
     if (snapshot === null || failure !== null) return {}
     const known = this.#tracker.beginAssessment()
     if (this.#isSnapshotOld) return {}
-    return { snapshot, known, wellLed: this.#wellLed, ...(capabilities === null ? {} : { capabilities }) }
+    return { snapshot, known, withOldRecords: this.#withOldRecords, ...(capabilities === null ? {} : { capabilities }) }
   }
 
   async #read(known: Partial<ReadOptions>, stores: IncidentStores = this.#record): Promise<Assessment> {

@@ -43,7 +43,7 @@ describe('the steps of a watched cluster', () => {
   it('read no log a second time, and are not advised again while nothing changes', async () => {
     const { night, live, state } = await watched()
     for (let looks = 0; looks < 3; looks += 1) {
-      live.look()
+      live.poll()
       await settled()
     }
     expect([night.logReads, night.capabilityReads, state.readings]).toEqual([[['a-0']], 1, 1])
@@ -56,7 +56,7 @@ describe('the steps of a watched cluster', () => {
     const reading = held()
     state.hold = reading.promise
     await intact()
-    live.look()
+    live.poll()
     await expect.poll(() => state.readings).toBe(2)
     expect(live.current().steps.isCurrent).toBe(false)
     reading.release()
@@ -98,7 +98,7 @@ describe('the steps of a watched cluster', () => {
     await expect.poll(() => night.logReads.length).toBe(2)
     night.hold = Promise.resolve()
     await intact()
-    live.look()
+    live.poll()
     await expect.poll(() => live.current().steps.assessment?.steps.map(({ id }) => id)).toContain('start-1')
     await current()
   })
@@ -116,7 +116,7 @@ describe('the steps of a watched cluster', () => {
     expect(await ports.progress.load('night')).toBe(progress)
     expect((await ports.memory.load('night')).seenEmpty).toMatchObject([{ broker: 1 }])
     state.isBusy = false
-    live.look()
+    live.poll()
     await current()
     expect(live.current().steps.assessment?.steps[0]).toMatchObject({ kind: 'stop', broker: 1 })
   })
