@@ -1,5 +1,7 @@
 // Looks, remedies and their undo on hosts with a round trip of 50 ms, through the command line (npm run build first). Each stopped broker was killed
 // with 5,000 partitions, whose indexes are still padded. Arguments choose among the cases. The chown and the count of processes need root.
+// A remedy reads the disks three times: for its preview, under its hold, and for its result. Replacing a checkpoint in every partition takes two
+// `mv` for each, and is not among the cases. Nor are a move to another file system and the copy of a segment's intact part.
 // BENCH_PARTITIONS sets another size, and BENCH_PROGRAM names the bin/kafka-recovery.js of another build.
 import { execFile, execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'

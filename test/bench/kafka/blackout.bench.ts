@@ -10,6 +10,8 @@ import { BROKER_USER, operatorsOverSsh } from '../../real-brokers/hosts/reached.
 import { untilInSync, VERSION } from './usual-incident.js'
 
 // `recover` beside a plain start of all nodes, after a power loss of three combined nodes (npm run bench:kafka).
+// The time runs until all replicas are in sync. `recover` starts the controllers first, waits until the brokers are fenced,
+// and then restarts the nodes as brokers one after the other.
 // BENCH_BASELINE names the executable of another build to time as well. SHOW_STEPS=1 prints each line with its time.
 
 const ALL = [1, 2, 3]

@@ -15,7 +15,14 @@ import { BROKER_USER, operatorsOverSsh } from '../../real-brokers/hosts/reached.
 import { PATIENT, VERSION } from './usual-incident.js'
 
 // Prints the acknowledged records lost and the time offline, with a plain start and with `recover` (docs/performance.md).
-// Each incident is caused once, and both methods begin with a copy of its disks.
+// Three brokers have six partitions with three replicas and min ISR 2. A producer sends 50 records a second to each with
+// acks=all, and a consumer group reads them. A record is lost if it was acknowledged, and is not in the topic at the end.
+//
+// Each incident is caused once, and both methods begin with a copy of its disks, and with new clients. A plain start
+// starts every broker that can start, and runs Kafka's unclean election wherever that brings no leader, so its loss
+// depends on which replica Kafka elects. The time runs from the first command, which may be the operator's declaration
+// about broker 1, until every partition has acknowledged a write.
+//
 // `-t NAME` chooses an incident, and SHOW_STEPS=1 prints each line of `recover` with its time.
 
 const ALL = [1, 2, 3]

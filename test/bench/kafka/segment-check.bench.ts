@@ -12,6 +12,7 @@ import { startCluster } from '../../real-brokers/harness/cluster.js'
 import { PATIENT, VERSION } from './usual-incident.js'
 
 // How long the check of a killed broker's segments takes on a host 30 ms away, beside Kafka's own recovery of them.
+// The whole `inspect` is compared with the time that Kafka logs. Both read one log directory from the page cache.
 
 const DISTANT_SHELL = fileURLToPath(new URL('../distant-shell.mjs', import.meta.url))
 const PARTITIONS = 10
