@@ -7,6 +7,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   truncateSync,
   utimesSync,
   writeFileSync,
@@ -21,7 +22,7 @@ import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { count } from '../../src/lib/text/wording.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { played, unwrapped } from '../cli/played.js'
-import { votersBatch } from './metadata-log.js'
+import { batchAt, votersBatch } from './metadata-log.js'
 import { contentsOf } from './on-hosts.js'
 
 const NODES = [1, 2, 3]
@@ -179,6 +180,39 @@ test('a static quorum is rebuilt on the one host that is reached, and the step o
   const { stdout } = await run('recover', '--yes', '--accept', 'staleMetadata', '--metadata-copy', join(folder, 'copy'))
   expect(unwrapped(stdout)).toMatch(/from that of node 2.+start node 1 yourself, and then 1 of them/)
   expect((await logOf(1)).end!.offset).toBe(end!.offset + 1)
+})
+
+test('no voter starts, and nothing is rebuilt, while a damaged copy goes beyond the best whole one', async () => {
+  const { next, append, fileOf, metadataOf, logOf, disks } = await blackout('static')
+  await append(1, 1)
+  const { offset } = (await logOf(1)).end!
+  appendFileSync(fileOf(1, '.log'), batchAt(offset + 5, Buffer.alloc(4)))
+  rmSync(metadataOf(3), { recursive: true })
+  const before = disks()
+  expect((await next('staleMetadata')).reason).toContain(
+    `node 1 goes beyond it, to offset ${count(offset)}, but is damaged`,
+  )
+  expect(disks()).toEqual(before)
+})
+
+test('a metadata folder that cannot be listed is unread, and not empty', async () => {
+  const { next, metadataOf } = await blackout('dynamic')
+  for (const node of [2, 3]) rmSync(metadataOf(node), { recursive: true })
+  symlinkSync(metadataOf(3), metadataOf(3))
+  expect(await next('staleMetadata')).toMatchObject({
+    kind: 'declare',
+    broker: 3,
+    reason: expect.stringContaining('ELOOP'),
+  })
+})
+
+test('the old disk of a voter that is declared readable is compared, and can have the best copy', async () => {
+  const { next, run, gone, append, settingsOf, dirOf } = await blackout('dynamic')
+  await append(3, 1)
+  for (const node of [2, 3]) rmSync(settingsOf(node))
+  await gone(2)
+  await run('declare', '--broker', '3', '--disks', 'readable', '--log-dir', dirOf(3))
+  expect(await next()).toMatchObject({ kind: 'rebuildQuorum', reason: expect.stringContaining('that of node 3') })
 })
 
 test('a node that would elect itself is named by inspect, and its copy is moved out before any start', async () => {

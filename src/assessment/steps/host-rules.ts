@@ -10,6 +10,7 @@ import {
   type StartFault,
 } from '../../incident/state/start-faults.js'
 import { hasInspection } from '../../incident/updates/disk-reads.js'
+import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { areRolesOpen } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
@@ -50,7 +51,16 @@ export function stoppedControllerOf({ incident }: World, id: number): BrokerWith
 /** Whether the operator has said that a broker or a controller does not return with its metadata log. */
 export function isDeclaredLost({ incident, declared }: World, id: number): boolean {
   const { pending } = brokerDisksLookup(incident)(id)
-  return declared.emptied.has(id) || pending.some(({ logDir, disks }) => logDir === null && disks !== 'intact')
+  return (
+    declared.emptied.has(id) ||
+    pending.some(({ logDir, disks }) => logDir === null && (disks === 'gone' || disks === 'emptied'))
+  )
+}
+
+/** Whether the operator has answered for a node that cannot be read: its log is lost, or was read on its old disk. */
+export function isAccountedFor(world: World, { id, log }: NodeOnHost): boolean {
+  const isReadable = brokerDisksLookup(world.incident)(id).pending.some(({ disks }) => disks === 'readable')
+  return isDeclaredLost(world, id) || (isReadable && log !== null)
 }
 
 function nodeOf(world: World, broker: number): { readonly broker: number; readonly isController?: true } {

@@ -1,5 +1,12 @@
 import { faultText } from '../../incident/state/start-faults.js'
-import { byLogEnd, isRunning, isStalled, isUnread, majorityOf, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import {
+  isRunning,
+  isStalled,
+  isUnread,
+  majorityOf,
+  type NodeOnHost,
+  unusableLongerCopies,
+} from '../../kafka/cluster/nodes.js'
 import { isDynamic, type VoterChange } from '../../kafka/cluster/voter-set.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
@@ -154,7 +161,7 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
         reason: `No voter has a whole metadata log. A new quorum would know no topic, and each broker would set its logs aside or delete them. ${[...problems, 'If you have a backup of __cluster_metadata-0, put it back on a voter.', save].join(' ')}`,
       }
     case 'betterCopy': {
-      const [best] = nodes.filter(({ log }) => log?.isDamaged === false).toSorted((a, b) => byLogEnd(b.log, a.log))
+      const best = nodes.find(({ standing }) => standing === 'best')
       return {
         title: 'Provide controllers on which the quorum can be rebuilt.',
         reason: `Node ${best?.id} has a later copy of the metadata log in ${pathOnHost(best?.metadataDir ?? '')} than any voter. ${[...problems, 'Set up a controller in the place of each lost one, do not start it, and run this again.', save].join(' ')}`,
@@ -168,7 +175,7 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
         }
       return {
         title: `Make the disk of ${names(unread.filter(({ isVoter }) => isVoter))} readable.`,
-        reason: `It may have the only copy of the latest metadata, because the voters with an intact log are not a majority. ${problems.join(' ')} If the disk of such a node is lost, run "declare --broker ID --disks gone". If the controllers run, name them with --bootstrap-controller.`,
+        reason: `It may have the only copy of the latest metadata, because the voters with an intact log are not a majority. ${problems.join(' ')} If the disk of such a node is lost, run "declare --broker ID --disks gone". If you have a copy of its metadata directory, add "--metadata-copy FOLDER", and declare it readable. If the controllers run, name them with --bootstrap-controller.`,
       }
     case 'staleMajority':
       return {
@@ -187,9 +194,13 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
           ? []
           : `The copy of node ${id} parts from it at offset ${count(partsAt)}${standing === 'fork' ? ', and has topics that it lacks' : ''}.`,
       )
+      const longer = unusableLongerCopies(nodes).map(
+        ({ id, log }) =>
+          `The copy of node ${id} goes beyond it, to offset ${count(log?.offset ?? 0)}, but ${log?.isDamaged ? 'is damaged' : 'has no meta.properties beside it'}. To keep those changes, repair it.`,
+      )
       return {
         title: 'Choose which history of the metadata to keep.',
-        reason: `The best copy of the metadata log is that of ${names(best)}. ${parted.join(' ')} Start no node. On each node whose history you give up, stop Kafka, and move __cluster_metadata-0 out of the log directories. Then run this again.`,
+        reason: `The best copy of the metadata log is that of ${names(best)}. ${[...parted, ...longer].join(' ')} Start no node. On each node whose history you give up, stop Kafka, and move __cluster_metadata-0 out of the log directories. Then run this again.`,
       }
     }
     case 'tooFewVoters':

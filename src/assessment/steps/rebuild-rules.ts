@@ -1,5 +1,6 @@
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import {
+  betterCopyOf,
   byLogEnd,
   hasMajorityRunning,
   hasWholeLog,
@@ -8,10 +9,11 @@ import {
   isUnread,
   majorityOf,
   type NodeOnHost,
+  unusableLongerCopies,
   withoutMetadata,
 } from '../../kafka/cluster/nodes.js'
 import { isDynamic } from '../../kafka/cluster/voter-set.js'
-import { isDeclaredLost } from './host-rules.js'
+import { isAccountedFor, isDeclaredLost } from './host-rules.js'
 import { stopControllers } from './restart-rules.js'
 import type { ProposedStep, QuorumRebuild, QuorumRestoreBlocker } from './step.js'
 import type { World } from './world.js'
@@ -22,7 +24,7 @@ import type { World } from './world.js'
  * would help.
  *
  * A node that does not answer may have a later copy, or may vote at this moment, and an empty directory may be a volume
- * that is not mounted. So unless a majority of the voters has whole logs, the operator has to declare each such node.
+ * that is not mounted. So the operator has to declare each such node. Only new addresses leave the brokers' copies out.
  */
 export function rebuildSteps(
   world: World,
@@ -31,11 +33,13 @@ export function rebuildSteps(
   const source = nodes.find(({ standing }) => standing === 'best')
   const cause = source && causeOfRebuild(world, nodes, source)
   if (source?.log == null || cause == null) return []
-  const silent = isProven(nodes) ? [] : nodes.filter((node) => isSilent(node) && !isDeclaredLost(world, node.id))
+  const silent = nodes.filter(
+    (node) => (node.isVoter || cause !== 'moved') && isSilent(node) && !isAccountedFor(world, node),
+  )
   const questions = silent.flatMap((node) => questionAbout(world, node) ?? [])
   if (questions.length > 0) return questions
   if (silent.length > 0) return silent.some(({ process }) => process === null) ? 'unreadVoter' : []
-  if (nodes.some(({ partsAt }) => partsAt !== undefined)) return 'forked'
+  if (nodes.some(({ partsAt }) => partsAt !== undefined) || unusableLongerCopies(nodes).length > 0) return 'forked'
 
   const isDynamicQuorum = isDynamic(nodes.flatMap(({ entry }) => entry ?? []))
   const voters = nodes.filter(({ isVoter }) => isVoter)
@@ -52,7 +56,8 @@ export function rebuildSteps(
       node !== target && node.log !== null && (node.log.isDamaged || (isDynamicQuorum && node.problem === null)),
   )
   const stops = stopControllers(world, [target, ...cleared], () => STOP_REASON)
-  const accept = cause === 'moved' ? [] : (['staleMetadata'] as const)
+  const unreached = voters.flatMap(({ id, process }) => (process === null ? id : []))
+  const accept = cause === 'moved' && unreached.length === 0 ? [] : (['staleMetadata'] as const)
   // No node is stopped for a rebuild whose risk is not accepted.
   if (stops.length > 0) return stops.map((stop) => ({ ...stop, accept: [...(stop.accept ?? []), ...accept] }))
   const rebuild: QuorumRebuild = {
@@ -61,7 +66,7 @@ export function rebuildSteps(
     isDynamic: isDynamicQuorum,
     cleared: cleared.map(({ id }) => id),
     formatted: usable.flatMap(({ id, disk }) => (disk === 'blank' ? id : [])),
-    unreached: voters.flatMap(({ id, process }) => (process === null ? id : [])),
+    unreached,
   }
   return [{ action: { kind: 'rebuildQuorum', broker: target.id, ...rebuild }, partitions: [], accept }]
 }
@@ -69,18 +74,12 @@ export function rebuildSteps(
 const STOP_REASON =
   'The quorum has to be rebuilt, which changes the metadata log of this node. If it is a broker too, the partitions that it leads are offline until the quorum is back.'
 
-/** Whether a majority of the voters has whole logs, so that one of them has every committed record. */
-function isProven(nodes: readonly NodeOnHost[]): boolean {
-  return nodes.filter(hasWholeLog).length >= majorityOf(nodes)
-}
-
 function causeOfRebuild(world: World, nodes: readonly NodeOnHost[], source: NodeOnHost): QuorumRebuild['cause'] | null {
   const [voters, needed] = [nodes.filter(({ isVoter }) => isVoter), majorityOf(nodes)]
   const whole = voters.filter(hasWholeLog)
   // A copy on a disk that names no cluster was not compared.
   if (whole.some(({ log }) => byLogEnd(log, source.log) > 0)) return null
-  const isAhead = whole.every(({ log }) => byLogEnd(source.log, log) > 0)
-  if (source.hasNewerTopics || (isAhead && !isProven(nodes))) return 'betterCopy'
+  if (betterCopyOf(nodes) !== undefined) return 'betterCopy'
   if (!isDynamic(voters.flatMap(({ entry }) => entry ?? []))) {
     const sound = voters.filter((node) => node.log?.isDamaged !== true && canReturn(world, node))
     const hasDamage = voters.some(({ log }) => log?.isDamaged)

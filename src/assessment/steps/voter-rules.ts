@@ -2,7 +2,9 @@ import { nodeStateOf } from '../../incident/nodes/node-state.js'
 import type { StepResult } from '../../incident/state/record.js'
 import { isRemediable, type StartFault } from '../../incident/state/start-faults.js'
 import {
+  areVotersProven,
   awaitsFencing,
+  betterCopyOf,
   byLogEnd,
   hasMajorityRunning,
   hasWholeLog,
@@ -12,10 +14,11 @@ import {
   isUnread,
   majorityOf,
   type NodeOnHost,
+  unusableLongerCopies,
 } from '../../kafka/cluster/nodes.js'
 import {
   inspectStoppedNode,
-  isDeclaredLost,
+  isAccountedFor,
   knownStartFaults,
   manualFixBeforeStart,
   nextRemedyOf,
@@ -89,10 +92,12 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     .flatMap((host) => inspectStoppedNode(world, host) ?? [])
     .filter(({ action }) => !world.settled.has(stepKey(action)))
   if (looks.length > 0) return looks
-  // The end of a hold that a power loss has left can put a metadata log back in its place.
-  const isHeld = (node: NodeOnHost): boolean => obstaclesOf(world, node).some(({ code }) => code === 'held')
+  // The end of a hold that a power loss has left can put a metadata log back in its place. A copy is compared, and can be
+  // rebuilt on, only once its disk names its cluster.
+  const needsRemedyFirst = (node: NodeOnHost): boolean =>
+    obstaclesOf(world, node).some((fault) => fault.code === 'held' || (fault.code === 'noMeta' && rebuild.length > 0))
   const remedies = nodes
-    .filter((node) => rivals.includes(node) || (node.isVoter && isHeld(node)))
+    .filter((node) => rivals.includes(node) || (node.isVoter && needsRemedyFirst(node)))
     .flatMap((node) => remedyOf(world, node) ?? fixOfObstacles(world, node) ?? [])
   if (remedies.length > 0) return remedies
   if (typeof rebuild === 'string') return [blockedQuorumStep(world, nodes, rebuild)]
@@ -103,7 +108,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
       : stopped.flatMap((host) => holdForMetadata(world, host) ?? [])
   if (held.length > 0) return held.slice(0, 1)
   if (rebuild.length > 0) return rebuild
-  if (nodes.some(({ hasNewerTopics }) => hasNewerTopics)) return [blockedQuorumStep(world, nodes, 'betterCopy')]
+  if (betterCopyOf(nodes) !== undefined) return [blockedQuorumStep(world, nodes, 'betterCopy')]
 
   const next = nextVoter(world, nodes, counted)
   if (typeof next !== 'string') {
@@ -215,14 +220,10 @@ function nextVoter(
   const behind = counted.filter(({ isCurrent }) => !isCurrent).length
   const isBestCounted = counted.some(({ isCurrent }) => isCurrent)
   if (behind >= needed && !isBestCounted) return 'staleMajority'
-  const isProven = voters.filter(hasWholeLog).length >= needed
-  if (!isProven && nodes.some((node) => isUnread(node) && !isDeclaredLost(world, node.id))) return 'unreadVoter'
-  const isBetterCopy = ({ isVoter, log, problem, standing }: NodeOnHost): boolean =>
-    !isVoter &&
-    (problem === null || standing === 'best') &&
-    log?.isDamaged === false &&
-    byLogEnd(log, best?.log ?? null) > 0
-  if (!isProven && nodes.some(isBetterCopy)) return 'betterCopy'
+  if (!areVotersProven(nodes)) {
+    if (nodes.some((node) => isUnread(node) && !isAccountedFor(world, node))) return 'unreadVoter'
+    if (unusableLongerCopies(nodes).length > 0) return 'forked'
+  }
   if (best === undefined) return 'metadataLost'
   const canStart = (node: NodeOnHost): boolean => {
     const obstacles = obstaclesOf(world, node)
@@ -243,7 +244,7 @@ function nextVoter(
 }
 
 function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly number[]): ProposedStep {
-  const isProven = nodes.filter(hasWholeLog).length >= majorityOf(nodes)
+  const isProven = areVotersProven(nodes)
   const controllerOnly = node.isBroker ? [node.id] : []
   const others = nodes.filter((other) => isProven && other !== node && hasWholeLog(other)).map(({ id }) => id)
   return {
@@ -256,7 +257,7 @@ function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly
 function blockedQuorumStep(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumRestoreBlocker): ProposedStep {
   const faults = nodes.flatMap((node) => (node.isVoter ? obstaclesOf(world, node) : []))
   const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
-  const isAnswered = ({ id }: NodeOnHost): boolean => obstacle === 'unreadVoter' && isDeclaredLost(world, id)
+  const isAnswered = (node: NodeOnHost): boolean => obstacle === 'unreadVoter' && isAccountedFor(world, node)
   const held = { obstacle, nodes: nodes.filter((node) => !isAnswered(node)), faults }
   return {
     action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors, held },

@@ -4,6 +4,7 @@ import type { Deployment } from '../../hosts/supervisors/deployment.js'
 import { openHosts } from '../../hosts/supervisors/open.js'
 import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import { progressAt } from '../../incident/files/store.js'
+import { loadFacts } from '../../incident/incident-stores.js'
 import { formerVotersOf } from '../../incident/nodes/node-state.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../kafka/cluster/connect.js'
@@ -215,7 +216,7 @@ export async function resolveTarget(
 async function open(
   settings: ConnectionSettings,
   options: ConnectOptions,
-  { hosts, recordFolder, servers }: Omit<Target, 'connect'>,
+  { hosts, recordFolder, servers, memory }: Omit<Target, 'connect'>,
   metadataCopies: readonly string[],
 ): Promise<ConnectedCluster> {
   const brokers = sessionOptions(settings, options)
@@ -227,18 +228,31 @@ async function open(
   const { leadTo, NodeReader } = await import('../../recovery/read/read-nodes.js')
   const reader = new NodeReader(hosts, metadataCopies)
   const readNodes: ReadNodes = async (leads) => {
-    const seen = (await progressAt(recordFolder, servers)).flatMap(({ progress }) => [
+    const incidents = await progressAt(recordFolder, servers)
+    const facts = await Promise.all(incidents.map(({ clusterId }) => loadFacts(memory, clusterId)))
+    const mounts = facts.flatMap(({ declarations = [] }) =>
+      declarations.flatMap((one) => (one.disks === 'readable' ? one.mounts : [])),
+    )
+    const seen = incidents.flatMap(({ progress }) => [
       ...progress.brokers,
       // No metadata log names these any more, and they may have returned with their old disks.
       ...formerVotersOf(progress).map(leadTo),
     ])
     const ofControllers = controllers?.bootstrapServers.map(({ host }) => ({ id: null, host })) ?? []
-    return reader.read([...leads, ...ofControllers, ...seen])
+    return reader.read([...leads, ...ofControllers, ...seen], mounts)
   }
+  const hasDisputedCopy = async (id: string): Promise<boolean> =>
+    (await progressAt(recordFolder, servers)).some(
+      ({ clusterId, progress }) =>
+        clusterId === id &&
+        progress.looks?.some(({ faults }) =>
+          faults.some(({ code }) => code === 'metadataAhead' || code === 'rivalMetadata'),
+        ),
+    )
   const { electionsOnHosts } = await import('../../recovery/read/elections-on-hosts.js')
   // With --host-log-dirs the prefix often leads to a helper that exists only beside a stopped broker.
   const readElections = hosts.settings?.hostLogDirs === undefined ? electionsOnHosts(hosts) : null
-  return connectWithControllers(brokers, named, readNodes, readElections)
+  return connectWithControllers(brokers, named, readNodes, readElections, hasDisputedCopy)
 }
 
 async function connect(

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { HELD_META, HOLDING_LINE, META_PROPERTIES, metaPropertiesText } from '../log-dir/mounted-log-dir.js'
+import { HELD_META, HOLDING_LINE, isBlankDir, META_PROPERTIES, metaPropertiesText } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import {
   type FaultyPath,
@@ -172,8 +172,8 @@ function hasNothingToLose({ dirs }: BrokerFacts): boolean {
   return dirs.every(({ logs, metadata }) => logs.length === 0 && (metadata === null || metadata.topics?.size === 0))
 }
 
-function isBlank({ logs, metadata }: LogDirFacts): boolean {
-  return logs.length === 0 && metadata === null
+function isBlank({ entries }: LogDirFacts): boolean {
+  return isBlankDir(entries.map(({ name }) => name))
 }
 
 /** Whether meta.properties has the keys that Kafka needs, contains only settings, and is not cut off. */

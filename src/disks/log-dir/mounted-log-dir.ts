@@ -289,3 +289,8 @@ export function metaPropertiesText({ broker, clusterId, directoryId }: Identity,
   const lines = [`cluster.id=${clusterId}`, ...node, ...(directoryId === null ? [] : [`directory.id=${directoryId}`])]
   return `${lines.join('\n')}\n`
 }
+
+/** Whether a log directory with these entries has neither a partition's log nor a metadata log, so that a format loses nothing. */
+export function isBlankDir(names: readonly string[]): boolean {
+  return names.every((name) => parseFolder(name) === null)
+}

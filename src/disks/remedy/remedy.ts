@@ -34,6 +34,8 @@ const journalSchema = z
     name: z.string().regex(/^\w[\w-]*$/, 'is not the name of a folder'),
     /** Maps each log directory to its `lastBrokerRunTime` before the remedy. */
     dirs: z.record(z.string(), z.number().nullable()),
+    /** Maps each log directory whose metadata or identity changes to its `lastVoteTime` before the remedy. */
+    votes: z.record(z.string(), z.number().nullable()).exactOptional(),
     /**
      * Maps each log directory to the folder for its moved files. Before format 3, that was always beside the directory.
      */
@@ -115,6 +117,21 @@ async function lastBrokerRunTime(disks: Disks, dir: string): Promise<number | nu
   return (await disks.stat(join(dir, 'replication-offset-checkpoint')).catch(unusable))?.modifiedAt ?? null
 }
 
+/** The modification time of quorum-state, which a node of either role writes as it starts. Null if the file is missing. */
+async function lastVoteTime(disks: Disks, dir: string): Promise<number | null> {
+  return (await disks.stat(join(dir, METADATA_FOLDER, QUORUM_STATE_FILE)).catch(unusable))?.modifiedAt ?? null
+}
+
+/** A node may run as a controller while the logs of its partitions are remedied, so those changes do not count. */
+async function lastVotesOf(disks: Disks, dirs: readonly string[], changes: readonly Change[]) {
+  const concerns = (dir: string, { path }: Change): boolean =>
+    path === join(dir, META_PROPERTIES) || `${path}/`.startsWith(`${join(dir, METADATA_FOLDER)}/`)
+  const concerned = dirs.filter((dir) => changes.some((change) => concerns(dir, change)))
+  return Object.fromEntries(
+    await Promise.all(concerned.map(async (dir) => [dir, await lastVoteTime(disks, dir)] as const)),
+  )
+}
+
 /**
  * Journals the changes in a new folder of this machine, and makes them in order. Each new file is complete before the
  * first file is moved, so a full disk changes nothing, and an interruption leaves a disk that the checks recognise.
@@ -132,7 +149,8 @@ export async function applyRemedy(
   const runs = await Promise.all(
     [...dirs.keys()].map(async (dir) => [dir, await lastBrokerRunTime(disks, dir)] as const),
   )
-  const places = { dirs: Object.fromEntries(runs), asides: Object.fromEntries(dirs) }
+  const votes = await lastVotesOf(disks, [...dirs.keys()], changes)
+  const places = { dirs: Object.fromEntries(runs), votes, asides: Object.fromEntries(dirs) }
   const journal: RemedyJournal = { format: 3, ...rest, ...places, changes: [...changes] }
   await startJournal(folder, JOURNAL, journal)
   await removeStagedMetadata(disks, journal)
@@ -321,12 +339,13 @@ export async function readRemedy(folder: string): Promise<RemedyJournal> {
  */
 export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Promise<Change[]> {
   const disks = throughHold(onHost)
-  const { broker, dirs, changes } = journal
+  const { broker, dirs, votes = {}, changes } = journal
   await refuseRunningController(disks, broker, changes)
   for (const [dir, before] of Object.entries(dirs)) {
     if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
-    const now = await lastBrokerRunTime(disks, dir)
-    if (now === null || now === before) continue
+    const [run, vote] = [await lastBrokerRunTime(disks, dir), await lastVoteTime(disks, dir)]
+    const hasVoted = votes[dir] !== undefined && vote !== null && vote !== votes[dir]
+    if ((run === null || run === before) && !hasVoted) continue
     const kept = asideFolder(journal, dir)
     throw new RefusedError(
       'step',
@@ -350,11 +369,6 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
   }
   const made = await Promise.all(changes.map(isMade))
   const inPlace = changes.filter((_, index) => made[index])
-  for (const { path } of inPlace.filter(({ kind }) => kind === 'install')) {
-    // An installed folder has no such file, and a controller writes one as it starts.
-    if (await exists(disks, join(path, QUORUM_STATE_FILE)))
-      throw new RefusedError('step', `Node ${broker} has run since the rebuild, so an undo could lose metadata.`)
-  }
   await refuseMissingOriginals(disks, journal, new Set(inPlace))
   return inPlace.reverse()
 }

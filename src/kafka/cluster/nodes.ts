@@ -47,7 +47,7 @@ export interface NodeOnHost {
   readonly standing?: 'best' | 'rival' | 'fork'
   /** The offset from which its copy differs from the best one. */
   readonly partsAt?: number
-  /** Set on the best copy if it has topics that no voter knows, as after a restore of the controllers from a backup. */
+  /** Set on the best copy if it has topics that no voter knows. `betterCopyOf` says what that means. */
   readonly hasNewerTopics?: true
   /** Set if its disk is not formatted and has no metadata log, or is of another cluster. A wrong mount looks the same. */
   readonly disk?: 'blank' | 'foreign'
@@ -104,8 +104,44 @@ export function majorityOf(nodes: readonly Pick<NodeOnHost, 'isVoter'>[]): numbe
   return Math.floor(nodes.filter(({ isVoter }) => isVoter).length / 2) + 1
 }
 
-export function hasMajorityRunning(nodes: readonly NodeOnHost[]): boolean {
+export function hasMajorityRunning(nodes: readonly ComparedNode[]): boolean {
   return nodes.filter((node) => node.isVoter && node.problem === null && isRunning(node)).length >= majorityOf(nodes)
+}
+
+/** What the comparison of the copies needs of a node. */
+export type ComparedNode = Pick<NodeOnHost, 'isVoter' | 'process' | 'log' | 'problem' | 'standing' | 'hasNewerTopics'>
+
+function hasWholeMajority(nodes: readonly ComparedNode[]): boolean {
+  return nodes.filter(hasWholeLog).length >= majorityOf(nodes)
+}
+
+/**
+ * The node with the best copy, if the voters have lost changes that it has. A quorum without them would end that node.
+ *
+ * A majority with whole logs has every committed record, unless those logs are from a backup. A copy that is merely longer
+ * can also have an uncommitted end from a leader that was not read, or have been read later beside a working quorum. So
+ * beside such a majority, it counts only if neither explains it, or if it has topics that no voter knows.
+ */
+export function betterCopyOf<Node extends ComparedNode>(nodes: readonly Node[]): Node | undefined {
+  const best = nodes.find(({ standing }) => standing === 'best')
+  if (best === undefined || nodes.some((node) => hasWholeLog(node) && byLogEnd(node.log, best.log) >= 0))
+    return undefined
+  if (!hasWholeMajority(nodes)) return best
+  if (hasMajorityRunning(nodes)) return best.hasNewerTopics && !isRunning(best) ? best : undefined
+  return best.hasNewerTopics || nodes.every((node) => !node.isVoter || node.process !== null) ? best : undefined
+}
+
+/** Whether one of the voters' logs is known to have every committed record. */
+export function areVotersProven(nodes: readonly ComparedNode[]): boolean {
+  return hasWholeMajority(nodes) && betterCopyOf(nodes) === undefined
+}
+
+/** The nodes whose copies go beyond the best one, but are damaged or on a disk that names no cluster. */
+export function unusableLongerCopies(nodes: readonly NodeOnHost[]): NodeOnHost[] {
+  const best = nodes.find(({ standing }) => standing === 'best')
+  const isUnusable = (node: NodeOnHost): boolean =>
+    node.standing === undefined && node.disk === undefined && !hasWholeLog(node)
+  return best === undefined ? [] : nodes.filter((node) => isUnusable(node) && byLogEnd(node.log, best.log) > 0)
 }
 
 /** The brokers that the metadata still has as leaders and in the ISR, although they do not run. */

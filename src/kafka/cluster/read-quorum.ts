@@ -43,7 +43,9 @@ export async function readQuorum(link: BrokerLink, timeoutMs: number): Promise<Q
     leaderTime !== undefined && leaderTime > 0n && at > 0n && leaderTime - at <= BigInt(STALE_AFTER_MS)
   const isCaughtUp = (replica: (typeof partition.currentVoters)[number]): boolean =>
     replica.replicaId === partition.leaderId ||
-    replica.logEndOffset >= partition.highWatermark ||
+    // The log of an idle quorum may not grow, so the offset of a dead replica can stay at the high watermark.
+    (replica.logEndOffset >= partition.highWatermark &&
+      (replica.lastFetchTimestamp <= 0n || isRecent(replica.lastFetchTimestamp))) ||
     isRecent(replica.lastCaughtUpTimestamp)
   const replicas = newestOfEach([...partition.observers, ...partition.currentVoters])
   const observers = newestOfEach(partition.observers)

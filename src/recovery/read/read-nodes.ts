@@ -4,10 +4,10 @@ import { lostIdentityAdvice } from '../../disks/inspection/lost-identity.js'
 import { isWhole, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
 import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
 import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
-import { type Identity, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
+import { type Identity, isBlankDir, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
 import { canSetRoles } from '../../hosts/controller-only.js'
 import type { Disks } from '../../hosts/disks.js'
-import { HostError, NoShellError, nullIfUnreadable, unusable } from '../../hosts/files.js'
+import { errorCode, HostError, NoShellError, nullIfUnreadable, unreadable, unusable } from '../../hosts/files.js'
 import { nodeIdIn } from '../../hosts/find-node.js'
 import { type Hosts, localDisks, UNNAMED_NODE } from '../../hosts/hosts.js'
 import {
@@ -24,7 +24,9 @@ import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
 import { bestCopyOf, hasTopicsBeyond, type MetadataCopy, standingOf } from '../../kafka/cluster/metadata-copies.js'
 import {
+  areVotersProven,
   byLogEnd,
+  type ComparedNode,
   type ControllerOnHost,
   hasWholeLog,
   isRunning,
@@ -48,6 +50,8 @@ interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir' | 'proces
   readonly settings: NodeSettings
   readonly config: NodeConfig | null
   readonly hasOneDir: boolean
+  /** Whether all of its directories are missing or blank. */
+  readonly isBlank: boolean
   /** Of the directory of its metadata log, or else of another one. */
   readonly meta: Identity | null
   readonly log: MetadataLog
@@ -76,12 +80,17 @@ export class NodeReader {
     private readonly copies: readonly string[] = [],
   ) {}
 
-  /** Each node that is found names others, in its settings and its metadata. A string: why no cluster was found. */
-  async read(first: readonly Lead[]): Promise<NodesRead | string> {
+  /**
+   * Each node that is found names others, in its settings and its metadata. A string: why no cluster was found.
+   * @param mounts the directories that are declared readable. Those with a metadata log count as copies.
+   */
+  async read(first: readonly Lead[], mounts: readonly string[] = []): Promise<NodesRead | string> {
     const found = new Map<number, Found>()
     const problems = new Map<number, string>()
     const tried = new Set<string>()
-    const copies = await Promise.all(this.copies.map(readCopy))
+    const copies = (
+      await Promise.all([...this.copies.map(readCopy), ...mounts.map((dir) => readCopy(dir).catch(nullIfUnreadable))])
+    ).filter((copy) => copy !== null)
     for (let leads = await this.#named([...first, ...copies.flatMap(leadsOf)], problems); leads.length > 0; ) {
       const due = new Map(leads.toReversed().map((lead) => [lead.id, lead]))
       const round = [...due.values()].map(async ({ id, host }) => {
@@ -107,8 +116,12 @@ export class NodeReader {
       return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
     this.#idleState = state
     const onHosts = await withLateStarts(await caughtUp([...found.values()]))
-    const copied = copies.filter(({ id }) => !found.has(id)).map((copy) => withVotersOf(onHosts, copy))
-    const read = clusterOf([...onHosts, ...copied], problems)
+    // The copy of a node's old disk says more than its host, unless the node runs or has a log there.
+    const copied = copies.filter(
+      ({ id }) => !onHosts.some((node) => node.id === id && (isRunning(node) || node.log.end !== null)),
+    )
+    const standIns = new Map(copied.map((copy) => [copy.id, withVotersOf(onHosts, copy)]))
+    const read = clusterOf([...onHosts.filter(({ id }) => !standIns.has(id)), ...standIns.values()], problems)
     if (typeof read === 'string' || read.nodes.length === 1) return read
     const [before, end] = [this.#lastEnd, read.nodes.find(({ isCurrent }) => isCurrent)?.log ?? null]
     this.#lastEnd = end
@@ -191,6 +204,9 @@ async function readNode(disks: Disks, id: number, host: string | null): Promise<
     Promise.all(dirs.map((dir) => metaIn(disks, dir).catch(unusable))),
     readRecent({ disks, metadataDir: dirs[0] ?? '' }),
   ])
+  await refuseUnreadLog(disks, dirs[0] ?? '', log)
+  const meta = metas.find((one) => one !== null) ?? deployedIdentity(id, settings, log)
+  const contents = meta === null ? await Promise.all(dirs.map((dir) => namesIn(disks, dir))) : null
   return {
     id,
     host,
@@ -201,8 +217,24 @@ async function readNode(disks: Disks, id: number, host: string | null): Promise<
     process,
     log,
     hasOneDir: dirs.length === 1,
-    meta: metas.find((one) => one !== null) ?? deployedIdentity(id, settings, log),
+    isBlank: log.end === null && contents?.every(isBlankDir) === true,
+    meta,
   }
+}
+
+/** Only a folder that does not exist is empty. @throws InputFileError */
+function namesIn(disks: Disks, folder: string): Promise<readonly string[]> {
+  return disks.list(folder).catch((error: unknown) => {
+    if (errorCode(error) === 'ENOENT') return []
+    throw unreadable(folder, errorCode(error))
+  })
+}
+
+/** A log that this program may not read, or whose folder cannot be listed, is neither empty nor damaged. @throws InputFileError */
+async function refuseUnreadLog(disks: Disks, dir: string, { end, damage }: MetadataLog): Promise<void> {
+  if (end === null) await namesIn(disks, join(dir, METADATA_FOLDER))
+  const code = damage && (await disks.open(damage.path).then((file) => file.close(), errorCode))
+  if (damage !== null && code === 'EACCES') throw unreadable(damage.path, code)
 }
 
 /** @throws InputFileError */
@@ -214,7 +246,18 @@ async function readCopy(dir: string): Promise<Found> {
       `--metadata-copy ${dir}: needs both the meta.properties and the ${METADATA_FOLDER} of a node`,
     )
   const settings = { file: null, values: new Map(), overridden: [], isControllerOnly: false }
-  return { ...place, id: meta.broker, host: null, process: null, settings, config: null, hasOneDir: false, meta, log }
+  return {
+    ...place,
+    id: meta.broker,
+    host: null,
+    process: null,
+    settings,
+    config: null,
+    hasOneDir: false,
+    isBlank: false,
+    meta,
+    log,
+  }
 }
 
 /** The voters of a static quorum are in the settings, so a copy gets those of the nodes that were found. */
@@ -354,14 +397,20 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   const isVoter = (id: number): boolean => voters.some((voter) => voter.id === id)
   const voting = found.filter((node) => isVoter(node.id) && problemOf(node) === null)
   const best = bestOf(voting)
-  const isProven = voting.filter(({ log }) => isWhole(log)).length > voters.length / 2
-  // Beside a working quorum, a broker that was read later may simply have a topic that is new.
-  const hasNewerTopics =
-    best !== undefined &&
-    (!isRunning(witness) || !voting.some(isRunning)) &&
-    byLogEnd(witness.log.end, best.log.end) > 0 &&
-    hasTopicsBeyond(witness.log, best.log)
-  const image = (isWhole(witness.log) && (!isProven || hasNewerTopics) ? witness : best)?.log.image ?? null
+  const comparedOf = (id: number): ComparedNode => {
+    const node = found.find((one) => one.id === id)
+    const hasNewerTopics = node === witness && best !== undefined && hasTopicsBeyond(witness.log, best.log)
+    return {
+      isVoter: isVoter(id),
+      process: node?.process ?? null,
+      log: node?.log.end == null ? null : { ...node.log.end, isDamaged: !isWhole(node.log) },
+      problem: node === undefined ? unreadText(id) : problemOf(node),
+      ...standings.get(id),
+      ...(hasNewerTopics && { hasNewerTopics }),
+    }
+  }
+  const isProven = areVotersProven([...new Set([...found, ...voters].map(({ id }) => id))].map(comparedOf))
+  const image = (isWhole(witness.log) && !isProven ? witness : best)?.log.image ?? null
   const leads = [...leadsOf(witness), ...leadsOf(best ?? witness)]
   const ids = new Set(
     [...leads, ...found.filter(({ settings }) => image === null || hasControllerRole(settings.values))].map(
@@ -373,21 +422,15 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
     const node = found.find((one) => one.id === id)
     const registered = image?.brokers.find((broker) => broker.id === id)
     const entry = voters.find((voter) => voter.id === id)
-    const { end = null } = node?.log ?? {}
     const isOwn = node !== undefined && hasBrokerRole(node.settings.values) && canSetRoles(node.settings)
     const seen = {
       id,
       host: node?.host ?? leads.find((lead) => lead.id === id)?.host ?? null,
-      isVoter: isVoter(id),
+      ...comparedOf(id),
       isBroker:
         registered !== undefined || (node?.process == null ? image === null : hasBrokerRole(node.settings.values)),
       isUnfenced: registered?.fenced === false,
       isFencedSoon: registered?.fenced === false && image?.fencesUnasked === true,
-      process: node?.process ?? null,
-      log: node === undefined || end === null ? null : { ...end, isDamaged: !isWhole(node.log) },
-      problem: node === undefined ? unreadText(id) : problemOf(node),
-      ...standings.get(id),
-      ...(id === witness.id && hasNewerTopics && { hasNewerTopics }),
       ...(node !== undefined && diskOf(node, clusterId)),
       ...(entry && { entry }),
       ...(node !== undefined &&
@@ -396,7 +439,7 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
       rolesFile: isOwn && node.metadataDir !== null ? node.settings.file : null,
       ...(image?.configs.uncleanOf([id], staticOf) === false && { hasUncleanOff: true as const }),
     }
-    return { ...seen, isCurrent: hasWholeLog(seen) && byLogEnd(end, best?.log.end ?? null) >= 0 }
+    return { ...seen, isCurrent: hasWholeLog(seen) && byLogEnd(seen.log, best?.log.end ?? null) >= 0 }
   })
   // A voter whose host cannot be read may run, and become the active controller.
   const electing = nodes.filter((node) => node.isVoter && (node.process === null || node.problem === null))
@@ -409,8 +452,8 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   }
 }
 
-function diskOf({ meta, log }: Found, clusterId: string): Pick<NodeOnHost, 'disk'> {
-  if (meta === null) return log.end === null ? { disk: 'blank' } : {}
+function diskOf({ meta, isBlank }: Found, clusterId: string): Pick<NodeOnHost, 'disk'> {
+  if (meta === null) return isBlank ? { disk: 'blank' } : {}
   return (meta.clusterId ?? clusterId) === clusterId ? {} : { disk: 'foreign' }
 }
 

@@ -58,6 +58,7 @@ function follow(drawn: readonly Drawn[]) {
     if (step === undefined) return { ...end, obstacle: null }
     const running = all.filter(({ runs }) => runs)
     const { action, accept = [] } = step
+    if (action.kind === 'declare') return { ...end, obstacle: 'unreadVoter' }
     if (action.kind !== 'restoreQuorum') {
       expect(running.length, 'a wait needs a majority').toBeGreaterThanOrEqual(needed)
       for (const one of running) one.length = best

@@ -22,6 +22,7 @@ test('each voter is judged by its own entry, and not by an observer with its id'
     replica(3, 'c', LONG_AGO),
     replica(4, 'd', LONG_AGO, NOW),
     replica(5, 'old', LONG_AGO),
+    { ...replica(6, 'f', LONG_AGO), logEndOffset: 50n },
   ]
   const partition = {
     errorCode: 0,
@@ -34,7 +35,7 @@ test('each voter is judged by its own entry, and not by an observer with its id'
   const read = await readQuorum({ versionFor: async () => 2, request: async () => ({ body }) } as never, 1_000)
   if (read.kind !== 'read') throw new Error(read.kind)
   const states = read.quorum.voters.map((voter) => voterStateOf(voter, read.quorum))
-  expect(states).toEqual(['leader', 'follower', 'down', 'behind', 'replaced'])
+  expect(states).toEqual(['leader', 'follower', 'down', 'behind', 'replaced', 'down'])
   // The broker of node 5 has a fresh view, although its vote does not count.
-  expect([...read.behind]).toEqual([3, 4])
+  expect([...read.behind]).toEqual([3, 4, 6])
 })

@@ -21,7 +21,7 @@ import { ControllerReads, type ControllersAnswer, troubleOf } from './controller
 import { askFoundControllers } from './found-controllers.js'
 import { fromDisksText, type ReadElections, type ReadNodes } from './from-hosts.js'
 import { withRegisteredAddresses } from './registered-address.js'
-import { type Outage, Sources } from './sources.js'
+import { type HasDisputedCopy, type Outage, Sources } from './sources.js'
 
 /**
  * Connects to a cluster whose controllers are named, or whose hosts are reached. `brokers` may have no bootstrap server.
@@ -32,10 +32,11 @@ export async function connectWithControllers(
   controllers: SessionOptions | null,
   readNodes: ReadNodes | null = null,
   readElections: ReadElections | null = null,
+  hasDisputedCopy?: HasDisputedCopy,
 ): Promise<ConnectedCluster> {
   const session = new ClusterSession(brokers)
   const reads = controllers && new ControllerReads(controllers)
-  const sources = new Sources(reads, readNodes, readElections)
+  const sources = new Sources(reads, readNodes, readElections, hasDisputedCopy)
   const records = recordsOf(session)
   const cluster = decorated(session, records, sources, reads?.controllers ?? null)
   // The metadata log is fetched while the brokers are being connected.

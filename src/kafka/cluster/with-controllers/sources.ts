@@ -4,11 +4,12 @@ import { TransportError } from '../../protocol/transport/transport-error.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../connections.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage, RegisteredBroker } from '../controllers/replay/image.js'
-import { isRivalController } from '../nodes.js'
+import { isRivalController, type NodeOnHost } from '../nodes.js'
 import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
 import { MixedClustersError } from '../servers-by-cluster.js'
 import type { ClusterSession, Silence } from '../session.js'
 import { type Broker, type ClusterSnapshot, INTERNAL_TOPICS, type Quorum } from '../snapshot.js'
+import { failedVotersOf } from '../voters.js'
 import { type ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
 import {
   hasUnreadControllers,
@@ -42,6 +43,9 @@ export interface Outage {
   readonly isConfirmed: boolean
 }
 
+/** Whether a look at a stopped node of this cluster has found its metadata log to be newer than the quorum's, or another. */
+export type HasDisputedCopy = (clusterId: string) => Promise<boolean>
+
 /** Decides whether the brokers, the controllers or the voters' disks answer a question, and keeps them from being two clusters. */
 export class Sources {
   #brokersId: string | undefined
@@ -56,6 +60,7 @@ export class Sources {
     private readonly reads: ControllerReads | null,
     private readonly readNodes: ReadNodes | null,
     private readonly readElections: ReadElections | null = null,
+    private readonly hasDisputedCopy: HasDisputedCopy = async () => false,
   ) {}
 
   /** Begins a reading, all of whose questions get the same answer from the hosts. Connecting is part of the first. */
@@ -100,16 +105,23 @@ export class Sources {
   }
 
   /**
-   * A cluster without topics may have been taken over by a node that was formatted again. The nodes that it has ended
-   * still have the topics on their disks. Such a quorum counts as none, so that the steps lead back to them.
+   * A node that was formatted again may have taken the cluster over. The nodes that it has ended still have the topics on
+   * their disks. Such a quorum counts as none, so that the steps lead back to them. The copies are compared if the cluster
+   * has no topics, or if a stopped node's copy disagrees with it.
    */
   async #withHistoryChecked(session: ClusterSession, snapshot: ClusterSnapshot): Promise<ClusterSnapshot> {
+    if (snapshot.quorum === null) return snapshot
     const hasTopics = snapshot.partitions.some(({ topic }) => !INTERNAL_TOPICS.has(topic))
-    const read = hasTopics || snapshot.quorum === null ? null : await this.#hosts(session)
+    const hasStopped = failedVotersOf(snapshot).length > 0 || snapshot.brokers.some(({ state }) => state === 'down')
+    const isInDoubt = !hasTopics || (hasStopped && (await this.hasDisputedCopy(snapshot.clusterId)))
+    const read = isInDoubt ? await this.#hosts(session) : null
     if (read === null || typeof read === 'string' || read.clusterId !== this.#brokersId) return snapshot
-    const rival = read.nodes.find((node) => isRivalController(node) && node.id === snapshot.quorum?.leader)
-    if (rival === undefined) return snapshot
-    const text = `controller ${rival.id} leads a quorum that lacks the cluster's topics, because ${rival.problem}`
+    const { leader } = snapshot.quorum
+    const isOfOther = (node: NodeOnHost): boolean =>
+      node.standing === 'fork' || (isRivalController(node) && node.id === leader)
+    const other = read.nodes.find(isOfOther)
+    if (other === undefined) return snapshot
+    const text = `the quorum lacks topics of the cluster, and node ${other.id} shows why: ${other.problem}`
     return {
       ...snapshot,
       nodes: read.nodes,

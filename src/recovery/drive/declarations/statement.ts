@@ -106,10 +106,7 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
       // A starting broker truncates its logs before they can be read over the network, so even an intact disk is worth
       // mounting.
       const paths = {
-        down:
-          action.ofQuorum === 'controller'
-            ? null
-            : `${here}; after emptied, name the emptied directories unless all are`,
+        down: `${here}; after emptied, name the emptied directories unless all are`,
         directory: here,
         returned: null,
       }

@@ -5,7 +5,7 @@ import { isWhole, type MetadataLog, readMetadataLog } from '../../../disks/inspe
 import { asideFolderOf, parentStateOf } from '../../../disks/log-dir/aside-folder.js'
 import { ownershipIn } from '../../../disks/log-dir/entries.js'
 import { METADATA_FOLDER } from '../../../disks/log-dir/folder-names.js'
-import { META_PROPERTIES, metaIn, metaPropertiesText } from '../../../disks/log-dir/mounted-log-dir.js'
+import { isBlankDir, META_PROPERTIES, metaIn, metaPropertiesText } from '../../../disks/log-dir/mounted-log-dir.js'
 import { buildMetadataLog, EPOCH_JUMP, saveMetadataLog } from '../../../disks/rebuild/metadata-folder.js'
 import type { Change } from '../../../disks/remedy/changes.js'
 import { applyRemedy } from '../../../disks/remedy/remedy.js'
@@ -127,9 +127,10 @@ async function format(rebuild: Rebuild, node: number, hasDirectoryIds: boolean):
   await remedy(rebuild, node, `format-${node}`, logDirs, async () => {
     const changes: Change[] = []
     for (const dir of logDirs) {
-      if ((await throughHold(disks).list(dir)).some((name) => !BLANK_ENTRY.test(name)))
+      if (!isBlankDir(await disks.list(dir)) || (await metaIn(throughHold(disks), dir).catch(unusable)) !== null)
         throw new RefusedError('step', `${pathOnHost(dir)} on node ${node} is not empty, so it was not formatted.`)
-      // Kafka's tools would take an id that begins with a dash for an option.
+      // Kafka would add a directory id itself, but the rebuilt log names it before the first start. Its tools would take an id
+      // that begins with a dash for an option.
       const directoryId = hasDirectoryIds ? randomBytes(16).toString('base64url').replace(/^-/, 'K') : null
       const text = metaPropertiesText({ broker: node, clusterId, directoryId }, true)
       changes.push({
@@ -142,9 +143,6 @@ async function format(rebuild: Rebuild, node: number, hasDirectoryIds: boolean):
     return changes
   })
 }
-
-/** What a new file system, a failed start or an interrupted format leaves in a directory. */
-const BLANK_ENTRY = /^(lost\+found|\.lock|meta\.properties.*)$/
 
 async function ownerOf(disks: Disks, node: number, dir: string): Promise<Ownership> {
   const { uid, gid } = (await disks.layoutOf(node)).user ?? (await ownershipIn(disks, dir))
