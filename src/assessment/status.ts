@@ -10,7 +10,7 @@ import {
   type PartitionState,
 } from '../kafka/cluster/snapshot.js'
 import { failedVotersOf } from '../kafka/cluster/voters.js'
-import { isUnderMinIsr, isUnderReplicated } from '../kafka/replication/in-sync.js'
+import { isUnderMinIsr, isUnderReplicated, silentIsrTest } from '../kafka/replication/in-sync.js'
 import { type Reachability, reachabilityOf } from '../kafka/replication/reachability.js'
 import { NEARLY_FULL } from './steps/disk-space.js'
 
@@ -64,13 +64,15 @@ export function statusOf(reading: Reading): ClusterStatus {
 /**
  * How far a cluster has recovered. offline: a partition has no leader, or none that serves. underReplicated: all
  * partitions are online, but one has a replica that is not in sync. whole: every replica is in sync.
+ * unknown: the metadata says so, but names a broker that does not answer.
  */
-export type ClusterState = 'offline' | 'underReplicated' | 'whole'
+export type ClusterState = 'offline' | 'underReplicated' | 'whole' | 'unknown'
 
 function stateOf(reading: Reading, underReplicated: readonly PartitionState[]): ClusterState {
   if (isNoBrokerUp(reading.snapshot) || offlineCount(reading.snapshot) + unservedPartitionsOf(reading).length > 0)
     return 'offline'
-  return underReplicated.length > 0 ? 'underReplicated' : 'whole'
+  if (underReplicated.length > 0) return 'underReplicated'
+  return reading.snapshot.partitions.some(silentIsrTest(reading.snapshot)) ? 'unknown' : 'whole'
 }
 
 /** The log directories that are nearly full, the fullest first. */

@@ -13,6 +13,7 @@ export const STATE_WORDS: Readonly<Record<ClusterState, string>> = {
   offline: 'not fully online',
   underReplicated: 'online, but not fully replicated',
   whole: 'whole',
+  unknown: 'online, but not known to be fully replicated',
 }
 
 /** The losses and doubts of this incident and of earlier ones. They are printed above the state of the cluster. */

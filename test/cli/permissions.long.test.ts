@@ -60,6 +60,7 @@ const ALL_GRANTED = {
   'Alter on Cluster': true,
   'Write on Topic': true,
   'AlterConfigs on Topic': true,
+  'AlterConfigs on Cluster': true,
 }
 
 describe('check', () => {

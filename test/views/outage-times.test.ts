@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { statusOf } from '../../src/assessment/status.js'
 import { progressOf, progressText } from '../../src/incident/files/record-file.js'
 import type { Reading } from '../../src/incident/state/reading.js'
 import { NO_PROGRESS, type Progress, type WatchedPartition } from '../../src/incident/state/record.js'
@@ -13,20 +14,21 @@ import { watchedPartition } from '../incident/sample-progress.js'
 const at = (seconds: number): Date => new Date(Date.parse('2026-12-01T14:00:00Z') + seconds * 1_000)
 const OPEN: Progress = { ...NO_PROGRESS, id: at(0).toISOString() }
 
-/** One letter for each partition of a topic: it serves, is offline, refuses writes, or has a leader that is mute. */
+/** One letter for each partition of a topic: it serves, is offline, refuses writes, or has a mute leader or follower. */
 function reading(seconds: number, topics: Record<string, string>, more: object = {}): Reading {
   const partitions = Object.entries(topics).flatMap(([topic, states]) =>
     [...states].map((state, partition) => ({
       topic,
       partition,
-      replicas: [1, 2],
-      isr: 'sm'.includes(state) ? [1, 2] : [1],
+      replicas: [1, state === 's' ? 3 : 2],
+      isr: state === 's' ? [1, 3] : 'mf'.includes(state) ? [1, 2] : [1],
       leader: state === 'o' ? null : state === 'm' ? 2 : 1,
     })),
   )
   const brokers = [
     { id: 1, state: 'up' },
     { id: 2, state: 'unreachable' },
+    { id: 3, state: 'up' },
   ]
   const topicConfigs = new Map(Object.keys(topics).map((topic) => [topic, { minInsyncReplicas: 2 }]))
   const snapshot = { readAt: at(seconds), partitions, brokers, topicConfigs, problems: [] }
@@ -61,6 +63,23 @@ test('each topic has its periods, and only a change that was watched is dated wi
     ['No writes', 'c, a: at times since before 14:00:00, not over (UTC)'],
   ])
   expect(progressOf(Buffer.from(progressText('id', progress)))?.value.service).toEqual(progress.service)
+})
+
+test.each(['m', 'f'])('a reading with a mute replica in the ISR (%s) does not end an outage', (mute) => {
+  expect(rowsOf(observed(reading(0, { a: 'o' }), reading(60, { a: mute }), reading(120, { a: 's' })))).toEqual([
+    'Offline|since before 14:00:00, over by 14:02:00|1|a',
+    'Not known|since before 14:01:00, over by 14:02:00|1|a',
+  ])
+})
+
+test.each([
+  ['s', 'whole'],
+  ['f', 'unknown'],
+  ['r', 'underReplicated'],
+])('a cluster with the partition %s is %s', (letter, state) => {
+  const { snapshot } = reading(0, { a: letter })
+  const whole = { ...snapshot, logDirs: [], quorum: null }
+  expect(statusOf({ ...reading(0, {}), snapshot: whole, alarms: [], ordersLeft: [] }).state).toBe(state)
 })
 
 test('a reading that shows nothing new, or is older than the last, changes nothing', () => {

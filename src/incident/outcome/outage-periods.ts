@@ -30,7 +30,9 @@ export function outagePeriodsOf({ service = [] }: Progress): OutagePeriod[] {
   for (const history of service) {
     for (const [index, { state, at, after }] of history.changes.entries()) {
       if (state === 'serving') continue
-      const times = { beganAfter: after ?? null, beganBy: at, endedBy: history.changes[index + 1]?.at ?? null }
+      // A reading that does not show the service does not show the end of an outage either.
+      const end = history.changes.slice(index + 1).find((later) => later.state !== 'unknown')
+      const times = { beganAfter: after ?? null, beganBy: at, endedBy: end?.at ?? null }
       const isIntermittent = index === 0 && history.isShortened === true
       for (const { topic, partitions } of history.topics) {
         const sources = new Map([[history, partitions.length]])

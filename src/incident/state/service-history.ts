@@ -7,13 +7,13 @@ import {
   partitionsByTopic,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
-import { ledStanding } from '../../kafka/replication/in-sync.js'
+import { ledStanding, silentIsrTest } from '../../kafka/replication/in-sync.js'
 import { addTo, groupBy } from '../../lib/groups.js'
 
 /**
  * What a reading shows of a partition's service.
  * - refusingWrites: it is under min ISR, so writes with acks=all fail.
- * - unknown: its leader does not answer, or it lacks replicas and its min.insync.replicas was not read.
+ * - unknown: a broker in its ISR does not answer, or it lacks replicas and its min.insync.replicas was not read.
  */
 export const SERVICE_STATES = ['offline', 'refusingWrites', 'unknown', 'serving'] as const
 export type ServiceState = (typeof SERVICE_STATES)[number]
@@ -44,15 +44,14 @@ const MAX_CHANGES = 12
 /** The partitions that do not serve fully. */
 export function impairedIn(snapshot: ClusterSnapshot): Map<ServiceState, TopicPartition[]> {
   const impaired = new Map<ServiceState, TopicPartition[]>()
-  const answering = new Set(snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? id : [])))
+  const isIsrSilent = silentIsrTest(snapshot)
   for (const state of snapshot.partitions) {
     const standing = ledStanding(state, snapshot)
-    const isLeaderSilent = typeof state.leader === 'number' && !answering.has(state.leader)
     const isMinIsrUnknown =
       standing === 'outOfSync' && snapshot.topicConfigs.get(state.topic)?.minInsyncReplicas == null
     if (standing === null) addTo(impaired, 'offline', state)
     else if (standing === 'underMinIsr') addTo(impaired, 'refusingWrites', state)
-    else if (isLeaderSilent || isMinIsrUnknown) addTo(impaired, 'unknown', state)
+    else if (isIsrSilent(state) || isMinIsrUnknown) addTo(impaired, 'unknown', state)
   }
   return impaired
 }

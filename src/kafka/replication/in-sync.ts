@@ -82,3 +82,12 @@ export function neededInSync(
   const configured = topicConfigs.get(topic)?.minInsyncReplicas ?? null
   return configured === null ? null : Math.min(configured, replicas.length)
 }
+
+/**
+ * Builds a test of whether a partition's ISR names a broker that does not answer. The ISR then shows neither that the
+ * partition takes writes nor that it is replicated: without a controller, a dead broker stays in it.
+ */
+export function silentIsrTest({ brokers }: Pick<ClusterSnapshot, 'brokers'>): (state: PartitionState) => boolean {
+  const answering = new Set(brokers.flatMap(({ id, state }) => (state === 'up' ? id : [])))
+  return ({ isr }) => isr.some((id) => !answering.has(id))
+}

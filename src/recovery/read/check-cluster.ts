@@ -73,7 +73,13 @@ const NEEDS: readonly Need[] = [
   {
     resource: 'Topic',
     operation: 'ALTER_CONFIGS',
-    needed: 'to switch unclean election off, and restore it (IncrementalAlterConfigs)',
+    needed: 'to switch unclean election off and on, and to throttle moves (IncrementalAlterConfigs)',
+    optional: true,
+  },
+  {
+    resource: 'Cluster',
+    operation: 'ALTER_CONFIGS',
+    needed: 'to throttle moves (IncrementalAlterConfigs)',
     optional: true,
   },
 ]

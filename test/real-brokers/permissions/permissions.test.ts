@@ -458,7 +458,11 @@ it('exactly these rights are enough for an election', async () => {
 it('a missing Write is named before the election, keeps nothing offline, and only postpones the replay', async () => {
   const { kafka } = cluster
   const missing = await missingOf('all', 'optional')
-  expect(missing.map(({ name }) => name)).toEqual(['Write on Topic', 'AlterConfigs on Topic'])
+  expect(missing.map(({ name }) => name)).toEqual([
+    'Write on Topic',
+    'AlterConfigs on Topic',
+    'AlterConfigs on Cluster',
+  ])
   const site = new Site(kafka)
   await site.condemn(1, 'readable')
   const robot = await operator('all', site)
