@@ -50,7 +50,7 @@ test.each([
 test('truncated records without any epoch are saved, and count in the summary', async () => {
   const said = await recovered({ logEndOffset: 10, epochs: [[0, 0]] }, { logEndOffset: 15, epochs: [] })
   expect(said).toMatch(
-    /5 offsets in 1 partition Saved all 5 Lost nothing since .* Not read nothing Replayed: 5 records/,
+    /5 offsets in 1 partition Saved all 5 Lost nothing since .* Not read nothing Offline .* Replayed: 5 records/,
   )
 })
 

@@ -196,7 +196,11 @@ export async function modelProgram(
     async ending() {
       if (last === undefined) throw new Error('nothing was read')
       const summaryOf = async (progress: Progress) => {
-        const { summary, problems } = await summaryIn({ reports, seen: folder }, clusterId, progress, ports.hasSalvage)
+        const { summary, problems } = await summaryIn({ reports, seen: folder }, clusterId, progress, {
+          has: ports.hasSalvage,
+          // The model's records have no timestamps.
+          filesIn: async () => [],
+        })
         if (problems.length > 0) throw new Stuck('cannot read its own report', problems.join(' '))
         return summary
       }

@@ -20,6 +20,7 @@ function reading(seconds: number, topics: Record<string, string>, more: object =
     [...states].map((state, partition) => ({
       topic,
       partition,
+      offlineReplicas: [],
       replicas: [1, state === 's' ? 3 : 2],
       isr: state === 's' ? [1, 3] : 'mf'.includes(state) ? [1, 2] : [1],
       leader: state === 'o' ? null : state === 'm' ? 2 : 1,

@@ -21,7 +21,7 @@ const DECIDING: Readonly<Record<string, string>> = {
 }
 /** Those that connect, choose partitions, or change what is printed or elected. */
 const OTHERS =
-  /^--(host-.*|repair-.*|docker|kubernetes|kube-context|systemd|server-.*|all|all-offline-partitions|path-to-json-file|topic|partition|json|output|consumers|dry-run|recovery-election-attempts|time-limit-ms|bootstrap-server|bootstrap-controller|controller-config|command-config|admin\.config|profile|broker-endpoint|request-timeout-ms|read-only|verbose|replica-log-info-api-key)$/
+  /^--(host-.*|metadata-copy|repair-.*|docker|kubernetes|kube-context|systemd|server-.*|all|all-offline-partitions|path-to-json-file|topic|partition|json|output|consumers|dry-run|recovery-election-attempts|time-limit-ms|bootstrap-server|bootstrap-controller|controller-config|command-config|admin\.config|profile|broker-endpoint|request-timeout-ms|read-only|verbose|replica-log-info-api-key)$/
 
 const logs = simulate(3, [
   { kind: 'elect', broker: 0 },
