@@ -48,7 +48,10 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
     case 'restoreQuorum':
       return [`${broker}`, ...(action.start?.stops ?? []).map((id) => `stop ${id}`)]
     case 'rebuildQuorum':
-      return [JSON.stringify([broker, action.source]), ...[...action.cleared, ...action.formatted].map(String)]
+      return [
+        JSON.stringify([broker, action.source, action.unreached]),
+        ...[...action.cleared, ...action.formatted].map(String),
+      ]
     case 'repeatDeletion':
       return action.deletions.map((one) => `${partitionName(one)} ${one.offset}`)
     case 'abortTransactions':

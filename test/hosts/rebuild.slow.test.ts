@@ -7,12 +7,11 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  symlinkSync,
   truncateSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ASIDE, SCRATCH, stagingName } from '../../src/disks/copy/machine.js'
 import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
@@ -61,7 +60,7 @@ async function blackout(quorum: 'static' | 'dynamic') {
 const waitingIn = (dir: string) => join(dir, stagingName('0'.repeat(32)), SCRATCH, ASIDE)
 
 const journalIn = (performed: readonly { undo?: string[] }[]) =>
-  performed.findLast(({ undo }) => undo)!.undo!.find((word) => word.includes('/node-'))!
+  performed.findLast(({ undo }) => undo)!.undo!.find((word) => word.includes('/remedy-'))!
 
 describe('a dynamic quorum that has lost its majority', () => {
   test('is rebuilt only once the silent voters are declared and the risk is accepted', async () => {
@@ -71,7 +70,8 @@ describe('a dynamic quorum that has lost its majority', () => {
     await gone(2)
     expect(await next('staleMetadata')).toMatchObject({ kind: 'declare', broker: 3 })
     await gone(3)
-    expect(await next()).toMatchObject({ kind: 'rebuildQuorum', broker: 1 })
+    const reason = expect.stringContaining('controller.quorum.bootstrap.servers has ctl-1:9093')
+    expect(await next()).toMatchObject({ kind: 'rebuildQuorum', broker: 1, reason })
     expect(unwrapped((await run('recover', '--dry-run')).stdout)).toContain('former voters can form a second quorum')
     await run('recover', '--yes', '--accept', 'staleMetadata', '--read-only').catch(() => {})
     expect(disks()).toEqual(before)
@@ -84,7 +84,7 @@ describe('a dynamic quorum that has lost its majority', () => {
       end: { epoch: end!.epoch + 1_000_000, offset: end!.offset + 1 },
       voters: [{ id: 1, directoryId: directoryOf(1), listeners }],
     })
-    const saved = await readMetadataLog(localDisks, join(dirname(journalIn(performed)), 'copy-1'), 'whole')
+    const saved = await readMetadataLog(localDisks, join(journalIn(performed), 'copy-1'), 'whole')
     expect(saved.end).toEqual(end)
 
     expect((await run('undo-remedy', journalIn(performed), '--yes')).exit).toBe(0)
@@ -103,8 +103,12 @@ describe('a dynamic quorum that has lost its majority', () => {
     const { id, performed } = await next('staleMetadata')
     expect([id, existsSync(metadataOf(2))]).toEqual(['restoreQuorum-3', false])
     expect(await logOf(3)).toMatchObject({ damage: null, end: { offset: end!.offset + 1 } })
-    writeFileSync(join(metadataOf(3), 'quorum-state'), '{}')
-    await expect(run('undo-remedy', journalIn(performed), '--yes')).rejects.toThrow('has run since')
+    for (const node of [3, 2]) {
+      mkdirSync(metadataOf(node), { recursive: true })
+      writeFileSync(join(metadataOf(node), 'quorum-state'), '{}')
+      await expect(run('undo-remedy', journalIn(performed), '--yes')).rejects.toThrow(`${node} has run since`)
+      rmSync(join(metadataOf(node), 'quorum-state'))
+    }
   })
 
   test('moves out the copy of a former voter that returns, before anything starts', async () => {
@@ -135,17 +139,21 @@ describe('a dynamic quorum that has lost its majority', () => {
     expect((await logOf(1)).end).toEqual(end)
   })
 
-  test('formats a blank disk only once it is declared emptied', async () => {
-    const { next, run, dirOf, metadataOf } = await blackout('dynamic')
-    rmSync(metadataOf(2), { recursive: true })
+  test('formats a blank disk only once it is declared emptied, and one undo reverses every part', async () => {
+    const { next, run, dirOf, fileOf, disks } = await blackout('dynamic')
+    truncateSync(fileOf(2, '.checkpoint'), 100)
     rmSync(dirOf(3), { recursive: true })
     mkdirSync(dirOf(3))
     expect(await next('staleMetadata')).toMatchObject({ kind: 'declare', broker: 3 })
     await run('declare', '--broker', '3', '--disks', 'emptied')
-    expect(await next('staleMetadata')).toMatchObject({ id: 'restoreQuorum-1' })
+    const before = disks()
+    const { id, performed } = await next('staleMetadata')
+    expect(id).toBe('restoreQuorum-1')
     expect(readFileSync(join(dirOf(3), 'meta.properties'), 'utf8')).toMatch(
       /SIMULATED-blackout\nnode.id=3\n.*\ndirectory.id=/,
     )
+    expect((await run('undo-remedy', journalIn(performed), '--yes')).stdout).toMatch(/broker 2.+broker 1.+broker 3/s)
+    expect(disks()).toEqual(before)
   })
 
   test('is not rebuilt if the copies part, and the step says where', async () => {
@@ -198,11 +206,11 @@ test('no voter starts, and nothing is rebuilt, while a damaged copy goes beyond 
 test('a metadata folder that cannot be listed is unread, and not empty', async () => {
   const { next, metadataOf } = await blackout('dynamic')
   for (const node of [2, 3]) rmSync(metadataOf(node), { recursive: true })
-  symlinkSync(metadataOf(3), metadataOf(3))
+  writeFileSync(metadataOf(3), '')
   expect(await next('staleMetadata')).toMatchObject({
     kind: 'declare',
     broker: 3,
-    reason: expect.stringContaining('ELOOP'),
+    reason: expect.stringContaining('__cluster_metadata-0: cannot be read'),
   })
 })
 

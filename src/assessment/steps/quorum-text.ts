@@ -70,10 +70,8 @@ function nodesText(ids: readonly number[]): string {
   return ids.map((id) => `node ${id}`).join(' and ')
 }
 
-export function rebuildWords(
-  target: number,
-  { cause, source, isDynamic: isAlone, cleared, formatted }: QuorumRebuild,
-): Words {
+export function rebuildWords(target: number, rebuild: QuorumRebuild): Words {
+  const { cause, source, isDynamic: isAlone, cleared, formatted } = rebuild
   const { epoch, offset } = source.end
   const reasons = [
     REBUILD_CAUSES[cause],
@@ -81,8 +79,17 @@ export function rebuildWords(
     isAlone && `Node ${target} becomes the only voter, and later steps add the others.`,
     cleared.length > 0 && `The copy of ${nodesText(cleared)} is moved out.`,
     formatted.length > 0 && `The blank disks of ${nodesText(formatted)} are formatted.`,
+    ...bootstrapAdvice(rebuild),
   ]
   return { title: `Rebuild the quorum on node ${target}.`, reason: reasons.filter(Boolean).join(' ') }
+}
+
+/** What the operator has to do if the brokers would not find the rebuilt quorum. */
+export function bootstrapAdvice({ unknownAddress }: QuorumRebuild): string[] {
+  if (unknownAddress === undefined) return []
+  return [
+    `The other nodes find the quorum only if their controller.quorum.bootstrap.servers has ${unknownAddress}. Add it, and once the controller runs, restart each broker that has started without it.`,
+  ]
 }
 
 /** What the voters that a rebuild cannot reach may cost, and how to keep them out. Null if it reaches all. */

@@ -13,6 +13,7 @@ import {
   withoutMetadata,
 } from '../../kafka/cluster/nodes.js'
 import { isDynamic } from '../../kafka/cluster/voter-set.js'
+import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { isAccountedFor, isDeclaredLost } from './host-rules.js'
 import { stopControllers } from './restart-rules.js'
 import type { ProposedStep, QuorumRebuild, QuorumRestoreBlocker } from './step.js'
@@ -67,8 +68,19 @@ export function rebuildSteps(
     cleared: cleared.map(({ id }) => id),
     formatted: usable.flatMap(({ id, disk }) => (disk === 'blank' ? id : [])),
     unreached,
+    ...(isDynamicQuorum && unknownAddressOf(target, nodes)),
   }
   return [{ action: { kind: 'rebuildQuorum', broker: target.id, ...rebuild }, partitions: [], accept }]
+}
+
+/** A running broker keeps the addresses with which it started, whatever its settings say now. */
+function unknownAddressOf(
+  { controller }: NodeOnHost,
+  nodes: readonly NodeOnHost[],
+): Pick<QuorumRebuild, 'unknownAddress'> {
+  const hasRunningBroker = nodes.some((node) => node.isBroker && node.process !== 'stopped')
+  const isKnown = controller?.isBootstrap && !(controller.movedFrom && hasRunningBroker)
+  return isKnown || !controller?.listener ? {} : { unknownAddress: formatAddress(controller.listener) }
 }
 
 const STOP_REASON =

@@ -134,6 +134,8 @@ export interface QuorumRebuild {
    * - moved: a dynamic quorum looks for its voters at their former addresses.
    */
   readonly cause: 'lostVoters' | 'betterCopy' | 'moved'
+  /** The new leader's address, if a dedicated broker may not look for the quorum there. */
+  readonly unknownAddress?: string
   /** The node with the best copy. */
   readonly source: { readonly id: number; readonly end: LogEnd }
   /** Whether the controller becomes the only voter, to which later steps add the others. */

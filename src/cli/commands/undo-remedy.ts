@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { changesToUndo, isInterrupted, readRemedy } from '../../disks/remedy/remedy.js'
+import { changesToUndo, isInterrupted, readRemedies } from '../../disks/remedy/remedy.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { undoRemedyStep } from '../../recovery/drive/named/host-steps.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -18,25 +18,32 @@ interface UndoRemedyOptions extends ConnectionOptions, JsonOption, AllOption {
 
 export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (context, options, [path = '']) => {
   const { output, interruption } = context
-  const journal = await readRemedy(resolve(path))
-  const { clusterId, broker } = journal
-  return withDisksOf(context, options, [hostPath(broker)], async (disks) => {
-    const changes = await interruption.whileReading(changesToUndo(disks, journal))
-    const wasInterrupted = await isInterrupted(disks, journal)
-    if (changes.length === 0 && !wasInterrupted)
+  const journals = await readRemedies(resolve(path))
+  const hosts = [...new Set(journals.map(({ broker }) => hostPath(broker)))]
+  return withDisksOf(context, options, hosts, async (disks) => {
+    // Every part is checked before the first is undone, so a node that has run since keeps the whole rebuild in place.
+    const read = journals.map(async (journal) => ({
+      journal,
+      changes: await changesToUndo(disks, journal),
+      wasInterrupted: await isInterrupted(disks, journal),
+    }))
+    const parts = (await interruption.whileReading(Promise.all(read))).filter(
+      (part) => part.changes.length > 0 || part.wasInterrupted,
+    )
+    const main = parts.find(({ changes }) => changes[0]?.kind === 'install') ?? parts[0]
+    if (main === undefined)
       throw new CliError(EXIT.refused, `${path}: none of its changes is in place; nothing was changed`)
-    if (wasInterrupted)
-      output.note(`The remedy was interrupted. Its unfinished files are removed, and broker ${broker} is released.`)
-    if (changes.length > 0) {
-      output.note(`The undo makes these changes on broker ${broker}, which bring the faults back:`)
+    for (const { journal, changes, wasInterrupted } of parts) {
+      const { broker } = journal
+      if (wasInterrupted)
+        output.note(`The remedy was interrupted. Its unfinished files are removed, and broker ${broker} is released.`)
+      if (changes.length > 0)
+        output.note(`The undo makes these changes on broker ${broker}, which bring the faults back:`)
+      const table = documentText(changesTable(changes, undoWords), { width: output.columns, all: options.all === true })
+      for (const line of table) output.note(typeof line === 'string' ? line : line.text)
     }
-    for (const line of documentText(changesTable(changes, undoWords), {
-      width: output.columns,
-      all: options.all === true,
-    })) {
-      output.note(typeof line === 'string' ? line : line.text)
-    }
-    const step = undoRemedyStep(localStores(), disks, journal, changes.length)
+    const [{ clusterId, broker }, changes] = [main.journal, parts.flatMap((part) => part.changes)]
+    const step = undoRemedyStep(localStores(), disks, broker, parts)
     const { problem, text } = await takeStep(context, step, { ...options, readOnly: options.readOnly === true })
     if (output.json) output.document({ clusterId, broker, changes, problem })
     else output.text([text])

@@ -114,7 +114,8 @@ async function writeProperties(stage: Stage, id: number, roles: string): Promise
   const addresses = stage.simulator.bootstrapControllers?.split(',') ?? []
   const voters = (stage.scenario.quorum?.voters ?? []).map((voter, index) => `${voter}@${addresses[index]}`)
   const settings = `process.roles=${roles}\nnode.id=${id}\ncontroller.quorum.voters=${voters}\nlog.dirs=${dirs}\n`
-  await writeFile(hostFile(stage, id, 'properties'), settings)
+  // The simulated quorum appends nothing while it is idle.
+  await writeFile(hostFile(stage, id, 'properties'), `${settings}metadata.max.idle.interval.ms=0\n`)
   await appendFile(hostFile(stage, id, 'log'), '')
 }
 

@@ -5,7 +5,7 @@ import { isDynamic } from '../../kafka/cluster/voter-set.js'
 import { METADATA_FOLDER } from '../log-dir/folder-names.js'
 import { nearbyLogDirsText } from '../log-dir/nearby-log-dirs.js'
 import { faultIf, reactionOnlyInKraft, type StartCheck, sameReactionInAllKafkaVariants } from './check.js'
-import type { MetadataLog } from './metadata-log.js'
+import { isWhole, type MetadataLog } from './metadata-log.js'
 import { type BrokerFacts, endOffsetOfLog, isCurrentLogWithRecords } from './scene.js'
 
 /**
@@ -83,9 +83,12 @@ export function isUnmigrated({ layout, formattedFor, dirs, role, voters, partiti
  * Whether a controller finds its voters neither in its settings nor in its metadata log. A dynamic quorum records them
  * there with their directory ids. An empty log proves nothing, since a new controller joins such a quorum with one.
  */
-export function lacksStaticVoters(config: NodeConfig | null, { end, damage, voters }: MetadataLog): boolean {
-  const isWhole = end !== null && (damage === null || damage.of === 'end')
+export function lacksStaticVoters(config: NodeConfig | null, log: MetadataLog): boolean {
   return (
-    config?.isController === true && config.voters === null && !config.hasUnreadVoters && isWhole && !isDynamic(voters)
+    config?.isController === true &&
+    config.voters === null &&
+    !config.hasUnreadVoters &&
+    isWhole(log) &&
+    !isDynamic(log.voters)
   )
 }

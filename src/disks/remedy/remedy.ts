@@ -1,4 +1,6 @@
 import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { readdir } from 'node:fs/promises'
 import { basename, dirname, join, relative } from 'node:path'
 import { z } from 'zod'
 import type { Disks } from '../../hosts/disks.js'
@@ -325,11 +327,27 @@ async function performChanges<One extends Change>(
   return null
 }
 
-/** @throws InputFileError in one line */
+/**
+ * @internal Exported for the tests, which read single journals.
+ * @throws InputFileError in one line
+ */
 export async function readRemedy(folder: string): Promise<RemedyJournal> {
   const journal = await readJournal(join(folder, JOURNAL), journalSchema, 'remedy')
   if (journal !== null) return journal
   throw new InputFileError(`${folder}: is not the folder of a remedy: it has no ${JOURNAL}`)
+}
+
+/**
+ * Reads the journal of a remedy, or those of a rebuild, which has one subfolder for each part. They come in the order of
+ * their undo: the copies that were moved out, then the installed log, and then the formats.
+ * @throws InputFileError in one line
+ */
+export async function readRemedies(folder: string): Promise<RemedyJournal[]> {
+  const parts = ((await readdir(folder).catch(unusable)) ?? [])
+    .map((name) => join(folder, name))
+    .filter((part) => existsSync(join(part, JOURNAL)))
+  const rank = ({ changes }: RemedyJournal): number => ['aside', 'install', 'write'].indexOf(changes[0]?.kind ?? '')
+  return (await Promise.all((parts.length === 0 ? [folder] : parts).map(readRemedy))).sort((a, b) => rank(a) - rank(b))
 }
 
 /**

@@ -15,7 +15,7 @@ export async function withStalledVoters(
   read: NodesRead,
   disksOf: (node: number) => Disks | undefined,
 ): Promise<NodesRead> {
-  const { nodes, clusterId, appendingVoters } = read
+  const { nodes, appendingVoters } = read
   const voters = nodes.flatMap((node) => {
     const disks = node.isVoter && node.problem === null ? disksOf(node.id) : undefined
     return disks === undefined ? [] : { node, disks }
@@ -25,9 +25,7 @@ export async function withStalledVoters(
   )
   const settings = await Promise.all(voters.map(({ node, disks }) => disks.settingsOf(node.id)))
   // An idle quorum appends no-op records, unless they are switched off or the cluster is simulated.
-  const appendsWhenIdle =
-    !clusterId.startsWith('SIMULATED') &&
-    settings.every(({ values }) => values.get('metadata.max.idle.interval.ms')?.trim() !== '0')
+  const appendsWhenIdle = settings.every(({ values }) => values.get('metadata.max.idle.interval.ms')?.trim() !== '0')
   const hasMajority = hasMajorityRunning(nodes)
   const isStalled =
     hasMajority && (appendsWhenIdle || complaints.some(Boolean)) && (await appendingVoters?.())?.length === 0

@@ -6,6 +6,7 @@ test('two of three dedicated voters are replaced, and no client notices', async 
   const site = await quorumSite({ version: '4.4.0', controllers: 3, dynamic: true })
   const expectNoFailedWrite = await site.produceMeanwhile()
   await site.replace(101, 102)
+  await site.untilQuorumIsLost()
   expect(await site.recover('lost majority')).toMatch(
     /rebuilt the quorum on node 100.+Node 101 is a voter.+Node 102 is a voter/,
   )

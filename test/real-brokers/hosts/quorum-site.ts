@@ -130,6 +130,9 @@ export async function quorumSite({ hasTls = false, ...options }: ClusterOptions 
     status,
     kill,
 
+    /** A leader that has lost its followers goes on answering for some seconds. */
+    untilQuorumIsLost: () => expect.poll(async () => (await status()).nodes, { timeout: 60_000 }).toBeTruthy(),
+
     /** The voters' machines are replaced by new ones, with blank disks. */
     async replace(...ids: number[]) {
       await kill(...ids)

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { contentsOf } from '../../hosts/on-hosts.js'
 import { freePorts } from '../harness/free-ports.js'
@@ -69,7 +69,7 @@ export function testRebuilds(version: string): void {
     const damaged = contentsOf(join(dir, METADATA))
     const isInstalled = () => existsSync(join(dir, METADATA)) && !existsSync(join(dir, METADATA, 'quorum-state'))
     await killWhen('the rebuilt log to be installed', isInstalled)
-    await robot.succeed('undo-remedy', site.journalsOf(100)[0]!, '--yes')
+    await robot.succeed('undo-remedy', dirname(site.journalsOf(100)[0]!), '--yes')
     expect(contentsOf(join(dir, METADATA))).toEqual(damaged)
 
     await killWhen('the next rebuild to begin its changes', () => site.journalsOf(100).length === 2)
@@ -93,6 +93,7 @@ export function testRebuilds(version: string): void {
   test('combined nodes of a dynamic quorum: two are replaced; then all get new addresses', async () => {
     const site = await quorumSite({ version, combined: true, dynamic: true })
     await site.replace(2, 3)
+    await site.untilQuorumIsLost()
     expect(await site.recover('lost majority')).toContain('Rebuild the quorum on node 1')
     await site.expectWhole()
 

@@ -1,4 +1,5 @@
 import type { CopyCheck, CopyResult } from '../../../disks/copy/request.js'
+import type { Change } from '../../../disks/remedy/changes.js'
 import { type RemedyJournal, undoRemedy } from '../../../disks/remedy/remedy.js'
 import type { Disks } from '../../../hosts/disks.js'
 import type { NodeChange } from '../../../hosts/supervisor.js'
@@ -56,30 +57,46 @@ export function undoCopyStep(
   }
 }
 
-/** Undoes a remedy. `changes` is the number of its changes that are still in place. */
+/** The journal of one node, and those of its changes that are still in place. */
+export interface RemedyToUndo {
+  readonly journal: RemedyJournal
+  readonly changes: readonly Change[]
+}
+
+/** Undoes a remedy, or the parts of a rebuild in turn, up to the first that fails. `broker` is the node that the phrase names. */
 export function undoRemedyStep(
   stores: IncidentStores,
   disks: Disks,
-  journal: RemedyJournal,
-  changes: number,
+  broker: number,
+  parts: readonly RemedyToUndo[],
 ): NamedStep<{ readonly problem: string | null; readonly text: string }> {
-  const { clusterId, broker, faults } = journal
   return {
-    write: { refused, phrase: `undo ${changes} broker ${broker}` },
+    write: { refused, phrase: `undo ${parts.flatMap(({ changes }) => changes).length} broker ${broker}` },
     async perform() {
-      const problem = await undoRemedy(disks, journal)
-      const at = new Date()
-      const text = problem === null ? `Undid ${counted(changes, 'change')} on broker ${broker}.` : `${problem}.`
-      const step = { id: `undo-${at.getTime()}`, kind: 'undoRemedy', title: text, reason: '', broker, partitions: [] }
-      if ((await stores.progress.load(clusterId)).id !== null) {
-        await record(
-          stores,
-          clusterId,
-          { type: 'hostRead', broker, logDir: null, faults, via: null, at },
-          { type: 'step', step, result: problem === null ? 'done' : 'failed', text, at },
-        )
+      const texts: string[] = []
+      for (const part of parts) {
+        const { problem, text } = await undoAndRecord(stores, disks, part)
+        texts.push(text)
+        if (problem !== null) return { problem, text: texts.join(' ') }
       }
-      return { problem, text }
+      return { problem: null, text: texts.join(' ') }
     },
   }
+}
+
+async function undoAndRecord(stores: IncidentStores, disks: Disks, { journal, changes }: RemedyToUndo) {
+  const { clusterId, broker, faults } = journal
+  const problem = await undoRemedy(disks, journal)
+  const at = new Date()
+  const text = problem === null ? `Undid ${counted(changes.length, 'change')} on broker ${broker}.` : `${problem}.`
+  const step = { id: `undo-${at.getTime()}`, kind: 'undoRemedy', title: text, reason: '', broker, partitions: [] }
+  if ((await stores.progress.load(clusterId)).id !== null) {
+    await record(
+      stores,
+      clusterId,
+      { type: 'hostRead', broker, logDir: null, faults, via: null, at },
+      { type: 'step', step, result: problem === null ? 'done' : 'failed', text, at },
+    )
+  }
+  return { problem, text }
 }

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { basename, join } from 'node:path'
+import { bootstrapAdvice } from '../../../assessment/steps/quorum-text.js'
 import { throughHold, withHold } from '../../../disks/copy/held-dirs.js'
 import { isWhole, type MetadataLog, readMetadataLog } from '../../../disks/inspection/metadata-log.js'
 import { asideFolderOf, parentStateOf } from '../../../disks/log-dir/aside-folder.js'
@@ -78,17 +79,20 @@ export async function performRebuild(
   if ((built.damage ?? built.bypassed) !== null || byLogEnd(built.end, { epoch, offset: best.end.offset + 1 }) !== 0)
     throw new RefusedError('step', `The rebuilt log in ${folder} does not read back whole, and was not installed.`)
   const from = join(folder, 'rebuilt', METADATA_FOLDER)
-  const journal = await changeMetadata(rebuild, target, saved, (path, owner, replaces) => [
+  await changeMetadata(rebuild, target, saved, (path, owner, replaces) => [
     { kind: 'install', path, from, replaces, owner },
   ])
-  const others: string[] = []
   for (const node of nodes.filter(({ id }) => action.cleared.includes(id)))
-    others.push(await changeMetadata(rebuild, node, saved, (path) => [{ kind: 'aside', path }]))
+    await changeMetadata(rebuild, node, saved, (path) => [{ kind: 'aside', path }])
   return {
     isDone: true,
-    text: `Saved ${counted(saved.size, 'copy', 'copies')} of the metadata log in ${folder}, and rebuilt the quorum on node ${target.id} from that of node ${action.source.id}. Until that node starts, undo-remedy can reverse this with the journals in ${[journal, ...others].join(', ')}.`,
-    notes: ['The saved copies hold ACLs, SCRAM credentials and settings.', 'Delete them once the quorum works.'],
-    undo: suggestedCommandLine(performer, 'undo-remedy', journal),
+    text: `Saved ${counted(saved.size, 'copy', 'copies')} of the metadata log in ${folder}, and rebuilt the quorum on node ${target.id} from that of node ${action.source.id}. Until that node starts, undo-remedy can reverse all of it.`,
+    notes: [
+      ...bootstrapAdvice(action),
+      'The saved copies hold ACLs, SCRAM credentials and settings.',
+      'Delete them once the quorum works.',
+    ],
+    undo: suggestedCommandLine(performer, 'undo-remedy', folder),
   }
 }
 
@@ -149,13 +153,13 @@ async function ownerOf(disks: Disks, node: number, dir: string): Promise<Ownersh
   return { uid, gid, mode: (await disks.stat(dir)).mode }
 }
 
-/** Changes a node's metadata folder, unless its log has changed since it was saved. @returns the journal's folder */
+/** Changes a node's metadata folder, unless its log has changed since it was saved. */
 async function changeMetadata(
   rebuild: Rebuild,
   { id, metadataDir }: NodeOnHost,
   saved: ReadonlyMap<number, MetadataLog>,
   changesOf: (path: string, owner: Ownership, exists: boolean) => Change[],
-): Promise<string> {
+): Promise<void> {
   const { disks } = rebuild
   const dir = metadataDir ?? ''
   return remedy(rebuild, id, `node-${id}`, [dir], async () => {
@@ -167,14 +171,14 @@ async function changeMetadata(
   })
 }
 
-/** Holds a node down, and makes the changes that `plan` then gives. @returns the journal's folder @throws RefusedError */
+/** Holds a node down, and makes the changes that `plan` then gives. @throws RefusedError */
 async function remedy(
   { disks, clusterId, folder }: Rebuild,
   broker: number,
   part: string,
   dirs: readonly string[],
   plan: () => Promise<Change[]>,
-): Promise<string> {
+): Promise<void> {
   const asides = dirs.map(async (dir) => {
     const real = await disks.realPath(dir)
     return [dir, asideFolderOf(real, await parentStateOf(disks, real), new Set())] as const
@@ -185,5 +189,4 @@ async function remedy(
     applyRemedy(held, { ...places, changes: await plan() }, journal, () => {}),
   )
   if (problem !== null) throw new RefusedError('step', `${problem}. The journal is in ${journal}.`)
-  return journal
 }
