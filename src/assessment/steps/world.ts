@@ -53,6 +53,14 @@ export interface BrokerWithDisks {
   readonly isAssumedDeclared?: true
 }
 
+/** Whether the broker runs, and all its failed directories are declared gone. Their replicas then move, and it needs no repair. */
+export function runsWithoutGoneDirs(host: BrokerWithDisks | undefined): boolean {
+  if (host?.state !== 'up' || host.failedDirs.length === 0) return false
+  return host.failedDirs.every((path) =>
+    host.disks.pending.some(({ logDir, disks }) => logDir === path && disks === 'gone'),
+  )
+}
+
 /** The input of every rule: the cluster as it was read, or as the forecast expects it to be after some steps. */
 export interface World {
   readonly reading: Reading
@@ -291,7 +299,7 @@ function replicaOf(
   return {
     broker,
     access,
-    returns: !isAway || disks.returns,
+    returns: !isAway || (disks.returns && !runsWithoutGoneDirs(facts.hosts.get(broker))),
     fate,
     log,
     held,

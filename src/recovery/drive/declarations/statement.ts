@@ -125,7 +125,9 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
 /** Whether paths go with this answer. `disks` null: the question asks only for paths. */
 export function takesPaths(question: DiskQuestion, disks: QuestionReply['disks']): boolean {
   return (
-    disks === null || (question === 'down' && disks !== 'gone') || (question === 'directory' && disks !== 'emptied')
+    disks === null ||
+    (question === 'down' && disks !== 'gone') ||
+    (question === 'directory' && disks !== 'emptied' && disks !== 'gone')
   )
 }
 
