@@ -5,7 +5,7 @@ import { brokerList, capitalized } from '../lib/text/wording.js'
 import type { Assessment } from './assessment.js'
 import type { PlannedMove } from './steps/step.js'
 import { partitionsText } from './steps/words.js'
-import { skippedStepBaseIds } from './steps/world.js'
+import { lazyWorldOf, runsWithoutGoneDirs, skippedStepBaseIds } from './steps/world.js'
 
 /** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
 export function idleBrokers({ reading, incident, steps }: Assessment): number[] {
@@ -49,8 +49,24 @@ export function leftBrokersText(assessment: Assessment): string | null {
       : [`The controller counts on ${brokerList(silent)}, which this machine cannot reach.`]),
     ...(idle.length === 0 ? [] : [`${capitalized(brokerList(idle))} ${holds} no replica and can start at any time.`]),
     ...(gone.length === 0 ? [] : unreplacedTexts(assessment, gone)),
+    ...goneDirTexts(assessment),
   ]
   return sentences.length === 0 ? null : sentences.join(' ')
+}
+
+/** Kafka reports a directory as failed until its broker starts without it. */
+function goneDirTexts({ reading, incident, choices, steps, replacements }: Assessment): string[] {
+  if (steps.length > 0 || incident.progress.failedDirs.length === 0) return []
+  const brokers = [...lazyWorldOf(reading, incident, choices).world.hosts.values()]
+    .filter(runsWithoutGoneDirs)
+    .map(({ id }) => id)
+  if (brokers.length === 0) return []
+  if (replacements === undefined)
+    return [`Remove the gone directories from log.dirs of ${brokerList(brokers)} before the next start.`]
+  return [
+    noRoomText(replacements) ?? `Replicas are left in the gone directories of ${brokerList(brokers)}.`,
+    'Add a broker, or declare those directories emptied, so that recover restarts their broker.',
+  ]
 }
 
 /** Why replicas are still assigned to brokers that will not return, and what to do. */

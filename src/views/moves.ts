@@ -64,7 +64,7 @@ function rateText(action: Moving, copies: Copies, { reading }: Assessment): stri
   if (bytesPerSecond === 0) return 'It sets no throttle.'
   const most = Math.max(...[...groupBy(copies, ({ broker }) => broker).values()].map(bytesOf))
   const time = most < bytesPerSecond ? '' : `, so it takes at least ${durationText((1_000 * most) / bytesPerSecond)}`
-  const [theirs] = ratesIn(throttlesBy('others', reading.throttles ?? []))
+  const [theirs] = ratesIn(throttlesBy('others', reading.throttles?.settings ?? []))
   const kept = theirs === undefined ? '' : " Where someone else has set a broker's rate, that one stays and applies."
   return `It throttles each broker to ${bytesText(bytesPerSecond)}/s (--move-rate)${time}.${kept}`
 }

@@ -53,8 +53,12 @@ function silentLeaderAdvice(assessment: Assessment, broker: number): string {
 }
 
 /** The brokers' own errors, what is at risk, and what could not be checked. */
-export function serviceNoteTexts({ reading: { service } }: Assessment): string[] {
-  const { notes = [], notChecked = [] } = service ?? {}
+export function serviceNoteTexts({ reading: { service, throttles }, incident }: Assessment): string[] {
+  const { notes = [], notChecked: ofService = [] } = service ?? {}
+  // A user who only monitors, without DescribeConfigs, has no recovery whose throttles could be left.
+  const unread = throttles?.unread.filter(({ isRefused }) => !isRefused || incident.progress.id !== null) ?? []
+  const why = unread.some(({ isRefused }) => isRefused) ? 'needs DescribeConfigs' : 'a broker has not answered'
+  const notChecked = unread.length === 0 ? ofService : [...ofService, `whether a replication throttle is left (${why})`]
   return [...first(notes), ...(notChecked.length === 0 ? [] : [`Not checked: ${notChecked.join('; ')}.`])]
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { ErrorCode } from '../../src/kafka/protocol/error-codes.js'
 import { lostRack, topicOn } from '../recovery/drive/perform/lost-rack.js'
 import { confirm, press, readConfirmation } from '../terminal/harness/operate.js'
 import { shownConsole } from './shown-console.js'
@@ -28,4 +29,8 @@ test('the console names each state, undoes a skip, moves the marked partition fi
   expect((await readConfirmation(screen)).text).toContain('Unregister broker 1')
   await confirm(screen)
   await screen.waitFor('Unregister broker 2')
+  await readConfirmation(screen)
+  rack.simulator.addFault({ api: 'UnregisterBroker', error: ErrorCode.CLUSTER_AUTHORIZATION_FAILED })
+  await confirm(screen)
+  await screen.waitFor('FAILED')
 })

@@ -17,6 +17,7 @@ import {
 import { THROTTLE_SIDES, throttleKey } from '../../src/kafka/cluster/throttles.js'
 import { staticVotersIn } from '../../src/kafka/cluster/voter-set.js'
 import { errorName } from '../../src/kafka/protocol/error-codes.js'
+import { CONFIG_OPERATIONS } from '../../src/kafka/protocol/rpc/incremental-alter-configs.js'
 import { ChangeBatch } from '../../src/simulator/controller/change-batch.js'
 import { Elections, UNCLEAN } from '../../src/simulator/controller/elections.js'
 import { reassign } from '../../src/simulator/controller/reassignments.js'
@@ -24,6 +25,7 @@ import type { ApiError } from '../../src/simulator/model/errors.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { isReassigning } from '../../src/simulator/model/registration.js'
 import { epochOfLogStart, type ReplicaLog as SimulatedLog } from '../../src/simulator/model/replica-log.js'
+import { applyOperation } from '../../src/simulator/server/handlers/configs.js'
 import { NO_BATCHES } from '../kafka/cluster/no-batches.js'
 import { notRead, replicaLog } from '../recovery/scenario-evidence.js'
 import type { BeforeRequest } from './program.js'
@@ -214,19 +216,23 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
         ...brokers.map((id) => ['broker', String(id)] as const),
         ...topics.map((name) => ['topic', name] as const),
       ]
-      return named.flatMap(([of, name]) =>
+      const settings = named.flatMap(([of, name]) =>
         THROTTLE_SIDES.flatMap((side) => {
           const value = settingsOf(of, name).get(throttleKey({ of, side }))
           return value === undefined ? [] : { of, name, side, value }
         }),
       )
+      return { settings, unread: [] }
     },
     async alterThrottles(changes) {
       await askController()
-      for (const change of changes) {
-        if (change.value === null) settingsOf(change.of, change.name).delete(throttleKey(change))
-        else settingsOf(change.of, change.name).set(throttleKey(change), change.value)
-      }
+      for (const change of changes)
+        applyOperation(
+          settingsOf(change.of, change.name),
+          throttleKey(change),
+          CONFIG_OPERATIONS[change.operation],
+          change.value,
+        )
     },
     unregisterBroker: unused,
     groupOffsets: async () => ({

@@ -260,7 +260,9 @@ class Robot {
     const [first] = changed
     if (first === undefined) return { broker, disks: 'intact', logDir, mounted: mountable }
     const isWhole = logDir === null && changed.length === asked.length
-    const fate = isWhole && !world.dead.has(broker) ? 'emptied' : world.fateOf(first)
+    // The robot replaces a ruined disk. Declaring a failed directory gone would say that it does not.
+    const isReplaced = isWhole ? !world.dead.has(broker) : question === 'directory' && world.fateOf(first) === 'gone'
+    const fate = isReplaced ? 'emptied' : world.fateOf(first)
 
     const mounted = fate === 'readable' || question === 'mount' ? mountable : []
     return { broker, disks: fate, logDir: isWhole || question === 'mount' ? null : first.path, mounted }

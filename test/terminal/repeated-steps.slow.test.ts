@@ -30,7 +30,7 @@ it('a replay with nothing to send needs no confirmation', async () => {
   await night.runAsColleague('salvage', 'produce', join(night.folder, 'saved', salvage), '--yes')
   const sent = night.writes.length
   const screen = await enterOn('Next step: Replay', night, night.server)
-  await screen.waitFor('Recovered')
+  await screen.waitFor('FINISHED  Online, but not fully replicated')
   expect(night.writes).toHaveLength(sent)
 })
 

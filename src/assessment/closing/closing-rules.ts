@@ -78,14 +78,16 @@ export function repairDifferingReplicas({
   const earlier = done.filter(({ kind }) => kind === 'repairReplicas' && request?.kind !== kind)
   const repaired = new Set(earlier.flatMap((step) => step.partitions.map(partitionName)))
   const differing = differingPartitionsOf(incident.progress).filter((one) => !repaired.has(partitionName(one)))
-  if (differing.length === 0) return null
+  if (differing.length === 0 || reading.areMovesUnknown) return null
   const { world } = lazyWorldOf(reading, incident, choices)
+  const states = differing.flatMap((one) => findPartition(reading.snapshot.partitions, one) ?? [])
+  const targets = new Map(movesOffGoneBrokers(world, states).map((move) => [partitionName(move), move.to]))
   const repairs = differing.flatMap(
     ({ topic, partition, topicId: seenId, differences, compared }): ReplicaRepair | [] => {
       const state = findPartition(reading.snapshot.partitions, { topic, partition })
       if (typeof state?.leader !== 'number' || !sameTopic(state, seenId)) return []
       const { topicId, replicas: from, isr, offlineReplicas } = state
-      const [{ to } = { to: from }] = movesOffGoneBrokers(world, [state])
+      const to = targets.get(partitionName(state)) ?? from
       const kept = from.filter((id) => to.includes(id) && !differences.some(({ broker }) => broker === id))
       const areRunning = differences.every(({ broker }) => from.includes(broker) && !offlineReplicas.includes(broker))
       const isPossible = areRunning && kept.length > 0 && kept.every((id) => isr.includes(id) && compared.includes(id))

@@ -1,14 +1,8 @@
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { differingPartitionsOf } from '../../incident/outcome/replica-checks.js'
-import {
-  type ClusterSnapshot,
-  hasReplicas,
-  mayHideTopics,
-  type PartitionState,
-  partitionName,
-} from '../../kafka/cluster/snapshot.js'
-import { type CopyingReplica, isSlowedByUs, ratesIn, throttlesBy } from '../../kafka/cluster/throttles.js'
-import { copyingReplicasOf, type LedStanding, ledStanding, neededInSync } from '../../kafka/replication/in-sync.js'
+import { type ClusterSnapshot, hasReplicas, mayHideTopics, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isSlowedByUs, ratesIn, throttlesBy } from '../../kafka/cluster/throttles.js'
+import { ledStanding, neededInSync, replicasAwaitedByWrites } from '../../kafka/replication/in-sync.js'
 import type { Assessment } from '../assessment.js'
 import { phaseOf } from '../steps/phases.js'
 import type { PlannedMove, ProposedStep, Step } from '../steps/step.js'
@@ -49,27 +43,19 @@ export function replaceGoneReplicas(
   if (all.length === 0) return null
   const busy = new Set(before.flatMap(({ partitions }) => partitions.map(partitionName)))
   const [moves = [], later = []] = [false, true].map((is) => all.filter((move) => busy.has(partitionName(move)) === is))
-  const [own] = ratesIn(throttlesBy('us', reading.throttles ?? []))
+  const [own] = ratesIn(throttlesBy('us', reading.throttles?.settings ?? []))
   const bytesPerSecond = choices.moveRate ?? own?.bytesPerSecond ?? DEFAULT_MOVE_RATE
   const accept = whole.length > 0 ? [] : (['fewerReplicas'] as const)
   return { action: { kind: 'replicate', moves, later, bytesPerSecond }, partitions: all, accept }
 }
 
-/** Removes this program's throttles if they slow a partition that refuses writes, or no longer slow anything. */
-export function removeOwnThrottles({ reading: { throttles = [], snapshot } }: Assessment): ProposedStep | null {
-  const settings = throttlesBy('us', throttles)
+/** Removes all throttles of this program. */
+export function removeOwnThrottles({ reading: { throttles, snapshot } }: Assessment): ProposedStep | null {
+  const all = throttles?.settings ?? []
+  const settings = throttlesBy('us', all)
   if (settings.length === 0) return null
-  const copying = (standing: LedStanding): CopyingReplica[] =>
-    snapshot.partitions
-      .filter((state) => ledStanding(state, snapshot) === standing)
-      .flatMap((state) => copyingReplicasOf(state, runningReplicasOf(state)))
-  const holdsBackWrites = isSlowedByUs(throttles, copying('underMinIsr'))
-  if (!holdsBackWrites && isSlowedByUs(throttles, copying('outOfSync'))) return null
+  const holdsBackWrites = isSlowedByUs(all, replicasAwaitedByWrites(snapshot))
   return { action: { kind: 'unthrottle', settings, holdsBackWrites }, partitions: [] }
-}
-
-function runningReplicasOf({ replicas, offlineReplicas }: PartitionState): number[] {
-  return replicas.filter((id) => !offlineReplicas.includes(id))
 }
 
 /** The brokers that will not return, and whose replicas have all been replaced. */

@@ -63,6 +63,7 @@ export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Reco
     intact: 'the cause can be fixed, and the data stays',
     emptied: 'the disk is replaced, and its data is lost',
     readable: 'the disk is replaced, and the old one can be read',
+    gone: 'the disk is not replaced, so its replicas move',
   },
   returned: {
     intact: 'it runs on no replaced or formatted disk',

@@ -5,6 +5,7 @@ import { groupBy } from '../../lib/groups.js'
 export const NEARLY_FULL = 0.95
 
 interface Disk {
+  readonly path: string
   logs: number
   /** The bytes that fit until the disk is nearly full. Null if the broker does not report its size, as before Kafka 3.3. */
   room: number | null
@@ -19,7 +20,8 @@ export class DiskSpace {
     for (const [broker, dirs] of groupBy(reported, (dir) => dir.broker)) {
       const disks = dirs
         .filter(({ state, cordoned }) => state === 'online' && !cordoned)
-        .map(({ replicaCount, totalBytes, usableBytes }) => ({
+        .map(({ path, replicaCount, totalBytes, usableBytes }) => ({
+          path,
           logs: replicaCount ?? 0,
           room: totalBytes === null || usableBytes === null ? null : usableBytes - (1 - NEARLY_FULL) * totalBytes,
         }))
@@ -39,10 +41,12 @@ export class DiskSpace {
     return (bytes ?? 0) <= (this.roomOn(broker) ?? Infinity)
   }
 
-  take(broker: number, bytes: number | null): void {
-    const disk = this.#nextDisk(broker)
+  /** Books the bytes that a replica still copies. `logDir` is its directory, if the broker has created it already. */
+  take(broker: number, bytes: number | null, logDir?: string): void {
+    const disk =
+      logDir === undefined ? this.#nextDisk(broker) : this.#disks.get(broker)?.find(({ path }) => path === logDir)
     if (disk === undefined) return
-    disk.logs += 1
+    if (logDir === undefined) disk.logs += 1
     if (disk.room !== null) disk.room -= bytes ?? 0
   }
 

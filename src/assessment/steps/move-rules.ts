@@ -3,20 +3,21 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { reachabilityOf } from '../../kafka/replication/reachability.js'
-import { brokerReturns, movesOffGoneBrokers, targetOf } from './placement.js'
+import { movesOffGoneBrokers, replicaReturns, targetOf } from './placement.js'
 import type { PlannedMove, ProposedStep } from './step.js'
-import type { World } from './world.js'
+import { runsWithoutGoneDirs, type World } from './world.js'
 
 /**
- * The partitions that have a leader in this world, and a replica on a broker that will not return. The operator's
+ * The partitions that have a leader in this world, and a replica on a broker or disk that will not return. The operator's
  * choice comes first, and then those with the fewest copies.
  */
 function partitionsOnGoneBrokers(world: World): PartitionState[] {
   const { hosts, partitions, reading, isFirst } = world
-  if ([...hosts.values()].every(({ disks }) => disks.returns)) return []
+  if ([...hosts.values()].every((host) => host.disks.returns && !runsWithoutGoneDirs(host))) return []
   const rank = (state: PartitionState): number => Number(isFirst?.(state) !== true)
   const leaders = new Map(partitions.map(({ state }) => [partitionName(state), state.leader]))
-  const copiesOf = ({ replicas }: PartitionState): number => replicas.filter((id) => brokerReturns(world, id)).length
+  const copiesOf = (state: PartitionState): number =>
+    state.replicas.filter((id) => replicaReturns(world, state, id)).length
   return reading.snapshot.partitions
     .filter((state) => copiesOf(state) < state.replicas.length)
     .filter((state) => (leaders.has(partitionName(state)) ? leaders.get(partitionName(state)) : state.leader) !== null)
@@ -37,10 +38,11 @@ function isUsable({ hosts, reading }: World, move: PlannedMove): boolean {
 /** The moves for the partitions whose remaining replicas are too few for min ISR. */
 function movesForWrites(world: World): PlannedMove[] {
   const { reading, isFirst } = world
+  if (reading.areMovesUnknown) return []
   const stuck = partitionsOnGoneBrokers(world).filter((state) => {
     const replicas = targetOf(world, state)
     const needed = neededInSync({ topic: state.topic, replicas }, reading.snapshot.topicConfigs) ?? 1
-    return replicas.filter((id) => brokerReturns(world, id)).length < needed
+    return replicas.filter((id) => replicaReturns(world, state, id)).length < needed
   })
   if (isFirst === undefined) return movesOffGoneBrokers(world, stuck)
   // These copies have no throttle and share the network, so the others begin once the chosen partitions take writes.
@@ -78,7 +80,17 @@ export function reassignReplicasOfGoneBrokers(world: World): ProposedStep | null
 
 /** The moves that replace all other replicas on brokers that will not return, with those that have begun. */
 export function replacementsOf(world: World): PlannedMove[] {
+  if (world.reading.areMovesUnknown) return []
   return movesOffGoneBrokers(world, partitionsOnGoneBrokers(world)).filter((move) => isUsable(world, move))
+}
+
+/**
+ * Waits while the pending reassignments are unknown, since no move can be planned without them. Example: [1, 2, 4] is
+ * moving to [1, 2, 3], and so has the replicas [1, 2, 3, 4]. Replacing the gone broker 4 in those would add a fourth one.
+ */
+export function awaitPendingMoves(world: World): ProposedStep | null {
+  const partitions = world.reading.areMovesUnknown ? partitionsOnGoneBrokers(world) : []
+  return partitions.length === 0 ? null : { action: { kind: 'wait', until: 'moves', broker: null }, partitions }
 }
 
 /** Waits for running followers. */

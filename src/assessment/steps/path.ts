@@ -8,12 +8,16 @@ import { addCosts, isCheaper, type RecoveryCost, ZERO_COST } from './cost.js'
 import { partitionsByRisk, risksOfPartition } from './findings.js'
 import { type ElectOrWaitCosts, electOrWaitCostsOf } from './outlook.js'
 import { lacksRecordsOf, type Partition, replicaOnBroker } from './partition.js'
-import type { BrokerWithDisks, World } from './world.js'
+import { type BrokerWithDisks, runsWithoutGoneDirs, type World } from './world.js'
 
 /** The running brokers that have a failed log directory, unless the operator has skipped the stop for their repair. */
 export function runningBrokersWithFailedLogDirs({ hosts, settled }: World): BrokerWithDisks[] {
   return [...hosts.values()].filter(
-    ({ id, state, failedDirs }) => state === 'up' && failedDirs.length > 0 && !settled.has(`stop-${id}`),
+    (host) =>
+      host.state === 'up' &&
+      host.failedDirs.length > 0 &&
+      !settled.has(`stop-${host.id}`) &&
+      !runsWithoutGoneDirs(host),
   )
 }
 

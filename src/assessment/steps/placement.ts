@@ -4,7 +4,7 @@ import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot
 import { countUp } from '../../lib/groups.js'
 import { DiskSpace } from './disk-space.js'
 import type { PlannedMove } from './step.js'
-import type { World } from './world.js'
+import { runsWithoutGoneDirs, type World } from './world.js'
 
 /**
  * Free space is compared in steps of this share of the largest disk. Producers change it all the time, and brokers that
@@ -12,9 +12,11 @@ import type { World } from './world.js'
  */
 const SPACE_STEP = 0.05
 
-export function brokerReturns({ hosts }: World, broker: number): boolean {
+/** Whether the partition's replica on this broker serves, or will again. One on a gone broker or disk does not. */
+export function replicaReturns({ hosts }: World, { offlineReplicas }: PartitionState, broker: number): boolean {
   const host = hosts.get(broker)
-  return host !== undefined && (host.state === 'up' || host.disks.returns)
+  if (host?.state !== 'up') return host?.disks.returns === true
+  return !(runsWithoutGoneDirs(host) && offlineReplicas.includes(broker))
 }
 
 /** The replicas that a partition has once its pending reassignment, if any, is complete. */
@@ -23,7 +25,7 @@ export function targetOf({ reading }: World, state: PartitionState): readonly nu
 }
 
 /**
- * Picks the replicas that replace those on brokers which will not return. The other replicas stay, and in their order.
+ * Picks the replicas that replace those on brokers or disks which will not return. The other replicas stay, and in their order.
  *
  * It prefers a rack that the partition does not use yet, then the most free space, then the fewest replicas. It never
  * picks a broker whose disk the copy would fill, or that has loaded a stray log of the partition, which Kafka would
@@ -47,10 +49,11 @@ export function movesOffGoneBrokers(world: World, states: readonly PartitionStat
     const { topic, topicId, partition, replicas: from, leader, isr } = state
     const name = partitionName(state)
     const target = targetOf(world, state)
-    const to = target.filter((id) => brokerReturns(world, id))
+    const to = target.filter((id) => replicaReturns(world, state, id))
     const isBegun = to.length === target.length
     // A new target keeps the leader even if the pending reassignment would remove it, because it may hold the only copy.
-    if (!isBegun && typeof leader === 'number' && !to.includes(leader) && brokerReturns(world, leader)) to.push(leader)
+    if (!isBegun && typeof leader === 'number' && !to.includes(leader) && replicaReturns(world, state, leader))
+      to.push(leader)
     const sharesRack = (id: number): number =>
       to.filter((other) => racks.get(id) != null && racks.get(other) === racks.get(id)).length
     const compare = (a: number, b: number): number =>
@@ -60,7 +63,9 @@ export function movesOffGoneBrokers(world: World, states: readonly PartitionStat
     const bytesFor = (id: number): number | null => bytesToCopy(logSizes, state, id)
     let full: number[] = []
     while (to.length < target.length) {
-      const others = running.filter((id) => !to.includes(id) && !strays.get(id)?.has(name))
+      const others = running.filter(
+        (id) => !to.includes(id) && replicaReturns(world, state, id) && !strays.get(id)?.has(name),
+      )
       const next = others.sort(compare).find((id) => space.fits(id, bytesFor(id)))
       if (next === undefined) {
         full = others
@@ -75,7 +80,9 @@ export function movesOffGoneBrokers(world: World, states: readonly PartitionStat
       .filter((id) => !isr.includes(id) && (!target.includes(id) || addedByMoves?.get(name)?.includes(id)))
       .map((broker) => ({ broker, bytes: bytesFor(broker) }))
     const lacking = Math.max(0, target.length - to.length)
-    return to.length === 0 ? [] : [{ topic, topicId, partition, from, to, copies, isBegun, lacking, full }]
+    return to.length === 0
+      ? []
+      : [{ topic, topicId, partition, from, to, replaces: target, copies, isBegun, lacking, full }]
   })
 }
 
@@ -87,8 +94,9 @@ function loadAndSpaceOf(world: World): { load: Map<number, number>; space: DiskS
   for (const state of snapshot.partitions) {
     for (const id of targetOf(world, state)) {
       countUp(load, id)
-      const bytes = state.isr.includes(id) ? null : bytesToCopy(logSizes, state, id)
-      if (bytes) space.take(id, bytes)
+      const bytes =
+        state.isr.includes(id) || !replicaReturns(world, state, id) ? null : bytesToCopy(logSizes, state, id)
+      if (bytes) space.take(id, bytes, logSizes?.get(state)?.get(id)?.logDir)
     }
   }
   return { load, space }

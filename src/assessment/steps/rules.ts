@@ -13,7 +13,12 @@ import { askToUnblockElection, electWhereWaitingGainsNothing, recreateLostPartit
 import { partitionsByRisk } from './findings.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { brokersToInspect, inspectViaMountOrProfileCommand } from './inspect-rules.js'
-import { awaitMinIsr, reassignReplicasOfGoneBrokers, reassignWhereNothingIsAtStake } from './move-rules.js'
+import {
+  awaitMinIsr,
+  awaitPendingMoves,
+  reassignReplicasOfGoneBrokers,
+  reassignWhereNothingIsAtStake,
+} from './move-rules.js'
 import { downBrokersToAskAbout, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
 import { linkSegments, saveSegments } from './rescue-rules.js'
@@ -64,6 +69,7 @@ const RULES: readonly Rule[] = [
   produce,
   restoreUnclean,
   restoreFailedControllers,
+  awaitPendingMoves,
   awaitFreshView,
   awaitCoordinators,
 ]

@@ -57,6 +57,8 @@ export interface AssignmentChange extends TopicPartition {
 export interface PlannedMove extends AssignmentChange {
   /** The new replicas that are not in sync yet, with the bytes that each still copies. Null if no log was reported. */
   readonly copies: readonly { readonly broker: number; readonly bytes: number | null }[]
+  /** The target of its pending reassignment, or else its assignment. */
+  readonly replaces: readonly number[]
   /** Whether Kafka has this target already, or gets it from an earlier step. */
   readonly isBegun: boolean
   /** The number of replicas for which no broker was found, and the brokers that were passed over for lack of space. */
@@ -391,6 +393,7 @@ export type Action =
         | 'notRestarted'
         | 'fenced'
         | 'coordinators'
+        | 'moves'
       readonly broker: number | null
       /** Sentences that say why the wait may be in vain. */
       readonly problem?: string

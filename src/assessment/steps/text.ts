@@ -145,7 +145,7 @@ export function stepTitleAndReason(
     case 'unthrottle':
       return {
         title: 'Remove the replication throttles of an earlier run.',
-        reason: `${action.holdsBackWrites ? 'They slow partitions that refuse writes' : 'Their moves have finished'}. Other people's throttles stay.`,
+        reason: `${action.holdsBackWrites ? 'They slow partitions that refuse writes' : 'No step moves replicas under them any more'}. Other people's throttles stay.`,
       }
     case 'preferLeaders':
       return {

@@ -55,6 +55,11 @@ export function waitWords(action: ActionOf<'wait'>, names: string): Words {
         title: 'Wait for a broker that has caught up with the controller.',
         reason: 'The metadata that was read may be stale, and may show dead brokers as leaders.',
       }
+    case 'moves':
+      return {
+        title: 'Wait for the controller to report the pending reassignments.',
+        reason: `Until then, no replica of ${names} can be replaced.`,
+      }
     case 'coordinators':
       return {
         title: `Wait for the coordinators to load ${names}.`,

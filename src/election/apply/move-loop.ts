@@ -24,6 +24,8 @@ export interface ReplicaMove extends TopicPartition {
   /** All replicas that the partition had when the move was previewed, those of a pending reassignment included. */
   readonly from: readonly number[]
   readonly to: readonly number[]
+  /** The target that the plan started from. If given, another one that is pending by now is not replaced. */
+  readonly replaces?: readonly number[]
 }
 
 export interface MoveOptions {
@@ -137,6 +139,9 @@ function viewOf({ move, last }: Progress, reading: FreshStates): MoveView | stri
       ? sameMembers(state.replicas, from)
       : state.replicas.every((id) => from.includes(id) || to.includes(id))
   if (!expected) return `its replicas were [${from.join(', ')}], and are [${state.replicas.join(', ')}] now`
+  const target = pending?.target ?? state.replicas
+  if (last === null && !taken && move.replaces !== undefined && !sameMembers(target, move.replaces))
+    return `someone else is reassigning it to [${target.join(', ')}]`
   const accepted = last !== null && isAccepted(last.result) ? last.write : null
   return { move, state, pending, brokers: reading.brokers, taken, accepted }
 }

@@ -1,5 +1,5 @@
-import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { type ThrottleSetting, throttleChanges, type WantedThrottle } from '../../kafka/cluster/throttles.js'
+import { type Cluster, RequestFailedError } from '../../kafka/cluster/cluster.js'
+import { type ThrottlesRead, throttleChanges, type WantedThrottle } from '../../kafka/cluster/throttles.js'
 import type { Clock } from '../../lib/clock.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
 
@@ -11,25 +11,42 @@ interface ThrottlePorts {
 
 /**
  * Makes this program's throttles on these brokers and topics the wanted ones, and reads until that shows. Returns the
- * settings that the cluster then has. The caller journals it first, and may run it again.
- * @throws Error with one line, if the settings cannot be read or changed
+ * last reading. Throttles are removed as far as they can be read. The caller journals it first, and may run it again.
+ * @throws RequestFailedError, which is retriable if a broker has not answered
  */
 export async function setThrottles(
   { cluster, clock, requestTimeoutMs }: ThrottlePorts,
   brokers: readonly number[],
   topics: readonly string[],
   wanted: WantedThrottle,
-): Promise<readonly ThrottleSetting[]> {
+): Promise<ThrottlesRead> {
   const deadline = clock.monotonicMs() + requestTimeoutMs
   for (let look = 1; ; look += 1) {
-    const settings = await cluster.throttles(brokers, topics)
-    if (settings === null)
-      throw new Error('the throttles cannot be read (needs DescribeConfigs on the cluster and on the topics)')
-    const changes = throttleChanges(settings, wanted)
-    if (changes.length === 0) return settings
+    const read = await cluster.throttles(brokers, topics)
+    if (read.unread.length > 0 && wanted.slowed.length > 0) throw unreadThrottlesError(read)
+    // The rates are how a later run finds our entries in the lists that were not read.
+    const keepsRates = read.unread.some(({ of }) => of === 'topic')
+    const changes = throttleChanges(read.settings, wanted).filter(({ of }) => of === 'topic' || !keepsRates)
+    if (changes.length === 0) return read
     if (look === 1) await cluster.alterThrottles(changes, requestTimeoutMs)
     else if (clock.monotonicMs() >= deadline)
-      throw new Error('Kafka accepted the change of the throttles, but it does not show')
+      throw new RequestFailedError(
+        'Kafka accepted the change of the throttles, but it does not show',
+        true,
+        'timeout',
+        true,
+      )
     await clock.sleep(delayBeforeRetry(LOOK_AGAIN, look))
   }
+}
+
+export function unreadThrottlesError({ unread }: ThrottlesRead): RequestFailedError {
+  return unread.some(({ isRefused }) => isRefused)
+    ? new RequestFailedError(
+        'the throttles cannot be read without DescribeConfigs on the cluster and the topics',
+        false,
+        'errorCode',
+        false,
+      )
+    : new RequestFailedError('a broker has not reported its throttles', false, 'connection', true)
 }

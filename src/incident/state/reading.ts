@@ -5,7 +5,7 @@ import type { Service } from '../../kafka/cluster/service.js'
 import type { ClusterSnapshot, StrayLogsByBroker, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { SupervisedNodes } from '../../kafka/cluster/supervised-node.js'
 import type { SupervisorRisk } from '../../kafka/cluster/supervision.js'
-import type { ThrottleSetting } from '../../kafka/cluster/throttles.js'
+import type { ThrottlesRead } from '../../kafka/cluster/throttles.js'
 import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { Alarm } from '../detectors/alarm.js'
@@ -35,10 +35,12 @@ export interface Reading {
   readonly moveTargets: ReadonlyMap<string, readonly number[]>
   /** The replicas that those reassignments add. Absent: none is pending. */
   readonly addedByMoves?: ReadonlyMap<string, readonly number[]>
+  /** Set if the request for the pending reassignments has failed, so that `moveTargets` may lack some. */
+  readonly areMovesUnknown?: true
   /** The sizes of the partitions that have a replica on a broker that returns without its records, or never. */
   readonly logSizes?: LogSizes
-  /** The replication throttles of all brokers and topics. Absent: no broker has a rate, or they were not read. */
-  readonly throttles?: readonly ThrottleSetting[]
+  /** The replication throttles of all brokers and topics. Absent: they were not asked for. */
+  readonly throttles?: ThrottlesRead
   /** Absent: it was not checked, because other steps come first. */
   readonly service?: Service
   /** Partitions that an interrupted election left reordered. */

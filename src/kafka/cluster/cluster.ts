@@ -5,7 +5,7 @@ import type { ClusterRecords } from './records.js'
 import type { LogStart, PartitionEvidence } from './replica-log.js'
 import type { UnloadedPartition } from './service.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig, TopicPartition } from './snapshot.js'
-import type { ThrottleSetting } from './throttles.js'
+import type { ThrottleChange, ThrottlesRead } from './throttles.js'
 import type { VoterChange } from './voter-set.js'
 
 /**
@@ -84,10 +84,10 @@ export interface Cluster {
   brokerConfig(broker: number): Promise<BrokerConfigRead>
   /** Whether a broker in a migration to KRaft gets an answer from a controller. Null if the broker itself gives none. */
   reachesController(broker: number): Promise<boolean | null>
-  /** The replication throttles of these brokers and topics. The first broker reports the topics. Null unless all were read. */
-  throttles(brokers: readonly number[], topics: readonly string[]): Promise<readonly ThrottleSetting[] | null>
+  /** The replication throttles of these brokers and topics. Never fails as a whole. */
+  throttles(brokers: readonly number[], topics: readonly string[]): Promise<ThrottlesRead>
   /** IncrementalAlterConfigs of replication throttles, in the given order. @throws RequestFailedError */
-  alterThrottles(changes: readonly ThrottleSetting[], timeoutMs: number): Promise<void>
+  alterThrottles(changes: readonly ThrottleChange[], timeoutMs: number): Promise<void>
   /** The configuration of these topics, healthy ones too; those that could not be read are missing. @throws TransportError */
   topicConfigs(topics: readonly string[]): Promise<ReadonlyMap<string, TopicConfig>>
   /** Each topic's own unclean.leader.election.enable. Every topic is in the result. @throws TransportError */

@@ -1,6 +1,6 @@
 import { errorName, isRetriable } from '../protocol/error-codes.js'
 import { TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
-import { IncrementalAlterConfigs } from '../protocol/rpc/incremental-alter-configs.js'
+import { CONFIG_OPERATIONS, IncrementalAlterConfigs } from '../protocol/rpc/incremental-alter-configs.js'
 import type { RequestInput, ResponseOf } from '../protocol/schema/rpc.js'
 import type { BrokerLink } from './broker-link.js'
 import type { OverrideRead, TopicAnswer } from './cluster.js'
@@ -14,9 +14,6 @@ import { write } from './write.js'
 export const UNCLEAN_SETTING = 'unclean.leader.election.enable'
 /** ConfigSource of KIP-226: set on the topic itself. */
 const DYNAMIC_TOPIC_CONFIG = 1
-/** AlterConfigOp of KIP-339. */
-const SET = 0
-const DELETE = 1
 
 /** Every topic is in the result. @throws TransportError */
 export async function readOverrides(
@@ -35,11 +32,6 @@ export async function readOverrides(
   return found
 }
 
-/** Sets a setting, or deletes it if the value is null. */
-export function configChange(name: string, value: string | null) {
-  return { name, configOperation: value === null ? DELETE : SET, value }
-}
-
 /** @param values by topic; null deletes the override */
 export function overridesRequest(
   values: ReadonlyMap<string, boolean | null>,
@@ -47,7 +39,13 @@ export function overridesRequest(
   const resources = [...values].map(([resourceName, value]) => ({
     resourceType: TOPIC_RESOURCE,
     resourceName,
-    configs: [configChange(UNCLEAN_SETTING, value?.toString() ?? null)],
+    configs: [
+      {
+        name: UNCLEAN_SETTING,
+        configOperation: CONFIG_OPERATIONS[value === null ? 'delete' : 'set'],
+        value: value?.toString() ?? null,
+      },
+    ],
   }))
   return { resources, validateOnly: false }
 }

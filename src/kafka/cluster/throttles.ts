@@ -18,10 +18,22 @@ export interface ThrottleSetting {
   /** The broker's id, or the topic. */
   readonly name: string
   readonly side: Side
-  /** In a reading, null is a value that the broker hides. In a change, null deletes the setting. */
+  /** Null if the broker hides the value. */
   readonly value: string | null
   /** Set if the rate is the default of all brokers. */
   readonly isDefault?: true
+}
+
+/** The throttles that were read, and the requests that have failed. */
+export interface ThrottlesRead {
+  readonly settings: readonly ThrottleSetting[]
+  /** A request is refused for a missing permission. Otherwise its broker has not answered. */
+  readonly unread: readonly { readonly of: ThrottleSetting['of']; readonly isRefused: boolean }[]
+}
+
+/** `append` and `subtract` name entries of a list, and the controller applies them to its own, current value. */
+export interface ThrottleChange extends ThrottleSetting {
+  readonly operation: 'set' | 'append' | 'subtract' | 'delete'
 }
 
 export function throttleKey({ of, side }: Pick<ThrottleSetting, 'of' | 'side'>): string {
@@ -128,7 +140,7 @@ export const NO_THROTTLE: WantedThrottle = { bytesPerSecond: 0, slowed: [], exem
 export function throttleChanges(
   settings: readonly ThrottleSetting[],
   { bytesPerSecond, slowed, exempt }: WantedThrottle,
-): ThrottleSetting[] {
+): ThrottleChange[] {
   const foreign = throttlesBy('others', settings)
   const changes = THROTTLE_SIDES.flatMap((side) => {
     const byName = (some: readonly ThrottleSetting[], of: ThrottleSetting['of']) =>
@@ -143,14 +155,33 @@ export function throttleChanges(
     return (['broker', 'topic'] as const).flatMap((of) => {
       const [present, theirs] = [byName(settings, of), byName(foreign, of)]
       return [...new Set([...present.keys(), ...wanted[of].keys()])].flatMap((name) => {
-        const kept = entriesOf(theirs.get(name))
-        if (of === 'broker' ? theirs.has(name) : kept.includes('*')) return []
-        const own = [...new Set(wanted[of].get(name))].sort()
-        if (own.join() === entriesOf(present.get(name)).filter(isOwn).join()) return []
-        return { of, name, side, value: [...kept, ...own].join() || null }
+        const isTaken = of === 'broker' ? theirs.has(name) : entriesOf(theirs.get(name)).includes('*')
+        return isTaken
+          ? []
+          : changesOfSetting({ of, name, side }, entriesOf(present.get(name)), new Set(wanted[of].get(name)))
       })
     })
   })
-  const turn = ({ of, value }: ThrottleSetting): number => (of === 'topic' ? 1 : value === null ? 2 : 0)
+  const turn = ({ of, operation }: ThrottleChange): number =>
+    of === 'broker' ? (operation === 'set' ? 0 : 3) : operation === 'append' || operation === 'set' ? 1 : 2
   return changes.sort((a, b) => turn(a) - turn(b))
+}
+
+/**
+ * A list that exists is never written whole, since the view in which it was read may lack someone's newest entries. One
+ * is created by `set`, because older brokers append to an empty entry, and deleted once it has only ours.
+ */
+function changesOfSetting(
+  setting: Omit<ThrottleSetting, 'value'>,
+  present: readonly string[],
+  wanted: ReadonlySet<string>,
+): ThrottleChange[] {
+  const known = new Set(present)
+  const added = [...wanted].filter((entry) => !known.has(entry)).sort()
+  const removed = present.filter((entry) => isOwn(entry) && !wanted.has(entry))
+  const change = (operation: ThrottleChange['operation'], entries: readonly string[]): ThrottleChange[] =>
+    entries.length === 0 ? [] : [{ ...setting, operation, value: operation === 'delete' ? null : entries.join() }]
+  if (wanted.size === 0 && removed.length === present.length) return change('delete', removed)
+  if (setting.of === 'broker' || present.length === 0) return change('set', added)
+  return [...change('append', added), ...change('subtract', removed)]
 }

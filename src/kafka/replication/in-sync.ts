@@ -18,12 +18,26 @@ export function isUnderReplicated({ isr, replicas }: Pick<PartitionState, 'isr' 
 
 /** Each of these followers that is out of sync, with each in-sync replica, since any of those may come to lead. */
 export function copyingReplicasOf(
-  { topic, partition, isr, replicas }: PartitionState,
-  followers: readonly number[] = replicas,
+  { topic, partition, isr }: PartitionState,
+  followers: readonly number[],
 ): CopyingReplica[] {
   return followers.flatMap((follower) =>
     isr.includes(follower) ? [] : isr.map((leader) => ({ topic, partition, leader, follower })),
   )
+}
+
+/** The running followers whose partitions refuse writes until they have caught up. No throttle may slow them. */
+export function replicasAwaitedByWrites(
+  snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs'>,
+): CopyingReplica[] {
+  return snapshot.partitions
+    .filter((state) => ledStanding(state, snapshot) === 'underMinIsr')
+    .flatMap((state) =>
+      copyingReplicasOf(
+        state,
+        state.replicas.filter((id) => !state.offlineReplicas.includes(id)),
+      ),
+    )
 }
 
 /** How a partition that has a leader is replicated. `underMinIsr`: its leader refuses writes with acks=all. */

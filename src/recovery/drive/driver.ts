@@ -63,9 +63,11 @@ export class Driver<R extends AssessedCluster> {
   runOffers(first: R): Promise<DriverResult<R>> {
     const asked = new Set<string>()
     const turnAt: Turn<R> = async (step, assessed) => {
-      asked.add(stepKey(step.action))
-      await this.#attempt(step, assessed)
-      return 'next'
+      const turn = await this.#attempt(step, assessed)
+      const last = this.performed.at(-1)
+      // One that was not done is tried again like any other step, and then fails the run.
+      if (turn === 'decision' || (last?.step.id === step.id && last.outcome.isDone)) asked.add(stepKey(step.action))
+      return turn === 'decision' ? 'next' : turn
     }
     return this.#loop(first, turnAt, ({ offers }) =>
       this.#run.session.readOnly ? undefined : offers?.find(({ action }) => !asked.has(stepKey(action))),

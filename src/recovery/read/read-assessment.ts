@@ -177,8 +177,12 @@ export async function readAssessment(
   })
   const { offline } = examined
   const snapshot = (await ports.service?.withZookeeper(cluster, examined.snapshot)) ?? examined.snapshot
-  const { capabilities, moves, logSizes } =
-    snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
+  const {
+    capabilities,
+    moves: listed,
+    logSizes,
+  } = snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
+  const moves = listed ?? NO_MOVES
   const [left, missingFolders, voters] = await Promise.all([
     ports.leftByElections(snapshot.clusterId),
     missingFoldersOf(stored.progress, ports.hasSalvage),
@@ -209,6 +213,7 @@ export async function readAssessment(
     ...(capabilities && { capabilities }),
     moveTargets: new Map([...moves].map(([name, { target }]) => [name, target])),
     ...(moves.size > 0 && { addedByMoves: new Map([...moves].map(([name, { adding }]) => [name, adding])) }),
+    ...(listed === null && { areMovesUnknown: true }),
     ...(logSizes && { logSizes }),
     ...left,
     ...voters,
@@ -260,10 +265,9 @@ async function withThrottles(cluster: ClusterToRead, assessment: Assessment): Pr
   if (service === undefined && logSizes === undefined) return assessment
   const brokers = answeringBrokers(snapshot)
   const rates = await cluster.throttles(brokers, [])
-  const throttles = rates?.length
-    ? await cluster.throttles(brokers, [...groupByTopic(snapshot.partitions).keys()])
-    : null
-  return throttles === null ? assessment : { ...assessment, reading: { ...assessment.reading, throttles } }
+  const topics = (): string[] => [...groupByTopic(snapshot.partitions).keys()]
+  const throttles = rates.settings.length === 0 ? rates : await cluster.throttles(brokers, topics())
+  return { ...assessment, reading: { ...assessment.reading, throttles } }
 }
 
 const NO_MOVES: ReadonlyMap<string, PendingMove> = new Map()
@@ -275,22 +279,28 @@ async function readMoves(
   { declarations }: RememberedFacts,
   options: ReadOptions,
 ): Promise<{
-  readonly moves: typeof NO_MOVES
+  /** Null if they are unknown. */
+  readonly moves: typeof NO_MOVES | null
   readonly capabilities: Capabilities | null
   readonly logSizes: LogSizes | null
 }> {
   const { withoutRecords } = groupBrokersByDeclaration(declarations)
-  const hasLostReplica = ({ replicas }: PartitionState): boolean =>
-    replicas.some((id) => withoutRecords.has(id) || options.assumedGone?.includes(id))
+  const withGoneDir = new Set(
+    declarations?.flatMap(({ broker, disks, phase }) => (disks === 'gone' && phase === 'failed' ? broker : [])),
+  )
+  const hasLostReplica = ({ replicas, offlineReplicas }: PartitionState): boolean =>
+    replicas.some((id) => withoutRecords.has(id) || options.assumedGone?.includes(id)) ||
+    offlineReplicas.some((id) => withGoneDir.has(id))
   const mayMove = snapshot.partitions.filter((state) => state.leader === null || hasLostReplica(state))
   const sized = mayMove.filter(hasLostReplica)
   const capabilities =
     options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
   const isAsked = capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
-  const failed = (error: unknown): typeof NO_MOVES | Promise<never> =>
-    options.needsMoves ? Promise.reject(error) : NO_MOVES
+  const failed = (error: unknown): null | Promise<never> => (options.needsMoves ? Promise.reject(error) : null)
+  // Without a quorum or the permission, no reassignment can be sent either.
+  const unasked = capabilities === null && mayMove.length > 0 ? null : NO_MOVES
   const [moves, read] = await Promise.all([
-    isAsked ? cluster.pendingMoves(mayMove).catch(failed) : NO_MOVES,
+    isAsked ? cluster.pendingMoves(mayMove).catch(failed) : unasked,
     sized.length === 0 ? null : readLogSizes(cluster, answeringBrokers(snapshot), sized),
   ])
   return { capabilities, moves, logSizes: read?.sizes ?? null }

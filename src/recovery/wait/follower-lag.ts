@@ -37,8 +37,8 @@ export async function readThrottlesOn(
   replicas: readonly CopyingReplica[],
 ): Promise<ReplicationThrottle[] | null> {
   const brokers = new Set(replicas.flatMap(({ leader, follower }) => [leader, follower]))
-  const settings = await cluster.throttles([...brokers], [...new Set(replicas.map(({ topic }) => topic))])
-  return settings && throttlesOn(settings, replicas)
+  const { settings, unread } = await cluster.throttles([...brokers], [...new Set(replicas.map(({ topic }) => topic))])
+  return unread.length > 0 ? null : throttlesOn(settings, replicas)
 }
 
 /** The follower that will join the ISR next. A slower one may not be needed, so its lag must not end the wait. */

@@ -4,10 +4,13 @@ import {
   isSlowedByUs,
   NO_THROTTLE,
   THROTTLE_SIDES,
+  type ThrottleChange,
   type ThrottleSetting,
   throttleChanges,
   throttlesBy,
 } from '../../../src/kafka/cluster/throttles.js'
+import { CONFIG_OPERATIONS } from '../../../src/kafka/protocol/rpc/incremental-alter-configs.js'
+import { applyOperation } from '../../../src/simulator/server/handlers/configs.js'
 
 const [broker, topic, side] = [
   fc.integer({ min: 0, max: 3 }),
@@ -38,10 +41,23 @@ const replicas = fc.uniqueArray(fc.record({ topic, partition, leader: broker, fo
   selector: (one) => `${one.topic} ${one.partition}`,
 })
 
-function applied(settings: readonly ThrottleSetting[], changes: readonly ThrottleSetting[]): ThrottleSetting[] {
-  const kept = settings.filter((setting) => changes.every((change) => keyOf(change) !== keyOf(setting)))
-  return [...kept, ...changes.filter(({ value }) => value !== null)].sort((a, b) => keyOf(a).localeCompare(keyOf(b)))
+function applied(before: readonly ThrottleSetting[], changes: readonly ThrottleChange[]): ThrottleSetting[] {
+  const settings = new Map(before.map((setting) => [keyOf(setting), setting]))
+  for (const { operation, ...change } of changes) {
+    const config = new Map([['key', settings.get(keyOf(change))?.value ?? '']])
+    applyOperation(config, 'key', CONFIG_OPERATIONS[operation], change.value)
+    if (config.has('key')) settings.set(keyOf(change), { ...change, value: config.get('key')! })
+    else settings.delete(keyOf(change))
+  }
+  return [...settings.values()].sort((a, b) => keyOf(a).localeCompare(keyOf(b)))
 }
+
+test('an entry that someone adds to a list after it was read stays', () => {
+  const list = { of: 'topic', name: 'a', side: 'follower' } as const
+  const slowed = [{ topic: 'a', partition: 1, leader: 0, follower: 2 }]
+  const changes = throttleChanges([{ ...list, value: '000:2' }], { bytesPerSecond: 1_024, slowed, exempt: [] })
+  expect(applied([{ ...list, value: '000:2,5:3' }], changes)).toContainEqual({ ...list, value: '5:3,001:2' })
+})
 
 test("wherever runs are killed, other people's throttles stay, and the next run removes all of ours", () => {
   fc.assert(

@@ -57,7 +57,10 @@ export async function startRacks(mode: 'kraft' | 'zookeeper'): Promise<TestClust
   onTestFinished(() => kafka.dispose())
   await kafka.createTopics([BULK, ...LIVE])
   const producer = `bootstrap.servers=${kafka.bootstrapServers} acks=all batch.size=300000 partitioner.adaptive.partitioning.enable=false`
-  const records = `--topic bulk --num-records ${BULK_RECORDS} --record-size ${RECORD_BYTES} --throughput -1`
+  // The tool is much slower if it makes up each record itself.
+  const payload = join(kafka.folder, 'payload')
+  writeFileSync(payload, 'x'.repeat(RECORD_BYTES))
+  const records = `--topic bulk --num-records ${BULK_RECORDS} --payload-file ${payload} --throughput -1`
   await runTool(
     kafka,
     `kafka-run-class.sh org.apache.kafka.tools.ProducerPerformance ${records} --producer-props ${producer}`,

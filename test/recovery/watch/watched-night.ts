@@ -157,7 +157,7 @@ export class WatchedNight {
     snapshot: async () => this.snapshot(),
     unloadedCoordinators: async () => ({ unloaded: [], notChecked: [] }),
     reachesController: async () => null,
-    throttles: async () => [],
+    throttles: async () => ({ settings: [], unread: [] }),
     groupOffsets: async () => ({
       partitions: 0,
       offline: [],

@@ -1,6 +1,9 @@
 import { rpc } from '../schema/rpc.js'
 import { arrayOf, bool, int8, int16, int32, nullable, string } from '../schema/types.js'
 
+/** AlterConfigOp of KIP-339. */
+export const CONFIG_OPERATIONS = { set: 0, delete: 1, append: 2, subtract: 3 } as const
+
 /** KIP-339. This program changes a topic's unclean.leader.election.enable with it, and replication throttles. */
 export const IncrementalAlterConfigs = rpc({
   name: 'IncrementalAlterConfigs',
@@ -12,7 +15,6 @@ export const IncrementalAlterConfigs = rpc({
     resources: arrayOf({
       resourceType: int8,
       resourceName: string,
-      /** 0 set, 1 delete, 2 append, 3 subtract. */
       configs: arrayOf({ name: string, configOperation: int8, value: nullable(string) }),
     }),
     validateOnly: bool,

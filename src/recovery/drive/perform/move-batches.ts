@@ -1,6 +1,7 @@
-import type { DiskSpace } from '../../../assessment/steps/disk-space.js'
+import { DiskSpace } from '../../../assessment/steps/disk-space.js'
 import type { PlannedMove } from '../../../assessment/steps/step.js'
 import { PARTITIONS_PER_WRITE } from '../../../kafka/cluster/cluster.js'
+import type { LogSizesRead } from '../../../kafka/cluster/log-sizes.js'
 import { countUp } from '../../../lib/groups.js'
 
 /**
@@ -17,15 +18,16 @@ export function nextBatch(
   waiting: readonly PlannedMove[],
   copying: readonly PlannedMove[],
   bytesOf: (move: PlannedMove, broker: number) => number | null,
-  space: DiskSpace,
+  { sizes, logDirs, silent }: LogSizesRead,
 ): { readonly begin: PlannedMove[]; readonly refused: PlannedMove[] } {
   const [replicas, bytes] = [new Map<number, number>(), new Map<number, number>()]
+  const space = new DiskSpace(logDirs)
   const closed = new Set<number>()
   const add = (move: PlannedMove): void => {
     for (const { broker } of move.copies) {
       countUp(replicas, broker)
       countUp(bytes, broker, bytesOf(move, broker) ?? 0)
-      space.take(broker, bytesOf(move, broker))
+      space.take(broker, bytesOf(move, broker), sizes.get(move)?.get(broker)?.logDir)
       if ((replicas.get(broker) ?? 0) >= BATCH.replicas || (bytes.get(broker) ?? 0) >= BATCH.bytes) closed.add(broker)
     }
   }
@@ -34,6 +36,8 @@ export function nextBatch(
   for (const move of [...copying, ...begin]) add(move)
   for (const move of waiting.filter(({ isBegun }) => !isBegun)) {
     if (begin.length >= PARTITIONS_PER_WRITE) break
+    // A broker that has not answered may be full, or have the largest log.
+    if (move.to.some((broker) => silent.includes(broker))) continue
     if (move.copies.some(({ broker }) => closed.has(broker))) for (const { broker } of move.copies) closed.add(broker)
     else if (move.copies.some(({ broker }) => !space.fits(broker, bytesOf(move, broker)))) refused.push(move)
     else {

@@ -1,12 +1,19 @@
-import { DiskSpace } from '../../../assessment/steps/disk-space.js'
 import type { PlannedMove } from '../../../assessment/steps/step.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
 import { moveReplicas } from '../../../election/apply/move-replicas.js'
 import { sameMembers } from '../../../election/apply/restore-guard.js'
-import { setThrottles } from '../../../election/apply/set-throttles.js'
-import { bytesToCopy, type LogSizes, readLogSizes } from '../../../kafka/cluster/log-sizes.js'
+import { setThrottles, unreadThrottlesError } from '../../../election/apply/set-throttles.js'
+import { isSameDir } from '../../../incident/state/record.js'
+import { RequestFailedError } from '../../../kafka/cluster/cluster.js'
+import { bytesToCopy, type LogSizes, type LogSizesRead, readLogSizes } from '../../../kafka/cluster/log-sizes.js'
 import { findPartition, PartitionMap } from '../../../kafka/cluster/partition-map.js'
-import { answeringBrokers, type PartitionState, partitionName } from '../../../kafka/cluster/snapshot.js'
+import {
+  answeringBrokers,
+  type ClusterSnapshot,
+  type LogDir,
+  type PartitionState,
+  partitionName,
+} from '../../../kafka/cluster/snapshot.js'
 import {
   NO_THROTTLE,
   ratesIn,
@@ -15,8 +22,15 @@ import {
   throttlesOn,
 } from '../../../kafka/cluster/throttles.js'
 import { configuredStallMs } from '../../../kafka/config/hold-time.js'
-import { copyingReplicasOf, isUnderMinIsr } from '../../../kafka/replication/in-sync.js'
+import { TransportError } from '../../../kafka/protocol/transport/transport-error.js'
+import {
+  copyingReplicasOf,
+  isUnderMinIsr,
+  ledStanding,
+  replicasAwaitedByWrites,
+} from '../../../kafka/replication/in-sync.js'
 import { untilStopped } from '../../../lib/deadline.js'
+import { errorText } from '../../../lib/text/error-text.js'
 import { counted, shareText } from '../../../lib/text/wording.js'
 import { haveBrokersChanged } from '../../read/read-logs.js'
 import { throttleAdvice } from '../../wait/follower-lag.js'
@@ -28,6 +42,8 @@ import type { ConfirmedStepPorts, StepJob } from '../ports/performing.js'
 import { nextBatch } from './move-batches.js'
 
 const POLL_MS = 250
+/** How often all partitions of the cluster are read during the moves. */
+const OVERVIEW_MS = 3_000
 
 /**
  * Makes the moves in batches, and keeps this program's throttle on exactly the replicas that are copying. It keeps no
@@ -41,12 +57,25 @@ export async function performUnthrottle(
   { assessment, action }: StepJob<'unthrottle'>,
   ports: ConfirmedStepPorts,
 ): Promise<StepOutcome> {
-  await setThrottles(ports, answeringBrokers(assessment.reading.snapshot), topicsOf(action.settings), NO_THROTTLE)
-  return { isDone: true, text: 'Removed the replication throttles of an earlier run.', notes: [] }
+  const read = await setThrottles(
+    ports,
+    answeringBrokers(assessment.reading.snapshot),
+    topicsOf(action.settings),
+    NO_THROTTLE,
+  )
+  const notes = read.unread.length === 0 ? [] : [`More may be left: ${unreadThrottlesError(read).message}`]
+  const isDone = throttlesBy('us', read.settings).length === 0
+  return { isDone, text: `Removed ${isDone ? 'the' : 'some'} replication throttles of an earlier run.`, notes }
 }
 
 function topicsOf(settings: readonly ThrottleSetting[]): string[] {
   return [...new Set(settings.flatMap(({ of, name }) => (of === 'topic' ? name : [])))]
+}
+
+type Overview = ReturnType<typeof overviewOf>
+
+function overviewOf(snapshot: ClusterSnapshot, atMs: number) {
+  return { snapshot, atMs, awaited: replicasAwaitedByWrites(snapshot) }
 }
 
 class MoveRun {
@@ -64,35 +93,45 @@ class MoveRun {
   readonly #topics: Set<string>
   #throttle: string | null
   #settings: readonly ThrottleSetting[]
+  #overview: Overview
   readonly #outrun = new OutrunCopies(configuredStallMs())
 
   constructor(
     private readonly job: StepJob<'replicate'>,
     private readonly ports: ConfirmedStepPorts,
   ) {
-    const { snapshot, throttles = [] } = job.assessment.reading
-    const own = throttlesBy('us', throttles)
+    const { snapshot, throttles } = job.assessment.reading
+    this.#settings = throttles?.settings ?? []
+    const own = throttlesBy('us', this.#settings)
     this.#waiting = job.action.moves
     this.#brokers = answeringBrokers(snapshot)
     this.#topics = new Set(topicsOf(own))
-    this.#throttle = own.length === 0 ? JSON.stringify(NO_THROTTLE) : null
-    this.#settings = throttles
+    this.#throttle = own.length === 0 && throttles?.unread.length === 0 ? JSON.stringify(NO_THROTTLE) : null
+    this.#overview = overviewOf(snapshot, ports.clock.monotonicMs())
   }
 
   async toEnd(): Promise<StepOutcome> {
+    return this.#moveAll().catch((error: unknown) => {
+      const isUnanswered = error instanceof TransportError || (error instanceof RequestFailedError && error.retriable)
+      if (!isUnanswered) throw error
+      // The driver gives up on a step that is not done twice, so only a run without any progress counts as that.
+      return this.#outcome(this.#moved > 0, `The steps are worked out again, because ${errorText(error)}.`)
+    })
+  }
+
+  async #moveAll(): Promise<StepOutcome> {
     const { cluster, clock, stop, onEvent, isWaitOver } = this.ports
     const meter = new WaitMeter(configuredStallMs())
     const begunMs = clock.monotonicMs()
     while (!stop.aborted) {
       const lookMs = clock.monotonicMs()
-      if (!(await this.#readCopying())) {
-        // The driver reads the whole cluster now, since partitions may be offline or refuse writes.
-        return this.#outcome(true, 'A broker has come or gone, so the steps are worked out again.')
-      }
-      const { sizes, logDirs } = await readLogSizes(cluster, this.#brokers, [...this.#copying, ...this.#waiting])
-      this.#sizes = sizes
+      const hasSameBrokers = await this.#readCopying()
+      const read = await readLogSizes(cluster, this.#brokers, [...this.#copying, ...this.#waiting])
+      if (!hasSameBrokers || this.#hasLostDirectory(read.logDirs) || (await this.#hasNewOutage()))
+        return this.#outcome(true, 'A broker, disk or partition has changed, so the steps are worked out again.')
+      this.#sizes = read.sizes
       const pauseMs = pauseAfterReading(POLL_MS, clock.monotonicMs() - lookMs)
-      await this.#beginBatch(new DiskSpace(logDirs))
+      await this.#beginBatch(read)
       if (this.#copying.length + this.#waiting.length === 0) return this.#outcome(this.#notes.length === 0)
       const waitedMs = clock.monotonicMs() - begunMs
       const progress = meter.after(this.#measure(waitedMs), waitedMs)
@@ -101,6 +140,31 @@ class MoveRun {
       await untilStopped(clock.sleep(pauseMs), stop).catch(() => {})
     }
     return this.#left()
+  }
+
+  /** Whether a directory has failed, or its broker no longer answers. A killed one stays listed until it is fenced. */
+  #hasLostDirectory(logDirs: readonly LogDir[]): boolean {
+    return (this.job.assessment.reading.snapshot.logDirs ?? []).some(
+      (before) =>
+        before.state === 'online' &&
+        this.#brokers.includes(before.broker) &&
+        !logDirs.some((dir) => dir.state === 'online' && isSameDir(dir, before)),
+    )
+  }
+
+  /** Whether any partition of the cluster has gone offline, or has begun to refuse writes, since the last such look. */
+  async #hasNewOutage(): Promise<boolean> {
+    const { cluster, clock } = this.ports
+    const { snapshot: previous, atMs } = this.#overview
+    if (clock.monotonicMs() - atMs < OVERVIEW_MS) return false
+    const snapshot = await cluster.snapshot({ logDirs: false, elr: false, configs: true, quorum: false, previous })
+    this.#overview = overviewOf(snapshot, clock.monotonicMs())
+    return snapshot.partitions.some((state) => {
+      const standing = ledStanding(state, snapshot)
+      const before =
+        standing === null || standing === 'underMinIsr' ? findPartition(previous.partitions, state) : undefined
+      return before !== undefined && ledStanding(before, previous) !== standing
+    })
   }
 
   #left(): StepOutcome {
@@ -135,13 +199,13 @@ class MoveRun {
     return !haveBrokersChanged(this.job.assessment.reading.snapshot, brokersUp)
   }
 
-  async #beginBatch(space: DiskSpace): Promise<void> {
+  async #beginBatch(read: LogSizesRead): Promise<void> {
     const { cluster, clock, stop, requestTimeoutMs: timeoutMs } = this.ports
     const { begin, refused } = nextBatch(
       this.#waiting,
       this.#copying,
       (move, broker) => this.#bytesLeft(move, broker),
-      space,
+      read,
     )
     const decided = new Set([...begin, ...refused])
     this.#waiting = this.#waiting.filter((move) => !decided.has(move))
@@ -149,12 +213,17 @@ class MoveRun {
     await this.#throttleOnly([...this.#copying, ...begin])
     const { clusterId } = this.job.assessment.reading.snapshot
     const results = await moveReplicas(cluster, begin, { clusterId, timeoutMs, stop })
-    const sent = begin.filter((move, index) => {
+    const sent = begin.filter((_, index) => results[index]?.problem === null)
+    for (const move of sent) this.#seenMs.set(move, clock.monotonicMs())
+    const unsent = results.filter(({ problem }) => problem !== null)
+    const now = unsent.length === 0 ? [] : (await cluster.readPartitions(unsent, { elr: false })).found
+    const replicas = new Map(now.map((state) => [partitionName(state), state.replicas]))
+    for (const [index, move] of begin.entries()) {
+      // A changed assignment is no failure, as when a move has ended during the reading. The next reading plans it again.
+      const isAsPlanned = sameMembers(replicas.get(partitionName(move)) ?? move.from, move.from)
       const problem = results[index]?.problem ?? null
-      if (problem !== null) this.#notes.push(`${partitionName(move)}: ${problem}`)
-      this.#seenMs.set(move, clock.monotonicMs())
-      return problem === null
-    })
+      if (problem !== null && isAsPlanned) this.#notes.push(`${partitionName(move)}: ${problem}`)
+    }
     this.#copying = [...this.#copying, ...sent]
     await this.#throttleOnly(this.#copying)
   }
@@ -162,11 +231,12 @@ class MoveRun {
   /** Throttles the new replicas of these moves, unless their partition refuses writes until they have caught up. */
   async #throttleOnly(moves: readonly PlannedMove[]): Promise<void> {
     const { bytesPerSecond } = this.job.action
-    const [slowed, exempt] = [this.#replicasOf(moves, false), this.#replicasOf(moves, true)]
+    const slowed = this.#replicasOf(moves, false)
+    const exempt = [...this.#replicasOf(moves, true), ...this.#overview.awaited]
     const wanted = bytesPerSecond === 0 || slowed.length === 0 ? NO_THROTTLE : { bytesPerSecond, slowed, exempt }
     if (JSON.stringify(wanted) === this.#throttle) return
-    for (const { topic } of moves) this.#topics.add(topic)
-    this.#settings = await setThrottles(this.ports, this.#brokers, [...this.#topics], wanted)
+    for (const { topic } of [...moves, ...exempt]) this.#topics.add(topic)
+    this.#settings = (await setThrottles(this.ports, this.#brokers, [...this.#topics], wanted)).settings
     this.#throttle = JSON.stringify(wanted)
   }
 
@@ -192,7 +262,7 @@ class MoveRun {
     const sum = (move: PlannedMove, bytesOn: (broker: number) => number | null | undefined): number =>
       move.copies.reduce((bytes, { broker }) => bytes + (bytesOn(broker) ?? 0), 0)
     const leftOf = (move: PlannedMove): number => sum(move, (broker) => this.#bytesLeft(move, broker))
-    const heldOf = (move: PlannedMove): number => sum(move, (broker) => this.#sizes?.get(move)?.get(broker))
+    const heldOf = (move: PlannedMove): number => sum(move, (broker) => this.#sizes?.get(move)?.get(broker)?.bytes)
     const left = [...this.#copying, ...this.#waiting].reduce((bytes, move) => bytes + leftOf(move), 0)
     const measured = { work: { left, unit: 'byte' }, progress: { moved: this.#moved } } as const
     const outrun = this.#copying.filter((move) => this.#outrun.isOutrun(move, heldOf(move), leftOf(move), atMs))

@@ -170,7 +170,13 @@ const DELETE = 1
 const APPEND = 2
 const SUBTRACT = 3
 
-function applyOperation(config: Map<string, string>, name: string, operation: number, value: string | null): void {
+/** @internal The tests' model of a cluster changes settings in the same way. */
+export function applyOperation(
+  config: Map<string, string>,
+  name: string,
+  operation: number,
+  value: string | null,
+): void {
   const items = (config.get(name) ?? '').split(',').filter((item) => item !== '')
   switch (operation) {
     case SET:

@@ -28,13 +28,14 @@ export function topicOn(name: string, assignment: readonly number[], partitions 
 interface RackOptions {
   readonly brokers?: number
   readonly diskBytes?: Readonly<Record<number, number>>
+  readonly hasSecondDisk?: true
   readonly personality?: 'zookeeper'
 }
 
 /** Brokers 1 and 2 were in rack a, and are gone. Brokers 3 and 4 are in rack b, and the others in rack c. */
 export function lostRackScenario(
   topics: readonly object[],
-  { brokers = 5, diskBytes = {}, personality }: RackOptions = {},
+  { brokers = 5, diskBytes = {}, personality, hasSecondDisk }: RackOptions = {},
 ) {
   return {
     clusterId: 'SIMULATED-rack',
@@ -43,7 +44,7 @@ export function lostRackScenario(
     brokers: RACKS.slice(0, brokers).map((rack, index) => ({
       id: index + 1,
       rack,
-      logDirs: ['/d'],
+      logDirs: ['/d', ...(hasSecondDisk ? ['/e'] : [])],
       diskBytes: diskBytes[index + 1] ?? 2 ** 42,
       ...(GONE.includes(index + 1) && { state: 'down', stopped: 'kill', disks: 'gone' }),
     })),
@@ -80,11 +81,11 @@ export async function lostRack(topics: readonly ReturnType<typeof topicOn>[], op
     replicasOf: (topic: string, partition = 0) => simulator.inspect().partition(topic, partition)!.replicas,
     /** Each setting as "NAME KEY=VALUE". */
     async throttles(): Promise<string[]> {
-      const settings = await cluster.throttles(
+      const { settings } = await cluster.throttles(
         [3, 4, 5],
         topics.map(({ name }) => name),
       )
-      return settings!.map((one) => `${one.name} ${throttleKey(one)}=${one.value}`).sort()
+      return settings.map((one) => `${one.name} ${throttleKey(one)}=${one.value}`).sort()
     },
   }
 }

@@ -1,5 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { moveReplicas } from '../../../../src/election/apply/move-replicas.js'
 import { NO_THROTTLE, throttleChanges } from '../../../../src/kafka/cluster/throttles.js'
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js'
 import { WRITES } from '../../../cli/harness.js'
 import { lostRack, MIB, topicOn } from './lost-rack.js'
 
@@ -129,8 +131,8 @@ test('a chosen topic comes online, and takes writes, before the others', async (
 test("another machine goes on at the same rate, and removes only this program's throttles", async () => {
   const rack = await lostRack([payments(MIB)])
   const theirs = [
-    { of: 'broker', name: '3', side: 'leader', value: '900000000' },
-    { of: 'topic', name: 'payments', side: 'follower', value: '0:4,7:5' },
+    { of: 'broker', name: '3', side: 'leader', value: '900000000', operation: 'set' },
+    { of: 'topic', name: 'payments', side: 'follower', value: '0:4,7:5', operation: 'set' },
   ] as const
   await rack.cluster.alterThrottles(theirs, 5_000)
   const before = await rack.throttles()
@@ -166,6 +168,85 @@ test('the throttle lets go of a partition that comes to refuse writes', async ()
   const { stdout } = await rack.run('recover', '--yes', '--json', '--disks', '5=gone', '--accept', 'fewerReplicas')
   expect(idsOf(JSON.parse(stdout).performed)).toContain('unthrottle')
   expect(rack.simulator.inspect().partition('payments', 0)!.isr).toEqual([3, 4])
+})
+
+test('a broker that dies during the moves is asked about, also before it is fenced', async () => {
+  const rack = await lostRack([payments(1_000 * MIB, 1)])
+  const run = rack.recover('--yes', '--move-rate', '1KiB')
+  await expect.poll(() => rack.replicasOf('payments')).toContain(4)
+  await rack.simulator.apply({ brokerDown: { broker: 5, kill: true, fencedAfterMs: 1_000 } })
+  expect((await run).text).toMatch(/worked out again.*Declare the state of the disks of broker 5/)
+})
+
+test('no move is planned while the pending ones are unknown', async () => {
+  const rack = await lostRack([payments(1_000 * MIB, 1)], { brokers: 6 })
+  await rack.recover(...SLOWLY)
+  const moving = rack.replicasOf('payments')
+  rack.simulator.addFault({ api: 'ListPartitionReassignments', error: ErrorCode.NOT_CONTROLLER })
+  const { exit, text } = await rack.recover(...SLOWLY)
+  expect([exit, text, rack.replicasOf('payments')]).toEqual([
+    1,
+    expect.stringContaining('report the pending reassignments'),
+    moving,
+  ])
+})
+
+test("someone's target is not replaced by a plan that has not seen it", async () => {
+  const rack = await lostRack([payments(1_000 * MIB, 1)], { brokers: 6 })
+  await rack.recover(...SLOWLY)
+  const from = rack.replicasOf('payments')
+  const move = { topic: 'payments', partition: 0, topicId: null, from, replaces: from, to: [3, 5, 4, 6] }
+  const results = await moveReplicas(rack.cluster, [move], {
+    clusterId: 'SIMULATED-rack',
+    timeoutMs: 5_000,
+    stop: null,
+  })
+  expect([results[0]?.problem, rack.replicasOf('payments')]).toEqual([expect.stringContaining('someone else'), from])
+})
+
+test("our rate lets go of a partition in someone else's list that refuses writes", async () => {
+  const rack = await lostRack([payments(1_000 * MIB, 1), topicOn('other', [3, 4], 1, 1_000 * MIB)])
+  await rack.cluster.alterThrottles(
+    [{ of: 'topic', name: 'other', side: 'follower', value: '*', operation: 'set' }],
+    5_000,
+  )
+  await rack.recover('--step', 'replicate', ...SLOWLY)
+  const run = rack.recover('--yes', '--time-limit-ms', '5000')
+  await new Promise((resolve) => rack.onRequest((api) => api === 'AlterPartitionReassignments' && resolve(api)))
+  // Broker 4 leaves the ISR and is back before the next look, with 1,000 MiB to copy.
+  await rack.simulator.apply({ brokerFenced: 4 })
+  await rack.simulator.apply({ appendRecords: { topic: 'other', partition: 0, records: 100 } })
+  await rack.simulator.apply({ brokerUp: 4 })
+  await run
+  expect(rack.simulator.inspect().partition('other', 0)!.isr).toEqual([3, 4])
+})
+
+test('the throttles of moves that are skipped after a kill are removed', async () => {
+  const rack = await lostRack([payments(1_000 * MIB, 1)])
+  await rack.recover(...SLOWLY)
+  await rack.recover('--step', 'replicate', '--skip')
+  expect([(await rack.recover('--yes')).exit, await rack.throttles()]).toEqual([0, []])
+})
+
+test('throttles that one broker does not report are named, and the others are removed', async () => {
+  const rack = await lostRack([payments(1_000 * MIB, 1)])
+  await rack.recover(...SLOWLY)
+  await rack.recover('--step', 'replicate', '--skip')
+  rack.simulator.addFault({ api: 'DescribeConfigs', broker: 5, error: ErrorCode.UNKNOWN_SERVER_ERROR })
+  expect((await rack.recover('--yes')).text).toContain('Not checked: whether a replication throttle is left')
+  rack.simulator.clearFaults()
+  expect(await rack.throttles()).toEqual(['5 leader.replication.throttled.rate=001024'])
+})
+
+test('the replicas of a gone directory move, and its broker keeps running', async () => {
+  const rack = await lostRack([topicOn('pair', [3, 4]), topicOn('lone', [4], 1)], { hasSecondDisk: true })
+  await rack.simulator.apply({ failLogDir: { broker: 4, path: '/d' } })
+  const { exit, text } = await rack.run('recover', '--yes', '--disks', '4=gone', '--accept', 'recreateEmpty')
+  expect([exit, text]).toEqual([
+    0,
+    expect.stringMatching(/is whole.*Remove the gone directories from log.dirs of broker 4/),
+  ])
+  expect([rack.replicasOf('pair'), rack.replicasOf('lone').includes(4)]).toEqual([[3, 5], false])
 })
 
 test('in one batch, only the partitions that take writes are throttled', async () => {
