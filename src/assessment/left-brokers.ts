@@ -8,7 +8,7 @@ import { partitionsText } from './steps/words.js'
 import { lazyWorldOf, runsWithoutGoneDirs, skippedStepBaseIds } from './steps/world.js'
 
 /** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
-export function idleBrokers({ reading, incident, steps }: Assessment): number[] {
+function idleBrokers({ reading, incident, steps }: Assessment): number[] {
   const { brokers } = reading.snapshot
   if (!reading.isLive || mayHideTopics(reading.snapshot)) return []
   const { withoutRecords } = groupBrokersByDeclaration(incident.remembered.declarations)

@@ -8,7 +8,7 @@ import { phaseOf } from '../steps/phases.js'
 import type { PlannedMove, ProposedStep, Step } from '../steps/step.js'
 
 /** The bytes per second that each broker sends, and receives, for the moves. It leaves most of a 1 Gbit/s link to clients. */
-export const DEFAULT_MOVE_RATE = 50 * 2 ** 20
+const DEFAULT_MOVE_RATE = 50 * 2 ** 20
 
 /** Whether a step concerns only its own partitions, and leaves the brokers and their disks as they are. */
 export function concernsOnlyItsPartitions(step: Step): boolean {

@@ -33,7 +33,7 @@ interface RackOptions {
 }
 
 /** Brokers 1 and 2 were in rack a, and are gone. Brokers 3 and 4 are in rack b, and the others in rack c. */
-export function lostRackScenario(
+function lostRackScenario(
   topics: readonly object[],
   { brokers = 5, diskBytes = {}, personality, hasSecondDisk }: RackOptions = {},
 ) {
