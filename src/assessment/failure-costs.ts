@@ -39,7 +39,7 @@ export interface FailureCost extends Readonly<Record<FailureEffect, readonly Par
 }
 
 /** What could not be read, so that a failure may cost more than is predicted, or is not predicted at all. */
-export interface UnknownCosts {
+interface UnknownCosts {
   /** The voters are not reported, as in ZooKeeper mode. */
   readonly quorum: boolean
   /** The running brokers and voters without a rack. Kafka reports none for a dedicated controller. */

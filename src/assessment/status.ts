@@ -64,7 +64,7 @@ export function statusOf(reading: Reading): ClusterStatus {
 /**
  * How far a cluster has recovered. offline: a partition has no leader, or none that serves. underReplicated: all
  * partitions are online, but one has a replica that is not in sync. whole: every replica is in sync.
- * unknown: the metadata says so, but names a broker that does not answer.
+ * unknown: the metadata says so, but names a broker that does not answer, or no controller keeps it current.
  */
 export type ClusterState = 'offline' | 'underReplicated' | 'whole' | 'unknown'
 
@@ -72,7 +72,8 @@ function stateOf(reading: Reading, underReplicated: readonly PartitionState[]): 
   if (isNoBrokerUp(reading.snapshot) || offlineCount(reading.snapshot) + unservedPartitionsOf(reading).length > 0)
     return 'offline'
   if (underReplicated.length > 0) return 'underReplicated'
-  return reading.snapshot.partitions.some(silentIsrTest(reading.snapshot)) ? 'unknown' : 'whole'
+  const { snapshot } = reading
+  return snapshot.controller === 'none' || snapshot.partitions.some(silentIsrTest(snapshot)) ? 'unknown' : 'whole'
 }
 
 /** The log directories that are nearly full, the fullest first. */

@@ -106,7 +106,7 @@ export function missingPermissionText({ name, purpose }: SupervisorPermission): 
   return `The permission "${name}" is MISSING. It is needed ${purpose}.`
 }
 
-export function kubernetesReport(permissions?: readonly SupervisorPermission[]): Document {
+function kubernetesReport(permissions?: readonly SupervisorPermission[]): Document {
   if (permissions === undefined) return []
   const missing = permissions.filter(({ granted }) => !granted).map(missingPermissionText)
   const last = missing.length === 0 ? 'Your Role has every permission.' : 'docs/kubernetes.md has the Role.'

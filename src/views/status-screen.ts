@@ -61,10 +61,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
     SCREEN.rows - 1 - rowsOf([...options.above, ...lines, '', title, '', ...next], width)
   const voters = snapshot.nodes === undefined ? [] : voterLines(snapshot, width)
   const fits = voters.length === 0 || rowsBelow([...above, ...voters]) >= LEAST_ROWS
-  const top = [
-    ...above,
-    ...(fits ? voters : labelled('Metadata', `${votersText(snapshot)} (see --all)`, LABEL_WIDTH, width)),
-  ]
+  const top = [...above, ...(fits ? voters : labelled('Metadata', votersText(snapshot), LABEL_WIDTH, width))]
   if (assessment.steps.length === 0)
     return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
   const [head, rows] = [[...top, '', title], rowsBelow(top)]
@@ -160,7 +157,7 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
   const isAllDown = isBlackout(snapshot)
   const rows = [
     ['Partitions', isAllDown ? (total === 0 ? 'not known' : `all ${count(total)} OFFLINE`) : partitions.join('; ')],
-    ['State', status.state === 'offline' || total === 0 ? '' : STATE_WORDS[status.state]],
+    ['State', ['offline', 'unknown'].includes(status.state) || total === 0 ? '' : STATE_WORDS[status.state]],
     ['Offline', isAllDown ? '' : offlineText(offline, width - LABEL_WIDTH, hint)],
     ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],
     ['Voters', quorumSummary(snapshot)],

@@ -253,6 +253,7 @@ test('a start names the offsets that it costs, and an election warns of the star
     electionAlternativeText({
       kind: 'elect',
       leaders: [],
+      plans: [],
       alternative: { brokers: [1], extra: JSON.parse(`[${alternative}]`) },
     }),
   ).toBe(

@@ -70,11 +70,6 @@ export function forget(draft: Draft, partitions: Iterable<TopicPartition>): Draf
   return entries.size === draft.entries.size ? draft : { ...draft, entries }
 }
 
-/** The plan of a choice. Null if there is no choice, or if it excludes the partition. */
-export function plannedByHand(choice: DraftChoice | undefined): PlannedPartition | null {
-  return choice === undefined || choice.kind === 'takenOut' ? null : choice.planned
-}
-
 function withEntries(draft: Draft, added: readonly DraftEntry[]): Draft {
   if (added.length === 0) return draft
   const entries = new Map(draft.entries)

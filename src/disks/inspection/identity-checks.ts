@@ -236,7 +236,7 @@ function recoverDirectoryId({ metaText, isScanned }: LogDirFacts, facts: BrokerF
   return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
 }
 
-/** Kafka formats a controller whose settings list no voters only if it is told how the quorum begins. */
+/** Kafka formats a controller whose settings list no voters only if a flag says how the quorum begins. */
 function joinOptionOf(layout: BrokerFacts['layout']): string {
   const { isController, voters, hasUnreadVoters } = layout?.config ?? {}
   return isController && voters === null && !hasUnreadVoters ? ' --no-initial-controllers' : ''

@@ -11,7 +11,7 @@ import { unseenElectionOf } from '../state/unknown-loss-list.js'
 import { lastEndOf } from './outage-periods.js'
 import { type IncidentTotals, offsetsGoneIn } from './totals.js'
 
-export const RECORD_FATES = ['lost', 'maybeLost', 'saved'] as const
+const RECORD_FATES = ['lost', 'maybeLost', 'saved'] as const
 
 /**
  * The time within which the truncated records of a topic were written. It may also hold records that were kept.

@@ -18,7 +18,7 @@ import { addTo, groupBy } from '../../lib/groups.js'
 export const SERVICE_STATES = ['offline', 'refusingWrites', 'unknown', 'serving'] as const
 export type ServiceState = (typeof SERVICE_STATES)[number]
 
-export interface ServiceChange {
+interface ServiceChange {
   readonly state: ServiceState
   /** The first reading that showed it. The change itself came earlier. */
   readonly at: Date
