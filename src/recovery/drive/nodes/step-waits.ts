@@ -6,6 +6,7 @@ import { nodeStateOf } from '../../../incident/nodes/node-state.js'
 import type { Cluster } from '../../../kafka/cluster/cluster.js'
 import { metadataLagOf } from '../../../kafka/cluster/metadata-lag.js'
 import { faultIn, faultText } from '../../../kafka/cluster/service.js'
+import { LONGEST_PAUSE_MS } from '../../../kafka/cluster/supervised-node.js'
 import { configuredStallMs } from '../../../kafka/config/hold-time.js'
 import { haveBrokersChanged } from '../../read/read-logs.js'
 import { FollowerLag, type LagCluster } from '../../wait/follower-lag.js'
@@ -22,11 +23,11 @@ export interface WaitPorts {
 }
 
 const PAUSE_PER_READING = 4
-const LONGEST_PAUSE_MS = 5_000
+const LONGEST_POLL_PAUSE_MS = 5_000
 
 /** Reading thousands of logs slows recovering brokers, so the pause in a wait grows with the time that a reading took. */
 export function pauseAfterReading(shortestMs: number, readingMs: number): number {
-  return Math.max(shortestMs, Math.min(LONGEST_PAUSE_MS, PAUSE_PER_READING * readingMs))
+  return Math.max(shortestMs, Math.min(LONGEST_POLL_PAUSE_MS, PAUSE_PER_READING * readingMs))
 }
 
 const REST_PER_READING = 20
@@ -127,6 +128,7 @@ class StepWait {
         return left === null ? {} : { work: { left, unit: 'offset' } }
       }
       case 'notRestarted':
+        // Nothing can be measured until a supervisor's next attempt, so time counts as progress during its longest pause.
         return { progress: { waited: Math.min(this.waitedMs, LONGEST_PAUSE_MS) } }
       case 'held': {
         const quietSince = nodeStateOf(assessment, broker).hold?.quietSince
