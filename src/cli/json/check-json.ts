@@ -4,7 +4,7 @@ import { partitionsByTopic } from '../../kafka/cluster/snapshot.js'
 import type { ClusterCheck } from '../../recovery/read/check-cluster.js'
 import { alarmToJson, votersToJson } from './status-json.js'
 
-/** docs/reference/json.md, "check". `method` null: unknown brokers, where writing needs the method by name. */
+/** The output of `check --json`. `method` is null for unrecognized brokers, where an election needs `--election-method`. */
 export function checkToJson({ snapshot, capabilities, permissions, problems }: ClusterCheck, alarms: readonly Alarm[]) {
   return {
     clusterId: snapshot.clusterId,

@@ -4,6 +4,7 @@ import type { Incident } from '../../incident/state/record.js'
 import type { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { LogStart } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, partitionName, passedOverIn } from '../../kafka/cluster/snapshot.js'
+import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 
 /**
@@ -35,7 +36,7 @@ export function ledToRead(
   // is alone in the ISR, and could return with a shorter log. Or an unclean election has passed over an offline
   // replica, which will truncate when it returns.
   const mayLose = (state: PartitionState): boolean => {
-    if (state.isr.length === state.replicas.length) return false
+    if (!isUnderReplicated(state)) return false
     const away = unavailableReplicasOf(state, brokers)
     return (
       (away.length > 0 && (state.isr.length === 1 || away.some((id) => brokers.get(id) === 'fenced'))) ||

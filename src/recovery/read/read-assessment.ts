@@ -42,6 +42,7 @@ import {
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
+import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { type CheckedCluster, withCheckedReplicas } from './check-replicas.js'
@@ -163,8 +164,7 @@ export async function readAssessment(
   // Before the logs: the check of leaders that follows them has to be the last request.
   const early = await readMoves(cluster, first, facts.before, options)
   const { leaderStarts = new LeaderStarts() } = ports
-  const isIncident =
-    isOpen(stored.progress) || first.partitions.some(({ isr, replicas }) => isr.length < replicas.length)
+  const isIncident = isOpen(stored.progress) || first.partitions.some(isUnderReplicated)
   const starts = isIncident ? await leaderStarts.read(cluster, first) : undefined
   const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
     ...options,

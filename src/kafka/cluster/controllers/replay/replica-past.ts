@@ -10,13 +10,15 @@ interface StartWithout {
 }
 
 /**
- * What happened to one replica since its partition was last fully in sync. These rules decide `emptied`: it takes a
- * start without the replica's directory, and then another directory that takes the replica.
+ * What happened to one replica since its partition was last fully in sync. It shows whether the replica was emptied.
+ *
+ * Example: orders-0 is in directory A of broker 1. The broker registers with B instead of A, and then reports orders-0
+ * in B. That log began empty, and counts as emptied until it has caught up with another leader.
  */
 export class ReplicaPast {
   leftIsrAt: Date | null = null
   passedOver: ReplicaHistory['passedOver']
-  /** As in `ReplicaHistory`. */
+  /** Whether every later leader came from the ISR, so that none lacks this replica's committed records. */
   isSucceeded = false
   /** The broker runs without the assigned directory, and has reported no other. */
   #missing: StartWithout | null = null
@@ -51,7 +53,10 @@ export class ReplicaPast {
     return true
   }
 
-  /** The broker has served for long and did not report the replica: the missing directory failed beside an added one. */
+  /**
+   * The broker has served for long without reporting the replica. So its new directory is an addition, and the missing
+   * one has failed and may still hold the log.
+   */
   notTakenIn(): void {
     this.#isReplaced = false
   }
@@ -69,7 +74,7 @@ export class ReplicaPast {
     this.#refilledFrom = null
   }
 
-  /** The replica holds what another leader holds. */
+  /** The replica is in sync with another leader, so it no longer counts as emptied. */
   caughtUp(): void {
     this.#refilledFrom = this.#missing?.directory ?? this.#refilledFrom
     this.#left = NONE
