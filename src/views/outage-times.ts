@@ -1,6 +1,7 @@
 import { lastEndOf, type OutagePeriod } from '../incident/outcome/outage-periods.js'
 import { type RecordWindow, widestWindow } from '../incident/outcome/record-windows.js'
 import { WHOLE_CLUSTER } from '../incident/state/service-history.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { count, counted, utcText } from '../lib/text/wording.js'
 import { type Document, type Fact, section, sentences, table } from './document.js'
@@ -33,13 +34,25 @@ export function closingTimeFacts({ startedAt, outages, recordWindows }: Times): 
     const endedBy = lastEndOf(some.map((period) => period.endedBy))
     const texts = new Set(some.map((period) => periodText(period, timeText)))
     const whole = periodText({ ...first, endedBy, isIntermittent: first.isIntermittent || texts.size > 1 }, timeText)
-    return [[STATES[state], `${topicsText(some, TOPICS_NAMED)}: ${whole} (UTC)`]]
+    return [
+      [
+        STATES[state],
+        `${namesText(
+          some.map(({ topic }) => topic),
+          TOPICS_NAMED,
+        )}: ${whole} (UTC)`,
+      ],
+    ]
   })
   const lost = recordWindows.filter(({ fate }) => fate !== 'saved')
   // A window without a beginning must not widen the others, or their producers would send everything again.
   const resend = [...groupBy(lost, ({ from }) => from === null).values()].map((some): Fact => {
     const written = windowText(widestWindow(some), timeText)
-    return ['To resend', `${topicsText(some, TOPICS_NAMED)}: records written ${written} (UTC)`, 'warning']
+    return [
+      'To resend',
+      `${listText(some.flatMap(partitionNames), TOPICS_NAMED)}: records written ${written} (UTC)`,
+      'warning',
+    ]
   })
   return [...periods, ...resend]
 }
@@ -47,19 +60,24 @@ export function closingTimeFacts({ startedAt, outages, recordWindows }: Times): 
 /** The periods and windows of each topic. Topics with equal times share a row. Unless `all`, long lists are shortened. */
 export function timeSections({ startedAt, outages, recordWindows }: Times, all: boolean): Document {
   const timeText = timeTextOn(startedAt)
-  const periods = outages.map((one) => ({ ...one, kind: STATES[one.state], when: periodText(one, timeText) }))
+  const periods = outages.map((one) => ({
+    names: [one.topic],
+    partitions: one.partitions,
+    kind: STATES[one.state],
+    when: periodText(one, timeText),
+  }))
   const windows = recordWindows.map((one) => ({
-    topic: one.topic,
+    names: partitionNames(one),
     partitions: one.partitions.length,
     kind: FATES[one.fate],
     when: windowText(one, timeText),
   }))
   const isAnyLost = recordWindows.some(({ fate }) => fate !== 'saved')
   return [
-    ...section('Outages (UTC)', groupedTable(periods, ['STATE', 'WHEN'], all)),
+    ...section('Outages (UTC)', groupedTable(periods, ['STATE', 'WHEN', 'OF TOPICS'], all)),
     ...section(
       'Truncated records (UTC)',
-      groupedTable(windows, ['RECORDS', 'WRITTEN'], all),
+      groupedTable(windows, ['RECORDS', 'WRITTEN', 'NAMES'], all),
       sentences([isAnyLost ? BOUNDS : null]),
     ),
   ]
@@ -68,14 +86,24 @@ export function timeSections({ startedAt, outages, recordWindows }: Times, all: 
 const BOUNDS =
   'A loss lies between the last record that was kept and the outage. Producers have to send those records again.'
 
+/** Producers that sent a whole topic again would duplicate the records of its other partitions. */
+function partitionNames({ topic, partitions }: RecordWindow): string[] {
+  return partitions.map((partition) => partitionName({ topic, partition }))
+}
+
 interface Row {
-  readonly topic: string
+  /** Topics or partitions. */
+  readonly names: readonly string[]
   readonly partitions: number | null
   readonly kind: string
   readonly when: string
 }
 
-function groupedTable(rows: readonly Row[], [kind, when]: readonly [string, string], all: boolean): Document {
+function groupedTable(
+  rows: readonly Row[],
+  [kind, when, names]: readonly [string, string, string],
+  all: boolean,
+): Document {
   const groups = [...groupBy(rows, (row) => `${row.kind} ${row.when}`).values()]
   // Each kind gets its share of the rows, so that many outages of one kind do not hide another.
   const byKind = [...groupBy(groups, ([first]) => first?.kind).values()]
@@ -84,23 +112,23 @@ function groupedTable(rows: readonly Row[], [kind, when]: readonly [string, stri
     some.some(({ partitions }) => partitions === null)
       ? 'all'
       : count(some.reduce((sum, row) => sum + (row.partitions ?? 0), 0))
+  const namesIn = (some: readonly Row[]): string[] => some.flatMap((row) => row.names)
   const columns: Column<readonly Row[]>[] = [
     { title: kind, cell: ([first]) => first?.kind ?? '' },
     { title: when, cell: ([first]) => first?.when ?? '' },
     { title: 'PARTITIONS', align: 'right', drop: 1, cell: partitionsIn },
-    { title: 'OF TOPICS', cut: 'end', cell: (some) => topicsText(some, all ? some.length : TOPICS_NAMED) },
+    { title: names, cut: 'end', cell: (some) => namesText(namesIn(some), all ? Infinity : TOPICS_NAMED) },
   ]
   const more = groups.length === listed.length ? '' : `${counted(groups.length - listed.length, 'more row')} and `
-  const isShortened = !all && (more !== '' || listed.some((some) => some.length > TOPICS_NAMED))
+  const isShortened = !all && (more !== '' || listed.some((some) => namesIn(some).length > TOPICS_NAMED))
   return [
     ...table(columns, listed),
-    ...sentences([isShortened ? `incident show --markdown lists ${more}all topics.` : null]),
+    ...sentences([isShortened ? `incident show --markdown lists ${more}all names.` : null]),
   ]
 }
 
-function topicsText(rows: readonly Pick<Row, 'topic'>[], limit: number): string {
-  const topics = [...new Set(rows.map(({ topic }) => topic))]
-  return topics.includes(WHOLE_CLUSTER.topic) ? 'all topics' : listText(topics, limit)
+function namesText(names: readonly string[], limit: number): string {
+  return names.includes(WHOLE_CLUSTER.topic) ? 'all topics' : listText([...new Set(names)], limit)
 }
 
 type TimeText = (at: Date, rounding?: 'up') => string

@@ -84,7 +84,7 @@ test('check predicts the loss of a rack, and the summary dates its outage and it
   const endedAt = Date.now()
   expect(readPrintedSummary(recovered.stdout), recovered.stdout + recovered.stderr).not.toBeNull()
   expect(recovered.stdout).toMatch(
-    /^Offline +ledger, logs: .*^No writes +orders: .*^To resend +ledger: records written from .*^To resend +logs: /ms,
+    /^Offline +ledger, logs: .*^No writes +orders: .*^To resend +ledger-0: records written from .*^To resend +logs-\d: /ms,
   )
 
   const { outages, recordWindows }: ReturnType<typeof timesToJson> = documentOf(await run('incident', 'show', '--json'))

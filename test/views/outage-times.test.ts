@@ -116,7 +116,7 @@ test('thousands of topics take a few lines, and Markdown has them all', () => {
     Object.fromEntries(Array.from({ length: 2_000 }, (_, n) => [`t${n}`, n % 20 < until ? 's' : 'o']))
   const summary = incidentSummaryOf(observed(...Array.from({ length: 21 }, (_, n) => reading(n, states(n)))), new Set())
   const lines = documentText(timeSections(summary, false), { width: 80, all: true })
-  expect([lines.length, lines.at(-1)]).toEqual([13, 'incident show --markdown lists 10 more rows and all topics.'])
+  expect([lines.length, lines.at(-1)]).toEqual([13, 'incident show --markdown lists 10 more rows and all names.'])
   expect(
     documentMarkdown(timeSections(summary, true))
       .join()
@@ -147,5 +147,5 @@ test.each<[string, Partial<WatchedPartition>]>([
     firstTimestamp: at(-5).getTime(),
     lastTimestamp: at(-1).getTime(),
   }
-  expect(rowsOf(progress, { saved: changes.saved ? [file] : [] }).slice(1)).toEqual([`${text}|1|a`])
+  expect(rowsOf(progress, { saved: changes.saved ? [file] : [] }).slice(1)).toEqual([`${text}|1|a-0`])
 })
