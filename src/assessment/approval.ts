@@ -140,7 +140,10 @@ export class Approval {
     if (this.#cutShort !== undefined && alike.length === 0)
       return `the first dry run could not show what follows once ${CUT_SHORT_UNTIL[this.#cutShort]}`
     if (step.kind === 'save' && risks.length === 0) return null
-    if (step.kind === 'declare' || !this.#covers(alike, step)) return 'the dry run did not have this step'
+    if (step.kind === 'declare' || !this.#covers(alike, step)) {
+      const wasShown = alike.some((approved) => approved.step.id === step.id)
+      return wasShown ? 'it has changed since the dry run' : 'the dry run did not have this step'
+    }
     // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.
     const isShown = (code: StepRiskCode): boolean =>
       code === 'committedLoss'

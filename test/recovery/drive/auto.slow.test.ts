@@ -165,7 +165,9 @@ describe('an approval', () => {
       return 'yes'
     })
     expect((await night.auto(operator)).turn).toBe('decision')
-    expect(asked.at(-1)).toMatchObject({ beyond: expect.stringMatching(/^Elect broker 1 .*did not have this step/) })
+    expect(asked.at(-1)).toMatchObject({
+      beyond: expect.stringMatching(/^Elect broker 1 .*has changed since the dry run/),
+    })
     expect(night.writes).toEqual([])
   })
 
