@@ -4,6 +4,7 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { isCountedOn, type PartitionState, someNames } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { counted } from '../../lib/text/wording.js'
+import { targetOf } from './placement.js'
 import type { ProposedStep, StopOutage } from './step.js'
 import { skippedStepBaseIds, type World } from './world.js'
 
@@ -60,12 +61,26 @@ export function worstOutageText({ offline, unwritable }: StopOutage): string | n
 }
 
 /** The broker's partitions that have a leader. A world holds only those at risk, so the others come from the reading. */
-function onlinePartitionsOf({ reading, partitions }: World, broker: number): PartitionState[] {
+function onlinePartitionsOf(world: World, broker: number): PartitionState[] {
+  const { reading, partitions } = world
   const forecast = partitions.map(({ state }) => state)
+  const mayHold = (state: PartitionState): boolean =>
+    state.replicas.includes(broker) || (reading.moveTargets.size > 0 && targetOf(world, state).includes(broker))
   return reading.snapshot.partitions
-    .filter(({ replicas }) => replicas.includes(broker))
-    .map((state) => findPartition(forecast, state) ?? state)
+    .filter(mayHold)
+    .map((state) => withForecastMove(world, findPartition(forecast, state) ?? state))
     .filter(({ leader }) => leader !== null)
+}
+
+/** A move that an earlier step begins is expected to have brought its new, running replicas into the ISR. */
+function withForecastMove(world: World, state: PartitionState): PartitionState {
+  if (world.reading.moveTargets.size === 0) return state
+  const added = targetOf(world, state).filter(
+    (id) => !state.replicas.includes(id) && world.hosts.get(id)?.state === 'up',
+  )
+  return added.length === 0
+    ? state
+    : { ...state, replicas: [...state.replicas, ...added], isr: [...state.isr, ...added] }
 }
 
 function effectOn({ snapshot, configsForStops }: Reading, state: PartitionState, broker: number): StopEffect {
