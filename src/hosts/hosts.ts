@@ -32,7 +32,8 @@ export interface KnownNodesPlace {
 export class Hosts {
   /** The connections, keyed by broker and prefix, because a node may be looked for at several addresses. */
   readonly #connections = new Map<string, Connection>()
-  readonly #noted = new Set<number>()
+  /** The nodes whose detected settings have been noted. */
+  readonly noted = new Set<number>()
   /** Receives a line about each node whose settings were detected. `isKnown` is true if an earlier run found them. */
   note: (line: string, isKnown?: boolean) => void = () => {}
 
@@ -78,8 +79,8 @@ export class Hosts {
       const servers = this.known?.servers ?? []
       const remembered = memory === null ? [] : await knownNodes(memory)
       const node = await findSettings({ files: disks, shell, broker, id, settings, clusterId, servers, memory })
-      if (node.found === undefined || this.#noted.has(node.found.id)) return node
-      this.#noted.add(node.found.id)
+      if (node.found === undefined || this.noted.has(node.found.id)) return node
+      this.noted.add(node.found.id)
       const isKnown = remembered.some((old) => old.id === node.found?.id && hostPath(broker, old.file) === node.file)
       this.note(`assumed for node ${node.found.id}: ${assumedText(node)}`, isKnown)
       return node

@@ -17,7 +17,9 @@ export async function learnHosts({ output, interruption }: CommandContext, hosts
   // With --host-log-dirs the prefix often leads to a helper that exists only beside a stopped broker.
   if (hosts.settings === null || hosts.settings.hostLogDirs !== undefined) return
   const [disks, note] = [brokerDiskAccess(hosts, assessment), hosts.note]
-  const ids = assessment.reading.snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? id : []))
+  const ids = assessment.reading.snapshot.brokers.flatMap(({ id, state }) =>
+    state === 'up' && !hosts.noted.has(id) ? id : [],
+  )
   hosts.note = () => {}
   const asked = ids.map((id) => answeredWithin(PATIENCE_MS, disks.settingsOf(id).then(assumedText)))
   const texts = await interruption.whileReading(Promise.all(asked))

@@ -116,7 +116,7 @@ export class TargetGuard {
     if (foreign === null) return
     // A reading would record the other cluster at these servers, and the next run would take that for evidence.
     const fact = `The bootstrap servers have an open incident of cluster ${open.join(', ')}`
-    throw new RefusedError('otherCluster', this.#twoClustersText(fact, foreign))
+    throw new RefusedError('otherCluster', `${this.#twoClustersText(fact, foreign)}; nothing was sent`)
   }
 
   /** A host may run several clusters, so the only node that is found on it need not be the one at the named port. */
@@ -162,6 +162,6 @@ async function settleDoubt(context: CommandContext, deployment: Deployment, writ
 
 /** Refuses a run that may write, and only warns a run that reads. */
 function refuseOrWarn({ output }: CommandContext, text: string, writes: boolean): void {
-  if (writes) throw new RefusedError('otherCluster', text)
+  if (writes) throw new RefusedError('otherCluster', `${text}; nothing was sent`)
   output.note(`warning: ${text}`)
 }

@@ -58,6 +58,7 @@ const ADVICE: Readonly<Record<Exclude<DiskStateQuestion, 'down'>, Advice>> = {
   directory: {
     state: [
       'Not sure? On the host, run "ls -l" and "df" on the directory, and read "dmesg". A full disk, a lost mount or wrong permissions leave the data intact.',
+      'If the disk is lost and will not be replaced, say gone.',
     ],
     paths: ['Mount or copy the directory here, read-only, and the restart truncates nothing unsaved.'],
   },
