@@ -171,5 +171,6 @@ test('a later declaration, or a damaged record, brings the question mark back an
   writeFileSync(path, kept)
   expect((await losses())[0]).toEqual([25, 25])
   await run('declare', '--broker', '1', '--disks', 'emptied')
-  expect((await losses())[0]).toEqual([null, 5])
+  // The offsets that were read on the disk stay a lower bound of the loss.
+  expect((await losses())[0]).toEqual([null, 25])
 })

@@ -230,7 +230,7 @@ describe.each([
 
   test('has the other saved when it appears after the recovery', async () => {
     const { night, a, b } = await halfMounted()
-    expect(await night.doOnly('save', 'recreate', 'reassign', 'wait', 'produce')).toBeUndefined()
+    expect(await night.doOnly('save', 'recreate', 'reassign', 'wait', 'produce', 'replicate')).toBeUndefined()
     expect((await night.declare('readable', [a, b])).exit).toBe(0)
     expect(await night.text('recover', '--dry-run')).toContain('not known until the disks are read')
     const { totals } = await night.json('recover', '--yes')

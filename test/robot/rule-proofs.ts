@@ -21,6 +21,18 @@ export const RULES_TESTED_ELSEWHERE = {
   restoreFailedControllers: ['test/real-brokers/hosts/dedicated-controllers.test.ts', 'Start controller 101'],
   linkSegments: ['test/real-brokers/hosts/rescue.test.ts', 'Hard-link the truncated segments'],
   saveSegments: ['test/real-brokers/hosts/rescue.test.ts', 'Save the records in the truncated segments'],
+  reassignWhereNothingIsAtStake: [
+    'test/recovery/drive/perform/perform-replicate.slow.test.ts',
+    'neither writes nor full replication wait',
+  ],
+  awaitPendingMoves: [
+    'test/recovery/drive/perform/perform-replicate.slow.test.ts',
+    'no move is planned while the pending ones',
+  ],
+  reassignReplicasOfGoneBrokers: [
+    'test/recovery/drive/perform/perform-replicate.slow.test.ts',
+    'takes writes with fewer replicas',
+  ],
   awaitCoordinators: ['test/cli/service.slow.test.ts', 'Wait for the coordinators'],
 } as const
 
@@ -96,7 +108,6 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
     fails: { order: 'giveUp recreate' },
   },
   recreateLostPartitionsEmpty: { incident: 4, fails: 'no one can do chooseLeader' },
-  reassignReplicasOfGoneBrokers: { incident: 0, fails: 'under min ISR' },
   askToUnblockElection: {
     // No broker will return, so the steps have to ask for a new one.
     incident: {
@@ -166,7 +177,11 @@ export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
     incident: 2,
     fails: 'no one can do restoreQuorum',
   },
-  quorumRecoverySteps: { returns: '[]', incident: { blackout: 2 }, fails: 'repeats start' },
+  quorumRecoverySteps: {
+    returns: '[]',
+    incident: { blackout: 2 },
+    fails: 'no broker answers, and no incident is open',
+  },
   nextVoter: {
     // The voters start in the order of their ids, whatever their metadata logs hold.
     returns: `arguments[1].find((node) => node.isVoter && !arguments[2].includes(node)) ?? 'tooFewVoters'`,

@@ -7,7 +7,7 @@ import { commandsOf, PROGRAMS, parseOnly, requiredWords } from '../in-process.js
 function samples({ long, argChoices }: Option): readonly string[] {
   if (long === '--disks' && argChoices === undefined) return ['1=intact', '2=gone']
   if (long === '--accept') return ['empty', 'unread']
-  if (long === '--replay-rate') return ['1MiB', '2MiB']
+  if (long === '--replay-rate' || long === '--move-rate') return ['1MiB', '2MiB']
   return argChoices ?? ['301', '302']
 }
 

@@ -145,7 +145,7 @@ describe('saved records', () => {
     expect(await history()).toContain('Replay them')
     expect(await night.run(...replay(night.salvage))).toMatchObject({ exit: 0 })
     expect(await summary(night)).toMatchObject({ totals: { cut: 20, saved: 20, produced: 20 } })
-    expect(await text(night, 'status')).not.toMatch(/Not replayed|STEPS/)
+    expect(await text(night, 'status')).not.toMatch(/Not replayed|Replay /)
     expect(await history()).not.toMatch(/Replay them|mount its disk/)
   })
 

@@ -161,6 +161,15 @@ test('throttles that outlast their moves are removed without any incident state'
   expect([(await rack.run('recover', '--yes')).exit, await rack.throttles()]).toEqual([0, []])
 })
 
+test('a partition for whose gone replicas too few brokers are left takes writes with fewer replicas', async () => {
+  const rack = await lostRack([topicOn('a', [3, 1, 2], 1, MIB)])
+  await rack.simulator.apply({ brokerDown: { broker: 5, kill: true } })
+  await rack.run('declare', '--broker', '5', '--disks', 'gone')
+  const { stdout } = await rack.recover('--yes', '--json', '--accept', 'fewerReplicas')
+  expect(idsOf(JSON.parse(stdout).performed)).toContain('reassign')
+  expect(rack.simulator.inspect().partition('a', 0)!.isr).toEqual([3, 4])
+})
+
 test('the throttle lets go of a partition that comes to refuse writes', async () => {
   const rack = await lostRack([payments(1_000 * MIB, 1)])
   await rack.recover(...SLOWLY)
