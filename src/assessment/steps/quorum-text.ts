@@ -62,12 +62,8 @@ export function quorumStepTitleAndReason({
 
 const REBUILD_CAUSES: Readonly<Record<QuorumRebuild['cause'], string>> = {
   lostVoters: 'Too few voters have their metadata log to form a majority.',
-  betterCopy: 'No voter has the latest changes of the metadata.',
+  betterCopy: 'No voter has the latest metadata.',
   moved: 'The voters have new addresses, and the metadata log still names the former ones.',
-}
-
-function nodesText(ids: readonly number[]): string {
-  return ids.map((id) => `node ${id}`).join(' and ')
 }
 
 export function rebuildWords(target: number, rebuild: QuorumRebuild): Words {
@@ -75,10 +71,10 @@ export function rebuildWords(target: number, rebuild: QuorumRebuild): Words {
   const { epoch, offset } = source.end
   const reasons = [
     REBUILD_CAUSES[cause],
-    `This step saves every copy of the metadata log, and gives node ${target} the best one, which is that of node ${source.id} (epoch ${count(epoch)}, offset ${count(offset)}).`,
+    `All copies are saved, and node ${target} gets that of node ${source.id} (epoch ${count(epoch)}, offset ${count(offset)}).`,
     isAlone && `Node ${target} becomes the only voter, and later steps add the others.`,
-    cleared.length > 0 && `The copy of ${nodesText(cleared)} is moved out.`,
-    formatted.length > 0 && `The blank disks of ${nodesText(formatted)} are formatted.`,
+    cleared.length > 0 && `The copy of ${brokerList(cleared, 'node')} is moved out.`,
+    formatted.length > 0 && `The blank disks of ${brokerList(formatted, 'node')} are formatted.`,
     ...bootstrapAdvice(rebuild),
   ]
   return { title: `Rebuild the quorum on node ${target}.`, reason: reasons.filter(Boolean).join(' ') }
@@ -95,7 +91,7 @@ export function bootstrapAdvice({ unknownAddress }: QuorumRebuild): string[] {
 /** What the voters that a rebuild cannot reach may cost, and how to keep them out. Null if it reaches all. */
 export function formerVotersText({ unreached }: QuorumRebuild): string | null {
   if (unreached.length === 0) return null
-  return `Changes that only ${nodesText(unreached)} had are lost. If such a disk returns, move its __cluster_metadata-0 out before Kafka starts on it, because former voters can form a second quorum.`
+  return `Changes that only ${brokerList(unreached, 'node')} had are lost. If such a disk returns, move its __cluster_metadata-0 out before Kafka starts on it, because former voters can form a second quorum.`
 }
 
 export function addVoterWords(id: number, change: VoterChange | null): Words {
@@ -153,7 +149,11 @@ function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
 
 function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Restore['held']>): Words {
   const voters = nodes.filter(({ isVoter }) => isVoter)
-  const names = (some: readonly NodeOnHost[]): string => nodesText(some.map(({ id }) => id))
+  const names = (some: readonly NodeOnHost[]): string =>
+    brokerList(
+      some.map(({ id }) => id),
+      'node',
+    )
   const problems = voters.flatMap(({ id, problem, log }) => {
     if (problem !== null) return `Node ${id}: ${problem}.`
     return log?.isDamaged === true ? `The metadata log of node ${id} is damaged.` : []
