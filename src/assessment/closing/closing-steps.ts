@@ -1,5 +1,6 @@
-import { isRecent } from '../../incident/outcome/lifecycle.js'
+import { isRecent, isSettled } from '../../incident/outcome/lifecycle.js'
 import { shownOutcomes } from '../../incident/outcome/outcome.js'
+import type { Progress } from '../../incident/state/record.js'
 import { type Assessment, hasBroker } from '../assessment.js'
 import { moveGroupsBack } from '../consumers/rewind.js'
 import { stepAfter } from '../steps/advise.js'
@@ -32,10 +33,14 @@ export function hasClosingWork(assessment: Assessment): boolean {
 
 /** Whether the closing step with this `stepKey` is proposed, provided that something needs it. */
 export function isOffered({ incident, reading, request }: Assessment, key: string): boolean {
-  // Time settles what clients have read or skipped, but it restores no replica and removes no throttle.
-  const isLasting = ['repairReplicas', 'replicate', 'unthrottle'].includes(key)
-  if (request?.kind !== key && !isLasting && !isRecent(incident.progress, reading.snapshot.readAt)) return false
+  if (request?.kind !== key && hasExpired(key, incident.progress, reading.snapshot.readAt)) return false
   return !skippedStepBaseIds(incident).has(key)
+}
+
+/** Whether the incident is too old for this step. Moves and throttles follow from the cluster, whatever its age. */
+function hasExpired(key: string, progress: Progress, now: Date): boolean {
+  if (key === 'replicate' || key === 'unthrottle') return false
+  return key === 'repairReplicas' ? isSettled(progress, now) : !isRecent(progress, now)
 }
 
 type ClosingRule = (assessment: Assessment) => ProposedStep | null
