@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { Approval } from '../../src/assessment/approval.js'
 import type { Assessment } from '../../src/assessment/assessment.js'
+import { hasBroker } from '../../src/assessment/assessment.js'
 import { comparisonIn } from '../../src/assessment/comparison/comparison.js'
 import { type DryRun, dryRunning, dryRunningIfKilled } from '../../src/assessment/dry-run.js'
 import { ruledOutBy } from '../../src/assessment/missing-replicas.js'
@@ -72,6 +73,9 @@ function approvalOf(run: DryRun) {
 /**
  * The approvals after the first that Auto would ask for. One is due only if the step is about a partition that the
  * approved dry run showed as unknown, or follows a question that only a later reading could raise.
+ *
+ * The moves after a blackout are not counted. Their sizes and targets come from running brokers, so no earlier dry run
+ * can show them, and the operator has to approve them.
  */
 function secondApprovals(runs: readonly DryRun[]): { needless: string[]; due: number } {
   const found = { needless: [] as string[], due: 0 }
@@ -85,7 +89,8 @@ function secondApprovals(runs: readonly DryRun[]): { needless: string[]; due: nu
       wasAsked ||= approved !== null && first.step.kind === 'declare'
       continue
     }
-    if (approved !== null && beyond !== null) {
+    const followsBlackout = approved !== null && !hasBroker(approved.run.assessment)
+    if (approved !== null && beyond !== null && !(followsBlackout && first.step.kind === 'replicate')) {
       const unknown = new Set(
         [approved.run, approved.ifKilled].flatMap((one) => one?.totals.unknown.map(partitionName) ?? []),
       )
