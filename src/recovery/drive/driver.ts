@@ -3,7 +3,6 @@ import { isClosingStep } from '../../assessment/closing/closing-steps.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
 import { isOnController, type Step, stepKey } from '../../assessment/steps/step.js'
-import { STEP_TRAITS } from '../../assessment/steps/traits.js'
 import { partitionsText } from '../../assessment/steps/words.js'
 import { isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -142,9 +141,8 @@ export class Driver<R extends AssessedCluster> {
     }
     if (precedesDryRun(assessment) || step.kind === 'wait' || this.#run.awaited.has(step))
       return this.#attempt(step, assessed)
+    // No dry run can forecast what a closing step changes, so the step does not wait for a first one either.
     if (isClosingStep(step)) return this.#attempt(step, assessed)
-    // A second dry run would add nothing to the step's own preview and confirmation.
-    if (this.#run.approval.isGiven && STEP_TRAITS[step.kind].consent === 'alone') return this.#attempt(step, assessed)
     const ports = this.#run.stepPortsAt(assessed)
     const beyond = await this.#run.approval.exceededBy(step, assessment, ports)
     if (this.#run.approval.isGiven && beyond === null) return this.#attempt(step, assessed)

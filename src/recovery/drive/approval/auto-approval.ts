@@ -15,6 +15,14 @@ import { findObstacles, type PreflightPorts, transactionalTopicsToReplay } from 
 
 const STEPS_THAT_RELY_ON_SAVES: ReadonlySet<Step['kind']> = new Set(['stop', 'start', 'elect', 'recreate', 'reassign'])
 
+/**
+ * Whether the step always has a confirmation of its own. An approved dry run does not cover such a step. Nor does the step
+ * exceed one, because a second dry run would add nothing to the step's own preview.
+ */
+function isConfirmedAlone(step: Step): boolean {
+  return isClosingStep(step) || STEP_TRAITS[step.kind].consent === 'alone'
+}
+
 /** What Auto may do without asking: the dry run that the operator confirmed last, with the commands and remedies that it showed. */
 export class AutoApproval {
   #approval: Approval | null = null
@@ -51,7 +59,7 @@ export class AutoApproval {
 
   /** Returns text that says how the step exceeds the approved dry run. Null if it does not, or nothing is approved. */
   async exceededBy(step: Step, assessment: Assessment, ports: PreflightPorts): Promise<string | null> {
-    if (this.#approval === null) return null
+    if (this.#approval === null || isConfirmedAlone(step)) return null
     if ((await this.unapprovedObstaclesBefore(step, assessment, ports)).length > 0) return 'a save would fail'
     return this.#approval.exceededBy(await forecastOfStep(assessment, step))
   }
@@ -72,9 +80,7 @@ export class AutoApproval {
 
   /** Whether the approved dry run showed this step, and exactly its host command or its changes of files. */
   covers({ forecast, command, replay, remedy }: StepPreview): boolean {
-    // No dry run can forecast what a closing step changes, so each is confirmed by itself.
-    if (isClosingStep(forecast.step)) return false
-    if (STEP_TRAITS[forecast.step.action.kind].consent === 'alone') return false
+    if (isConfirmedAlone(forecast.step)) return false
     const approval = this.#approval
     if (approval === null || approval.exceededBy(forecast) !== null) return false
     const shownRemedy = this.#remedies.get(forecast.step.id)
