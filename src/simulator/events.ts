@@ -252,6 +252,7 @@ export class Events {
       const unknown = this.#unknown.get(broker.id)
       if (unknown === undefined) this.#reportDirectories(broker)
       this.#cluster.setBrokerState(broker, 'up')
+      this.#controller.replication.deleteUnassignedLogs(broker.id)
       this.#unknown.delete(broker.id)
       const unknownDirectory: UnknownDirectory = (partition, id) => id === broker.id && unknown?.has(partition) === true
       this.#controller.brokerUnfenced(broker, unknownDirectory)
@@ -287,6 +288,7 @@ export class Events {
     this.#controller.whenLed(() => {
       if (state === 'down') this.#register(broker)
       this.#cluster.setBrokerState(broker, 'fenced')
+      this.#controller.replication.deleteUnassignedLogs(broker.id)
       this.#controller.brokerFenced(broker)
       this.#reportDirectories(broker)
     })
@@ -352,6 +354,10 @@ export class Events {
     const renewed = new Set<SimulatedPartition>()
     for (const partition of this.#cluster.partitions()) {
       if (partition.log(broker.id)?.logDir !== path) continue
+      if (!partition.registration.current.replicas.includes(broker.id)) {
+        partition.setLog(broker.id, null)
+        continue
+      }
       const home = removed ? broker.logDirs[renewed.size % broker.logDirs.length] : path
       this.#cluster.metadataLog.remember(partition)
       partition.setLog(broker.id, emptyLog(home ?? path))

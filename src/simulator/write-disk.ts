@@ -25,7 +25,7 @@ export async function writeDisk(cluster: SimulatedCluster, id: number, logDir: s
   if (broker === undefined) throw new Error(`there is no broker ${id}`)
   if (!broker.logDirs.includes(logDir)) throw new Error(`broker ${id} has no log directory ${logDir}`)
   // Logs are immutable, so this list stays one moment's state while the files are written.
-  const replicas = cluster.partitionsOn(id).flatMap((partition): Replica[] => {
+  const replicas = [...cluster.partitions()].flatMap((partition): Replica[] => {
     const log = partition.log(id)
     return log?.logDir === logDir ? [{ partition, log }] : []
   })

@@ -9,6 +9,7 @@ import { FetchRecords, LOCAL_LOG_REPLICA_ID } from '../../src/kafka/protocol/rpc
 import { sendControl } from '../../src/simulator/control/control-client.js'
 import { startControl } from '../../src/simulator/control/control-server.js'
 import { ask, log, scenarioOf, start } from './client.js'
+import { reassign } from './requests.js'
 
 const epochs = [
   [0, 20],
@@ -68,4 +69,31 @@ test('mount-dir writes into a new folder only, and reports a mistake in one line
   expect(await mount('1', '/data/b', into)).toEqual({ done: true })
   expect(await mount('1', '/data/a', into)).toEqual({ error: `${into} is not empty` })
   expect(readdirSync(into).filter((name) => name.startsWith('t-'))).toEqual(['t-1'])
+})
+
+test.each([
+  ['a dead broker', { brokerDown: 2 }, { brokerUp: 2 }],
+  [
+    'a failed directory',
+    { failLogDir: { broker: 2, path: '/data/b' } },
+    { repairLogDir: { broker: 2, path: '/data/b' } },
+  ],
+])('%s keeps a log that was moved away, until the broker starts with it', async (_, failure, repair) => {
+  const logs = { 1: log(20, 400, epochs), 2: log(20, 400, epochs, { logDir: '/data/b' }) }
+  const simulator = await start(
+    scenarioOf({
+      brokers: [1, 2].map((id) => ({ id, logDirs: ['/data/a', '/data/b'] })),
+      topics: [{ name: 't', partitions: [{ partition: 0, assignment: [1, 2], leader: 1, isr: [1, 2], logs }] }],
+    }),
+  )
+  const folders = async (): Promise<string[]> => {
+    const into = scratch()
+    await simulator.writeDisk(2, '/data/b', into)
+    return readdirSync(into).filter((name) => name.startsWith('t-'))
+  }
+  await simulator.apply(failure)
+  expect(await reassign(simulator, 1, 't', 0, [1])).toBe(0)
+  expect(await folders()).toEqual(['t-0'])
+  await simulator.apply(repair)
+  expect(await folders()).toEqual([])
 })

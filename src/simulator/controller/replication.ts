@@ -5,12 +5,12 @@ import { withLeaderEpoch, withRecordsDeleted } from '../model/replica-log.js'
 import { advancedHighWatermark, copyFromLeader, cutToLeader } from './follow.js'
 import { Quotas } from './quotas.js'
 
-/** How often followers move on while they catch up at a rate, ms. */
+/** The milliseconds between two fetches of a follower that catches up at a limited rate. */
 const STEP_MS = 100
 
 /**
- * What brokers do with a partition once the controller has named its leader: the leader notes its epoch, followers cut their logs
- * to it, catch up and are taken into the ISR.
+ * What brokers do with a partition once the controller has named its leader. The leader records its epoch. The followers
+ * truncate their logs to match, catch up, and join the ISR.
  */
 export class Replication {
   readonly #cluster: SimulatedCluster
@@ -39,7 +39,7 @@ export class Replication {
     this.#behind.clear()
   }
 
-  /** Carries out a change of registration on the brokers' disks. */
+  /** Applies a change of registration to the brokers' disks. */
   follow(partition: SimulatedPartition, before: Registration): void {
     const now = partition.registration.current
     for (const added of now.replicas) {
@@ -48,7 +48,7 @@ export class Replication {
       const logDir = host?.logDirs.find((dir) => host.isOnline(dir)) ?? host?.logDirs[0]
       if (logDir !== undefined) partition.setLog(added, partition.logOrEmpty(added, logDir))
     }
-    for (const gone of before.replicas) if (!now.replicas.includes(gone)) partition.setLog(gone, null)
+    for (const gone of before.replicas) if (!now.replicas.includes(gone)) this.#deleteLog(partition, gone)
     if (!hasLeader(now)) {
       this.#behind.delete(partition)
       return
@@ -58,6 +58,20 @@ export class Replication {
     if (now.leaderEpoch !== before.leaderEpoch)
       partition.setLog(now.leader, withLeaderEpoch(leaderLog, now.leaderEpoch))
     this.catchUp(partition)
+  }
+
+  /** Deletes the logs that were moved away while the broker could not follow the metadata. Call it when the broker returns. */
+  deleteUnassignedLogs(broker: number): void {
+    for (const partition of this.#cluster.partitions())
+      if (!partition.registration.current.replicas.includes(broker)) this.#deleteLog(partition, broker)
+  }
+
+  /** Only the broker itself deletes a log. It must run, receive the metadata, and be able to write the directory. */
+  #deleteLog(partition: SimulatedPartition, id: number): void {
+    const [log, broker] = [partition.log(id), this.#cluster.brokers.get(id)]
+    if (log === null || broker === undefined) return
+    const followsMetadata = broker.state.current !== 'down' && broker.stoppedAt === null && broker.cutOffAt === null
+    if (followsMetadata && broker.isOnline(log.logDir)) partition.setLog(id, null)
   }
 
   /** DeleteRecords reaches the replicas that are in sync, and ends at the high watermark. */
@@ -71,7 +85,7 @@ export class Replication {
     }
   }
 
-  /** Followers that are alive cut their logs, and catch up: at once, or in steps. */
+  /** The running followers truncate their logs, and catch up at once or in steps. */
   catchUp(partition: SimulatedPartition): void {
     const { leader, replicas } = partition.registration.current
     if (leader < 0 || !this.#cluster.isReplicaServing(partition, leader)) return
@@ -115,7 +129,7 @@ export class Replication {
     }
     for (const broker of caughtUp) {
       const now = partition.registration.current
-      // Taking one in may complete a move, which drops another.
+      // A replica that joins the ISR may complete a move, which removes another replica.
       if (now.replicas.includes(broker) && !now.isr.includes(broker)) this.#joinIsr(partition, broker)
     }
     this.#raiseHighWatermarks(partition)
