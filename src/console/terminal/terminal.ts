@@ -95,9 +95,13 @@ export async function runFullScreen(look: Look, app: (control: TerminalControl) 
   return how
 }
 
+/** Node has no public method for `setBlocking`, and its types leave out the libuv handle that has one. */
+type TerminalStream = NodeJS.WriteStream & { readonly _handle?: { setBlocking?(isBlocking: boolean): void } }
+
 /** Node's writes to a terminal block by default, so an SSH session that hangs would stop an election half-way. */
 function setBlocking(isBlocking: boolean): void {
-  ;(process.stdout as unknown as { _handle: { setBlocking(on: boolean): void } })._handle.setBlocking(isBlocking)
+  const stdout: TerminalStream = process.stdout
+  stdout._handle?.setBlocking?.(isBlocking)
 }
 
 /** The maximum number of lines that `holdStderr` keeps. */
