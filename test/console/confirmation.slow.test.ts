@@ -49,9 +49,20 @@ test('a phrase that was typed ahead of its question does not count', async () =>
     setImmediate(() => screen.send('recover prod\r'))
   })
   screen.send('r')
-  await readConfirmation(screen)
+  expect((await readConfirmation(screen)).text).toContain('What you typed did not count')
   await press(screen, 'x', /"recover prod": x/)
   expect(night.writes).toEqual([])
+})
+
+test.each(['before', 'after'])('a phrase that is typed just %s a resize is refused with a message', async (when) => {
+  const { night, screen } = await atApproval()
+  if (when === 'before') await press(screen, 'recover prod', '": recover prod')
+  screen.resize(139, 60)
+  if (when === 'after') screen.send('recover prod')
+  await screen.waitFor(/"recover prod": ?\W?\n.*What you typed did not count/)
+  expect(night.writes).toEqual([])
+  await confirm(screen)
+  await screen.waitFor('FINISHED')
 })
 
 test('a confirmation counts only after all of it was on the screen, and again after each resize', async () => {

@@ -22,8 +22,10 @@ export function QuestionDialog({ question }: { readonly question: OpenQuestion }
   const redraws = useContext(Redraws)
   const hasKeyboard = useContext(HasKeyboard)
   const drawnMs = useDrawn(true)
+  const [hasTyped, setHasTyped] = useState(false)
+  useKeyPresses(({ text }) => setHasTyped(hasTyped || text !== ''))
   // The key resets the confirmation after a redraw, since the lines that were seen at the old size no longer count.
-  if (question.kind === 'confirmation') return <Confirmation key={redraws} question={question} />
+  if (question.kind === 'confirmation') return <Confirmation key={redraws} question={question} hasTyped={hasTyped} />
   // A question can appear at any moment, and a key that was meant for the list must not answer it.
   return (
     <HasKeyboard value={hasKeyboard && drawnMs !== null}>
@@ -97,12 +99,14 @@ function FreeText({ question: { title, body, label, initial, answer } }: Asking<
 }
 
 const NO_DETAILS: Document = []
+const NOT_COUNTED = 'What you typed did not count. Type it at the prompt.'
 
 /**
  * Asks the operator to type a phrase. It counts only if it is typed after every line of the question has been on the
  * screen. Until then there is no prompt, and only the keys that scroll or cancel work. A paste never counts.
+ * `hasTyped` means that the operator had typed something before a redraw started this confirmation again.
  */
-function Confirmation({ question }: Asking<'confirmation'>) {
+function Confirmation({ question, hasTyped }: Asking<'confirmation'> & { readonly hasTyped: boolean }) {
   const { phrase, others = {}, answer } = question
   const isShown = useContext(HasKeyboard)
   const height = useContext(Room).height - PROMPT_ROWS
@@ -121,10 +125,10 @@ function Confirmation({ question }: Asking<'confirmation'>) {
   const promptedMs = useDrawn(isRead)
 
   const [text, setText] = useState('')
-  const [refusal, setRefusal] = useState<string | null>(null)
+  const [refusal, setRefusal] = useState(hasTyped ? NOT_COUNTED : null)
   useKeyPresses((press) => {
     if (press.name === 'esc') return answer(null)
-    if (promptedMs === null || press.atMs < promptedMs) return
+    if (promptedMs === null || press.atMs < promptedMs) return setRefusal(press.text === '' ? refusal : NOT_COUNTED)
     if (press.name === 'paste') return setRefusal('Pasted text does not count. Type it.')
     const typed = [phrase, ...Object.keys(others)].find((one) => isTyped(text, one))
     if (press.name === 'enter' && typed !== undefined) return answer(typed)
