@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { truncationOf } from '../../src/assessment/dry-run.js'
+import { runRows, stepRows } from '../../src/console/tabs/step-rows.js'
 import { KEYS } from '../../src/console/terminal/keys.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
@@ -134,6 +135,20 @@ test('the figures of the remaining steps stand beside what the incident has lost
   const screen = await shownConsole(night)
   await press(screen, '2', /Lost so far +unknown in ledger-0.*Yet to truncate.*Further loss/s)
   expect(screen.text()).not.toMatch(/Lost +nothing/)
+})
+
+test('during a run, a step gets its number when it begins, whatever its place in the forecast', async () => {
+  const night = await played(loadNamedScenario('night-shift'))
+  await night.walk(async ({ kind }) => kind === 'stop')
+  const { model } = await shownConsole(night)
+  const path = await model.dryRun(model.current().steps.assessment!, null)
+  const { done, steps } = path.dryRun.assessment
+  for (const running of steps) {
+    const numbered = runRows(stepRows(path), running).filter(({ number }) => number !== '')
+    expect(numbered.map(({ number, step }) => [number, step.id])).toEqual(
+      [...done, running].map(({ id }, index) => [String(index + 1), id]),
+    )
+  }
 })
 
 test.each([60, 80, 120])('at %i columns, the list that is approved cuts no title and no risk', async (columns) => {

@@ -16,6 +16,7 @@ import type { Look } from '../terminal/look.js'
 
 /** A row of the list of steps. The same list shows the dry run, the approval, the progress and the result. */
 export interface StepRow {
+  /** Empty for a step that a running recovery has not begun. */
   readonly number: string
   readonly step: StepSummary
   /** Null: the step is done. */
@@ -31,6 +32,19 @@ export function stepRows({ dryRun, onHosts }: DryRunPreview): StepRow[] {
   })
   const numberOf = stepNumbers(dryRun.assessment)
   return [...done, ...left].map((row) => ({ ...row, number: numberOf(row.step) }))
+}
+
+/**
+ * The rows while a recovery runs. The running step follows the done ones, and the later steps have no numbers, because
+ * the run can still reorder them. Example: a disk is read before the saves that the forecast lists first, and what is
+ * found on it adds a save.
+ */
+export function runRows(rows: readonly StepRow[], running: Pick<StepSummary, 'id'> | null): StepRow[] {
+  const done = rows.filter(({ forecast }) => forecast === null)
+  const left = rows.filter(({ forecast }) => forecast !== null).map((row) => ({ ...row, number: '' }))
+  const current = left.find(({ step }) => step.id === running?.id)
+  const begun = current === undefined ? [] : [{ ...current, number: String(done.length + 1) }]
+  return [...done, ...begun, ...left.filter((row) => row !== current)]
 }
 
 /** The columns of the list. The step that `work` is running shows its progress instead of its forecast effects. */

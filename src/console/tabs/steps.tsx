@@ -33,7 +33,7 @@ import type { ConsoleData } from '../model/console-data.js'
 import { type Look, LookContext } from '../terminal/look.js'
 import { Room } from '../terminal/screen.js'
 import { useKeys } from '../terminal/use-keys.js'
-import { type StepRow, stepColumns, stepRows, titleOf } from './step-rows.js'
+import { runRows, type StepRow, stepColumns, stepRows, titleOf } from './step-rows.js'
 
 interface StepsProps {
   readonly selection: Selection | null
@@ -54,12 +54,13 @@ export function StepsTab({ selection, show }: StepsProps) {
   const whole = steps.assessment
   const loaded = useAsync(useCallback(async () => whole && model.dryRun(whole, selection), [model, whole, selection]))
   const path = loaded.value
-  const rows = useMemo(() => (path === null ? [] : stepRows(path)), [path])
+  const listed = useMemo(() => (path === null ? [] : stepRows(path)), [path])
+  const rows = work === null ? listed : runRows(listed, work.step)
   const view = useMemo(() => path && dryRunView(path), [path])
   const ending = useMemo(() => (whole?.steps.length === 0 ? endingOf(whole) : null), [whole])
 
   const left = rows.filter(({ forecast }) => forecast !== null)
-  const current = left.find(({ step }) => step.id === work?.step?.id) ?? left[0]
+  const [current] = left
   const cursor = useCursor(rows, { keyOf, follows: current === undefined ? rows.length - 1 : rows.indexOf(current) })
   const isBrowsing = cursor.row !== undefined && cursor.row !== (current ?? rows.at(-1))
   const now = (isBrowsing ? null : stateOf(data, ending, current, look)) ?? aboutStep(cursor.row, path, loaded.problem)
@@ -80,7 +81,7 @@ export function StepsTab({ selection, show }: StepsProps) {
       ? `${counted(rows.length, 'step')} done`
       : work === null
         ? `${view.title}${scope}`
-        : `Recovering${scope}: step ${current.number} of ${rows.length}`
+        : `Recovering${scope}: step ${rows.indexOf(current) + 1} of about ${rows.length}`
   const next = current?.forecast?.step
   const canSkip = next !== undefined && canSkipStep(next)
   const hasSkipped = whole !== null && skippedStepsOf(whole.incident).length > 0
@@ -185,7 +186,7 @@ function aboutStep(row: StepRow | undefined, path: DryRunPreview | null, problem
   if (row === undefined || path === null)
     return { heading: 'Steps', body: sentences([problem ?? 'The steps are being worked out.']) }
   const when = row.forecast === null ? 'done' : row.forecast.step.state === 'ready' ? 'ready' : 'later'
-  return { heading: `Step ${row.number}, ${when}: ${titleOf(row)}`, body: sentences([row.step.reason]) }
+  return { heading: `${`Step ${row.number}`.trim()}, ${when}: ${titleOf(row)}`, body: sentences([row.step.reason]) }
 }
 
 /** What the step changes, its risks, and the command or the work by hand. */
