@@ -6,12 +6,15 @@ import { startWarnings } from '../assessment/steps/start-text.js'
 import { inspectsHost, STEP_RISK_CODES, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
 import { nodeText } from '../assessment/steps/words.js'
 import { mayLackRecords } from '../incident/ledger/ledger.js'
-import { isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
+import type { IncidentTotals } from '../incident/outcome/totals.js'
+import { findPartition } from '../kafka/cluster/partition-map.js'
+import { isZookeeperBlackout, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { mayYieldRecords } from '../kafka/replication/unknown-losses.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
 import { consumersOf } from '../recovery/drive/approval/preflight.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/ports/operator.js'
 import { consumerSection, consumerSentences, hasSkippingGroup } from './consumers.js'
+import { uncertainOf } from './cost-facts.js'
 import { type Document, type Fact, facts, section, sentences, tableOf } from './document.js'
 import { relabelled } from './figures.js'
 import { handChoices } from './hand-choices.js'
@@ -126,10 +129,11 @@ export function dryRunView(path: DryRunPreview): DryRunView {
   const obstacles = path.preflight?.obstacles ?? []
   const undecided = totals.truncated > 0 ? null : isCutShort ? 'not known yet' : undecidedText(dryRun)
   const isBlocked = obstacles.some(({ blocks }) => blocks)
-  const cost = totalFacts(totals, {
+  const words = {
     isUndecided: undecided !== null,
     ...(isBlocked && { savedLater: 'only if you fix the obstacle below' }),
-  })
+  }
+  const cost = totalFacts(totals, words)
   const isBack = totals.recovers === 0 && effects.some((effect) => effect.recovers)
   const hasPastCosts = assessment.incident.progress.partitions.some(mayLackRecords)
   const truncated: Fact = undecided === null ? cost.truncated : ['Truncated', undecided, 'unknown']
@@ -145,14 +149,16 @@ export function dryRunView(path: DryRunPreview): DryRunView {
     )
   const toSave = totals.savedBySteps > 0 && !isBlocked ? relabelled('Will be saved', cost.saved) : cost.saved
   // Beside done steps, "Lost: nothing" would deny what those have lost.
-  const liveFigures = hasPastCosts
-    ? figuresOf(
-        stillToTruncate(truncated, totals),
-        toSave,
-        relabelled('Further loss', cost.lost),
-        lostSoFarFact(incidentSummaryOf(assessment.incident.progress, assessment.reading.missingFolders)),
-      )
-    : figuresOf(truncated, toSave, cost.lost)
+  const past = hasPastCosts ? incidentSummaryOf(assessment.incident.progress, assessment.reading.missingFolders) : null
+  const liveFigures =
+    past === null
+      ? figuresOf(truncated, toSave, cost.lost)
+      : figuresOf(
+          stillToTruncate(truncated, totals),
+          toSave,
+          relabelled('Further loss', totalFacts(withoutPastLosses(totals, past.totals), words).lost),
+          lostSoFarFact(past),
+        )
   const time = sentences([path.offline && offlineTimeText(path.offline)])
   const room = sentences([saveRoomText(path)])
   // The offline time matters for the decision only if it is long. Otherwise it goes into the details.
@@ -220,6 +226,21 @@ export function dryRunView(path: DryRunPreview): DryRunView {
     notes,
     gist: [...head, ...risksOf(steps, false)],
     details,
+  }
+}
+
+/**
+ * The incident counts a lost disk as soon as it is seen, and the forecast counts it at the election that passes the disk
+ * over. That is one loss, so a partition that the incident already names is no further loss. Known offsets stay counted.
+ */
+function withoutPastLosses(totals: Totals, past: IncidentTotals): Totals {
+  const uncertain = uncertainOf(past)
+  const isLost = (one: TopicPartition): boolean => findPartition(past.lostEntirely, one) !== undefined
+  const isUnknown = (one: TopicPartition): boolean => findPartition(uncertain, one) !== undefined
+  return {
+    ...totals,
+    lostEntirely: totals.lostEntirely.filter((one) => !isLost(one)),
+    unknowable: totals.unknowable.filter((one) => !isLost(one) && !isUnknown(one)),
   }
 }
 

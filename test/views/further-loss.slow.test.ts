@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest'
+import type { Assessment } from '../../src/assessment/assessment.js'
+import { runAtOnce } from '../../src/lib/slices.js'
+import { buildDryRunPreviewInSlices } from '../../src/recovery/drive/approval/ceremony.js'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { dryRunView } from '../../src/views/dry-run.js'
+import { played } from '../cli/played.js'
+
+/** The partitions that "Lost so far" and "Further loss" name before a step. */
+function namedLosses(assessment: Assessment): string[][] {
+  const path = runAtOnce(buildDryRunPreviewInSlices(assessment, { repairCommands: null, readOnly: false }, true))
+  const figures = dryRunView(path).head.flatMap((block) => ('facts' in block ? block.facts : []))
+  return ['Lost so far', 'Further loss'].map(
+    (label) => figures.find(([own]) => own === label)?.[1].match(/[a-z]+-\d+/g) ?? [],
+  )
+}
+
+test.each([
+  ['emptied-leader', []],
+  ['designated', []],
+  ['nobody-can-serve', ['audit-0']],
+])('in %s, "Further loss" names only partitions that "Lost so far" does not', async (name, expected) => {
+  const night = await played(loadNamedScenario(name))
+  const seen: Assessment[] = []
+  await night.auto({ progress: (event) => void (event.type === 'step' && seen.push(event.assessment)) })
+  const losses = seen.map(namedLosses).filter(([past = []]) => past.length > 0)
+  expect(losses.length).toBeGreaterThan(0)
+  expect([...new Set(losses.flatMap(([, further]) => further))]).toEqual(expected)
+})
