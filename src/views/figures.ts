@@ -23,6 +23,8 @@ export interface RecordFigures {
    * something suggests that they have records which the leaders lack.
    */
   readonly unread: { readonly brokers: readonly number[]; readonly partitions: number; readonly mayHoldMore: boolean }
+  /** Those of `unread.brokers` that have run again since, so that no reading can show what they held. */
+  readonly restarted?: readonly number[]
   /** The brokers whose logs of the `unknown` partitions were lost with a disk before they could be read. */
   readonly lostOn: readonly number[]
   /** Whether the leaders are still to be chosen, so that no amount is known. */
@@ -65,8 +67,12 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
   const noNeed = isDoubted || isOpen ? 'nothing' : 'not needed'
   const noSave = isUndecided ? 'not known yet' : (figures.otherSaves ?? noNeed)
   const logs = unread.partitions === 0 ? 'logs' : counted(unread.partitions, 'partition')
+  const { restarted = [] } = figures
+  const readable = unread.brokers.filter((broker) => !restarted.includes(broker))
   const notRead = [
-    unread.brokers.length > 0 && `${logs} on ${brokerList(unread.brokers)}`,
+    readable.length > 0 && `${logs} on ${brokerList(readable)}`,
+    restarted.length > 0 &&
+      `what ${brokerList(restarted)} held before ${restarted.length === 1 ? 'it' : 'they'} restarted`,
     figures.lostOn.length > 0 && `the lost logs of ${brokerList(figures.lostOn)}`,
   ].filter(Boolean)
   return {

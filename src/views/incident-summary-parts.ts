@@ -44,7 +44,7 @@ function figuresOf(summary: IncidentSummary): Fact[] {
   return Object.values(recordFactsOf(summary))
 }
 
-function recordFactsOf({ totals, finishedAt, knownSince, folders }: IncidentSummary): RecordFacts {
+function recordFactsOf({ totals, finishedAt, knownSince, folders, restartedUnread }: IncidentSummary): RecordFacts {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
   const unknown = uncertainOf(totals)
   const shownByCommits = partitions.reduce((sum, entry) => sum + (entry.shownByCommits ?? 0), 0)
@@ -64,6 +64,7 @@ function recordFactsOf({ totals, finishedAt, knownSince, folders }: IncidentSumm
     lostEntirely,
     unknown,
     unread: { brokers, partitions: 0, mayHoldMore: false },
+    restarted: brokers.filter((id) => restartedUnread.includes(id)),
     lostOn,
     isUndecided: false,
     isOpen: finishedAt === null,

@@ -5,6 +5,7 @@ import { type OutagePeriod, outagePeriodsOf } from '../incident/outcome/outage-p
 import { earlierOutcomesOf, type Outcome, outcomeOf } from '../incident/outcome/outcome.js'
 import { type RecordWindow, recordWindowsOf, type SavedTimes } from '../incident/outcome/record-windows.js'
 import { totalsOf } from '../incident/outcome/totals.js'
+import { nodesWith } from '../incident/state/node-records.js'
 import type { Progress, StepResult, TimelineEntry } from '../incident/state/record.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { count } from '../lib/text/wording.js'
@@ -38,6 +39,8 @@ export interface IncidentSummary extends Outcome {
    */
   readonly cameOnline: number
   readonly stillOffline: number
+  /** The brokers that have run again before their logs were read. */
+  readonly restartedUnread: readonly number[]
   readonly outages: readonly OutagePeriod[]
   readonly recordWindows: readonly RecordWindow[]
   /** Oldest first. */
@@ -76,6 +79,7 @@ export function incidentSummaryOf(
     cameOnline: (progress.ledAgain ?? []).flatMap(({ partitions }) => partitions).filter((name) => !offline.has(name))
       .length,
     stillOffline: offline.size,
+    restartedUnread: nodesWith(progress, 'hasTruncated'),
     startedAt,
     knownSince: progress.lastOutageAt ?? startedAt,
     ...outcomeOf(progress, totals, now),

@@ -72,6 +72,16 @@ test.each([
   expect(summaryLines(summary).join(' ')).toContain('any other logs on broker 3 were not compared')
 })
 
+test('"Not read" tells a broker that has returned from one whose logs can still be read', () => {
+  const nodes = [
+    { id: 1, isUnread: true },
+    { id: 3, isUnread: true, hasTruncated: true },
+  ] as const
+  expect(summaryLines(incidentSummaryOf({ ...OPEN, nodes }, new Set())).join(' ')).toMatch(
+    /Not read +logs on broker 1; what broker 3 held before it restarted/,
+  )
+})
+
 const SAMPLE = watchedPartition('orders')
 const withReplicaEndingAt = (logEndOffset: number) =>
   SAMPLE.logs.map((seen) => ({ ...seen, log: { ...seen.log, logEndOffset } }))

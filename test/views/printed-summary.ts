@@ -110,7 +110,10 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ],
   ],
   'Not read': [
-    ['notRead', `nothing|(?<lists>(?:(?:logs on|the lost logs of) ${BROKERS.replace('?<brokers>', '')}(?:; )?)+)`],
+    [
+      'notRead',
+      `nothing|(?<lists>(?:(?:logs on|what|the lost logs of) ${BROKERS.replace('?<brokers>', '')}(?: held before (?:it|they) restarted)?(?:; )?)+)`,
+    ],
   ],
   Replayed: [
     [
