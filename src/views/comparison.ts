@@ -178,9 +178,9 @@ function startSentence(
     const sentence = `Do NOT start broker ${broker} yet, with ${refused}: ${objected.join('; ')}.${withNew}`
     return { sentence, token: 'danger' }
   }
-  const allowed = more.length === 0 ? `with ${disks(checks)}` : `only with ${disks(checks.slice(0, 1))}`
-  const later = keptStopped.includes(broker) ? ', but the steps do not start it yet' : ''
-  const sentence = `This partition lets broker ${broker} start ${allowed}${later}.${withNew}`
+  const allowed = disks(more.length === 0 ? checks : checks.slice(0, 1))
+  const later = keptStopped.includes(broker) ? ' Still, leave it stopped until the steps start it.' : ''
+  const sentence = `Starting broker ${broker} with ${allowed} does not endanger this partition.${withNew}${later}`
   return { sentence, token: more.length === 0 ? 'plain' : 'warning' }
 }
 

@@ -68,10 +68,10 @@ export function ChooseLeader({ assessment, partitions, onClose, onChosen }: Choo
   )
 }
 
-/** Formats a loss. It says "none known", because beside "at least 100", "unknown" would look like the worse choice. */
+/** Formats a loss. All lower bounds have one form, because "unknown" would look worse than "at least 100" beside it. */
 function costCell(loss: ShownLoss | null): Span {
-  const isNoneKnown = loss?.known === null && loss.atLeast === 0 && loss.all !== true && loss.allIn === undefined
-  return isNoneKnown ? span('unknown', 'none known') : truncationCell(loss)
+  const isLowerBound = loss?.known === null && loss.all !== true && loss.allIn === undefined
+  return isLowerBound ? span('unknown', `${count(loss.atLeast)} known, maybe more`) : truncationCell(loss)
 }
 
 function optionsOf({ recommended, brokers }: LeaderOptions, partitions: readonly TopicPartition[]): Option[] {
