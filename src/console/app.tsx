@@ -1,6 +1,4 @@
 import { type ReactElement, useContext, useEffect, useMemo, useState, useSyncExternalStore } from 'react'
-import { skippedStepsOf } from '../assessment/steps/world.js'
-import { canSkipStep } from '../recovery/drive/perform/perform.js'
 import type { Document } from '../views/document.js'
 import { sentenceLines } from '../views/layout/sentence.js'
 import { bannerLines } from './components/banner.js'
@@ -13,7 +11,9 @@ import { Incident } from './dialogs/incident.js'
 import { QuestionDialog } from './dialogs/question.js'
 import { HEADER_ROWS, Header, TABS, type Tab } from './header.js'
 import { ConsoleContext, useConsole } from './hooks/use-console.js'
+import { useNotice } from './hooks/use-notice.js'
 import type { ConsoleModel } from './model/console-model.js'
+import { skipOfferOf } from './model/skip-offer.js'
 import { DisksTab } from './tabs/disks.js'
 import { NodesTab } from './tabs/nodes.js'
 import { PartitionsTab } from './tabs/partitions.js'
@@ -22,7 +22,7 @@ import { usePartitionList } from './tabs/use-partition-list.js'
 import { type Look, LookContext } from './terminal/look.js'
 import { Area, Room, Screen } from './terminal/screen.js'
 import type { TerminalControl } from './terminal/terminal.js'
-import { useKeyPresses, useKeys } from './terminal/use-keys.js'
+import { useKeys } from './terminal/use-keys.js'
 
 interface AppProps {
   readonly model: ConsoleModel
@@ -52,11 +52,10 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
   const { width, height } = useContext(Room)
   const [tab, setTab] = useState<Tab>('Partitions')
   const [dialog, setDialog] = useState<ReactElement | null>(null)
-  const [notice, setNotice] = useState<{ readonly text: string; readonly atMs: number } | null>(null)
+  const [notice, tell] = useNotice()
   const list = usePartitionList()
   const { selection } = list
 
-  const tell = (text: string): void => setNotice({ text, atMs: performance.now() })
   const close = (): void => setDialog(null)
   const show = (title: string, document: Document): void =>
     setDialog(<Pager key={title} title={title} document={document} onClose={close} />)
@@ -72,12 +71,11 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
   }
 
   function skip(): void {
-    const [next] = steps.assessment?.steps ?? []
-    const skippable = next !== undefined && canSkipStep(next) ? next : null
-    if (steps.assessment === null || !steps.isCurrent) tell('The steps are being updated.')
-    else if (skippable !== null || skippedStepsOf(steps.assessment.incident).length > 0)
-      void model.skip(skippable, steps.assessment)
-    else tell(next === undefined ? 'No step is left.' : `Later steps are unsafe without the next one: ${next.title}`)
+    const assessment = steps.isCurrent ? steps.assessment : null
+    const offer = assessment && skipOfferOf(assessment)
+    if (assessment === null || offer === null) tell('The steps are being updated.')
+    else if (offer.kind === 'none') tell(offer.reason)
+    else void model.skip(offer.step, assessment)
   }
 
   function chooseLeader(): void {
@@ -93,8 +91,6 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: each change of `turn` closes the dialog.
   useEffect(() => setDialog(null), [turn])
 
-  // A notice answers one key, and goes with the next.
-  useKeyPresses(({ atMs }) => setNotice((shown) => (shown !== null && shown.atMs >= atMs ? shown : null)))
   useKeys({ 'ctrl-z': whenIdle(terminal.suspend) })
   useKeys(
     {
@@ -116,7 +112,7 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
 
   const isCovered = question !== null || dialog !== null
   const above = [
-    ...(notice === null ? [] : sentenceLines(notice.text, width, 'marked').slice(0, 2)),
+    ...(notice === null ? [] : sentenceLines(notice, width, 'marked').slice(0, 2)),
     ...bannerLines(
       data,
       { isOnSteps: tab === 'Steps', isCovered, width, rows: height < 30 || isCovered ? 3 : 6 },

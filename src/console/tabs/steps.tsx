@@ -3,10 +3,8 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Selection } from '../../assessment/plan/select-partitions.js'
 import { statusOf } from '../../assessment/status.js'
 import { endsByItself } from '../../assessment/steps/step.js'
-import { skippedStepsOf } from '../../assessment/steps/world.js'
 import { type Shortfall, shortfallOf, shownOutcomes } from '../../incident/outcome/outcome.js'
 import { capitalized, counted } from '../../lib/text/wording.js'
-import { canSkipStep } from '../../recovery/drive/perform/perform.js'
 import { stepProgressText } from '../../recovery/drive/ports/meter.js'
 import { commandLinesOf, type DryRunPreview } from '../../recovery/drive/ports/operator.js'
 import { type Document, sentences } from '../../views/document.js'
@@ -30,6 +28,7 @@ import { useAsync } from '../hooks/use-async.js'
 import { useConsole } from '../hooks/use-console.js'
 import { useCursor } from '../hooks/use-cursor.js'
 import type { ConsoleData } from '../model/console-data.js'
+import { skipOfferOf } from '../model/skip-offer.js'
 import { type Look, LookContext } from '../terminal/look.js'
 import { Room } from '../terminal/screen.js'
 import { useKeys } from '../terminal/use-keys.js'
@@ -83,8 +82,7 @@ export function StepsTab({ selection, show }: StepsProps) {
         ? `${view.title}${scope}`
         : `Recovering${scope}: step ${rows.indexOf(current) + 1} of about ${rows.length}`
   const next = current?.forecast?.step
-  const canSkip = next !== undefined && canSkipStep(next)
-  const hasSkipped = whole !== null && skippedStepsOf(whole.incident).length > 0
+  const skip = whole === null ? 'none' : skipOfferOf(whole).kind
   return (
     <>
       {rows.length > 0 && (
@@ -107,7 +105,7 @@ export function StepsTab({ selection, show }: StepsProps) {
           work === null && next !== undefined && ['d', 'dry run'],
           isBrowsing && ['esc', 'back to the next step'],
           ['i', 'timeline, saved records'],
-          work === null && (canSkip || hasSkipped) && ['s', canSkip ? 'skip' : 'undo skips'],
+          work === null && skip !== 'none' && ['s', skip],
           ['enter', 'details'],
           ['?', 'help'],
           work === null && ['q', 'quit'],
