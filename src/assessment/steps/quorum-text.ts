@@ -2,6 +2,7 @@ import { faultText } from '../../incident/state/start-faults.js'
 import {
   isRunning,
   isStalled,
+  isStranded,
   isUnread,
   majorityOf,
   type NodeOnHost,
@@ -66,6 +67,13 @@ const REBUILD_CAUSES: Readonly<Record<QuorumRebuild['cause'], string>> = {
   moved: 'The voters have new addresses, and the metadata log still names the former ones.',
 }
 
+/** Why a node has to stop before a rebuild. Voters with new addresses may all be running, so that cause is spelled out. */
+export function stopForRebuildText(cause: QuorumRebuild['cause'], nodes: readonly NodeOnHost[]): string {
+  const reason =
+    'The quorum has to be rebuilt, which changes the metadata log of this node. If it is a broker too, the partitions that it leads are offline until the quorum is back.'
+  return cause === 'moved' ? `${stallText(nodes)} ${reason}` : reason
+}
+
 export function rebuildWords(target: number, rebuild: QuorumRebuild): Words {
   const { cause, source, isDynamic: isAlone, cleared, formatted } = rebuild
   const { epoch, offset } = source.end
@@ -84,7 +92,7 @@ export function rebuildWords(target: number, rebuild: QuorumRebuild): Words {
 export function bootstrapAdvice({ unknownAddress }: QuorumRebuild): string[] {
   if (unknownAddress === undefined) return []
   return [
-    `The other nodes find the quorum only if their controller.quorum.bootstrap.servers has ${unknownAddress}. Add it, and once the controller runs, restart each broker that has started without it.`,
+    `The other nodes find the quorum only if their controller.quorum.bootstrap.servers has ${unknownAddress}. Add it to the settings of each node.`,
   ]
 }
 
@@ -106,7 +114,7 @@ export function addVoterWords(id: number, change: VoterChange | null): Words {
   }
 }
 
-/** What the hosts show of why the voters elect no leader, in sentences. Empty if they show nothing. */
+/** What the hosts show of why the voters elect no leader, or why the brokers do not find it, in sentences. Empty if they show nothing. */
 export function stallText(nodes: readonly NodeOnHost[] = []): string {
   const moved = nodes.flatMap(({ id, controller: { listener = null, movedFrom } = {} }) =>
     listener === null || movedFrom === undefined
@@ -120,8 +128,23 @@ export function stallText(nodes: readonly NodeOnHost[] = []): string {
   return [
     ...(isStalled(nodes) ? ['A majority of the voters runs, and has elected no leader so far.'] : []),
     ...moved,
+    ...strandedText(nodes),
     ...(first === undefined ? [] : [`The log of node ${first.id} repeats: ${first.quote}.`]),
   ].join(' ')
+}
+
+function strandedText(nodes: readonly NodeOnHost[]): string[] {
+  const brokers = isStalled(nodes) ? [] : nodes.filter(isStranded).map(({ id }) => id)
+  const controllers = nodes.flatMap((node) => (node.isVoter && isRunning(node) && node.controller) || [])
+  const addresses = controllers.flatMap(({ listener }) => (listener === null ? [] : formatAddress(listener)))
+  if (brokers.length === 0 || addresses.length === 0) return []
+  const isListed = controllers.some(({ isBootstrap }) => isBootstrap)
+  return [
+    `The metadata log of ${brokerList(brokers)} has only former addresses of the controllers.`,
+    ...(isListed
+      ? []
+      : [`Add ${addresses.join(', ')} to controller.quorum.bootstrap.servers in the settings of each node.`]),
+  ]
 }
 
 function startWords({ node, stops }: NonNullable<Restore['start']>): Words {

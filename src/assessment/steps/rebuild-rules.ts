@@ -15,7 +15,8 @@ import {
 import { isDynamic } from '../../kafka/cluster/voter-set.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { isAccountedFor, isDeclaredLost } from './host-rules.js'
-import { stopControllers } from './restart-rules.js'
+import { stopForRebuildText } from './quorum-text.js'
+import { stopNodesForQuorum } from './restart-rules.js'
 import type { ProposedStep, QuorumRebuild, QuorumRestoreBlocker } from './step.js'
 import type { World } from './world.js'
 
@@ -26,6 +27,10 @@ import type { World } from './world.js'
  *
  * A node that does not answer may have a later copy, or may vote at this moment, and an empty directory may be a volume
  * that is not mounted. So the operator has to declare each such node. Only new addresses leave the brokers' copies out.
+ *
+ * Every copy has to be a prefix of the best one, unless it is a rival: another history without a topic of its own. Those
+ * are saved and moved out. Example: two of three voters were formatted again, and have elected each other. Starting the
+ * third would not do, because a broker that has seen a higher epoch of theirs ignores any leader of a lower one.
  */
 export function rebuildSteps(
   world: World,
@@ -40,7 +45,9 @@ export function rebuildSteps(
   const questions = silent.flatMap((node) => questionAbout(world, node) ?? [])
   if (questions.length > 0) return questions
   if (silent.length > 0) return silent.some(({ process }) => process === null) ? 'unreadVoter' : []
-  if (nodes.some(({ partsAt }) => partsAt !== undefined) || unusableLongerCopies(nodes).length > 0) return 'forked'
+  const rivals = nodes.filter(({ standing, process }) => standing === 'rival' && process !== null)
+  const hasParted = nodes.some((node) => node.partsAt !== undefined && !rivals.includes(node))
+  if (hasParted || unusableLongerCopies(nodes).length > 0) return 'forked'
 
   const isDynamicQuorum = isDynamic(nodes.flatMap(({ entry }) => entry ?? []))
   const voters = nodes.filter(({ isVoter }) => isVoter)
@@ -52,13 +59,15 @@ export function rebuildSteps(
   // The members of a static quorum are in every node's settings, so a majority of them has to return.
   const byHand = voters.filter(({ id, process }) => process === null && brokerDisksLookup(world.incident)(id).returns)
   if (target === undefined || (!isDynamicQuorum && candidates.length + byHand.length < majorityOf(nodes))) return []
-  const cleared = voters.filter(
-    (node) =>
-      node !== target && node.log !== null && (node.log.isDamaged || (isDynamicQuorum && node.problem === null)),
-  )
-  const stops = stopControllers(world, [target, ...cleared], () => STOP_REASON)
+  const isOutdated = ({ isVoter, log, problem }: NodeOnHost): boolean =>
+    isVoter && log !== null && (log.isDamaged || (isDynamicQuorum && problem === null))
+  const cleared = nodes.filter((node) => node !== target && (isOutdated(node) || rivals.includes(node)))
+  const stops = stopNodesForQuorum(world, [target, ...cleared], () => stopForRebuildText(cause, nodes))
   const unreached = voters.flatMap(({ id, process }) => (process === null ? id : []))
-  const accept = cause === 'moved' && unreached.length === 0 ? [] : (['staleMetadata'] as const)
+  const accept = [
+    ...(cause === 'moved' && unreached.length === 0 ? [] : (['staleMetadata'] as const)),
+    ...(rivals.length === 0 ? [] : (['unprovenRemedy'] as const)),
+  ]
   // No node is stopped for a rebuild whose risk is not accepted.
   if (stops.length > 0) return stops.map((stop) => ({ ...stop, accept: [...(stop.accept ?? []), ...accept] }))
   const rebuild: QuorumRebuild = {
@@ -68,23 +77,14 @@ export function rebuildSteps(
     cleared: cleared.map(({ id }) => id),
     formatted: usable.flatMap(({ id, disk }) => (disk === 'blank' ? id : [])),
     unreached,
-    ...(isDynamicQuorum && unknownAddressOf(target, nodes)),
+    ...(isDynamicQuorum && unknownAddressOf(target)),
   }
   return [{ action: { kind: 'rebuildQuorum', broker: target.id, ...rebuild }, partitions: [], accept }]
 }
 
-/** A running broker keeps the addresses with which it started, whatever its settings say now. */
-function unknownAddressOf(
-  { controller }: NodeOnHost,
-  nodes: readonly NodeOnHost[],
-): Pick<QuorumRebuild, 'unknownAddress'> {
-  const hasRunningBroker = nodes.some((node) => node.isBroker && node.process !== 'stopped')
-  const isKnown = controller?.isBootstrap && !(controller.movedFrom && hasRunningBroker)
-  return isKnown || !controller?.listener ? {} : { unknownAddress: formatAddress(controller.listener) }
+function unknownAddressOf({ controller }: NodeOnHost): Pick<QuorumRebuild, 'unknownAddress'> {
+  return controller?.isBootstrap || !controller?.listener ? {} : { unknownAddress: formatAddress(controller.listener) }
 }
-
-const STOP_REASON =
-  'The quorum has to be rebuilt, which changes the metadata log of this node. If it is a broker too, the partitions that it leads are offline until the quorum is back.'
 
 function causeOfRebuild(world: World, nodes: readonly NodeOnHost[], source: NodeOnHost): QuorumRebuild['cause'] | null {
   const [voters, needed] = [nodes.filter(({ isVoter }) => isVoter), majorityOf(nodes)]
@@ -93,16 +93,22 @@ function causeOfRebuild(world: World, nodes: readonly NodeOnHost[], source: Node
   if (whole.some(({ log }) => byLogEnd(log, source.log) > 0)) return null
   if (betterCopyOf(nodes) !== undefined) return 'betterCopy'
   if (!isDynamic(voters.flatMap(({ entry }) => entry ?? []))) {
-    const sound = voters.filter((node) => node.log?.isDamaged !== true && canReturn(world, node))
-    const hasDamage = voters.some(({ log }) => log?.isDamaged)
-    return hasDamage && sound.length < needed ? 'lostVoters' : null
+    const sound = voters.filter((node) => !hasUnusableLog(node) && canReturn(world, node))
+    return voters.some(hasUnusableLog) && sound.length < needed ? 'lostVoters' : null
   }
   const voting = whole.filter((node) => canReturn(world, node))
   if (voting.length < needed) return 'lostVoters'
-  // A voter at a new address can still ask the others for their votes, and its leader then records that address.
-  const reachable = voting.filter(({ controller }) => controller?.movedFrom === undefined)
+  // A voter at a new address is not asked for its vote, but it can ask the others, and its leader then records that
+  // address. No voter votes for a log that is shorter than its own.
+  const votesFor = (candidate: NodeOnHost) => (node: NodeOnHost) =>
+    node === candidate || (node.controller?.movedFrom === undefined && byLogEnd(node.log, candidate.log) <= 0)
+  const canElect = voting.some((candidate) => voting.filter(votesFor(candidate)).length >= needed)
   const works = hasMajorityRunning(nodes) && !isStalled(nodes)
-  return reachable.length < needed - 1 && !works ? 'moved' : null
+  return canElect || works ? null : 'moved'
+}
+
+function hasUnusableLog({ log, standing }: NodeOnHost): boolean {
+  return log?.isDamaged === true || standing === 'rival'
 }
 
 function isSilent(node: NodeOnHost): boolean {
@@ -136,19 +142,20 @@ export function questionAbout(world: World, { id, isBroker, process, problem }: 
 function byFitness(a: NodeOnHost, b: NodeOnHost): number {
   const isFound = ({ controller }: NodeOnHost): number => Number(controller?.isBootstrap === true)
   const serves = (node: NodeOnHost): number => Number(node.isBroker && isRunning(node) && !hasWholeLog(node))
-  const wholeLogOf = ({ log }: NodeOnHost) => (log?.isDamaged ? null : log)
+  const wholeLogOf = (node: NodeOnHost) => (hasUnusableLog(node) ? null : node.log)
   return isFound(b) - isFound(a) || serves(a) - serves(b) || byLogEnd(wholeLogOf(b), wholeLogOf(a)) || a.id - b.id
 }
 
 /** A node as the forecast expects it after the rebuild on `target`. */
 export function nodeAfterRebuild(
-  { standing: _, hasNewerTopics: __, disk, ...node }: NodeOnHost,
+  { standing: _, hasNewerTopics: __, partsAt: ___, disk, ...node }: NodeOnHost,
   target: number,
   { source, isDynamic: isAlone, cleared, formatted }: QuorumRebuild,
 ): NodeOnHost {
   if (node.id === target) {
     const log = { epoch: source.end.epoch + 1, offset: source.end.offset + 1, isDamaged: false }
-    const controller = { listener: node.controller?.listener ?? null }
+    const { listener = null, isBootstrap } = node.controller ?? {}
+    const controller = { listener, ...(isBootstrap && { isBootstrap }) }
     return { ...node, isVoter: true, log, isCurrent: true, problem: null, standing: 'best', controller }
   }
   const left = cleared.includes(node.id) ? withoutMetadata(node) : node

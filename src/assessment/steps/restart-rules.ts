@@ -19,10 +19,10 @@ export function holdRestartingNodes(world: World): ProposedStep[] {
 }
 
 /**
- * Stops those of these controllers that run. A broker without a quorum waits minutes for its controlled shutdown, so a
- * combined node may have to be killed. That loses no record, since its host keeps running.
+ * Stops those of these nodes that run. A broker without a quorum waits minutes for its controlled shutdown, so it may
+ * have to be killed. That loses no record, since its host keeps running.
  */
-export function stopControllers(
+export function stopNodesForQuorum(
   world: World,
   nodes: readonly NodeOnHost[],
   reasonOf: (node: NodeOnHost) => string,

@@ -1,4 +1,5 @@
-import { nodeStateOf } from '../../incident/nodes/node-state.js'
+import { nodeStateOf, SILENCE_MS } from '../../incident/nodes/node-state.js'
+import { lastStopOrStartOf } from '../../incident/nodes/restart-holds.js'
 import type { StepResult } from '../../incident/state/record.js'
 import { isRemediable, type StartFault } from '../../incident/state/start-faults.js'
 import {
@@ -11,6 +12,7 @@ import {
   isRivalController,
   isRunning,
   isStalled,
+  isStranded,
   isUnread,
   majorityOf,
   type NodeOnHost,
@@ -26,7 +28,7 @@ import {
 } from './host-rules.js'
 import { stallText } from './quorum-text.js'
 import { questionAbout, rebuildSteps } from './rebuild-rules.js'
-import { stopControllers } from './restart-rules.js'
+import { stopNodesForQuorum } from './restart-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { type ProposedStep, type QuorumRestoreBlocker, STALLED_QUORUM_KEY, stepKey } from './step.js'
 import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
@@ -60,7 +62,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
   if (nodes.some(({ standing }) => standing === 'fork')) return [blockedQuorumStep(world, nodes, 'forked')]
   const rivals = nodes.filter(isRivalController)
-  const stops = stopControllers(
+  const stops = stopNodesForQuorum(
     world,
     rivals,
     ({ problem }) => `It endangers the cluster's metadata, because ${problem}.`,
@@ -71,7 +73,9 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     return [blockedQuorumStep(world, nodes, 'noElection')]
   const hasMajority = hasMajorityRunning(nodes)
   const starting = brokersStartingUnasked(world, nodes)
-  const waitForBroker = hasMajority ? waitUntilStarted(world, starting) : null
+  const rebuild = rebuildSteps(world, nodes)
+  const isRebuildDue = typeof rebuild !== 'string' && rebuild.length > 0
+  const waitForBroker = hasMajority && !isRebuildDue ? waitUntilStarted(world, starting) : null
   if (waitForBroker !== null) return [waitForBroker]
   if (nodes.length === 1) return []
 
@@ -84,7 +88,6 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     .filter((node) => node.isVoter || rivals.includes(node))
     .filter((node) => node.process === 'stopped' && node !== atWork && lastStartOf(world, node) !== 'begun')
     .flatMap((node) => disksOf(world, node) ?? [])
-  const rebuild = rebuildSteps(world, nodes)
   const isFormattedByRebuild = ({ id }: BrokerWithDisks): boolean =>
     rebuild.length > 0 && nodes.some((node) => node.id === id && node.disk === 'blank' && !node.isBroker)
   const looks = stopped
@@ -97,7 +100,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   const needsRemedyFirst = (node: NodeOnHost): boolean =>
     obstaclesOf(world, node).some((fault) => fault.code === 'held' || (fault.code === 'noMeta' && rebuild.length > 0))
   const remedies = nodes
-    .filter((node) => rivals.includes(node) || (node.isVoter && needsRemedyFirst(node)))
+    .filter((node) => (rivals.includes(node) && !isRebuildDue) || (node.isVoter && needsRemedyFirst(node)))
     .flatMap((node) => remedyOf(world, node) ?? fixOfObstacles(world, node) ?? [])
   if (remedies.length > 0) return remedies
   if (typeof rebuild === 'string') return [blockedQuorumStep(world, nodes, rebuild)]
@@ -122,9 +125,11 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     const [fix] = next === 'tooFewVoters' ? voters.flatMap((node) => fixOfObstacles(world, node) ?? []) : []
     return [fix ?? blockedQuorumStep(world, nodes, next)]
   }
+  const stranded = stopStrandedBrokers(world, nodes, counted)
+  if (stranded.length > 0) return stranded
   // The restart of a voter as a broker interrupts the quorum for a moment.
-  const problem =
-    atWork === undefined && isStalled(nodes) && !world.settled.has(STALLED_QUORUM_KEY) ? stallText(nodes) : undefined
+  const isStuck = (atWork === undefined && isStalled(nodes)) || nodes.some(isStranded)
+  const problem = isStuck && !world.settled.has(STALLED_QUORUM_KEY) ? stallText(nodes) : undefined
   const wait: ProposedStep = {
     action: { kind: 'wait', until: 'fenced', broker: null, ...(problem && { problem }) },
     partitions: [],
@@ -136,6 +141,31 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   const isElected = (hasMajorityRunning(found) && problem === undefined) || atWork !== undefined
   return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
 }
+
+/**
+ * Stops the brokers that only a restart can lead to the running `voters`. A broker keeps the controllers' addresses with
+ * which it started, and nothing shows whether those include the new ones, so it first gets time to find the quorum.
+ * It keeps serving until the settings name a voter, because its next start would fail.
+ *
+ * All of them stop before any starts. The quorum has fenced them without their knowing, so a restarted broker could
+ * become the leader of a partition that another one still leads.
+ */
+function stopStrandedBrokers(
+  world: World,
+  nodes: readonly NodeOnHost[],
+  voters: readonly NodeOnHost[],
+): ProposedStep[] {
+  const hasRunLongEnough = ({ id }: NodeOnHost): boolean => {
+    const startedAt = lastStopOrStartOf(world.incident.progress, id)?.at.getTime() ?? Number.NEGATIVE_INFINITY
+    return world.isForecast || world.reading.snapshot.readAt.getTime() - startedAt >= SILENCE_MS
+  }
+  const isDue =
+    !isStalled(nodes) && voters.some((node) => node.controller?.isBootstrap) && voters.every(hasRunLongEnough)
+  return isDue ? stopNodesForQuorum(world, nodes.filter(isStranded), () => STRANDED_REASON) : []
+}
+
+const STRANDED_REASON =
+  'It looks for the controllers at their former addresses until it is restarted. Its partitions are offline until later steps start the brokers again.'
 
 /** A voter as the rules for disks take it. Undefined for a dedicated controller that is not known to be stopped. */
 function disksOf(world: World, node: NodeOnHost): BrokerWithDisks | undefined {

@@ -226,7 +226,19 @@ function isRival(metadata: MetadataFacts, facts: BrokerFacts): boolean {
   if (layout?.config?.isController !== true) return false
   const node = { id: broker, directoryId: metadataDir?.meta?.directoryId ?? null }
   const entries = voters?.map((id) => ({ id }))
-  return hasRivalHistory(metadata, facts) || (entries !== undefined && hasRivalVoters(node, metadata.voters, entries))
+  const hasOtherVoters = entries !== undefined && hasRivalVoters(node, metadata.voters, entries)
+  return hasRivalHistory(metadata, facts) || hasOtherVoters || sharesNoTopicWithQuorum(metadata, facts)
+}
+
+/**
+ * Whether both this copy and the running quorum have topics, and have none in common. Brokers report only the quorum's
+ * present epoch, which cannot tell two histories apart. Example: two of three voters were formatted again, and a producer
+ * has created its topic again. The third has the real metadata, which it would truncate to nothing at its start.
+ */
+function sharesNoTopicWithQuorum({ topics }: MetadataFacts, facts: BrokerFacts): boolean {
+  const own = [...(topics ?? [])].flatMap(([id, fate]) => (fate === 'deleted' ? [] : id))
+  const hasBoth = own.length > 0 && facts.topicIds.size > 0 && !facts.topicIds.has(null)
+  return isBesideQuorum(facts) && facts.hasAllPartitions && hasBoth && !own.some((id) => facts.topicIds.has(id))
 }
 
 function hasRivalHistory({ epochs }: MetadataFacts, { hasRivalMetadata, quorumEpochs }: BrokerFacts): boolean {

@@ -51,6 +51,8 @@ export interface NodeOnHost {
   readonly hasNewerTopics?: true
   /** Set if its disk is not formatted and has no metadata log, or is of another cluster. A wrong mount looks the same. */
   readonly disk?: 'blank' | 'foreign'
+  /** Set if its copy names the voters of a dynamic quorum, and no controller on the hosts has one of their addresses. */
+  readonly hasOnlyFormerAddresses?: true
   /** Its entry in the voter set. */
   readonly entry?: VoterEntry
   /** Present if its settings give it the controller role, whether or not it is a voter. */
@@ -87,6 +89,11 @@ export function isUnread({ process, isVoter, log }: NodeOnHost): boolean {
 /** Whether the node's start, or its further run, could give the cluster another history or a second quorum. */
 export function isRivalController({ standing, controller }: NodeOnHost): boolean {
   return standing === 'rival' && controller !== undefined
+}
+
+/** Whether it is a dedicated broker that serves, and has not found the controllers at their new addresses. */
+export function isStranded({ process, controller, hasOnlyFormerAddresses }: NodeOnHost): boolean {
+  return process === 'serving' && controller === undefined && hasOnlyFormerAddresses === true
 }
 
 /** The node once its metadata log is moved out. */

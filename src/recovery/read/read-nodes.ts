@@ -418,10 +418,15 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
     ),
   )
   const staticOf = staticSettingsOf(found)
+  const controllers = new Map(
+    found.flatMap((node) =>
+      hasControllerRole(node.settings.values) ? [[node.id, controllerOf(node, voters, found)]] : [],
+    ),
+  )
   const nodes = [...ids].map((id): NodeOnHost => {
     const node = found.find((one) => one.id === id)
     const registered = image?.brokers.find((broker) => broker.id === id)
-    const entry = voters.find((voter) => voter.id === id)
+    const [entry, controller] = [voters.find((voter) => voter.id === id), controllers.get(id)]
     const isOwn = node !== undefined && hasBrokerRole(node.settings.values) && canSetRoles(node.settings)
     const seen = {
       id,
@@ -433,8 +438,10 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
       isFencedSoon: registered?.fenced === false && image?.fencesUnasked === true,
       ...(node !== undefined && diskOf(node, clusterId)),
       ...(entry && { entry }),
-      ...(node !== undefined &&
-        hasControllerRole(node.settings.values) && { controller: controllerOf(node, voters, found) }),
+      ...(controller && { controller }),
+      ...(namesNoneOf([...controllers.values()], node?.log.voters ?? null) && {
+        hasOnlyFormerAddresses: true as const,
+      }),
       metadataDir: node?.metadataDir ?? null,
       rolesFile: isOwn && node.metadataDir !== null ? node.settings.file : null,
       ...(image?.configs.uncleanOf([id], staticOf) === false && { hasUncleanOff: true as const }),
@@ -479,6 +486,14 @@ function controllerOf(
         process === null || controllerAddressesIn(settings.values).includes(formatAddress(listener)),
     )
   return { listener, ...(isBootstrap && { isBootstrap }), ...(hasMoved && isDynamic(voters) && { movedFrom: listed }) }
+}
+
+/** Whether these are the voters of a dynamic quorum, and all of the controllers are known to listen elsewhere. */
+function namesNoneOf(controllers: readonly ControllerOnHost[], voters: MetadataLog['voters']): boolean {
+  const addresses = (voters ?? []).flatMap(({ listeners }) => listeners.map(formatAddress))
+  const isElsewhere = ({ listener }: ControllerOnHost): boolean =>
+    listener !== null && !addresses.includes(formatAddress(listener))
+  return isDynamic(voters) && addresses.length > 0 && controllers.length > 0 && controllers.every(isElsewhere)
 }
 
 /** A working quorum appends twice a second, so after one such pause and a follower's fetch its voters have a new batch. */

@@ -3,7 +3,7 @@ import { quorumRecoverySteps } from '../../../src/assessment/steps/voter-rules.j
 import { worldOf } from '../../../src/assessment/steps/world.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../../src/incident/state/record.js'
-import type { NodeOnHost } from '../../../src/kafka/cluster/nodes.js'
+import type { ControllerOnHost, NodeOnHost } from '../../../src/kafka/cluster/nodes.js'
 import { snapshotOf } from '../repair/night.js'
 import { observedNight } from '../repair/night-guide.js'
 
@@ -31,6 +31,16 @@ const moved = (id: number, more: Partial<NodeOnHost> = {}) =>
     ...more,
   })
 
+const stalled = (id: number, more: Partial<NodeOnHost> = {}) =>
+  moved(id, { process: 'starting', controller: { ...moved(id).controller!, isStalled: true }, ...more })
+const unmoved = (id: number, more: Partial<NodeOnHost> = {}) => moved(id, { controller: { listener }, ...more })
+const SHORTER = { log: { epoch: 1, offset: 9, isDamaged: false }, isCurrent: false }
+const RIVAL = { standing: 'rival', partsAt: 0, isCurrent: false, problem: 'its metadata log parts' } as const
+const LATER_RIVAL = { ...RIVAL, log: { epoch: 7, offset: 5, isDamaged: false } }
+const stranded = node(1, { hasOnlyFormerAddresses: true })
+const rebuilt = (more: Partial<ControllerOnHost>) =>
+  unmoved(101, { ...RUNS, standing: 'best', controller: { listener, ...more } })
+
 test.each<[string, NodeOnHost[], string | undefined]>([
   ['are rebuilt if a broker is ahead of them all', [ahead(), node(101), node(102), node(103)], 'rebuildQuorum 101'],
   ['are rebuilt if a broker is ahead of the only one', [ahead(), node(101)], 'rebuildQuorum 101'],
@@ -51,6 +61,33 @@ test.each<[string, NodeOnHost[], string | undefined]>([
     [moved(101, { standing: 'best' }), moved(102), node(103, UNREAD)],
     'declare 103',
   ],
+  [
+    'are started if one that has moved can get the vote of one that has not',
+    [moved(101, { standing: 'best' }), moved(102), unmoved(103)],
+    'restoreQuorum',
+  ],
+  [
+    'are rebuilt if the only one that has not moved would vote for no other',
+    [moved(101, SHORTER), moved(102, SHORTER), unmoved(103, { standing: 'best' })],
+    'rebuildQuorum 103',
+  ],
+  [
+    'are stopped, and not awaited as brokers, if they run at new addresses',
+    [stalled(101, { standing: 'best' }), stalled(102), stalled(103)],
+    'stop 101',
+  ],
+  [
+    'are rebuilt if most have another history',
+    [node(101, LATER_RIVAL), node(102, LATER_RIVAL), node(103, { standing: 'best' })],
+    'rebuildQuorum 103',
+  ],
+  [
+    'are rebuilt once a broker that follows the other history is stopped',
+    [node(1, RIVAL), node(101, RIVAL), node(102, RIVAL), node(103, { standing: 'best' })],
+    'stop 1',
+  ],
+  ['need the stop of a broker that has their former addresses', [stranded, rebuilt({ isBootstrap: true })], 'stop 1'],
+  ['leave that broker running until its settings name them', [stranded, rebuilt({})], undefined],
 ])('voters with whole logs %s', (_, nodes, expected) => {
   const { reading } = observedNight(
     snapshotOf({

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { encodeMetadataRecord, metadataRecord } from '../../../src/kafka/protocol/metadata-log/record-frame.js'
 import { batchAt } from '../../hosts/metadata-log.js'
 import { type DiskFiles, fileAt } from '../log-dir/made-disk.js'
-import { type Case, judged, logFiles, OTHER_ID } from './judged-disk.js'
+import { type Case, judged, logFiles, OTHER_ID, TOPIC_ID } from './judged-disk.js'
 
 const FOLDER = '__cluster_metadata-0'
 const SNAPSHOT = `${FOLDER}/${'100'.padStart(20, '0')}-0000000001.checkpoint`
@@ -104,6 +104,17 @@ describe('the folder of a topic that the voters do not know', () => {
   ])('shows that metadata is lost if %s', async (_, files, day) => {
     expect(await codesOf(files, day)).toContain('metadataLost')
   })
+})
+
+test.each([
+  ['is a rival if it shares no topic with it', [OTHER_ID], ['rivalMetadata']],
+  ['is no rival if it has one topic that was deleted since', [OTHER_ID, TOPIC_ID], []],
+  ['is no rival if it has no topic yet', [], []],
+])("a voter's copy beside a working quorum %s", async (_, ids, codes) => {
+  const topics = ids.map((topicId) => encodeMetadataRecord(metadataRecord('Topic', { name: topicId, topicId })))
+  const expected = { quorumEpochs: new Map([[5, null]]) }
+  const { findings } = await judged({ a: segment(0, NO_OP, ...topics), config: VOTER, expected })
+  expect(findings.map(({ code }) => code)).toEqual(codes)
 })
 
 test.each([

@@ -1,6 +1,16 @@
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
+import { unwrapped } from '../../cli/played.js'
 import { startSshServer } from '../../system/ssh/ssh-server.js'
 import { autoWithPerson } from '../guided/auto.js'
 import { saveProfile } from '../guided/host-commands.js'
@@ -89,10 +99,15 @@ export async function quorumSite({ hasTls = false, ...options }: ClusterOptions 
   const voters = combined ? brokers : kafka.controllers.map(({ id }) => id)
   const controller = (node: number) => kafka.controllers.find(({ id }) => id === node)!.process
   const robot = await stage.robot(['--profile', 'site'])
-  // Dedicated brokers have no commands, so a step that stops or starts one fails the test.
+  // A step that stops or starts a dedicated broker fails the test, until the controllers get new addresses.
+  const restartable = new Set(combined ? brokers : [])
   const commands = {
-    stop: async (id: number) => (combined ? kafka.broker(id).stop() : controller(id).end('SIGTERM')),
-    start: async (id: number) => (combined ? kafka.broker(id).launch() : controller(id).launch('start')),
+    async stop(id: number) {
+      if (!restartable.has(id)) return controller(id).end('SIGTERM')
+      // Without a quorum, the program would wait 30 s before it kills the broker itself.
+      return combined ? kafka.broker(id).stop() : kafka.broker(id).kill()
+    },
+    start: (id: number) => (restartable.has(id) ? kafka.broker(id).launch() : controller(id).launch('start')),
   }
   await saveProfile(robot.home, 'site', kafka.bootstrapServers, commands, {
     hostPrefix: ssh.prefix,
@@ -119,6 +134,11 @@ export async function quorumSite({ hasTls = false, ...options }: ClusterOptions 
   const status = async () => JSON.parse((await robot.run('status', '--json')).stdout)
   const kill = (...ids: number[]) =>
     Promise.all(ids.map((id) => (combined ? kafka.broker(id).kill() : controller(id).end('SIGKILL'))))
+  const settingsOf = (id: number) => join(homeOf(id), 'server.properties')
+  const editSettings = (change: (text: string) => string) => {
+    for (const file of new Set([...voters, ...brokers].map(settingsOf)))
+      writeFileSync(file, change(readFileSync(file, 'utf8')))
+  }
   return {
     kafka,
     robot,
@@ -129,6 +149,21 @@ export async function quorumSite({ hasTls = false, ...options }: ClusterOptions 
     addTopic,
     status,
     kill,
+    settingsOf,
+    editSettings,
+
+    /** Kills the voters of a dynamic quorum, and gives them new ports in the settings of all nodes. */
+    async moveVoters() {
+      await kill(...voters)
+      const former = /quorum\.bootstrap\.servers=(.*)/.exec(readFileSync(settingsOf(1), 'utf8'))![1]!.split(',')
+      const ports = await freePorts(former.length)
+      editSettings((text) => former.reduce((all, at, index) => all.replaceAll(at, `127.0.0.1:${ports[index]}`), text))
+      for (const id of brokers) restartable.add(id)
+    },
+
+    /** Waits until `status` says this. */
+    untilStatusSays: (text: RegExp) =>
+      expect.poll(async () => unwrapped((await robot.run('status')).stdout), { timeout: 60_000 }).toMatch(text),
 
     /** A leader that has lost its followers goes on answering for some seconds. */
     untilQuorumIsLost: () => expect.poll(async () => (await status()).nodes, { timeout: 60_000 }).toBeTruthy(),

@@ -2,8 +2,9 @@ import { randomUUID } from 'node:crypto'
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
+import { unwrapped } from '../../cli/played.js'
 import { contentsOf } from '../../hosts/on-hosts.js'
-import { freePorts } from '../harness/free-ports.js'
+import { DeleteTopics } from '../harness/rpcs.js'
 import { until } from '../harness/until.js'
 import { quorumSite } from './quorum-site.js'
 
@@ -84,7 +85,7 @@ export function testRebuilds(version: string): void {
         cpSync(join(logDirs[0]!, name), join(copy, name), { recursive: true })
       return ['--metadata-copy', copy]
     })
-    const here = ['--host-prefix', 'env', '--server-properties', join(site.homeOf(100), 'server.properties')]
+    const here = ['--host-prefix', 'env', '--server-properties', site.settingsOf(100)]
     await robot.succeed('recover', '--yes', '--accept', 'staleMetadata', '--disks', '100=emptied', ...here, ...copies)
     await site.expectWhole()
     await expectNoFailedWrite()
@@ -97,26 +98,46 @@ export function testRebuilds(version: string): void {
     expect(await site.recover('lost majority')).toContain('Rebuild the quorum on node 1')
     await site.expectWhole()
 
-    await site.kill(1, 2, 3)
-    const files = site.voters.map((id) => join(site.homeOf(id), 'server.properties'))
-    const former = /quorum\.bootstrap\.servers=(.*)/.exec(readFileSync(files[0]!, 'utf8'))![1]!.split(',')
-    const ports = await freePorts(former.length)
-    const moved = (text: string) =>
-      former.reduce((all, at, index) => all.replaceAll(at, `127.0.0.1:${ports[index]}`), text)
-    for (const file of files) writeFileSync(file, moved(readFileSync(file, 'utf8')))
+    await site.moveVoters()
     expect(await site.recover('new addresses')).toContain('Rebuild the quorum')
     await site.expectWhole()
   })
 
-  test('combined nodes of a static quorum: two have damaged logs', async () => {
+  test('combined nodes of a static quorum: two have damaged logs; no vote is allowed; two outvote the third', async () => {
     const site = await quorumSite({ version, combined: true })
     await site.kill(1, 2, 3)
     for (const id of [1, 2]) damageLog(site.metadataDirOf(id))
     expect(await site.recover('damaged majority')).toContain('Rebuild the quorum on node 3')
     await site.expectWhole()
+
+    // The authorizer does not know the voters, and refuses each of their requests.
+    const { kafka, robot } = site
+    const recoverUnattended = async () =>
+      unwrapped((await robot.run('recover', '--yes', '--accept', 'unprovenRemedy,staleMetadata')).stdout)
+    const allSettings = () => site.voters.map((id) => readFileSync(site.settingsOf(id), 'utf8'))
+    await site.kill(1, 2, 3)
+    site.editSettings((text) => text.replace('User:ANONYMOUS', 'User:admin'))
+    const refusing = allSettings()
+    for (const node of kafka.brokers) await node.launch()
+    await site.untilStatusSays(/Fix what keeps the voters/)
+    expect(await recoverUnattended()).toMatch(/The log of node \d repeats: .+AuthorizerNotReady/)
+    expect(allSettings()).toEqual(refusing)
+    await site.kill(1, 2, 3)
+    site.editSettings((text) => text.replace('User:admin', 'User:ANONYMOUS'))
+
+    // Two nodes are formatted again, and elect each other. While they have a topic too, only the operator can choose.
+    await site.replace(2, 3)
+    await Promise.all([2, 3].map((id) => kafka.broker(id).start({ format: true })))
+    await site.untilStatusSays(/the quorum lacks topics of the cluster/i)
+    await kafka.createTopic('first', [[2]])
+    expect(await recoverUnattended()).toContain('Choose which history of the metadata to keep')
+    expect(kafka.broker(1).isRunning).toBe(false)
+    await kafka.broker(2).ask(DeleteTopics, { topicNames: ['first'], timeoutMs: 30_000 })
+    expect(await site.recover('outvoted')).toContain('rebuilt the quorum on node 1 from that of node 1')
+    await site.expectWhole()
   })
 
-  test('beside a working quorum, one voter gets a blank disk; then the log of another is damaged', async () => {
+  test('beside a working quorum, one voter gets a blank disk, and another a damaged log; then all move', async () => {
     const site = await quorumSite({ version, controllers: 3, dynamic: true })
     const untilDown = (node: number) =>
       expect
@@ -132,6 +153,12 @@ export function testRebuilds(version: string): void {
     damageLog(site.metadataDirOf(101))
     await untilDown(101)
     await site.recover('damaged log')
+    await site.expectWhole()
+
+    await site.moveVoters()
+    for (const id of site.voters) await site.controller(id).launch('start')
+    await site.untilStatusSays(/elected no leader.+Node 100 listens at \S+, but the metadata log names/)
+    expect(await site.recover('new addresses')).toMatch(/rebuilt the quorum.+Stop node 1\..+Stop node 2\./)
     await site.expectWhole()
   })
 

@@ -4,7 +4,7 @@ import { TransportError } from '../../protocol/transport/transport-error.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../connections.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage, RegisteredBroker } from '../controllers/replay/image.js'
-import { isRivalController, type NodeOnHost } from '../nodes.js'
+import { isRivalController, isStranded, type NodeOnHost } from '../nodes.js'
 import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
 import { MixedClustersError } from '../servers-by-cluster.js'
 import type { ClusterSession, Silence } from '../session.js'
@@ -100,7 +100,7 @@ export class Sources {
     if (named?.quorum?.leader != null && hearsBrokers(named)) return withQuorum(named.quorum)
     const read = await this.#hosts(session)
     if (read === null || typeof read === 'string' || read.clusterId !== this.#brokersId) return snapshot
-    const quorum = hearsBrokers(read) ? await workingQuorumOnDisks(read) : null
+    const quorum = hearsBrokers(read) && !read.nodes.some(isStranded) ? await workingQuorumOnDisks(read) : null
     return quorum === null ? { ...snapshot, nodes: read.nodes } : withQuorum(quorum)
   }
 
