@@ -43,6 +43,11 @@ async function isHeldByTwin(shell: Shell, locks: readonly string[]): Promise<boo
   return (await shell.run(script, { uses: 'hosts/scripts/node.sh' })).status === 0
 }
 
+/** Whether a process that the shell can see has this file open. It searches all processes, which is slow. */
+export async function isOpenInVisibleProcess(shell: Shell, path: string): Promise<boolean> {
+  return (await shell.run(`list_openers ${pathWord(path)}`, { uses: 'hosts/scripts/node.sh' })).output.length > 0
+}
+
 /** What runs on the node's directories. A process in a container that the shell cannot see counts as stopped. */
 export async function processOf(
   files: Files,

@@ -1,8 +1,10 @@
 import {
   appendFileSync,
+  closeSync,
   cpSync,
   existsSync,
   mkdirSync,
+  openSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -12,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { ASIDE, SCRATCH, stagingName } from '../../src/disks/copy/machine.js'
 import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
 import { HELD_META, HOLDING_META } from '../../src/disks/log-dir/mounted-log-dir.js'
@@ -243,6 +245,20 @@ test('no role is changed while most voters repeat an error about votes, until th
   const later = new Date(Date.now() + 5_000)
   utimesSync(settingsOf(1), later, later)
   expect(await next()).toMatchObject({ id: 'restoreQuorum-1' })
+})
+
+test('a log that grows without a lock is of a node that starts, if a visible process has it open', async () => {
+  const { run, fileOf, logOf } = await blackout('static')
+  let { offset } = (await logOf(1)).end!
+  const segment = openSync(fileOf(1, '.log'), 'a')
+  const append = () => appendFileSync(segment, batchAt(offset++, Buffer.from([1, 20, 0, 0]), undefined, Date.now()))
+  append()
+  const timer = setInterval(append, 100)
+  onTestFinished(() => {
+    clearInterval(timer)
+    closeSync(segment)
+  })
+  expect((await run('status')).stdout).toMatch(/1 .*stopped +best/)
 })
 
 test('a disk of another cluster is to be formatted only if it has no log', async () => {

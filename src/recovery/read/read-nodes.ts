@@ -20,6 +20,7 @@ import {
   type NodeSettings,
 } from '../../hosts/layout.js'
 import { boundHostOf, controllerAddressesIn, isLoopback, parseListener, protocolOf } from '../../hosts/listeners.js'
+import { isOpenInVisibleProcess } from '../../hosts/node-process.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
 import { bestCopyOf, hasTopicsBeyond, type MetadataCopy, standingOf } from '../../kafka/cluster/metadata-copies.js'
@@ -328,13 +329,23 @@ function bestOf(found: readonly Found[]): Found | undefined {
   return found.filter(({ log }) => isWhole(log)).toSorted((a, b) => byLogEnd(b.log.end, a.log.end))[0]
 }
 
-/** A shell in another container sees no process, and a cluster that runs must not be taken for one that is down. */
+/**
+ * A shell in another container sees no process, and a cluster that runs must not be taken for one that is down.
+ *
+ * A log that grows without a lock is not enough. A combined node locks its log directories only when its broker starts,
+ * and as the only voter it leads, and writes the metadata log, some seconds before that.
+ */
 async function runsUnseen(found: readonly Found[]): Promise<Found | undefined> {
   const node = bestOf(found)
   if (node === undefined || found.some(isRunning) || Date.now() - node.log.writtenAt > RECENT_MS) return undefined
   await new Promise((resolve) => setTimeout(resolve, FOLLOWED_MS))
-  const hasGrown = byLogEnd((await readRecent(node)).end, node.log.end) > 0
-  return hasGrown && (await node.disks.processOf(node.id)) === 'stopped' ? node : undefined
+  const { end, basis } = await readRecent(node)
+  if (byLogEnd(end, node.log.end) <= 0) return undefined
+  const segment = join(node.metadataDir ?? '', METADATA_FOLDER, basis.segments.at(-1) ?? '')
+  const isSeen =
+    (await isOpenInVisibleProcess(node.disks.shellOf(node.id), segment)) ||
+    (await node.disks.processOf(node.id)) !== 'stopped'
+  return isSeen ? undefined : node
 }
 
 /**

@@ -162,8 +162,10 @@ export async function quorumSite({ hasTls = false, ...options }: ClusterOptions 
     },
 
     /** Waits until `status` says this. */
-    untilStatusSays: (text: RegExp) =>
-      expect.poll(async () => unwrapped((await robot.run('status')).stdout), { timeout: 60_000 }).toMatch(text),
+    async untilStatusSays(text: RegExp) {
+      const printed = () => robot.run('status').then(({ stdout, stderr }) => unwrapped(stdout + stderr))
+      await expect.poll(printed, { timeout: 30_000 }).toMatch(text)
+    },
 
     /** A leader that has lost its followers goes on answering for some seconds. */
     untilQuorumIsLost: () => expect.poll(async () => (await status()).nodes, { timeout: 60_000 }).toBeTruthy(),
