@@ -1,7 +1,20 @@
-import { controllersBesideQuorum, formerVotersOf, nodeStateOf } from '../../incident/nodes/node-state.js'
+import {
+  controllersBesideQuorum,
+  dedicatedControllersOf,
+  formerVotersOf,
+  isController,
+  nodeStateOf,
+} from '../../incident/nodes/node-state.js'
 import { lastStopOrStartOf, pendingChangesOf, restartHoldId } from '../../incident/nodes/restart-holds.js'
-import { followsQuorum } from '../../kafka/cluster/voters.js'
-import { inspectStoppedNode, manualFixBeforeStart, nextRemedyOf, stoppedControllerOf } from './host-rules.js'
+import { isRunning } from '../../kafka/cluster/nodes.js'
+import { failedVotersOf, followsQuorum } from '../../kafka/cluster/voters.js'
+import {
+  inspectStoppedNode,
+  isDeclaredLost,
+  manualFixBeforeStart,
+  nextRemedyOf,
+  stoppedControllerOf,
+} from './host-rules.js'
 import { lastKnownHostname } from './inspect-rules.js'
 import { STALE_CAUGHT_UP_MS } from './quorum-rules.js'
 import { holdOf, restartingNodesToHold } from './restart-rules.js'
@@ -19,7 +32,9 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
   // Kafka changes one voter at a time.
   const joining = votersToAdd(world).find(isOpen)
   if (joining !== undefined) return [joining]
-  const controllers = controllersBesideQuorum(world)
+  // A forecast that began on the hosts reaches this rule only after its steps have brought the quorum back.
+  const isRestored = world.isForecast && world.reading.snapshot.nodes !== undefined
+  const controllers = isRestored ? dedicatedControllersOf(world) : controllersBesideQuorum(world)
   const restarting =
     controllers.length === 0 || world.reading.hostsVia === undefined ? [] : restartingNodesToHold(world)
   const steps = controllers.flatMap((id) => {
@@ -34,24 +49,48 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
   })
   // All disks are looked at first, so that one dry run shows every remedy and start.
   const looks = steps.filter(({ action }) => action.kind === 'inspect')
-  return looks.length > 0 ? looks : steps
+  const next = [looks, steps, expectedVoters(world)].map((some) => some.filter(isOpen))
+  return next.find((some) => some.length > 0) ?? []
 }
 
 /** The nodes that follow a dynamic quorum without a vote: on a replaced disk, or since a step has taken them out. */
-function votersToAdd({ reading, incident, isForecast, settled, hosts }: World): ProposedStep[] {
+function votersToAdd({ reading, incident }: World): ProposedStep[] {
   const { quorum, nodes } = reading.snapshot
   const former = formerVotersOf(incident.progress)
-  const following = [...((nodes === undefined && quorum?.joinable) || [])].flatMap(([id, directoryId]) => {
+  return [...((nodes === undefined && quorum?.joinable) || [])].flatMap(([id, directoryId]) => {
     const voter = quorum?.voters.find((one) => one.id === id)
     const { listeners = [] } = voter ?? former.find((one) => one.id === id) ?? {}
     if (listeners.length === 0 || voter?.caughtUp === true || voter?.directoryId === directoryId) return []
-    return { broker: id, change: { id, directoryId, listeners, replaces: voter?.directoryId ?? null } }
+    const change = { id, directoryId, listeners, replaces: voter?.directoryId ?? null }
+    return { action: { kind: 'addVoter', broker: id, change }, partitions: [] }
   })
-  const isStarted = (id: number): boolean => settled.has(`restoreQuorum-${id}`) || hosts.get(id)?.state === 'up'
-  const expected = (isForecast ? former : []).flatMap(({ id: broker }) =>
-    isStarted(broker) ? { broker, change: null } : [],
+}
+
+/**
+ * The nodes that a forecast expects among the `votersToAdd` once they have copied the metadata. That includes a node that
+ * runs already. Example: controller 102 has just started, and the quorum does not list it yet. A dry run that is approved
+ * at that moment has to cover its addition.
+ */
+function expectedVoters(world: World): ProposedStep[] {
+  if (!world.isForecast) return []
+  const ids = new Set([...formerVotersOf(world.incident.progress).map(({ id }) => id), ...replacedVotersOf(world)])
+  const willRun = (id: number): boolean =>
+    isController(world, id) ? stoppedControllerOf(world, id).disks.returns : world.hosts.get(id)?.state === 'up'
+  return [...ids]
+    .filter(willRun)
+    .map((broker) => ({ action: { kind: 'addVoter', broker, change: null }, partitions: [] }))
+}
+
+/** The voters that a dynamic quorum knows by a directory that they no longer have. */
+function replacedVotersOf(world: World): number[] {
+  const { nodes, quorum } = world.reading.snapshot
+  if (nodes !== undefined)
+    return nodes.flatMap(({ id, entry, process, problem, standing }) =>
+      entry?.directoryId != null && process !== null && problem !== null && standing === undefined ? id : [],
+    )
+  return failedVotersOf({ quorum }).flatMap(({ id, directoryId }) =>
+    directoryId != null && isDeclaredLost(world, id) ? id : [],
   )
-  return [...following, ...expected].map((one) => ({ action: { kind: 'addVoter', ...one }, partitions: [] }))
 }
 
 /** Whether the controller is down, or a step has begun to deal with it. One whose hold was skipped is left alone. */
@@ -66,7 +105,8 @@ function awaitsStart(world: World, id: number): boolean {
     return !follows || reading.snapshot.readAt.getTime() - last.at.getTime() < STALE_CAUGHT_UP_MS
   if (follows) return false
   const isFetching = reading.snapshot.quorum?.voters.some((voter) => voter.id === id && voter.isFetching)
-  const runs = isFetching || (supervised?.phase ?? 'stopped') !== 'stopped'
+  const runsOnHost = reading.snapshot.nodes?.some((node) => node.id === id && isRunning(node))
+  const runs = isFetching || runsOnHost || (supervised?.phase ?? 'stopped') !== 'stopped'
   return !runs || (last !== undefined && last.step?.result !== 'done')
 }
 

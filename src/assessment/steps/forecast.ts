@@ -1,5 +1,6 @@
 import { copiesAfterTry } from '../../incident/disks/copies.js'
 import { originAfterCopy, originAfterStart, WHOLE_LOG } from '../../incident/origin/replica-origin.js'
+import { update } from '../../incident/update.js'
 import { type NodeOnHost, withoutMetadata } from '../../kafka/cluster/nodes.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import {
@@ -22,6 +23,7 @@ import {
   type Replica,
   replicaOnBroker,
 } from './partition.js'
+import { eventsOfRebuild } from './rebuild-effects.js'
 import { nodeAfterRebuild } from './rebuild-rules.js'
 import { type AssignmentChange, type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
@@ -111,10 +113,8 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
         : remedied
     }
     case 'rebuildQuorum': {
-      const { progress } = world.incident
-      const changed = [action.broker, ...action.cleared, ...action.formatted]
-      const looks = (progress.looks ?? []).filter(({ broker }) => !changed.includes(broker))
-      const rebuilt = { ...settled(), incident: { ...world.incident, progress: { ...progress, looks } } }
+      const { nodes = [], readAt } = world.reading.snapshot
+      const rebuilt = { ...settled(), incident: eventsOfRebuild(action, nodes, readAt).reduce(update, world.incident) }
       return withNodes(rebuilt, (node) => nodeAfterRebuild(node, action.broker, action))
     }
     case 'giveUp':

@@ -140,6 +140,11 @@ export function nodeNameOf(evidence: Evidence, id: number): string {
 export function controllersBesideQuorum(evidence: Evidence): number[] {
   const { snapshot, isLive } = evidence.reading
   if (!isLive || snapshot.nodes !== undefined || snapshot.quorum === null || hasNoQuorum(snapshot)) return []
+  return dedicatedControllersOf(evidence)
+}
+
+/** The voters and former voters that have no broker role. */
+export function dedicatedControllersOf(evidence: Evidence): number[] {
   const ids = new Set([...votersOf(evidence), ...nodesWith(evidence.incident.progress, 'formerVoter')])
   return [...ids].filter((id) => isController(evidence, id))
 }

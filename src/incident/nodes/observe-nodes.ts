@@ -128,7 +128,9 @@ export function startedVoters(
   { nodes, quorum }: ClusterSnapshot,
 ): NonNullable<TimelineEntry['step']>[] {
   const running =
-    nodes?.filter(({ process }) => process === 'controller') ?? quorum?.voters.filter(({ caughtUp }) => caughtUp) ?? []
+    nodes?.filter(({ isVoter, process }) => isVoter && process === 'controller') ??
+    quorum?.voters.filter(({ caughtUp }) => caughtUp) ??
+    []
   return running.flatMap(({ id }) => {
     const last = progress.timeline.findLast(({ step }) => step?.kind === 'restoreQuorum' && step.broker === id)?.step
     if (last !== undefined) return last?.result === 'begun' ? { ...last, result: 'done' as const } : []

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { basename, join } from 'node:path'
 import { bootstrapAdvice } from '../../../assessment/steps/quorum-text.js'
+import { eventsOfRebuild } from '../../../assessment/steps/rebuild-effects.js'
 import { throughHold, withHold } from '../../../disks/copy/held-dirs.js'
 import { isWhole, type MetadataLog, readMetadataLog } from '../../../disks/inspection/metadata-log.js'
 import { asideFolderOf, parentStateOf } from '../../../disks/log-dir/aside-folder.js'
@@ -58,18 +59,7 @@ export async function performRebuild(
     )
   stop.throwIfAborted()
 
-  const changed = [...new Set([target.id, ...action.cleared, ...action.formatted])]
-  const leaving = nodes.flatMap(({ id, isVoter, controller, entry }) =>
-    action.isDynamic && isVoter && id !== target.id
-      ? { id, listeners: controller?.listener ? [controller.listener] : (entry?.listeners ?? []) }
-      : [],
-  )
-  await record(
-    performer,
-    clusterId,
-    { type: 'votersLeaving', voters: leaving, at: clock.now() },
-    ...changed.map((broker) => ({ type: 'hostChanged', broker, at: clock.now() }) as const),
-  )
+  await record(performer, clusterId, ...eventsOfRebuild(action, nodes, clock.now()))
   for (const id of action.formatted) await format(rebuild, id, action.isDynamic)
 
   const epoch = Math.max(...[...saved.values()].map(({ seenEpoch }) => seenEpoch)) + EPOCH_JUMP

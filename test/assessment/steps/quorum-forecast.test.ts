@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest'
+import { assess } from '../../../src/assessment/assessment.js'
+import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { hasMajorityRunning, type NodeOnHost } from '../../../src/kafka/cluster/nodes.js'
+import { snapshotOf } from '../repair/night.js'
+import { observedNight } from '../repair/night-guide.js'
+
+const listener = { name: 'CONTROLLER', host: 'ctl', port: 9093 }
+const RUNS = { process: 'controller' } as const
+const REPLACED = { log: null, isCurrent: false, problem: 'its disk was replaced' } as const
+const TAKEN_OUT = { isVoter: false, log: null, isCurrent: false } as const
+
+function controller(id: number, more: Partial<NodeOnHost> = {}): NodeOnHost {
+  return {
+    ...{ id, host: 'ctl', isVoter: true, isBroker: false, isUnfenced: false, isFencedSoon: false, rolesFile: null },
+    ...{ log: { epoch: 1, offset: 10, isDamaged: false }, isCurrent: true, problem: null, metadataDir: '/meta' },
+    ...{ process: 'stopped', controller: { listener, isBootstrap: true } },
+    ...(more.isVoter !== false && { entry: { id, directoryId: `dir-${id}`, listeners: [listener] } }),
+    ...more,
+  }
+}
+
+/** The steps on controllers in a dry run from the hosts. `answers` are the declared disks. */
+function stepsOf(state: 'up' | 'down', nodes: NodeOnHost[], answers: Record<number, string> = {}): string[] {
+  const broker = controller(1, { isVoter: false, isBroker: true, process: state === 'up' ? 'serving' : 'stopped' })
+  const { controller: _, ...plainBroker } = broker
+  const problems = hasMajorityRunning(nodes) ? [] : ([{ code: 'noQuorum', broker: null, text: 'no quorum' }] as const)
+  const snapshot = { ...snapshotOf({ brokers: [[1, state]] }), nodes: [plainBroker, ...nodes], problems }
+  const declarations = Object.entries(answers).map(([id, disks]) => {
+    const fact = { logDir: null, mounts: [], phase: 'down', by: 'operator', at: new Date(1), isController: true }
+    return { broker: Number(id), disks, ...fact } as never
+  })
+  const former = nodes.flatMap(({ id, isVoter }) => (isVoter ? [] : { id, formerVoter: { listeners: [listener] } }))
+  const incident = { remembered: { ...NOTHING_REMEMBERED, declarations }, progress: { ...NO_PROGRESS, nodes: former } }
+  const alarms = problems.map((problem) => ({ ...problem, partitions: [] }))
+  const { steps } = assess({ ...observedNight(snapshot, []).reading, alarms }, incident)
+  return steps.flatMap(({ id, broker }) => ((broker ?? 0) > 100 ? id : []))
+}
+
+test('in a blackout beside a working quorum, a dry run shows every start and new vote', () => {
+  const rebuilt = [controller(101, RUNS), controller(102, TAKEN_OUT), controller(103, { ...TAKEN_OUT, ...RUNS })]
+  expect.soft(stepsOf('down', rebuilt)).toEqual(['restoreQuorum-102', 'addVoter-102', 'addVoter-103'])
+
+  const oneReplaced = [controller(101, RUNS), controller(102, RUNS), controller(103, REPLACED)]
+  expect.soft(stepsOf('down', oneReplaced)).toEqual(['restoreQuorum-103', 'addVoter-103'])
+})
