@@ -1,4 +1,5 @@
 import type { Assessment } from '../assessment/assessment.js'
+import { stepsBesideFirst } from '../assessment/steps/independence.js'
 import { stalledStartAdvice } from '../assessment/steps/starting-brokers.js'
 import { type Action, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
 import { brokerDisksLookup } from '../incident/disks/disks.js'
@@ -46,14 +47,11 @@ export interface Rerun {
 export function stoppedLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {
   const causes = waitCauseTexts(step, assessment)
   const state = [...causes, ...heldSentences(assessment)].flatMap((text) => labelled('', text, 0, rerun.width))
-  const moves = assessment.steps.find((one) => one.kind === 'replicate' && one.state === 'ready' && one.id !== step.id)
-  const beside =
-    moves === undefined
-      ? []
-      : [
-          ...labelled('', 'The other partitions can get their replicas meanwhile:', 0, rerun.width),
-          ...formatCommand(rerun.connection, ['recover', '--step', moves.id, ...rerun.kept], rerun.width),
-        ]
+  const others = stepsBesideFirst(assessment.steps).filter(({ id }) => id !== step.id)
+  const beside = others.flatMap(({ id, title }) => [
+    ...labelled('', `Possible meanwhile: ${title}`, 0, rerun.width),
+    ...formatCommand(rerun.connection, ['recover', '--step', id, ...rerun.kept], rerun.width),
+  ])
   return [...state, ...continuationLines(step, stop, assessment, rerun), ...beside]
 }
 

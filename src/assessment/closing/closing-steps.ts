@@ -4,13 +4,13 @@ import type { Progress } from '../../incident/state/record.js'
 import { type Assessment, hasBroker } from '../assessment.js'
 import { moveGroupsBack } from '../consumers/rewind.js'
 import { stepAfter } from '../steps/advise.js'
+import { concernsOnlyItsPartitions } from '../steps/independence.js'
 import { phaseOf } from '../steps/phases.js'
 import { type ProposedStep, type Step, stepKey } from '../steps/step.js'
-import { STEP_TRAITS } from '../steps/traits.js'
+import { type Expiry, STEP_TRAITS } from '../steps/traits.js'
 import { skippedStepBaseIds } from '../steps/world.js'
 import { abortHangingTransactions, repairDifferingReplicas, repeatDeletions } from './closing-rules.js'
 import {
-  concernsOnlyItsPartitions,
   electPreferredLeaders,
   removeOwnThrottles,
   replacedBrokersOf,
@@ -31,16 +31,17 @@ export function hasClosingWork(assessment: Assessment): boolean {
   return assessment.steps.some(isClosingStep) || shownOutcomes(assessment).current.needsAction
 }
 
-/** Whether the closing step with this `stepKey` is proposed, provided that something needs it. */
-export function isOffered({ incident, reading, request }: Assessment, key: string): boolean {
-  if (request?.kind !== key && hasExpired(key, incident.progress, reading.snapshot.readAt)) return false
-  return !skippedStepBaseIds(incident).has(key)
+/** Whether a closing step is proposed, provided that something needs it. `key` is its `stepKey`. */
+export function isOffered({ incident, reading, request }: Assessment, kind: Step['kind'], key: string = kind): boolean {
+  const traits = STEP_TRAITS[kind]
+  const hasExpired = 'expires' in traits && HAS_EXPIRED[traits.expires](incident.progress, reading.snapshot.readAt)
+  return (request?.kind === key || !hasExpired) && !skippedStepBaseIds(incident).has(key)
 }
 
-/** Whether the incident is too old for this step. Moves and throttles follow from the cluster, whatever its age. */
-function hasExpired(key: string, progress: Progress, now: Date): boolean {
-  if (key === 'replicate' || key === 'unthrottle') return false
-  return key === 'repairReplicas' ? isSettled(progress, now) : !isRecent(progress, now)
+const HAS_EXPIRED: Readonly<Record<Expiry, (progress: Progress, now: Date) => boolean>> = {
+  never: () => false,
+  whenOld: (progress, now) => !isRecent(progress, now),
+  whenSettled: isSettled,
 }
 
 type ClosingRule = (assessment: Assessment) => ProposedStep | null
@@ -70,7 +71,7 @@ export function withClosingSteps(assessment: Assessment): Assessment {
 
 function offeredSteps(assessment: Assessment, proposals: readonly ProposedStep[], before: readonly Step[]): Step[] {
   return proposals
-    .filter(({ action }) => isOffered(assessment, stepKey(action)))
+    .filter(({ action }) => isOffered(assessment, action.kind, stepKey(action)))
     .map((proposed) => stepAfter(assessment.done, before, proposed))
 }
 

@@ -4,21 +4,10 @@ import { type ClusterSnapshot, hasReplicas, mayHideTopics, partitionName } from 
 import { isSlowedByUs, ratesIn, throttlesBy } from '../../kafka/cluster/throttles.js'
 import { ledStanding, neededInSync, replicasAwaitedByWrites } from '../../kafka/replication/in-sync.js'
 import type { Assessment } from '../assessment.js'
-import { phaseOf } from '../steps/phases.js'
 import type { PlannedMove, ProposedStep, Step } from '../steps/step.js'
 
 /** The bytes per second that each broker sends, and receives, for the moves. It leaves most of a 1 Gbit/s link to clients. */
 const DEFAULT_MOVE_RATE = 50 * 2 ** 20
-
-/** Whether a step concerns only its own partitions, and leaves the brokers and their disks as they are. */
-export function concernsOnlyItsPartitions(step: Step): boolean {
-  const { action, kind } = step
-  if (action.kind === 'save') return action.disk === null
-  if (action.kind === 'wait') return action.until === 'minIsr'
-  return (
-    phaseOf(step) === 'replay' || ['elect', 'recreate', 'reassign', 'chooseLeader', 'restoreUnclean'].includes(kind)
-  )
-}
 
 /** Whether the move gives its partition another copy, or is still copying one. */
 function addsCopy(move: PlannedMove, { topicConfigs }: ClusterSnapshot): boolean {

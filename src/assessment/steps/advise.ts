@@ -9,10 +9,12 @@ import { effectsOf } from './effects.js'
 import { groupPartitionsByRiskInSlices } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
 import { type ForecastEnd, forecastEndAfter } from './forecast-end.js'
+import { withIndependentStepsReady } from './independence.js'
 import { runsInspectCommand } from './inspect-rules.js'
 import { replacementsOf } from './move-rules.js'
 import { mayReturnWithRecords, type Partition } from './partition.js'
 import { phaseOf } from './phases.js'
+import { stepOutOfTurn } from './rules.js'
 import {
   brokerToConfirmDownBeforeStart,
   nextStepsWithSafeguards,
@@ -51,7 +53,8 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
   const done: StepSummary[] = results.filter(({ result }) => result === 'done')
   const usedIds = new Set(done.map(({ id }) => id))
   const steps: Step[] = []
-  let world = yield* buildWorldInSlices(lazyWorld)
+  const present = yield* buildWorldInSlices(lazyWorld)
+  let world = present
   let nodes = votersAndUnconfirmedStopsOf(world)
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   let end: ForecastEnd | null = null
@@ -77,12 +80,21 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
   if (last !== undefined) steps.push({ ...last, reason: `${last.reason} ${FORECAST_CAP}` })
   const cutShort = end ?? (last === undefined ? 'complete' : 'lastStep')
   const replacements = cutShort === 'complete' ? replacementsOf(world) : []
+  const ordered = withEarlyQuestions(steps, new Set([...present.settled, ...usedIds]), reading)
   return {
     done,
     ...(replacements.length > 0 && { replacements }),
-    steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds]), reading),
+    steps: withIndependentStepsReady(ordered, present, (step) => stepNow(present, step)),
     ...(cutShort !== 'complete' && { cutShort }),
   }
+}
+
+/** A forecast step as the rules and safeguards propose it for the present world. Undefined if they do not. */
+function stepNow(world: World, { id, action, broker, effects }: Step): Step | undefined {
+  const key = stepKey(action)
+  const proposals = nextStepsWithSafeguards(world, votersAndUnconfirmedStopsOf(world), (of) => stepOutOfTurn(of, key))
+  const proposed = proposals.find((one) => stepKey(one.action) === key && brokerOfAction(one.action) === broker)
+  return proposed && stepOf({ ...withSupervisorRisk(world, proposed), effects }, id, 'ready')
 }
 
 function withSupervisorRisk({ reading: { supervisorRisk } }: World, proposed: ProposedStep): ProposedStep {

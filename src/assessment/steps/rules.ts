@@ -92,6 +92,15 @@ export function nextStepsFromRules(world: World): readonly ProposedStep[] {
   return questions.length > 0 ? questions : steps
 }
 
+/** The step with this `stepKey` that a rule proposes for this world, although earlier rules have steps too. */
+export function stepOutOfTurn(world: World, key: string): readonly ProposedStep[] {
+  const isWanted = ({ action }: ProposedStep): boolean => stepKey(action) === key
+  return stepsOfFirstRule(
+    world,
+    RULES.map((rule) => () => [rule(world) ?? []].flat().filter(isWanted)),
+  )
+}
+
 function stepsOfFirstRule(world: World, rules: readonly Rule[]): readonly ProposedStep[] {
   for (const rule of rules) {
     const proposed = [rule(world) ?? []].flat().filter(({ action }) => !world.settled.has(stepKey(action)))
@@ -136,12 +145,16 @@ function disableUnclean(world: World): ProposedStep | null {
     : { action: { kind: 'disableUnclean', topics, isKnownOn: on.length > 0 }, partitions: [] }
 }
 
-function restoreUnclean({ settings, partitions, reading, isForecast }: World): ProposedStep | null {
-  const offline = new Set(partitions.filter(({ state }) => state.leader === null).map(({ state }) => state.topic))
-  const safe = settings.filter(({ topic }) => !offline.has(topic))
-  return safe.length === 0 || !(reading.isLive || isForecast)
-    ? null
-    : { action: { kind: 'restoreUnclean', settings: safe }, partitions: [] }
+/** A topic's setting stays off while one of its partitions is offline, or waits for its followers to reach min ISR. */
+function restoreUnclean(world: World): ProposedStep | null {
+  const { settings, partitions, reading, isForecast } = world
+  if (settings.length === 0 || !(reading.isLive || isForecast)) return null
+  const offline = partitions.flatMap(({ state }) => (state.leader === null ? state : []))
+  const awaited = stepsOfFirstRule(world, [awaitMinIsr]).flatMap((wait) => wait.partitions)
+  const open = new Set([...offline, ...awaited].map(({ topic }) => topic))
+  const safe = settings.filter(({ topic }) => !open.has(topic))
+  const later = settings.flatMap(({ topic }) => (open.has(topic) ? topic : []))
+  return safe.length === 0 ? null : { action: { kind: 'restoreUnclean', settings: safe, later }, partitions: [] }
 }
 
 function acknowledgeWiped({ incident, reading }: World): ProposedStep | null {

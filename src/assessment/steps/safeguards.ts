@@ -50,9 +50,10 @@ export function votersAndUnconfirmedStopsAfter(
 export function nextStepsWithSafeguards(
   world: World,
   { voters, unheld }: VotersAndUnconfirmedStops,
+  propose = nextStepsFromRules,
 ): readonly ProposedStep[] {
   const adapted = (of: World): ProposedStep[] => {
-    const proposals = returningStrayLogsFirst(of, nextStepsFromRules(of))
+    const proposals = returningStrayLogsFirst(of, propose(of))
     // The vote of a restarting node comes and goes, so its hold does not try to keep the quorum.
     if (proposals.some(({ action }) => holdsRestartingNode(action)))
       return proposals.map((hold) => withQuorumRisk(voters, hold))

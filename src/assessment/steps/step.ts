@@ -185,7 +185,8 @@ export type Action =
   /** `hasHostAccess`: earlier steps rescue the truncated segments. */
   | { readonly kind: 'acknowledgeWiped'; readonly hasHostAccess: boolean }
   | { readonly kind: 'disableUnclean'; readonly topics: readonly string[]; readonly isKnownOn: boolean }
-  | { readonly kind: 'restoreUnclean'; readonly settings: Progress['settings'] }
+  /** `later` names the topics whose setting has to stay off for now. */
+  | { readonly kind: 'restoreUnclean'; readonly settings: Progress['settings']; readonly later: readonly string[] }
   | {
       readonly kind: 'declare'
       readonly broker: number

@@ -74,7 +74,7 @@ export function stepTitleAndReason(
     case 'restoreUnclean':
       return {
         title: `Restore the unclean election setting of ${topicsText(action.settings.map(({ topic }) => topic))}.`,
-        reason: 'Unclean election was switched off only for this recovery.',
+        reason: `Unclean election was switched off only for this recovery.${action.later.length === 0 ? '' : ` The setting of ${topicsText(action.later)} is restored later.`}`,
       }
     case 'declare':
       return declareWords(action, partitions)

@@ -27,7 +27,22 @@ interface Traits {
   readonly isOptional: boolean
 }
 
-export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
+/**
+ * When a step that can follow a finished incident is proposed only on request.
+ * - never: it follows from the cluster or from saved records, whatever their age.
+ * - whenOld: once the incident is no longer recent.
+ * - whenSettled: once the incident also has no replica left to repair.
+ */
+export type Expiry = 'never' | 'whenOld' | 'whenSettled'
+
+type LatePhase = 'replay' | 'replicate'
+type TraitsOfKind = Traits &
+  ({ readonly phase: Exclude<StepPhase, LatePhase> } | { readonly phase: LatePhase; readonly expires: Expiry })
+
+const REPLAY = { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true } as const
+const REPLICATE = { phase: 'replicate', needs: 'cluster', writes: true, consent: 'yes', isOptional: true } as const
+
+export const STEP_TRAITS: Readonly<Record<Action['kind'], TraitsOfKind>> = {
   fixRecord: { phase: 'contain', needs: 'operator', writes: false, consent: 'yes', isOptional: false },
   restoreQuorum: { phase: 'contain', needs: 'operator', writes: false, consent: 'yes', isOptional: false },
   rebuildQuorum: { phase: 'contain', needs: 'disks', writes: true, consent: 'phrase', isOptional: false },
@@ -55,13 +70,13 @@ export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
   chooseLeader: { phase: 'restore', needs: 'operator', writes: false, consent: 'yes', isOptional: true },
   wait: { phase: 'restore', needs: 'operator', writes: false, consent: 'yes', isOptional: true },
   restoreUnclean: { phase: 'restore', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
-  repeatDeletion: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
-  abortTransactions: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
-  repairReplicas: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
-  rewind: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
-  produce: { phase: 'replay', needs: 'cluster', writes: true, consent: 'phrase', isOptional: true },
-  replicate: { phase: 'replicate', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
-  unthrottle: { phase: 'replicate', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
-  preferLeaders: { phase: 'replicate', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
-  unregister: { phase: 'replicate', needs: 'cluster', writes: true, consent: 'yes', isOptional: true },
+  repeatDeletion: { ...REPLAY, expires: 'whenOld' },
+  abortTransactions: { ...REPLAY, expires: 'whenOld' },
+  repairReplicas: { ...REPLAY, expires: 'whenSettled' },
+  rewind: { ...REPLAY, expires: 'whenOld' },
+  produce: { ...REPLAY, expires: 'never' },
+  replicate: { ...REPLICATE, expires: 'never' },
+  unthrottle: { ...REPLICATE, expires: 'never' },
+  preferLeaders: { ...REPLICATE, expires: 'whenOld' },
+  unregister: { ...REPLICATE, expires: 'whenOld' },
 }

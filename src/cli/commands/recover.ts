@@ -1,6 +1,7 @@
 import { stepsAndOffersOf } from '../../assessment/assessment.js'
 import { isClosingStep } from '../../assessment/closing/closing-steps.js'
 import { type ClusterState, statusOf } from '../../assessment/status.js'
+import { stepsBesideFirst } from '../../assessment/steps/independence.js'
 import { isOutageOver, phaseOf } from '../../assessment/steps/phases.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
 import { baseIdOf } from '../../assessment/steps/world.js'
@@ -129,6 +130,7 @@ async function drive(
   const driving = async (): Promise<Ended> => {
     if (path !== null) return dryRun(context, path, first, options.all === true)
     if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options)
+    if (options.yes === true && !driven.readOnly) return driver.runUnattended(first)
     if (!operator.takesTimeToAnswer) return driver.runStepByStep(first)
     const ran = await driver.runAuto(first)
     return ran.turn === 'next' ? driver.runOffers(ran.lastAssessed) : ran
@@ -178,12 +180,13 @@ function errorDuringRun({ interruption }: CommandContext, { performed }: Driver<
 
 function closingLines(
   { output }: CommandContext,
-  { lastAssessed: { assessment, connection }, turn }: Ended,
+  { lastAssessed: { assessment, connection }, turn, stoppedAt }: Ended,
   next: Step,
   { yes, salvage, replayRate, moveRate, topic, rewindConsumers, accept = [], dryRun: isDry, step: id }: RecoverOptions,
 ): TextLine[] {
   const width = screenWidth(output.columns)
-  const step = assessment.steps.find((one) => one.id === id) ?? next
+  const beside = stepsBesideFirst(assessment.steps).find((one) => one.id === stoppedAt)
+  const step = assessment.steps.find((one) => one.id === id) ?? beside ?? next
   if (turn === 'next') return isDry === true ? [] : nextStepLines(assessment, connection, output.columns)
   const kept = [
     ...(salvage === undefined ? [] : ['--salvage', salvage]),

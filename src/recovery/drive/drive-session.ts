@@ -39,6 +39,8 @@ export type StepAttemptResult = 'next' | DriverStopReason
 export interface DriverResult<R> {
   readonly lastAssessed: R
   readonly turn: StepAttemptResult
+  /** The id of the step that has stopped the run, which need not be the first one. */
+  readonly stoppedAt?: string
 }
 
 export interface PerformedStep {

@@ -1,5 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { isClosingStep } from '../../assessment/closing/closing-steps.js'
+import { stepsBesideFirst } from '../../assessment/steps/independence.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
 import { isOnController, type Step, stepKey } from '../../assessment/steps/step.js'
@@ -44,6 +45,30 @@ export class Driver<R extends AssessedCluster> {
    */
   runStepByStep(first: R, choose?: Choice): Promise<DriverResult<R>> {
     const turnAt: Turn<R> = (step, assessed) => this.#attempt(step, assessed)
+    return this.#offeringRelease(first, () => this.#loop(first, turnAt, choose))
+  }
+
+  /**
+   * Runs the steps for an operator who has decided in advance. If a step needs more than that, the harmless steps that do
+   * not depend on it are done meanwhile. The run then comes back to that step, and stops there on a fresh preview.
+   */
+  runUnattended(first: R): Promise<DriverResult<R>> {
+    const stopped = new Set<string>()
+    const besideIn = ({ steps }: Assessment) => stepsBesideFirst(steps).find(({ id }) => !stopped.has(id))
+    const choose: Choice = (assessment) => {
+      const [step] = assessment.steps
+      return (step && stopped.has(step.id) ? besideIn(assessment) : undefined) ?? step
+    }
+    const turnAt: Turn<R> = async (step, assessed) => {
+      const turn = await this.#attempt(step, assessed)
+      const isFirst = step === assessed.assessment.steps[0]
+      if (turn === 'next' || turn === 'failed' || (isFirst && turn === 'timedOut')) return turn
+      stopped.add(step.id)
+      if (!isFirst) return 'next'
+      if (besideIn(assessed.assessment) === undefined) return turn
+      this.#run.note('This step needs your decision. The harmless steps that do not depend on it run meanwhile.')
+      return 'next'
+    }
     return this.#offeringRelease(first, () => this.#loop(first, turnAt, choose))
   }
 
@@ -97,7 +122,7 @@ export class Driver<R extends AssessedCluster> {
     const { lastAssessed, turn } = result
     if (turn !== 'failed' || lastAssessed.assessment.steps.length === 0) return result
     const cause = run.performed.findLast(({ outcome }) => !outcome.isDone)?.outcome.text ?? 'A step has failed.'
-    return (await offerReleaseOfRun(run, lastAssessed, cause)) ? { lastAssessed: await run.read(), turn } : result
+    return (await offerReleaseOfRun(run, lastAssessed, cause)) ? { ...result, lastAssessed: await run.read() } : result
   }
 
   async #loop(first: R, turnAt: Turn<R>, choose: Choice = ({ steps }) => steps[0]): Promise<DriverResult<R>> {
@@ -115,7 +140,7 @@ export class Driver<R extends AssessedCluster> {
           ? await restUntilChange(this.#run, step, assessed)
           : attempt
       if (turn === 'failed' && startsNode(step)) return this.#endAfterFailedStart(step, assessed)
-      if (turn !== 'next') return { lastAssessed: assessed, turn }
+      if (turn !== 'next') return { lastAssessed: assessed, turn, stoppedAt: step.id }
     }
   }
 
@@ -130,7 +155,7 @@ export class Driver<R extends AssessedCluster> {
       read: () => pause().then(() => this.#run.read()),
       take: async (hold, assessed) => (await this.#attempt(hold, assessed)) === 'next',
     })
-    return { lastAssessed, turn: 'failed' }
+    return { lastAssessed, turn: 'failed', stoppedAt: step.id }
   }
 
   async #autoTurn(step: Step, assessed: R): Promise<StepAttemptResult> {

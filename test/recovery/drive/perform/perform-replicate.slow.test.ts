@@ -63,15 +63,25 @@ test('neither writes nor full replication wait for the decision to empty another
   const rack = await lostRack([ledger(), payments(), metrics])
   await rack.recover('--step', 'reassign', '--skip')
   expect((await rack.recover('--yes', '--step', 'reassign')).text).toContain('Reassigned 2 partitions')
+  expect((await rack.recover()).text).toMatch(/--accept recreateEmpty.*Possible meanwhile: .*--step replicate/)
   const stopped = await rack.recover('--yes')
-  expect([stopped.exit, stopped.text]).toEqual([1, expect.stringMatching(/--accept recreateEmpty.*--step replicate/)])
-  const { state } = JSON.parse((await rack.recover('--yes', '--step', 'replicate', '--json')).stdout)
+  expect([stopped.exit, stopped.text]).toEqual([
+    1,
+    expect.stringMatching(/run meanwhile.*Restored full replication.*--step recreate --yes --accept recreateEmpty/),
+  ])
+  const { state } = JSON.parse((await rack.run('status', '--json')).stdout)
   expect([state, ...['ledger', 'payments', 'metrics'].map((topic) => rack.replicasOf(topic))]).toEqual([
     'offline',
     [3, 5, 4],
     [3, 5, 4],
     [1, 2],
   ])
+})
+
+test('a run whose moves time out beside an undecided step ends at that decision', async () => {
+  const rack = await lostRack([payments(1_000 * MIB, 1), metrics])
+  const { stopped, performed } = JSON.parse((await rack.recover(...SLOWLY, '--json')).stdout)
+  expect([stopped, idsOf(performed)]).toEqual(['decision', ['replicate']])
 })
 
 test('a dry run names the topics, targets, bytes and rate of each move', async () => {

@@ -1,0 +1,61 @@
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { worldAfter } from './forecast.js'
+import { phaseOf } from './phases.js'
+import { nodesChangedBy, type Step } from './step.js'
+import { STEP_TRAITS } from './traits.js'
+import type { World } from './world.js'
+
+// A step that can destroy records may wait for its owner's decision for hours. The harmless steps after it that do not
+// depend on it are ready meanwhile. They keep their place in the list, because the earlier step ends an outage.
+//
+// Example: the election of orders-0 needs --accept. The start of broker 3, which has no replica of orders-0, is ready
+// beside it. That start stays blocked if it would make Kafka elect a running replica of orders-0 by itself.
+
+/** Whether a step leaves the nodes and their disks as they are, so that only work on its partitions can depend on it. */
+export function concernsOnlyItsPartitions(step: Step): boolean {
+  return step.broker === null && phaseOf(step) !== 'contain'
+}
+
+/** Whether a step is work that risks nothing. Questions and waits are no work, and a save is part of the step that it guards. */
+export function isHarmless(step: Step): boolean {
+  const { needs, consent, phase } = STEP_TRAITS[step.kind]
+  const isWork = needs !== 'operator' || nodesChangedBy(step).length > 0
+  return isWork && phase !== 'save' && consent === 'yes' && step.accept.length === 0
+}
+
+/** The harmless steps that can be done while the first step waits for the operator. */
+export function stepsBesideFirst([first, ...later]: readonly Step[]): Step[] {
+  if (first === undefined || !concernsOnlyItsPartitions(first)) return []
+  return later.filter((step) => step.state === 'ready' && isHarmless(step))
+}
+
+/**
+ * Makes each harmless step ready that waits only for confirmations that it does not depend on. A forecast proves nothing
+ * about the cluster as it is, so `proposedNow` has to get the step from the rules again, for the present `world`.
+ */
+export function withIndependentStepsReady(
+  steps: readonly Step[],
+  world: World,
+  proposedNow: (forecast: Step) => Step | undefined,
+): Step[] {
+  return steps.map((step, index) => {
+    const earlier = steps.slice(0, index)
+    const mayPass = isHarmless(step) && earlier.every(concernsOnlyItsPartitions) && earlier.some(needsDecision)
+    if (!mayPass || changesPartitionsOf(earlier, step, world)) return step
+    const now = proposedNow(step)
+    return now !== undefined && isHarmless(now) ? now : step
+  })
+}
+
+function needsDecision({ kind, accept }: Step): boolean {
+  return accept.length > 0 || STEP_TRAITS[kind].consent !== 'yes' || kind === 'chooseLeader'
+}
+
+/** Whether `step`, if it is done now, changes a partition of the `earlier` steps. It stops at the first such partition. */
+function changesPartitionsOf(earlier: readonly Step[], step: Step, world: World): boolean {
+  const named = new PartitionMap<true>()
+  for (const { partitions } of earlier) for (const partition of partitions) named.set(partition, true)
+  return world.partitions.some(
+    (one) => named.get(one.state) && worldAfter({ ...world, partitions: [one] }, step).partitions[0] !== one,
+  )
+}

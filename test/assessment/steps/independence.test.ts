@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest'
+import { stepsBesideFirst } from '../../../src/assessment/steps/independence.js'
+import { incidentOf } from '../../robot/incident.js'
+import { modelProgram } from '../../robot/model-program.js'
+import type { OpenProgram } from '../../robot/program.js'
+import { runRobot } from '../../robot/robot.js'
+import { kill, replace, start, stop, write } from '../../robot/written-incident.js'
+import { sampleOf } from '../../runs.js'
+import { assessed, type Outage, pathOf } from './assessed.js'
+
+/** Only the emptied broker 2 is left for t-0, so its election needs an acknowledgement. Broker 3 is down and intact. */
+const undecided = (first: number[]): Outage => ({
+  partitions: [first, [3]],
+  history: [write(5), write(5, 1), stop(2), stop(3), kill(1), replace(2), start(2)],
+  declared: { 1: 'gone', 2: 'emptied', 3: 'intact' },
+})
+
+test('a start is ready beside the decision about a partition that it leaves alone', async () => {
+  const assessment = await assessed(undecided([1, 2]))
+  expect([pathOf(assessment), stepsBesideFirst(assessment.steps).map(({ id }) => id)]).toEqual([
+    'elect(empty) start-3 replicate',
+    ['start-3'],
+  ])
+})
+
+test('a start waits for the decision about a partition of its broker', async () => {
+  const outage = undecided([1, 2, 3])
+  const assessment = await assessed({ ...outage, declared: { ...outage.declared, 3: 'emptied' } })
+  expect([pathOf(assessment), stepsBesideFirst(assessment.steps)]).toEqual([
+    expect.stringMatching(/^elect.*start-3/),
+    [],
+  ])
+})
+
+test.each(
+  sampleOf<[string, number]>([
+    ['start before elect', 0],
+    ['restoreUnclean before recreate', 4],
+    ['restoreUnclean before produce', 18],
+    ['start before save', 82],
+    ['start before reassign', 104],
+  ]),
+)('a robot that takes the last ready step, %s, loses nothing by that', async (order, seed) => {
+  const passed: string[] = []
+  const eager: OpenProgram = async (...settings) => {
+    const program = await modelProgram(...settings)
+    const steps = async () => {
+      const open = (await program.steps()).filter(({ state }) => state !== 'done')
+      const [first] = open
+      const last = first?.broker === null ? open.findLast(({ state }) => state === 'ready') : undefined
+      if (last === undefined) return open
+      passed.push(`${last.kind} before ${first!.kind}`)
+      return [last, ...open.filter((one) => one !== last)]
+    }
+    return { ...program, steps }
+  }
+  const { failures, story } = await runRobot(await incidentOf(seed), eager)
+  expect([failures, passed], story).toEqual([[], expect.arrayContaining([order])])
+})
