@@ -29,10 +29,6 @@ export const RULES_TESTED_ELSEWHERE = {
     'test/recovery/drive/perform/perform-replicate.slow.test.ts',
     'no move is planned while the pending ones',
   ],
-  reassignReplicasOfGoneBrokers: [
-    'test/recovery/drive/perform/perform-replicate.slow.test.ts',
-    'takes writes with fewer replicas',
-  ],
   awaitCoordinators: ['test/cli/service.slow.test.ts', 'Wait for the coordinators'],
 } as const
 
@@ -108,6 +104,15 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
     fails: { order: 'giveUp recreate' },
   },
   recreateLostPartitionsEmpty: { incident: 4, fails: 'no one can do chooseLeader' },
+  reassignReplicasOfGoneBrokers: {
+    // No broker is left for a copy, so `replicate` has nothing to do. Only a shorter assignment takes writes again.
+    incident: {
+      partitions: [[1, 2, 3]],
+      config: MIN_ISR_2,
+      history: [write(5), ...[1, 2].flatMap((broker) => [kill(broker), fate(broker, 'gone')])],
+    },
+    fails: { order: 'reassign' },
+  },
   askToUnblockElection: {
     // No broker will return, so the steps have to ask for a new one.
     incident: {
