@@ -2,7 +2,7 @@ import type { Permissions } from '../kafka/cluster/answers.js'
 import { isReadDenied } from '../kafka/cluster/replica-log.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { Assessment } from './assessment.js'
-import type { NeededPermission, Permission } from './steps/permission.js'
+import { NEEDS, type NeededPermission } from './steps/permission.js'
 import type { Step } from './steps/step.js'
 
 /** The permissions that these steps need, if their replay covers the topics `replayed`. */
@@ -11,38 +11,31 @@ export function neededPermissions(steps: readonly Step[], replayed: readonly str
   const actions = steps.map(({ action }) => action)
   const fetched = actions.flatMap((action) => (action.kind === 'save' && action.disk === null ? action.records : []))
   const configured = actions.flatMap((action) => {
-    if (action.kind === 'restoreUnclean') return topicsOf(action.settings)
+    if (action.kind === 'restoreUnclean') return [...topicsOf(action.settings), ...action.later]
     return action.kind === 'disableUnclean' ? action.topics : []
   })
   const throttled = steps.flatMap(({ action, partitions }) =>
     action.kind === 'replicate' && action.bytesPerSecond > 0 ? partitions : [],
   )
+  const moving = ofKind('reassign', 'replicate', 'moveLeader', 'cancelMoves', 'recreate', 'restoreAssignments')
   return [
-    ...onTopics('save', 'READ', topicsOf(fetched)),
-    ...onTopics('uncleanSetting', 'ALTER_CONFIGS', configured),
-    ...onCluster('elect', 'ALTER', ofKind('elect')),
-    ...onCluster(
-      'reassign',
-      'ALTER',
-      ofKind('reassign', 'replicate', 'moveLeader', 'cancelMoves', 'recreate', 'restoreAssignments'),
-    ),
-    ...onCluster('addVoter', 'ALTER', ofKind('addVoter')),
-    ...onCluster('throttle', 'ALTER_CONFIGS', throttled),
-    ...onTopics('throttle', 'ALTER_CONFIGS', topicsOf(throttled)),
-    // A replay reads the leader's log, so that it sends no record twice.
-    ...onTopics('replay', 'READ', replayed),
-    ...onTopics('replay', 'WRITE', replayed),
-    ...onCluster('replay', 'IDEMPOTENT_WRITE', replayed),
+    ...permissionsFor('save', topicsOf(fetched)),
+    ...permissionsFor('uncleanSetting', configured),
+    ...permissionsFor('elect', [], ofKind('elect')),
+    ...permissionsFor('reassign', [], moving),
+    ...permissionsFor('addVoter', [], ofKind('addVoter')),
+    ...permissionsFor('throttle', topicsOf(throttled)),
+    ...permissionsFor('replay', replayed),
   ]
 }
 
 /** Those of the needed permissions that the brokers deny. One that they did not report is not among them. */
 export function deniedPermissions(needed: readonly NeededPermission[], reported: Permissions): NeededPermission[] {
   return needed.flatMap((need) => {
-    const { resource, operation, purpose } = need
+    const { resource, operation } = need
     if (resource === 'Cluster') return reported.cluster.get(operation) === false ? need : []
     const denied = need.topics.filter((topic) => reported.topics.get(topic)?.get(operation) === false)
-    return onTopics(purpose, operation, denied)
+    return denied.length === 0 ? [] : { ...need, topics: denied }
   })
 }
 
@@ -56,25 +49,25 @@ export function deniedReads({ reading, steps }: Assessment): NeededPermission[] 
   )
   const held = new Set(steps.find(({ kind }) => kind === 'chooseLeader')?.partitions.map(partitionName))
   const isHeld = denied.some((state) => held.has(partitionName(state)))
-  return onTopics(isHeld ? 'save' : 'readLogs', 'READ', topicsOf(denied))
+  return permissionsFor(isHeld ? 'save' : 'readLogs', topicsOf(denied))
 }
 
 function topicsOf(named: readonly Pick<TopicPartition, 'topic'>[]): string[] {
   return named.map(({ topic }) => topic)
 }
 
-function onTopics(
+/** What `NEEDS` lists for this work on these topics. Work that names no topic is due if it has any `uses`. */
+function permissionsFor(
   purpose: NeededPermission['purpose'],
-  operation: Permission['operation'],
   topics: readonly string[],
+  uses: readonly unknown[] = topics,
 ): NeededPermission[] {
-  return topics.length === 0 ? [] : [{ purpose, resource: 'Topic', operation, topics: [...new Set(topics)].sort() }]
-}
-
-function onCluster(
-  purpose: NeededPermission['purpose'],
-  operation: Permission['operation'],
-  uses: readonly unknown[],
-): NeededPermission[] {
-  return uses.length === 0 ? [] : [{ purpose, resource: 'Cluster', operation, topics: [] }]
+  if (uses.length === 0) return []
+  const sorted = [...new Set(topics)].sort()
+  return NEEDS.filter(({ purposes }) => purposes?.includes(purpose)).map(({ resource, operation }) => ({
+    purpose,
+    resource,
+    operation,
+    topics: resource === 'Topic' ? sorted : [],
+  }))
 }

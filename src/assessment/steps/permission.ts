@@ -14,7 +14,83 @@ export interface NeededPermission extends Permission {
   readonly topics: readonly string[]
 }
 
-/** As kafka-acls writes them. */
+/** A permission that this program uses. */
+export interface Need extends Permission {
+  /** The work of a recovery that is checked for it beforehand. Absent if only readings use it. */
+  readonly purposes?: readonly NeededPermission['purpose'][]
+  /** What `check` says that it is needed for. */
+  readonly needed: string
+  readonly optional?: true
+}
+
+/** What the requests of this program need (KIP-11 and the API documentation; READ for Fetch as a consumer does it). */
+export const NEEDS: readonly Need[] = [
+  {
+    resource: 'Topic',
+    operation: 'DESCRIBE',
+    needed: 'to see partitions, log starts and log ends (Metadata, ListOffsets)',
+  },
+  // A replay reads the leader's log, so that it sends no record twice.
+  {
+    resource: 'Topic',
+    operation: 'READ',
+    needed: 'to read leader epochs and high watermarks (Fetch)',
+    purposes: ['save', 'readLogs', 'replay'],
+  },
+  {
+    resource: 'Topic',
+    operation: 'DESCRIBE_CONFIGS',
+    needed: 'to know min.insync.replicas, cleanup.policy and the like (DescribeConfigs)',
+  },
+  {
+    resource: 'Cluster',
+    operation: 'DESCRIBE',
+    needed:
+      'to see log directories, the quorum and reassignments (DescribeLogDirs, DescribeQuorum, ListPartitionReassignments)',
+  },
+  {
+    resource: 'Cluster',
+    operation: 'DESCRIBE_CONFIGS',
+    needed: 'to make sure which broker is at the other end of a connection (DescribeConfigs)',
+  },
+  {
+    resource: 'Cluster',
+    operation: 'ALTER',
+    needed: 'to elect (AlterPartitionReassignments, ElectLeaders)',
+    purposes: ['elect', 'reassign', 'addVoter'],
+  },
+  {
+    resource: 'Topic',
+    operation: 'WRITE',
+    needed: 'to replay saved records (Produce)',
+    optional: true,
+    purposes: ['replay'],
+  },
+  {
+    resource: 'Topic',
+    operation: 'ALTER_CONFIGS',
+    needed: 'to switch unclean election off and on, and to throttle moves (IncrementalAlterConfigs)',
+    purposes: ['uncleanSetting', 'throttle'],
+    optional: true,
+  },
+  {
+    resource: 'Cluster',
+    operation: 'ALTER_CONFIGS',
+    needed: 'to throttle moves (IncrementalAlterConfigs)',
+    purposes: ['throttle'],
+    optional: true,
+  },
+  // Brokers report and require this one only before Kafka 2.8.
+  {
+    resource: 'Cluster',
+    operation: 'IDEMPOTENT_WRITE',
+    needed: 'to replay saved records (Produce)',
+    optional: true,
+    purposes: ['replay'],
+  },
+]
+
+/** The operations as kafka-acls writes them. */
 export const ACL_WORDS: Readonly<Record<AclOperation, string>> = {
   READ: 'Read',
   WRITE: 'Write',

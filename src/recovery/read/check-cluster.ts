@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { ACL_WORDS, type Permission } from '../../assessment/steps/permission.js'
+import { ACL_WORDS, NEEDS, type Need } from '../../assessment/steps/permission.js'
 import type { AclOperation, AllowedOperations, BrokerConfigRead, Permissions } from '../../kafka/cluster/answers.js'
 import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
 import { byPartition } from '../../kafka/cluster/partition-map.js'
@@ -39,59 +39,6 @@ export interface ClusterCheck {
   readonly problems: readonly ReadProblem[]
 }
 
-interface Need extends Permission {
-  readonly needed: string
-  readonly optional?: true
-}
-
-/** What the requests of this program need (KIP-11 and the API documentation; READ for Fetch as a consumer does it). */
-const NEEDS: readonly Need[] = [
-  {
-    resource: 'Topic',
-    operation: 'DESCRIBE',
-    needed: 'to see partitions, log starts and log ends (Metadata, ListOffsets)',
-  },
-  { resource: 'Topic', operation: 'READ', needed: 'to read leader epochs and high watermarks (Fetch)' },
-  {
-    resource: 'Topic',
-    operation: 'DESCRIBE_CONFIGS',
-    needed: 'to know min.insync.replicas, cleanup.policy and the like (DescribeConfigs)',
-  },
-  {
-    resource: 'Cluster',
-    operation: 'DESCRIBE',
-    needed:
-      'to see log directories, the quorum and reassignments (DescribeLogDirs, DescribeQuorum, ListPartitionReassignments)',
-  },
-  {
-    resource: 'Cluster',
-    operation: 'DESCRIBE_CONFIGS',
-    needed: 'to make sure which broker is at the other end of a connection (DescribeConfigs)',
-  },
-  { resource: 'Cluster', operation: 'ALTER', needed: 'to elect (AlterPartitionReassignments, ElectLeaders)' },
-  { resource: 'Topic', operation: 'WRITE', needed: 'to replay saved records (Produce)', optional: true },
-  {
-    resource: 'Topic',
-    operation: 'ALTER_CONFIGS',
-    needed: 'to switch unclean election off and on, and to throttle moves (IncrementalAlterConfigs)',
-    optional: true,
-  },
-  {
-    resource: 'Cluster',
-    operation: 'ALTER_CONFIGS',
-    needed: 'to throttle moves (IncrementalAlterConfigs)',
-    optional: true,
-  },
-]
-
-/** Only before Kafka 2.8. */
-const IDEMPOTENT_WRITE: Need = {
-  resource: 'Cluster',
-  operation: 'IDEMPOTENT_WRITE',
-  needed: 'to replay saved records (Produce)',
-  optional: true,
-}
-
 /** Only where brokers speak KIP-1275. */
 const REPLICA_LOG_INFO: Need = {
   resource: 'Cluster',
@@ -123,8 +70,7 @@ export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
   ])
   const hidden = mayHideTopics(snapshot)
   const needs = [
-    ...NEEDS,
-    ...(operations.cluster.has('IDEMPOTENT_WRITE') ? [IDEMPOTENT_WRITE] : []),
+    ...NEEDS.filter(({ operation }) => operation !== 'IDEMPOTENT_WRITE' || operations.cluster.has(operation)),
     ...(capabilities.brokers.some(({ replicaLogInfo }) => replicaLogInfo) ? [REPLICA_LOG_INFO] : []),
   ]
   return {
