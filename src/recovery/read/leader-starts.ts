@@ -2,36 +2,80 @@ import { isLateEnoughToBeEmptied } from '../../incident/detectors/led-to-read.js
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { LogStart } from '../../kafka/cluster/replica-log.js'
-import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { ClusterSnapshot, PartitionState } from '../../kafka/cluster/snapshot.js'
 
-/** How long to wait for the leaders' answers. */
+/** How long `ofAll` waits for the leaders' answers. */
 const ANSWER_MS = 5_000
 
+type StartsCluster = Pick<Cluster, 'leaderStarts'>
+
+/** Returns the log start of a partition's leader, or undefined if it is unknown in that leader epoch. */
+export type LogStartLookup = (state: PartitionState) => LogStart | undefined
+
+interface Answer extends LogStart, Pick<PartitionState, 'leaderEpoch' | 'topicId'> {
+  /** How many gaps had been noted when the leader was asked. */
+  readonly gaps: number
+}
+
 /**
- * Reads and caches the log start of each leader that may have restarted since it first led. The start reveals a log
- * that Kafka has recreated empty, or a DeleteRecords that a kill has undone. Such a log cannot begin to lead without a
- * new leader epoch, so each leader is asked once in each epoch.
+ * Reads and caches the log starts of leaders. A start reveals a log that Kafka has recreated empty, or a DeleteRecords
+ * that a kill has undone. Such a log begins to lead in a new leader epoch, so each leader is asked once in each epoch,
+ * or until it answers. `ofSuspects` has the one exception.
  */
 export class LeaderStarts {
-  readonly #known = new PartitionMap<LogStart & { readonly leaderEpoch: number; readonly topicId: string | null }>()
+  readonly #answers = new PartitionMap<Answer>()
+  #gaps = 0
 
-  /** Returns nothing while any partition is offline, because the requests would delay an election. */
-  async read(
-    cluster: Pick<Cluster, 'leaderStarts'>,
-    { partitions }: Pick<ClusterSnapshot, 'partitions'>,
-  ): Promise<Pick<PartitionMap<LogStart>, 'get'>> {
-    if (partitions.some(({ leader }) => leader === null)) return new PartitionMap()
-    const unasked = partitions.filter((state) => {
-      if (!isLateEnoughToBeEmptied(state.leaderEpoch)) return false
-      const known = this.#known.get(state)
-      return known?.leaderEpoch !== state.leaderEpoch || known.topicId !== state.topicId
-    })
-    const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, ANSWER_MS)
+  /** Notes that all brokers may have been down since the last reading. */
+  noteGap(): void {
+    this.#gaps += 1
+  }
+
+  /**
+   * Reads the starts of all leaders that may have restarted since they first led. It knows none while any partition is
+   * offline, because the requests would delay an election.
+   */
+  async ofAll(cluster: StartsCluster, { partitions }: Pick<ClusterSnapshot, 'partitions'>): Promise<LogStartLookup> {
+    if (partitions.some(({ leader }) => leader === null)) return () => undefined
+    const late = partitions.filter(({ leaderEpoch }) => isLateEnoughToBeEmptied(leaderEpoch))
+    return this.#read(cluster, late, ANSWER_MS, 0)
+  }
+
+  /**
+   * Reads the starts of leaders that may have been emptied, even during an outage.
+   *
+   * In ZooKeeper mode, these leaders are asked again after a gap, because only a running broker can raise an epoch. For
+   * example, broker 1 is the last one that runs, and restarts on a new disk. It then leads in the same epoch as before.
+   */
+  ofSuspects(
+    cluster: StartsCluster,
+    { quorum }: Pick<ClusterSnapshot, 'quorum'>,
+    suspects: readonly PartitionState[],
+    durationMs: number,
+  ): Promise<LogStartLookup> {
+    return this.#read(cluster, suspects, durationMs, quorum === null ? this.#gaps : 0)
+  }
+
+  /** @param minGaps answers from before this many gaps do not count */
+  async #read(
+    cluster: StartsCluster,
+    states: readonly PartitionState[],
+    durationMs: number,
+    minGaps: number,
+  ): Promise<LogStartLookup> {
+    const gaps = this.#gaps
+    const startOf: LogStartLookup = (state) => {
+      const answer = this.#answers.get(state)
+      const isCurrent = answer?.leaderEpoch === state.leaderEpoch && answer.topicId === state.topicId
+      return isCurrent && answer.gaps >= minGaps ? answer : undefined
+    }
+    const unasked = states.filter((state) => startOf(state) === undefined)
+    const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, durationMs)
     for (const state of unasked) {
       const start = starts?.get(state)
-      if (start === undefined) this.#known.delete(state)
-      else this.#known.set(state, { ...start, leaderEpoch: state.leaderEpoch, topicId: state.topicId })
+      if (start === undefined) continue
+      this.#answers.set(state, { ...start, leaderEpoch: state.leaderEpoch, topicId: state.topicId, gaps })
     }
-    return this.#known
+    return startOf
   }
 }

@@ -1,11 +1,10 @@
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { unavailableReplicasOf } from '../../incident/detectors/led-to-read.js'
 import type { Incident } from '../../incident/state/record.js'
-import type { PartitionMap } from '../../kafka/cluster/partition-map.js'
-import type { LogStart } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, partitionName, passedOverIn } from '../../kafka/cluster/snapshot.js'
 import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
+import type { LogStartLookup } from './leader-starts.js'
 
 /**
  * Selects the online partitions whose logs have to be read: those that may have lost records since the incident state
@@ -15,7 +14,7 @@ import { clusterContext } from '../../kafka/replication/planning-context.js'
 export function ledToRead(
   snapshot: ClusterSnapshot,
   { remembered, progress }: Incident,
-  starts?: Pick<PartitionMap<LogStart>, 'get'>,
+  startOf?: LogStartLookup,
 ): PartitionState[] {
   const { brokers } = clusterContext(snapshot)
   const watched = new Map(progress.partitions.map((partition) => [partitionName(partition), partition]))
@@ -44,7 +43,7 @@ export function ledToRead(
     )
   }
   // If a kill has undone a DeleteRecords, the leader's epoch history does not reach back to its log start.
-  const mayServeDeleted = (state: PartitionState): boolean => starts?.get(state)?.epoch === null
+  const mayServeDeleted = (state: PartitionState): boolean => startOf?.(state)?.epoch === null
   return snapshot.partitions.filter(
     (state) => state.leader !== null && (mayHaveLost(state) || mayLose(state) || mayServeDeleted(state)),
   )

@@ -10,8 +10,8 @@ import type { Reading } from '../../incident/state/reading.js'
 import type { Incident } from '../../incident/state/record.js'
 import type { SeenCluster, SeenDirectory } from '../../incident/state/seen-placements.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { byPartition, type PartitionMap } from '../../kafka/cluster/partition-map.js'
-import { type LogStart, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { byPartition } from '../../kafka/cluster/partition-map.js'
+import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import {
   type ClusterSnapshot,
   hasRole,
@@ -22,7 +22,8 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { HostListings } from './host-listings.js'
-import type { LeaderStarts } from './leader-starts.js'
+import { sumOfLeaderEpochs } from './leader-epochs.js'
+import type { LeaderStarts, LogStartLookup } from './leader-starts.js'
 import { loadOrNothing } from './read-directories.js'
 
 type LeftOutCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'topicConfigs'>
@@ -42,8 +43,11 @@ const ANSWER_MS = 5_000
  */
 export class LeftOutDirSearch {
   readonly #listings = new HostListings<LeftOutLogDir[]>()
-  /** The sum of all leader epochs when a search last found nothing. Electing an empty log would raise that sum. */
-  #epochsWithAllDirs: number | null = null
+  /**
+   * The leader epochs and the searched brokers when a search last found nothing, and lacked no answer. Electing an empty
+   * log would raise an epoch.
+   */
+  #lastWithAllDirs: string | null = null
 
   constructor(
     private readonly stores: Pick<IncidentStores, 'directories'>,
@@ -59,34 +63,32 @@ export class LeftOutDirSearch {
   ): Promise<Reading> {
     const { snapshot } = reading
     const isOnline = snapshot.partitions.every(({ leader }) => leader !== null)
-    const epochs = snapshot.partitions.reduce((sum, { leaderEpoch }) => sum + leaderEpoch, 0)
-    if (isOnline && epochs === this.#epochsWithAllDirs) return reading
-    const hosts = this.hosts?.key == null ? null : this.hosts
-    const missing = isOnline ? unreportedDirs(snapshot, await loadOrNothing(this.stores, snapshot, [])) : []
-    const mayFind = hosts !== null || missing.length > 0
-    const logs = !mayFind
-      ? []
-      : isOnline
-        ? lateLogsOfLeaders(snapshot, await starts.read(cluster, snapshot))
-        : emptyOfflineLogs(reading)
-    let isEveryHostListed = true
-    const found = snapshot.brokers
+    const searched = snapshot.brokers
       .filter(({ id, state }) => state === 'up' && mayHaveLeftOutDirs(id, incident.remembered.declarations))
       .filter(({ id }) => !isStrayStepSkipped(incident, { broker: id, isKnown: true, leftOutDirs: [] }))
-      .map(async ({ id, host }): Promise<[number, LeftOutLogDir[]]> => {
-        const own = logs.filter(({ brokers }) => brokers.includes(id))
-        const disks = own.length === 0 ? undefined : hosts?.disks(() => host, snapshot.clusterId)
-        const onHost = disks && (await this.#listings.of(id, () => dirsOnHost(disks, id, snapshot.clusterId, own)))
-        if (onHost === null) isEveryHostListed = false
-        const remembered = missing.filter(({ broker }) => broker === id)
-        const dirs = onHost?.length
-          ? onHost
-          : await Promise.all(remembered.map((dir) => withShrunkLogs(cluster, dir, own)))
-        return [id, dirs.filter(({ partitions }) => partitions.length > 0)]
-      })
+    const search = `${sumOfLeaderEpochs(snapshot.partitions)} ${searched.map(({ id }) => id)}`
+    if (isOnline && search === this.#lastWithAllDirs) return reading
+    const hosts = this.hosts?.key == null ? null : this.hosts
+    const missing = isOnline ? unreportedDirs(snapshot, await loadOrNothing(this.stores, snapshot, [])) : []
+    const { logs, isComplete } =
+      hosts === null && missing.length === 0
+        ? { logs: [], isComplete: true }
+        : isOnline
+          ? lateLogsOfLeaders(snapshot, await starts.ofAll(cluster, snapshot))
+          : { logs: emptyOfflineLogs(reading), isComplete: false }
+    let hasEveryAnswer = isComplete
+    const found = searched.map(async ({ id, host }): Promise<[number, LeftOutLogDir[]]> => {
+      const own = logs.filter(({ brokers }) => brokers.includes(id))
+      const disks = own.length === 0 ? undefined : hosts?.disks(() => host, snapshot.clusterId)
+      const onHost = disks && (await this.#listings.of(id, () => dirsOnHost(disks, id, snapshot.clusterId, own)))
+      const remembered = onHost?.length ? [] : missing.filter(({ broker }) => broker === id)
+      const shrunk = await Promise.all(remembered.map((dir) => withShrunkLogs(cluster, dir, own)))
+      if (onHost === null || shrunk.includes(null)) hasEveryAnswer = false
+      return [id, [...(onHost ?? []), ...shrunk].flatMap((dir) => (dir?.partitions.length ? dir : []))]
+    })
     const leftOutDirs = new Map((await Promise.all(found)).filter(([, dirs]) => dirs.length > 0))
     if (leftOutDirs.size > 0) return { ...reading, leftOutDirs }
-    if (isOnline && isEveryHostListed) this.#epochsWithAllDirs = epochs
+    if (isOnline && hasEveryAnswer) this.#lastWithAllDirs = search
     return reading
   }
 }
@@ -107,13 +109,18 @@ function emptyOfflineLogs({ logs }: Reading): NewLog[] {
   })
 }
 
-/** The partitions whose leader's log starts at offset 0, in a leader epoch that an emptied log can have. */
-function lateLogsOfLeaders({ partitions }: ClusterSnapshot, starts: Pick<PartitionMap<LogStart>, 'get'>): NewLog[] {
-  return partitions.flatMap((state) => {
-    const { offset, epoch = null } = starts.get(state) ?? {}
+/**
+ * The partitions whose leader's log starts at offset 0, in a leader epoch that an emptied log can have. The list is
+ * complete only if every leader that was asked has answered.
+ */
+function lateLogsOfLeaders({ partitions }: ClusterSnapshot, startOf: LogStartLookup) {
+  const asked = partitions.filter(({ leaderEpoch }) => isLateEnoughToBeEmptied(leaderEpoch))
+  const logs = asked.flatMap((state): NewLog | [] => {
+    const { offset, epoch = null } = startOf(state) ?? {}
     const isLate = offset === 0 && epoch !== null && isLateEnoughToBeEmptied(epoch)
     return isLate ? { ...state, brokers: state.replicas, firstEpoch: epoch } : []
   })
+  return { logs, isComplete: asked.every((state) => startOf(state) !== undefined) }
 }
 
 /** Finds the folders on a host that are older than the leader's log. One of the same first epoch is only a copy. */
@@ -141,12 +148,13 @@ async function dirsOnHost(
 /**
  * Finds the logs that are smaller now than they were in a directory that the broker no longer reports. These logs start
  * at offset 0, so retention cannot explain that. Compaction can, so a compacted log counts only if it is empty.
+ * Returns null if it finds none, but a leader has not reported the size of its log.
  */
 async function withShrunkLogs(
   cluster: LeftOutCluster,
   { path, replicas }: SeenDirectory,
   logs: readonly NewLog[],
-): Promise<LeftOutLogDir> {
+): Promise<LeftOutLogDir | null> {
   const earlier = new Map((replicas ?? []).map((replica) => [partitionName(replica), replica]))
   const sizeBefore = (state: PartitionState): number => {
     const replica = earlier.get(partitionName(state))
@@ -156,10 +164,12 @@ async function withShrunkLogs(
   if (held.length === 0) return { path, partitions: [] }
   const read = byPartition(await cluster.readReplicaLogs(held, { durationMs: ANSWER_MS, history: true }))
   const configs = await cluster.topicConfigs([...new Set(held.map(({ topic }) => topic))])
+  const logOf = (state: PartitionState) =>
+    reportedLog(read.get(state)?.replicas.find(({ broker }) => broker === state.leader))
   const partitions = held.filter((state) => {
-    const log = reportedLog(read.get(state)?.replicas.find(({ broker }) => broker === state.leader))
+    const log = logOf(state)
     if (log?.sizeBytes == null) return false
     return isCompacted(configs.get(state.topic)) ? log.logEndOffset === 0 : log.sizeBytes < sizeBefore(state)
   })
-  return { path, partitions }
+  return partitions.length === 0 && held.some((state) => logOf(state)?.sizeBytes == null) ? null : { path, partitions }
 }

@@ -143,6 +143,8 @@ export async function readAssessment(
   options: ReadOptions,
 ): Promise<Assessment> {
   const { snapshot: given, previous } = options
+  const { leaderStarts = new LeaderStarts() } = ports
+  if (given === undefined || isNoBrokerUp(given)) leaderStarts.noteGap()
   const first = given?.logDirs == null ? await takeSnapshot(cluster, true, previous?.reading.snapshot ?? given) : given
   const { clusterId } = first
   const stored = await ports.progress.load(clusterId).then(
@@ -163,15 +165,15 @@ export async function readAssessment(
   }
   // Before the logs: the check of leaders that follows them has to be the last request.
   const early = await readMoves(cluster, first, facts.before, options)
-  const { leaderStarts = new LeaderStarts() } = ports
   const isIncident = isOpen(stored.progress) || first.partitions.some(isUnderReplicated)
-  const starts = isIncident ? await leaderStarts.read(cluster, first) : undefined
+  const startOf = isIncident ? await leaderStarts.ofAll(cluster, first) : undefined
   const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
     ...options,
+    leaderStarts,
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
     holdsNothing: (broker, state, leaderLog) => hasNothingToWipe(stored.progress, state, broker, leaderLog),
     alsoRead: (snapshot) => [
-      ...ledToRead(snapshot, { remembered: facts.before, progress: stored.progress }, starts),
+      ...ledToRead(snapshot, { remembered: facts.before, progress: stored.progress }, startOf),
       ...(options.alsoRead?.(snapshot) ?? []),
     ],
   })

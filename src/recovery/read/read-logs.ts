@@ -1,16 +1,5 @@
 import type { ReadingWithAlarmFindings } from '../../incident/detectors/alarms.js'
-import { hasInternalTopic } from '../../incident/detectors/all-empty.js'
 import { hasRecordsBeforeEpoch, logOfLeader } from '../../incident/detectors/held-logs.js'
-import { type EmptiedLeaderEvidence, NO_LEADER_LOGS } from '../../incident/detectors/led-by-emptied.js'
-import {
-  directoriesWithRecords,
-  firstRecordEpochKindOfLeader,
-  type LogDirsOfBroker,
-  needsAllLogsRead,
-  partitionsToCheckForEmptiedLeader,
-  seenEmptyPartitionsWithLeader,
-  unavailableReplicasOf,
-} from '../../incident/detectors/led-to-read.js'
 import { type RememberedFacts, withReplacedDisks } from '../../incident/detectors/remembered.js'
 import type { FactEvent } from '../../incident/state/event.js'
 import { examining, logsOf } from '../../incident/updates/detect.js'
@@ -25,10 +14,10 @@ import {
   isBlackout,
   isCountedOn,
   type PartitionState,
-  partitionName,
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { eachInSlices, runInSlices, sharedSlices } from '../../lib/slices.js'
+import { type EmptiedLeaderOptions, type LedCluster, readEmptiedLeaderEvidence } from './emptied-leaders.js'
 
 export type LogsCluster = LedCluster & Pick<Cluster, 'snapshot' | 'readPartitions'>
 
@@ -39,9 +28,6 @@ export interface LogOptions {
   readonly known?: readonly PartitionEvidence[]
   /** Logs from an earlier read. They save round trips (see `ReplicaLogOptions.expected`). */
   readonly expected?: readonly PartitionEvidence[]
-  /** Partitions whose leaders need not be asked again for the start of their logs. */
-  readonly withOldRecords?: WithOldRecords
-  readonly holdsNothing?: NonNullable<EmptiedLeaderEvidence['holdsNothing']>
   /** Selects online partitions whose logs are read as well. */
   readonly alsoRead?: (snapshot: ClusterSnapshot) => readonly PartitionState[]
   readonly onProgress?: (progress: LogReadProgress) => void
@@ -73,7 +59,7 @@ export async function readLogs(
   cluster: LogsCluster,
   first: ClusterSnapshot,
   facts: Facts,
-  { durationMs, expected = [], withOldRecords, alsoRead, onProgress, ...options }: LogOptions,
+  { durationMs, expected = [], alsoRead, onProgress, ...options }: LogOptions & EmptiedLeaderOptions,
 ): Promise<LogsRead> {
   let snapshot = first
   let known = options.known ?? []
@@ -88,14 +74,7 @@ export async function readLogs(
     const logOptions = { durationMs, history: true, expected, offlinePlacements, ...(onProgress && { onProgress }) }
     const [read, leaders] = await Promise.all([
       missing.length === 0 ? [] : cluster.readReplicaLogs(missing, logOptions),
-      readLedLogs(
-        cluster,
-        snapshot,
-        withReplacedDisks(remembered, snapshot),
-        durationMs,
-        withOldRecords,
-        options.holdsNothing,
-      ),
+      readEmptiedLeaderEvidence(cluster, snapshot, withReplacedDisks(remembered, snapshot), durationMs, options),
     ])
     const all = [...known.filter(({ state }) => state.leader === null), ...read]
     const { overtaken, brokersUp } = await findOvertaken(cluster, all)
@@ -221,70 +200,4 @@ function keepLogs(evidence: PartitionEvidence, keep: (log: ReplicaLog) => boolea
     return { kind: 'notRead', broker: log.broker, cause: 'moving', reason }
   })
   return { ...evidence, replicas }
-}
-
-type LedCluster = Pick<Cluster, 'leaderStarts' | 'readReplicaLogs' | 'directories'>
-
-/** Partition states whose leader is known to have records of older epochs, and so cannot be an emptied leader. */
-type WithOldRecords = WeakSet<PartitionState>
-
-/**
- * Reads the evidence for emptied leaders in two rounds. First, the leaders of partitions with unavailable replicas are
- * asked where their logs start. Then all logs are read for the few partitions that remain in doubt, and for those with
- * a log that was seen empty. A leader with older records is added to `well`, and is not asked again.
- */
-async function readLedLogs(
-  cluster: LedCluster,
-  snapshot: ClusterSnapshot,
-  { seenEmpty }: Pick<RememberedFacts, 'seenEmpty'>,
-  durationMs: number,
-  withOldRecords: WithOldRecords = new WeakSet(),
-  holdsNothing: LogOptions['holdsNothing'] = () => false,
-): Promise<EmptiedLeaderEvidence> {
-  const { brokers } = clusterContext(snapshot)
-  const inQuestion = partitionsToCheckForEmptiedLeader(snapshot, brokers)
-  const isAtStake = (state: PartitionState): boolean =>
-    !unavailableReplicasOf(state, brokers).every((id) => holdsNothing(id, state, null))
-  const unasked = inQuestion.filter((state) => !withOldRecords.has(state) && isAtStake(state))
-  const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, durationMs)
-  const suspects = new Map<string, PartitionState>()
-  for (const state of unasked) {
-    const start = firstRecordEpochKindOfLeader(state, starts?.get(state))
-    if (needsAllLogsRead(state, start)) suspects.set(partitionName(state), state)
-    else if (start === 'older') withOldRecords.add(state)
-  }
-  const doubtful = suspects.size > 0
-  for (const state of seenEmptyPartitionsWithLeader(snapshot, seenEmpty)) suspects.set(partitionName(state), state)
-  if (suspects.size === 0) return NO_LEADER_LOGS
-  const leaders = new Set([...suspects.values()].flatMap(({ leader }) => (typeof leader === 'number' ? [leader] : [])))
-  const [read, disks] = await Promise.all([
-    cluster.readReplicaLogs([...suspects.values()], { durationMs, history: true }),
-    doubtful ? disksOf(cluster, leaders) : [],
-  ])
-  return {
-    suspects: read,
-    holdsNothing,
-    // If the leaders' directories were not read, assume that they have records.
-    records: doubtful
-      ? directoriesWithRecords(disks, snapshot, suspects)
-      : [...leaders].map((broker) => ({ broker, logDir: null })),
-    nothingWritten: doubtful && !hasInternalTopic(snapshot) && disks.every(({ logDirs }) => isBlank(logDirs)),
-  }
-}
-
-async function disksOf(
-  cluster: Pick<Cluster, 'directories'>,
-  brokers: ReadonlySet<number>,
-): Promise<LogDirsOfBroker[]> {
-  return Promise.all(
-    [...brokers].map(async (broker) => {
-      const read = await cluster.directories(broker).catch(() => null)
-      return { broker, logDirs: read?.kind === 'read' ? read.logDirs : null }
-    }),
-  )
-}
-
-/** Whether all directories of a broker are reported, and all replicas in them are empty. */
-function isBlank(logDirs: LogDirsOfBroker['logDirs']): boolean {
-  return logDirs?.every(({ replicas }) => replicas?.every(({ sizeBytes }) => sizeBytes === 0) === true) === true
 }

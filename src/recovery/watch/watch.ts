@@ -78,7 +78,6 @@ export class Watch {
   readonly #alarms = new OpenAlarms()
   readonly #dirs = new Map<string, 'failed' | 'good'>()
   readonly #electing = new Set<string>()
-  readonly #withOldRecords: NonNullable<ReadOptions['withOldRecords']> = new WeakSet()
   readonly #logSchedule: LogSchedule
   readonly #record: FollowedRecord
   readonly #wait: FollowedWait
@@ -411,7 +410,7 @@ export class Watch {
     if (snapshot === null || failure !== null) return {}
     const known = this.#tracker.beginAssessment()
     if (this.#isSnapshotOld) return {}
-    return { snapshot, known, withOldRecords: this.#withOldRecords, ...(capabilities === null ? {} : { capabilities }) }
+    return { snapshot, known, ...(capabilities === null ? {} : { capabilities }) }
   }
 
   async #read(known: Partial<ReadOptions>, stores: IncidentStores = this.#record): Promise<Assessment> {

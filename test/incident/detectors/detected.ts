@@ -10,6 +10,7 @@ import { alarmsAndPossiblyEmptiedLeaders } from '../../../src/incident/updates/d
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
 import { clusterContext } from '../../../src/kafka/replication/planning-context.js'
+import { LeaderStarts } from '../../../src/recovery/read/leader-starts.js'
 import type { Facts, LogsCluster } from '../../../src/recovery/read/read-logs.js'
 import { readLogs } from '../../../src/recovery/read/read-logs.js'
 
@@ -28,7 +29,10 @@ export async function readDetected(cluster: LogsCluster, first: ClusterSnapshot,
     before: await loadFacts(memory, first.clusterId),
     add: (last, event) => keepFacts(memory, first.clusterId, event, last),
   }
-  const { examined, remembered } = await readLogs(cluster, first, facts, { durationMs: 1_000 })
+  const { examined, remembered } = await readLogs(cluster, first, facts, {
+    durationMs: 1_000,
+    leaderStarts: new LeaderStarts(),
+  })
   const { snapshot } = examined
   const context = clusterContext(snapshot)
   const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders(examined, remembered)
