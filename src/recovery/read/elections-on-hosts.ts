@@ -9,6 +9,8 @@ import { uncleanElectionsIn } from '../../kafka/cluster/controllers/replay/uncle
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { batchesIn } from '../../kafka/records/read-batches.js'
 import { sharedSlices } from '../../lib/slices.js'
+import { KeptRead } from './kept-read.js'
+import { sumOfLeaderEpochs } from './leader-epochs.js'
 import { readMetadataOnAnyHost } from './on-any-host.js'
 
 /** How many bytes at the end of the metadata log are searched. An idle quorum writes this much in 14 hours. */
@@ -20,15 +22,14 @@ type Elections = readonly UncleanElection[] | null
 
 /**
  * Reads the unclean elections of a running KRaft cluster from one broker's copy of the metadata log. Every election
- * raises a leader epoch, so the hosts are asked again only after one has changed. The result is null if no host has
- * returned its log in time.
+ * raises a leader epoch, so a result is kept until one has changed. It is null while no host has returned its log.
  */
 export function electionsOnHosts(hosts: Hosts): (snapshot: ClusterSnapshot) => Promise<Elections> {
-  let last: { readonly epochs: number; readonly read: Promise<Elections> } = { epochs: 0, read: Promise.resolve([]) }
+  let last = { epochs: 0, elections: new KeptRead<readonly UncleanElection[]>([]) }
   return (snapshot) => {
-    const epochs = snapshot.partitions.reduce((sum, one) => sum + (one.replicas.length > 1 ? one.leaderEpoch : 0), 0)
-    if (epochs !== last.epochs) last = { epochs, read: readMetadataOnAnyHost(hosts, snapshot, PATIENCE_MS, readOnHost) }
-    return last.read
+    const epochs = sumOfLeaderEpochs(snapshot.partitions.filter(({ replicas }) => replicas.length > 1))
+    if (epochs !== last.epochs) last = { epochs, elections: new KeptRead() }
+    return last.elections.get(() => readMetadataOnAnyHost(hosts, snapshot, PATIENCE_MS, readOnHost))
   }
 }
 

@@ -9,6 +9,7 @@ import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { withRegisteredAddresses } from '../../kafka/cluster/with-controllers/registered-address.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { type HostIdentity, identifyHost } from './host-identity.js'
+import { KeptRead } from './kept-read.js'
 import { readMetadataOnAnyHost } from './on-any-host.js'
 
 /** How long a reading waits for the metadata log of a running broker. */
@@ -39,7 +40,7 @@ interface Candidate {
 export class HostFinder {
   static readonly #finders = new WeakMap<Hosts, HostFinder>()
   /** The search for each stopped broker, by cluster id and broker id. It is dropped when the broker runs again. */
-  readonly #candidates = new Map<string, Promise<Candidate | null>>()
+  readonly #candidates = new Map<string, KeptRead<Candidate>>()
   readonly #noted = new Set<string>()
 
   private constructor(
@@ -82,9 +83,9 @@ export class HostFinder {
       return candidate
     }
     const found = missing.map(async ({ id }) => {
-      const searched = this.#candidates.get(`${clusterId} ${id}`) ?? search(id)
+      const searched = this.#candidates.get(`${clusterId} ${id}`) ?? new KeptRead<Candidate>()
       this.#candidates.set(`${clusterId} ${id}`, searched)
-      return [id, this.#hostOf(await searched, id, clusterId)] as const
+      return [id, this.#hostOf(await searched.get(() => search(id)), id, clusterId)] as const
     })
     return { ...reading, foundHosts: new Map(await Promise.all(found)) }
   }
@@ -99,7 +100,7 @@ export class HostFinder {
     )
     if (identity.kind === 'other' || identity.kind === 'unknown') return `${host} is not used. ${identity.problem}`
     const candidate = { host, isCurrent: true, identity, askedAt: performance.now() }
-    this.#candidates.set(`${clusterId} ${broker}`, Promise.resolve(candidate))
+    this.#candidates.set(`${clusterId} ${broker}`, new KeptRead<Candidate>(candidate))
     await this.#remember(clusterId, [[broker, host]])
     return null
   }
