@@ -148,6 +148,13 @@ describe.each(['mounted', 'imported'] as const)('a disk that is declared intact,
     expect([await night.endOnDisk(), (await night.json('status')).seenEmpty]).toEqual([undefined, []])
   })
 
+  test('says what to do if no log is read, and takes none for empty', async () => {
+    const night = await outage({ logDirs: ['/a', '/b'] })
+    emptyVolume(night.disk)
+    expect(await night.reads[how]()).toMatch(/No log was found\. Check that the path is right.* it again\./)
+    expect(await night.endOnDisk()).toBeUndefined()
+  })
+
   test('has lost the logs of one new volume among two', async () => {
     const night = await outage({ logDirs: ['/a', '/b'], bootstrapController: true })
     const other = join(night.folder, 'other')
@@ -179,6 +186,21 @@ test('offsets that compaction has removed count as saved, and leave nothing to r
   expect(said).toMatch(/Saved 0 records to \S+\. /)
   expect((await night.json('incident', 'show')).totals).toMatchObject({ cut: 20, saved: 20 })
   expect((await night.json('status')).steps.filter(({ state }: StepJson) => state === 'ready')).toEqual([])
+})
+
+test('a mount point whose volume is no longer mounted is not taken for an empty disk', async () => {
+  const night = await outage()
+  await night.declare('intact')
+  await night.walk(async ({ kind }) => kind !== 'inspect')
+  renameSync(night.disk, `${night.disk}.unmounted`)
+  mkdirSync(night.disk)
+  const inspecting = night.run('recover', '--step', (await night.next()).id, '--yes')
+  const said = await inspecting.then(({ stdout, stderr }) => stdout + stderr, String)
+  expect(unwrapped(said)).toContain('has no meta.properties now; mount the disk of broker 1 there')
+  expect([await night.endOnDisk(), (await night.json('status')).seenEmpty]).toEqual([undefined, []])
+
+  renameSync(`${night.disk}.unmounted`, night.disk)
+  expect(await night.readAndSave()).toContain('Read 2 logs')
 })
 
 test('a disk that is repaired and declared again may start', async () => {

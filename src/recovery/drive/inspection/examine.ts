@@ -10,6 +10,7 @@ import type { InspectOptions } from '../../../disks/inspection/inspect-dirs.js'
 import { type InspectedLog, type Inspection, inspectedLogsOf } from '../../../disks/inspection/inspection.js'
 import { isAnyInUse } from '../../../disks/log-dir/broker-lock.js'
 import {
+  isBlankDir,
   type MountedLogDir,
   metaIn,
   openLogDirs,
@@ -228,6 +229,13 @@ export async function performInspect(
   if (other !== undefined) {
     const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`
     throw new InputFileError(`${other.path}: now belongs to ${owner}; mount the disk of broker ${broker} there`)
+  }
+  // Each path on this machine had a meta.properties when it was declared. Without its volume, a mount point is a blank
+  // directory, which would read as a disk that has lost all logs.
+  for (const { files, path, folders } of dirs) {
+    if (parseHostPath(path) !== null || !isBlankDir([...folders.values()].flat())) continue
+    if ((await metaIn(files, path)) === null)
+      throw new InputFileError(`${path}: has no meta.properties now; mount the disk of broker ${broker} there`)
   }
   // These faults are ignored: a mount may be an image, whose owner and free space say nothing about the real disk.
   const ofImage: readonly DiagnosedFault['code'][] = ['denied', 'full', 'noInodes', 'readOnly']

@@ -254,10 +254,14 @@ export async function compareDiskWithLeaders(
     recreated.length === 0
       ? ''
       : ` It is not intact: the broker would start with empty logs of ${partitionsText(recreated)}.`
+  const again = mounts.length === 0 ? 'inspect it again' : 'declare it again'
   if (recreated.length > 0) {
-    const again = mounts.length === 0 ? 'inspect it again' : 'declare it again'
     notes.unshift(
       `If the disk can be repaired, or is the wrong volume, see to that before the next step, and ${again}.`,
+    )
+  } else if (absent.length > 0 && inspectedLogsOf(inspection).length === 0) {
+    notes.unshift(
+      `No log was found. Check that the path is right and that the broker's volume is mounted there, and ${again}.`,
     )
   }
   const where = mounts.length === 0 ? `from the inspection of broker ${broker}` : `on the disk of broker ${broker}`
