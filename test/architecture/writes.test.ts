@@ -113,7 +113,7 @@ test.each([
   ['a restore', "import { restoreReplicaOrder } from '../election/restore/restore.js'", 'restoreReplicaOrder()'],
   ['a hold', "import { performChange } from '../recovery/drive/nodes/perform-change.js'", 'performChange()'],
   ['a remedy', "import { applyRemedy } from '../disks/remedy/remedy.js'", 'applyRemedy()'],
-  ['the undo of a remedy', "import { undoRemedy } from '../disks/remedy/remedy.js'", 'undoRemedy()'],
+  ['the undo of a remedy', "import { undoRemedy } from '../disks/remedy/undo.js'", 'undoRemedy()'],
   ['a copy', "import { copyLogs } from '../disks/copy/copy-logs.js'", 'copyLogs()'],
   ['the undo of a copy', "import { undoCopy } from '../disks/copy/undo-copy.js'", 'undoCopy()'],
 ])('a command that makes %s by itself is found', (_, imports, call) => {

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
-import { changesToUndo, isInterrupted, readRemedies } from '../../disks/remedy/remedy.js'
+import { readRemedies } from '../../disks/remedy/journal.js'
+import { changesToUndo, isInterrupted } from '../../disks/remedy/undo.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { undoRemedyStep } from '../../recovery/drive/named/host-steps.js'
 import type { ConnectionOptions } from '../../views/command-line.js'

@@ -1,6 +1,7 @@
 import type { CopyCheck, CopyResult } from '../../../disks/copy/request.js'
 import type { Change } from '../../../disks/remedy/changes.js'
-import { type RemedyJournal, undoRemedy } from '../../../disks/remedy/remedy.js'
+import type { RemedyJournal } from '../../../disks/remedy/journal.js'
+import { undoRemedy } from '../../../disks/remedy/undo.js'
 import type { Disks } from '../../../hosts/disks.js'
 import type { NodeChange } from '../../../hosts/supervisor.js'
 import { type IncidentStores, record } from '../../../incident/incident-stores.js'
