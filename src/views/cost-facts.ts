@@ -84,10 +84,9 @@ function unknownFacts(doubts: readonly string[], totals: IncidentTotals): Fact[]
 
 function settlementText({ disksToRead }: IncidentTotals): string {
   if (disksToRead === undefined) return ''
-  const [broker] = disksToRead
-  return broker === undefined
+  return disksToRead.length === 0
     ? '. Only a comparison with what the producers have sent can settle that'
-    : `. If the ${disksToRead.length === 1 ? 'disk' : 'disks'} of ${brokerList(disksToRead)} can still be read, run "declare --broker ${broker} --disks readable --log-dir PATH", and then recover`
+    : `. If the ${disksToRead.length === 1 ? 'disk' : 'disks'} of ${brokerList(disksToRead)} can still be read, declare ${disksToRead.length === 1 ? 'it' : 'them'} readable, and then run recover`
 }
 
 /** The truncated records that have not been replayed, and the values that a replay has overwritten. */

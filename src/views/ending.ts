@@ -1,6 +1,6 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { leftBrokersText } from '../assessment/left-brokers.js'
-import { type ClusterStatus, statusOf } from '../assessment/status.js'
+import { type ClusterState, type ClusterStatus, statusOf } from '../assessment/status.js'
 import { offlineCount } from '../kafka/cluster/snapshot.js'
 import { count, counted } from '../lib/text/wording.js'
 import { earlierIncidentLine, totalLossLine } from './cost-facts.js'
@@ -11,21 +11,26 @@ import { NO_TOPICS } from './new-cluster.js'
 import { STATE_WORDS } from './outcome.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from './service.js'
 
+interface Ending {
+  /** The state that the document describes, for a front end that also shows it as a heading. */
+  readonly state: ClusterState
+  readonly document: Document
+}
+
 /** The state of the cluster once the outage is over, and what the incident has cost. */
-export function endingView(assessment: Assessment, summary: IncidentSummary): Document {
+export function endingView(assessment: Assessment, summary: IncidentSummary): Ending {
   const { snapshot } = assessment.reading
-  return [
+  const status = statusOf(assessment.reading)
+  const document = [
     ...sentences([totalLossLine(summary.totals.lostEntirely)], 'danger'),
-    ...stateReached(
-      statusOf(assessment.reading),
-      assessment.steps.length === 0 ? 'No step is left' : 'Only the replication is left',
-    ),
+    ...stateReached(status, assessment.steps.length === 0 ? 'No step is left' : 'Only the replication is left'),
     ...sentences(serviceFaultTexts(assessment), 'offline'),
     ...sentences([...serviceNoteTexts(assessment), nearlyFullText(snapshot)], 'warning'),
     ...sentences([leftBrokersText(assessment)]),
     ...(assessment.incident.progress.id === null ? [] : closingSummary(summary)),
     ...summary.earlier.flatMap((one) => [{ line: '' }, ...sentences([earlierIncidentLine(one)])]),
   ]
+  return { state: status.state, document }
 }
 
 function stateReached(status: ClusterStatus, opening: string): Document {

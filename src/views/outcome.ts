@@ -1,6 +1,7 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { type ClusterState, nearlyFullDirsOf } from '../assessment/status.js'
 import { rangesShownOnlyByCommits } from '../incident/losses/unknown-losses.js'
+import { isRecent } from '../incident/outcome/lifecycle.js'
 import { type OutcomeKind, shownOutcomes } from '../incident/outcome/outcome.js'
 import { offsetsIn } from '../kafka/replication/ranges.js'
 import { counted } from '../lib/text/wording.js'
@@ -24,6 +25,18 @@ export function shownOutcomeLines(assessment: Assessment): string[] {
 /** The losses and doubts of the current incident only. */
 export function currentOutcomeLines(assessment: Assessment): string[] {
   return [...outcomeLines(shownOutcomes(assessment).current), ...comingLossLines(assessment)]
+}
+
+/** The command that has an unread disk compared, which the summary suggests for its doubts. Null if no disk can settle one. */
+export function diskReadOffer(assessment: Assessment): { readonly title: string; readonly words: string[] } | null {
+  const { disksToRead: [broker] = [], unknown, unreadBrokers } = shownOutcomes(assessment).current.totals
+  const isDoubted = unknown + unreadBrokers.length > 0
+  if (broker === undefined || !isDoubted || !isRecent(assessment.incident.progress, assessment.reading.snapshot.readAt))
+    return null
+  return {
+    title: `If the disk of broker ${broker} can still be read, mount it at PATH and declare it. Then run recover.`,
+    words: ['declare', '--broker', String(broker), '--disks', 'readable', '--log-dir', 'PATH'],
+  }
 }
 
 /** Caches `comingLossLines`, because the console calls it for every frame. */

@@ -18,19 +18,11 @@ import { heldSentences } from './supervised-nodes.js'
 
 /** The ending of `recover`. A folder's path must stay whole, so its sentences are not wrapped as a document's are. */
 export function endLines(assessment: Assessment, summary: IncidentSummary, width: number): string[] {
-  return endingView(assessment, summary).flatMap((block) =>
+  return endingView(assessment, summary).document.flatMap((block) =>
     'sentence' in block
       ? labelled('', block.sentence, 0, width)
       : documentText([block], { width, all: true }).map(plainText),
   )
-}
-
-/** The optional steps that run only on request, each with its command. */
-export function offerLines({ offers = [] }: Assessment, connection: ConnectionOptions, width: number): string[] {
-  return offers.flatMap(({ id, title }) => [
-    ...labelled('', `Optional: ${title}`, 0, width),
-    ...formatCommand(connection, ['recover', '--step', id], width),
-  ])
 }
 
 /** How to run `recover` again. */

@@ -63,7 +63,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   const fits = voters.length === 0 || rowsBelow([...above, ...voters]) >= LEAST_ROWS
   const top = [...above, ...(fits ? voters : labelled('Metadata', votersText(snapshot), LABEL_WIDTH, width))]
   if (assessment.steps.length === 0)
-    return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
+    return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width)), ...next]
   const [head, rows] = [[...top, '', title], rowsBelow(top)]
   const [hostHint] = assessment.steps.flatMap((step) => suggestHostPrefixOption(step, assessment, 'long') ?? [])
   const hint = hostHint === undefined ? [] : labelled('', hostHint, 2, width)

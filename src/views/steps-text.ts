@@ -15,6 +15,7 @@ import type { ConnectionOptions } from './command-line.js'
 import { formatCommand } from './command-line.js'
 import type { TextLine } from './lines.js'
 import { wrapLine } from './lines.js'
+import { diskReadOffer } from './outcome.js'
 import { stepNumbers } from './step-numbers.js'
 
 /** The steps are laid out for a terminal of this size, also in a pipe. */
@@ -173,15 +174,29 @@ export function nodeAdvice(
   ]
 }
 
-/** Any danger, then the next step and its command. Print it last, next to the prompt. */
+/** The optional steps that run only on request, each with its command. */
+export function offerLines(assessment: Assessment, connection: ConnectionOptions, width: number): string[] {
+  const steps = (assessment.offers ?? []).map(({ id, title }) => ({ title, words: ['recover', '--step', id] }))
+  return steps
+    .concat(diskReadOffer(assessment) ?? [])
+    .flatMap(({ title, words }) => [
+      ...labelled('', `Optional: ${title}`, 0, width),
+      ...formatCommand(connection, words, width),
+    ])
+}
+
+/**
+ * Any danger, then the next step and its command. If no step is left, the optional ones. Print it last, next to the
+ * prompt.
+ */
 export function nextStepLines(
   assessment: Assessment,
   connection: ConnectionOptions,
   columns: number | null,
 ): TextLine[] {
   const [step] = assessment.steps
-  if (step === undefined) return []
   const width = screenWidth(columns)
+  if (step === undefined) return offerLines(assessment, connection, width)
   const danger = dangerLines(assessment, width)
   const words = [step.title, step.isUrgent ? '' : step.reason, leadToCommand(step, assessment)]
   return [

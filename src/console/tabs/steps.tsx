@@ -1,7 +1,6 @@
 import { useCallback, useContext, useMemo } from 'react'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Selection } from '../../assessment/plan/select-partitions.js'
-import { statusOf } from '../../assessment/status.js'
 import { endsByItself } from '../../assessment/steps/step.js'
 import { type Shortfall, shortfallOf, shownOutcomes } from '../../incident/outcome/outcome.js'
 import { capitalized, counted } from '../../lib/text/wording.js'
@@ -12,7 +11,7 @@ import { dryRunView } from '../../views/dry-run.js'
 import { endingView } from '../../views/ending.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
 import { span, type Token } from '../../views/layout/line.js'
-import { STATE_WORDS } from '../../views/outcome.js'
+import { diskReadOffer, STATE_WORDS } from '../../views/outcome.js'
 import { waitCauseTexts } from '../../views/service.js'
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice } from '../../views/steps-text.js'
@@ -27,7 +26,7 @@ import { Table } from '../components/table.js'
 import { useAsync } from '../hooks/use-async.js'
 import { useConsole } from '../hooks/use-console.js'
 import { useCursor } from '../hooks/use-cursor.js'
-import type { ConsoleData } from '../model/console-data.js'
+import { type ConsoleData, commandOn, type Place } from '../model/console-data.js'
 import { skipOfferOf } from '../model/skip-offer.js'
 import { type Look, LookContext } from '../terminal/look.js'
 import { Room } from '../terminal/screen.js'
@@ -47,7 +46,7 @@ const LEAST_LIST = FRAME.height + 3
 /** The steps under the figures of the recovery, and below them what happens now. */
 export function StepsTab({ selection, show }: StepsProps) {
   const { model, data } = useConsole()
-  const { work, steps } = data
+  const { work, steps, place } = data
   const look = useContext(LookContext)
   const { width, height } = useContext(Room)
   const whole = steps.assessment
@@ -56,7 +55,7 @@ export function StepsTab({ selection, show }: StepsProps) {
   const listed = useMemo(() => (path === null ? [] : stepRows(path)), [path])
   const rows = work === null ? listed : runRows(listed, work.step)
   const view = useMemo(() => path && dryRunView(path), [path])
-  const ending = useMemo(() => (whole?.steps.length === 0 ? endingOf(whole) : null), [whole])
+  const ending = useMemo(() => (whole?.steps.length === 0 ? endingOf(whole, place) : null), [whole, place])
 
   const left = rows.filter(({ forecast }) => forecast !== null)
   const [current] = left
@@ -215,19 +214,22 @@ const SHORTFALLS: Readonly<Record<Shortfall, string>> = {
   workLeft: 'Online, but work is left',
 }
 
-function endingOf(assessment: Assessment): Now {
+function endingOf(assessment: Assessment, place: Place): Now {
   const { reading, incident, done } = assessment
   const shortfall = shortfallOf(assessment)
   const wasIncident = done.length > 0 || shownOutcomes(assessment).current.kind !== 'recovered'
-  const { state } = statusOf(reading)
+  const summary = { ...incidentSummaryOf(incident.progress, reading.missingFolders), folders: [] }
+  const { state, document } = endingView(assessment, summary)
   const reached = state !== 'whole' ? capitalized(STATE_WORDS[state]) : wasIncident ? 'Recovered' : 'Nothing to recover'
   const finished = [state === 'whole' ? 'label.green' : 'label.yellow', ' FINISHED '] as const
+  const diskRead = diskReadOffer(assessment)
   const offers = (assessment.offers ?? []).map(({ title }) => title).join(' ')
   return {
     ...(wasIncident && { turn: shortfall === null ? finished : FAILED }),
     heading: shortfall === null ? reached : SHORTFALLS[shortfall],
     body: [
-      ...endingView(assessment, { ...incidentSummaryOf(incident.progress, reading.missingFolders), folders: [] }),
+      ...document,
+      ...(diskRead === null ? [] : [{ sentence: diskRead.title }, { command: commandOn(place, ...diskRead.words) }]),
       ...sentences([offers === '' ? null : `Press r for these optional steps. ${offers}`]),
     ],
   }
