@@ -14,7 +14,7 @@ import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
 import { deploymentOf } from '../tasks/deployment.js'
-import { recordPortsOf } from '../tasks/session.js'
+import { recordPortsOf } from '../tasks/record-ports.js'
 
 export const check: CommandHandler<ConnectionOptions & JsonOption & AllOption> = async (context, options) => {
   const deployment = await deploymentOf(context, options)

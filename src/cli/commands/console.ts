@@ -18,7 +18,7 @@ import { type Connected, whileConnected } from '../tasks/connected.js'
 import { deploymentOf, noteWait } from '../tasks/deployment.js'
 import { seenFolder } from '../tasks/journals.js'
 import { summaryIn } from '../tasks/read-summary.js'
-import { DEMO_PORTS, recordPortsOf } from '../tasks/session.js'
+import { DEMO_PORTS, recordPortsOf } from '../tasks/record-ports.js'
 
 export interface ScreenOptions {
   readonly refreshMs?: number

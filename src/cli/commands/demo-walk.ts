@@ -17,7 +17,8 @@ import { EXIT } from '../process/exit.js'
 import { demoOperator, type Stage } from '../tasks/demo-operator.js'
 import { driveSession } from '../tasks/driving.js'
 import { withOperator } from '../tasks/operator.js'
-import { DEMO_PORTS, liveAssessmentOf, type Session, withSession } from '../tasks/session.js'
+import { DEMO_PORTS } from '../tasks/record-ports.js'
+import { liveAssessmentOf, type Session, withSession } from '../tasks/session.js'
 import { say } from '../tasks/step-printer.js'
 
 /** Runs `recover` on a simulated cluster, with a scripted operator. */

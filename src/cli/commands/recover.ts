@@ -1,4 +1,4 @@
-import { stepsAndOffersOf } from '../../assessment/assessment.js'
+import { hasBroker, stepsAndOffersOf } from '../../assessment/assessment.js'
 import { isClosingStep } from '../../assessment/closing/closing-steps.js'
 import { type ClusterState, statusOf } from '../../assessment/status.js'
 import { stepsBesideFirst } from '../../assessment/steps/independence.js'
@@ -38,7 +38,7 @@ import { makeEarlyHolds, withHeldNodes } from '../tasks/hold-unread-nodes.js'
 import { withIncidentFlags, withStepTakenUp } from '../tasks/incident-options.js'
 import { dryRunLines, withOperator } from '../tasks/operator.js'
 import { failsForOutcome, recoverExit } from '../tasks/recover-exit.js'
-import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
+import { type Session, type SessionRead, withSession } from '../tasks/session.js'
 import { say } from '../tasks/step-printer.js'
 import { noteHolds } from '../tasks/unreached-nodes.js'
 
@@ -158,7 +158,7 @@ async function drive(
     last: assessment,
     turn: ended.turn,
     summary,
-    hasBroker: hasBroker(ended.lastAssessed),
+    hasBroker: hasBroker(assessment),
     hasFailedStep: hasFailed(driver),
   }
   if (failsForOutcome(run, options)) {

@@ -21,8 +21,8 @@ import { EXIT } from '../process/exit.js'
 import { noteProblems, noteReported } from '../process/notes.js'
 import { withCluster } from '../tasks/connected.js'
 import { startProgress } from '../tasks/progress.js'
+import { assessmentFor } from '../tasks/record-ports.js'
 import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
-import { assessmentFor } from '../tasks/session.js'
 import { noteDanger } from '../tasks/steps-around.js'
 
 export interface ReplicasOptions extends ConnectionOptions, JsonOption, AllOption, SelectionOptions {

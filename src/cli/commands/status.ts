@@ -1,3 +1,4 @@
+import { hasBroker } from '../../assessment/assessment.js'
 import { hasClosingWork } from '../../assessment/closing/closing-steps.js'
 import { withStartsUnderWay } from '../../assessment/starts-under-way.js'
 import { type ClusterStatus, statusOf } from '../../assessment/status.js'
@@ -20,7 +21,7 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { EXIT, messageOf } from '../process/exit.js'
 import { watch } from '../process/watch.js'
 import { learnHosts } from '../tasks/learn-hosts.js'
-import { hasBroker, liveAssessmentOf, type Session, type SessionRead, withSession } from '../tasks/session.js'
+import { liveAssessmentOf, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
 export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly watch?: boolean
@@ -48,7 +49,7 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
         await learnHosts(context, session.target.hosts, current.reading.assessment)
       const healthy = current?.status?.healthy === true
       if (watching && !context.output.closed && !(options.untilHealthy === true && healthy)) return null
-      if (current !== null && !hasBroker(current.reading)) return EXIT.unreachable
+      if (current !== null && !hasBroker(current.reading.assessment)) return EXIT.unreachable
       const isWell = healthy && !hasClosingWork(current.reading.assessment)
       return options.exitCode === true && !isWell ? EXIT.failed : EXIT.done
     })

@@ -12,7 +12,8 @@ import type { SalvageOptions } from '../options/salvage.js'
 import type { CommandContext } from '../process/context.js'
 import type { Connected } from './connected.js'
 import { type OperatorOptions, withOperator } from './operator.js'
-import { recordPortsOf, type Session, type SessionRead } from './session.js'
+import { recordPortsOf } from './record-ports.js'
+import type { Session, SessionRead } from './session.js'
 
 /** This user's state folders. An option may override `salvages`. */
 export function ownFolders(salvages = inStateFolder('salvages')): DrivePorts['folders'] {

@@ -24,7 +24,7 @@ import { electionDialog } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { drivePortsOf, ownFolders } from './driving.js'
 import { type OperatorOptions, withOperator } from './operator.js'
-import { assessmentFor } from './session.js'
+import { assessmentFor } from './record-ports.js'
 
 export type ElectionOptions = RecoveryOptions & SalvageBeforeOption & Pick<OperatorOptions, 'yes' | 'all'>
 

@@ -19,7 +19,7 @@ import { CliError, EXIT } from '../process/exit.js'
 import { noteProblems } from '../process/notes.js'
 import type { Connected } from './connected.js'
 import { startProgress } from './progress.js'
-import { recordPortsOf } from './session.js'
+import { recordPortsOf } from './record-ports.js'
 
 export function planningOptions(options: RecoveryOptions): PlanningOptions {
   return {

@@ -1,29 +1,20 @@
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { withClosingSteps } from '../../assessment/closing/closing-steps.js'
-import { fillCommand } from '../../assessment/repair/repair-commands.js'
-import { NO_CHOICES } from '../../assessment/steps/choices.js'
 import type { Incident, Progress } from '../../incident/state/record.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
-import type { Broker } from '../../kafka/cluster/snapshot.js'
-import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { MAX_ADDED } from '../../kafka/cluster/tool-connection.js'
 import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
-import { configuredHoldMs } from '../../kafka/config/hold-time.js'
-import { inStateFolder } from '../../kafka/config/state-folder.js'
 import { runAtOnce } from '../../lib/slices.js'
-import { savedChoices } from '../../recovery/draft-store.js'
 import type { DiskDeclarationPorts } from '../../recovery/drive/declarations/statement.js'
-import type { HostCommand } from '../../recovery/drive/ports/operator.js'
-import { localPorts } from '../../recovery/local-ports.js'
 import { assessFromRecord } from '../../recovery/read/from-record.js'
 import { type ReadOptions, type RecordPorts, readAssessment } from '../../recovery/read/read-assessment.js'
 import { ServiceReader } from '../../recovery/service/service-reader.js'
 import { SupervisionReader } from '../../recovery/supervision/supervision-reader.js'
-import { roomForSave } from '../../salvage/folder/room.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { type Connected, type RememberedBrokers, resolveTarget, type Target } from './connected.js'
 import { noteRemembered } from './journals.js'
+import { recordPortsOf } from './record-ports.js'
 import { AddressTakenError } from './target-guard.js'
 import { noteUnreachedNodes } from './unreached-nodes.js'
 
@@ -37,11 +28,6 @@ export type SessionRead = { readonly connection: ConnectionOptions } & (
 export function liveAssessmentOf(reading: SessionRead): Assessment {
   if (reading.connected === null) throw reading.error
   return reading.assessment
-}
-
-/** False if no broker answers, so that the assessment comes from the controllers or the incident state. */
-export function hasBroker({ connected, assessment }: SessionRead): boolean {
-  return connected !== null && fromControllersText(assessment.reading.snapshot) === null
 }
 
 /** Assesses a reading again for a changed incident state. */
@@ -60,32 +46,6 @@ export interface Session {
   readonly folder: string
   /** @throws NoBrokerReachableError if no broker answers and no incident is open */
   read(options?: SessionReadOptions): Promise<SessionRead>
-}
-
-/** The steps, for a command that is connected and has read some of the cluster already. */
-export function assessmentFor(connected: Connected, options: Partial<ReadOptions> = {}): Promise<Assessment> {
-  const { cluster, requestTimeoutMs } = connected
-  return readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, ...options })
-}
-
-/** The demo stops the simulated brokers itself, and so knows that its stops hold. It ignores the user's drafts. */
-export const DEMO_PORTS = { holdMs: 0, choices: () => Promise.resolve(NO_CHOICES) } as const
-
-export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & DiskDeclarationPorts {
-  const { memory, journals, servers, recordFolder, hosts } = target
-  const ports = localPorts({ folder: recordFolder, memory, journals, servers, hosts })
-  const holdMs = configuredHoldMs()
-  return {
-    ...ports,
-    ...(holdMs === null ? {} : { holdMs }),
-    choices: (clusterId) => savedChoices(inStateFolder('drafts'), clusterId),
-    bytesForSaves: ({ options }) =>
-      roomForSave(options?.salvageFolder ?? inStateFolder('salvages')).then(
-        ({ usableBytes }) => usableBytes,
-        () => null,
-      ),
-    canInspect: (broker) => inspectCommandOf(target, broker) !== null,
-  }
 }
 
 export type OwnPorts = Partial<RecordPorts> & { readonly hostPatienceMs?: number }
@@ -169,13 +129,4 @@ function addressesOf({ brokers }: Progress, tried: readonly string[]): Endpoint[
   return brokers.flatMap(({ host, port }) =>
     host && port !== null && !tried.includes(`${host}:${port}`) ? [{ host, port }] : [],
   )
-}
-
-/** The profile's inspect command for this broker. Null if none can be filled in, or with --read-only. */
-function inspectCommandOf(
-  { repairCommands, readOnly }: Pick<Target, 'repairCommands' | 'readOnly'>,
-  { id, host }: Pick<Broker, 'id' | 'host'>,
-): HostCommand | null {
-  const filled = fillCommand(repairCommands, 'inspect', { broker: id, host, logDir: null })
-  return filled.kind === 'command' && !readOnly ? { name: 'inspect', argv: filled.argv } : null
 }

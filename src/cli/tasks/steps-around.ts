@@ -6,7 +6,7 @@ import { dangerLines, screenWidth } from '../../views/steps-text.js'
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
 import type { Connected } from './connected.js'
-import { assessmentFor } from './session.js'
+import { assessmentFor } from './record-ports.js'
 
 /** Prints the surrounding recovery steps for commands that do only one part of a recovery. */
 
