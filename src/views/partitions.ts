@@ -7,17 +7,17 @@ import type { ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/c
 import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { count, counted, type ShownLoss } from '../lib/text/wording.js'
-import type { OfflinePartition } from '../recovery/watch/outage.js'
+import { assessedLogsOf, type OfflinePartition } from '../recovery/watch/outage.js'
 import { type Span, span } from './layout/line.js'
 import { notReadWords } from './log-bars.js'
 import { stepNumbers } from './step-numbers.js'
 
-export type OfflineRow = TopicPartition & Pick<OfflinePartition, 'state' | 'evidence'>
+export type OfflineRow = TopicPartition & Pick<OfflinePartition, 'state'>
 
 /** A partition with a leader is its state alone: a list may have 200,000. */
 export type PartitionRow = OfflineRow | PartitionState
 
-export const isOffline = (row: PartitionRow): row is OfflineRow => 'evidence' in row
+export const isOffline = (row: PartitionRow): row is OfflineRow => 'state' in row
 export const stateOf = (row: PartitionRow): PartitionState => (isOffline(row) ? row.state : row)
 
 function asksAboutDisks({ action }: Step): boolean {
@@ -25,8 +25,8 @@ function asksAboutDisks({ action }: Step): boolean {
 }
 
 /** What the steps do for an offline partition: "elect broker 4", "start broker 3", "your decision", "no copy". */
-export function verdictCell(row: OfflineRow, { verdicts }: Assessment): Span {
-  const verdict = row.evidence === null ? undefined : verdicts.of(row)
+export function verdictCell(row: OfflineRow, assessment: Assessment): Span {
+  const verdict = assessedLogsOf(row.state, assessment) && assessment.verdicts.of(row)
   if (verdict === undefined) return span('muted', 'being read')
   const { kind, step, choice, leader } = verdict
   if (choice?.kind === 'leader') return span('marked', `elect ${choice.broker}, by hand`)
@@ -75,10 +75,15 @@ export function truncationCell(loss: ShownLoss | null): Span {
 }
 
 /** "7 down, 2, 4 empty": a replica that was read, or is in sync, stands alone. */
-export function replicasText(row: PartitionRow, { brokers }: Pick<ClusterSnapshot, 'brokers'>): string {
+export function replicasText(
+  row: PartitionRow,
+  { brokers }: Pick<ClusterSnapshot, 'brokers'>,
+  assessment: Assessment | null,
+): string {
+  const logs = isOffline(row) ? assessedLogsOf(row.state, assessment) : undefined
   const { replicas, isr, offlineReplicas } = stateOf(row)
   const wordsFor = (broker: number): string | null => {
-    const read = isOffline(row) ? row.evidence?.replicas.find((one) => one.broker === broker) : undefined
+    const read = logs?.replicas.find((one) => one.broker === broker)
     if (read !== undefined) return read.kind === 'read' && isEmptyLog(read) ? 'empty' : notReadWords(read)
     const state = brokers.find(({ id }) => id === broker)?.state ?? 'down'
     if (state !== 'up') return state

@@ -102,15 +102,12 @@ function brokerLines(snapshot: ClusterSnapshot, width: number | null): TextLine[
 function offlineLines({ offline, snapshot }: ClusterStatus, assessment: Assessment, width: number | null): TextLine[] {
   if (offline.length === 0 && isBlackout(snapshot)) return ['offline partitions: all, since no broker runs']
   if (offline.length === 0) return [`offline partitions: none of ${count(snapshot.partitions.length)}`]
-  const rows = offline.map((state): OfflineRow => {
-    const evidence = assessment.reading.logs.get(partitionName(state)) ?? null
-    return { topic: state.topic, partition: state.partition, state, evidence }
-  })
+  const rows = offline.map((state): OfflineRow => ({ topic: state.topic, partition: state.partition, state }))
   const columns: Column<OfflineRow>[] = [
     { title: 'PARTITION', cut: 'middle', cell: partitionName },
     { title: 'VERDICT', cut: 'end', cell: (row) => verdictCell(row, assessment) },
     { title: 'TRUNCATES', drop: 2, cell: (row) => truncationCell(truncationOf(assessment, row)) },
-    { title: 'REPLICAS', cut: 'end', drop: 1, cell: (row) => replicasText(row, snapshot) },
+    { title: 'REPLICAS', cut: 'end', drop: 1, cell: (row) => replicasText(row, snapshot, assessment) },
     { title: 'ISR', cell: ({ state }) => ids(state.isr) },
     { title: 'ELR', cell: ({ state }) => ids(state.elr) },
     { title: 'LAST KNOWN ELR', drop: 3, cell: ({ state }) => ids(state.lastKnownElr) },

@@ -8,6 +8,6 @@ export function cellsOf(partition: OfflinePartition, { assessment }: Outage) {
   return {
     verdict: textOf(verdictCell(partition, assessment!)),
     truncates: textOf(truncationCell(truncationOf(assessment!, partition))),
-    replicas: replicasText(partition, assessment!.reading.snapshot),
+    replicas: replicasText(partition, assessment!.reading.snapshot, assessment),
   }
 }

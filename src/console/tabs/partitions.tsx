@@ -120,7 +120,7 @@ function titleOf({ groups, filter }: PartitionList, { outage }: ConsoleData): st
       ? []
       : `${count(groups[state].length)} ${state === 'refuses writes' && groups[state].length > 1 ? 'refuse writes' : state}`,
   )
-  const unread = (outage?.notRead ?? 0) > 0 ? '; reading logs' : ''
+  const unread = outage?.isReading ? '; reading logs' : ''
   return `${counts.join(', ') || 'Partitions'}${unread}${filter === '' ? '' : `; filter "${filter}"`}`
 }
 
@@ -166,7 +166,7 @@ function columnsOf(list: PartitionList, data: ConsoleData, widest: { readonly na
   return [
     { title: 'PARTITION', cut: 'middle', min: Math.min(widest.name, 18), want: widest.name, cell: partitionName },
     { title: 'STATE', min: 16, want: 16, cell: stateCell },
-    { title: 'REPLICAS', min: 18, want: 'rest', drop: 2, cell: (row) => replicasText(row, snapshot) },
+    { title: 'REPLICAS', min: 18, want: 'rest', drop: 2, cell: (row) => replicasText(row, snapshot, assessment) },
     { title: 'NEXT', min: 19, want: 28, cell: (row) => (assessment === null ? '' : nextCell(row, assessment)) },
     {
       title: 'TRUNCATES',

@@ -5,6 +5,7 @@ import { checkStarts } from '../../assessment/comparison/starts.js'
 import { type ClusterSnapshot, leaderText, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { counted } from '../../lib/text/wording.js'
+import { assessedLogsOf } from '../../recovery/watch/outage.js'
 import { comparisonNotes, replicaFacts } from '../../views/comparison.js'
 import { type Document, facts, sentences, table } from '../../views/document.js'
 import { BAR_COLUMNS, type BarRow, barLegend, barRows, spokenRow } from '../../views/log-bars.js'
@@ -46,8 +47,9 @@ function barsOf(rows: readonly BarRow[], { isSpoken }: Look): Document {
 }
 
 function comparisonOf(row: PartitionRow, assessment: Assessment | null): Comparison | null {
-  if (!isOffline(row) || row.evidence === null || assessment === null) return null
-  return comparisonIn(assessment, rankedEvidenceOf(assessment, row) ?? row.evidence)
+  const logs = isOffline(row) ? assessedLogsOf(row.state, assessment) : undefined
+  if (logs === undefined || assessment === null) return null
+  return comparisonIn(assessment, rankedEvidenceOf(assessment, row) ?? logs)
 }
 
 function remark({ state, kafkaTakes, chosen }: Comparison, { verdicts }: Assessment): Document {
@@ -67,7 +69,7 @@ function withoutLogs(row: PartitionRow, snapshot: ClusterSnapshot | null): Docum
   const inSync = `${state.isr.length} of ${counted(state.replicas.length, 'replica')}`
   return facts(
     ['Leader', `${leaderText(state.leader)}, epoch ${state.leaderEpoch}`],
-    ['Replicas', replicasText(state, snapshot)],
+    ['Replicas', replicasText(state, snapshot, null)],
     isUnderMinIsr(state, snapshot)
       ? ['In sync', `${inSync}; writes with acks=all fail until ${needed} are`, 'offline']
       : ['In sync', inSync],

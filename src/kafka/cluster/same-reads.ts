@@ -55,7 +55,7 @@ export function sameEvidence(a: PartitionEvidence, b: PartitionEvidence): boolea
 }
 
 /** The same logs, or the same reasons for not having them. When they were read does not matter. */
-export function sameLogs(a: PartitionEvidence, b: PartitionEvidence): boolean {
+function sameLogs(a: PartitionEvidence, b: PartitionEvidence): boolean {
   return (
     sameState(a.state, b.state) &&
     (a.replicas === b.replicas ||

@@ -1,10 +1,9 @@
-import type { Capabilities, Cluster, LogReadProgress } from '../../kafka/cluster/cluster.js'
+import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
 import { byPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import type { Timers } from '../../lib/clock.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { errorText } from '../../lib/text/error-text.js'
-import type { LogReading } from './outage.js'
 import type { Tracked, Tracker } from './tracker.js'
 
 /** The largest share of the time that rereading all logs may take, to limit the load on a sick cluster. */
@@ -34,8 +33,8 @@ export interface ScheduleSources {
  * read again from time to time, and less often if that takes long.
  */
 export class LogSchedule {
-  /** The progress of the current read. Null if there is none, or if it only confirms known logs. */
-  reading: LogReading | null = null
+  /** Whether a read is in progress, other than one that only confirms known logs. */
+  isReading = false
   capabilities: Capabilities | null = null
   /** The errors of the last read, one line each. */
   problems: readonly string[] = []
@@ -49,8 +48,6 @@ export class LogSchedule {
   constructor(
     private readonly sources: ScheduleSources,
     private readonly tracker: Tracker,
-    /** Called each time a broker has answered. */
-    private readonly onChange: () => void,
   ) {}
 
   /** Allows a retry of missing logs. If brokers have changed, their supported APIs are read again too. */
@@ -77,7 +74,7 @@ export class LogSchedule {
     const due = isOfAll ? all : changed
     this.#isAllDue = false
     if (due.length === 0 && !(this.#areCapabilitiesDue && all.length > 0)) return null
-    if (changed.length > 0) this.reading = { partitions: due.length, brokers: null }
+    this.isReading = changed.length > 0
     const asked = due.map((tracked) => ({ tracked, version: tracked.version }))
     const { timers, rereadMs } = this.sources
     const startedAt = timers.now()
@@ -94,7 +91,7 @@ export class LogSchedule {
         if (evidence === undefined) isComplete = false
         else if (this.tracker.takeLogs(tracked, version, evidence)) isNew = true
       })
-      this.reading = null
+      this.isReading = false
       this.#isWaiting = !isComplete || this.problems.length > 0
       return isNew
     }
@@ -106,20 +103,13 @@ export class LogSchedule {
     const { cluster, durationMs } = this.sources
     const problems: string[] = []
     const failed = (what: string) => (error: unknown) => void problems.push(`${what}: ${errorText(error)}`)
-    const onProgress = (brokers: LogReadProgress): void => {
-      if (this.reading === null) return
-      this.reading = { ...this.reading, brokers }
-      this.onChange()
-    }
     const states = due.map(({ shown }) => shown.state)
     // Logs that are found unchanged come back as the same objects, and take no memory twice.
     const expected = due.flatMap(({ logs }) => logs ?? [])
     const [logs = [], capabilities] = await Promise.all([
       due.length === 0
         ? []
-        : cluster
-            .readReplicaLogs(states, { durationMs, history: true, expected, onProgress })
-            .catch(failed('replica logs')),
+        : cluster.readReplicaLogs(states, { durationMs, history: true, expected }).catch(failed('replica logs')),
       this.#areCapabilitiesDue ? cluster.capabilities().catch(failed('what the brokers offer')) : undefined,
     ])
     if (capabilities !== undefined) {

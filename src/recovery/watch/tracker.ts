@@ -1,26 +1,19 @@
-import type { Assessment } from '../../assessment/assessment.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
-import { sameEvidence, sameLogs, sameState } from '../../kafka/cluster/same-reads.js'
-import {
-  type ClusterSnapshot,
-  type PartitionState,
-  partitionName,
-  type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
+import { sameEvidence, sameState } from '../../kafka/cluster/same-reads.js'
+import type { ClusterSnapshot, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
-import type { OfflinePartition, OfflineSince, Outage } from './outage.js'
+import type { OfflinePartition, OfflineSince } from './outage.js'
 
-/** An offline partition, with counters that show whether its logs and its assessment are up to date. */
+/** An offline partition, with counters that show whether its logs are up to date. */
 export interface Tracked extends TopicPartition {
   shown: OfflinePartition
   /** The logs as the brokers reported them, or null if they have not been read yet. */
   logs: PartitionEvidence | null
   /** Grows with each change after which its logs have to be read again. */
   version: number
-  /** The version whose logs were read, and the one that was last given to an assessment. */
+  /** The version whose logs were read. */
   readVersion: number | null
-  assessedVersion: number | null
 }
 
 /** What a snapshot has changed about the offline partitions. */
@@ -30,24 +23,19 @@ export interface Merged {
   readonly hasChanged: boolean
 }
 
-type Listed = Pick<Outage, 'partitions' | 'notRead' | 'outdated'>
-
-/** Follows the offline partitions through snapshots, log reads and assessments. Calls must not overlap. */
+/** Follows the offline partitions through snapshots and log reads. Calls must not overlap. */
 export class Tracker {
   #all: Tracked[] = []
-  #listed: Listed | null = null
+  #listed: readonly OfflinePartition[] | null = null
 
   /** The offline partitions, sorted by topic and partition. */
   get all(): readonly Tracked[] {
     return this.#all
   }
 
-  /** Returns the same object until a partition changes, so that callers can compare by identity. */
-  listed(): Listed {
-    if (this.#listed !== null) return this.#listed
-    const partitions = this.#all.map(({ shown }) => shown)
-    const notRead = partitions.filter(({ evidence }) => evidence === null).length
-    this.#listed = { partitions, notRead, outdated: partitions.filter(({ outdated }) => outdated).length }
+  /** Returns the same list until a partition changes, so that callers can compare by identity. */
+  listed(): readonly OfflinePartition[] {
+    this.#listed ??= this.#all.map(({ shown }) => shown)
     return this.#listed
   }
 
@@ -70,7 +58,8 @@ export class Tracker {
       hasChanged ||= tracked !== known
       if (tracked !== known) return
       if (sameState(tracked.shown.state, state) && !brokers.some((id) => state.replicas.includes(id))) return
-      invalidate(tracked, state)
+      tracked.version += 1
+      tracked.shown = { ...tracked.shown, state }
       hasChanged = true
     })
     const isAnyLeft = before.length + appeared.length > all.length
@@ -91,45 +80,18 @@ export class Tracker {
     if (wasRead && isSame) return false
     const isNewest = tracked.version === version
     if (!isSame) tracked.logs = logs
-    if (wasRead) {
-      invalidate(tracked, tracked.shown.state)
-      this.#listed = null
-    }
+    if (wasRead) tracked.version += 1
     tracked.readVersion = isNewest ? tracked.version : version
     return true
   }
 
-  /** The logs that are up to date, for an assessment that begins now. */
-  beginAssessment(): PartitionEvidence[] {
-    const known: PartitionEvidence[] = []
-    for (const tracked of this.#all) {
-      tracked.assessedVersion = tracked.version
-      if (tracked.logs !== null && tracked.readVersion === tracked.version) known.push(tracked.logs)
-    }
-    return known
-  }
-
-  /** Publishes the logs on which an assessment is based, and marks the partitions that have changed since. */
-  async takeAssessed({ reading }: Assessment): Promise<void> {
-    await eachInSlices(this.#all, sharedSlices, 256, (tracked) => {
-      const { shown } = tracked
-      const evidence = reading.logs.get(partitionName(shown))
-      if (evidence?.state.leader !== null || evidence.state.topicId !== shown.state.topicId) return
-      const outdated = tracked.assessedVersion !== tracked.version || !sameState(evidence.state, shown.state)
-      if (outdated === shown.outdated && shown.evidence !== null && sameLogs(shown.evidence, evidence)) return
-      tracked.shown = { ...shown, outdated, evidence }
-      this.#listed = null
-    })
+  /** The logs that are up to date, which an assessment need not read again. */
+  currentLogs(): PartitionEvidence[] {
+    return this.#all.flatMap(({ logs, version, readVersion }) => (logs !== null && readVersion === version ? logs : []))
   }
 }
 
 function newlyTracked(state: PartitionState, since: OfflineSince): Tracked {
   const { topic, partition } = state
-  const shown = { topic, partition, state, since, evidence: null, outdated: false }
-  return { topic, partition, shown, logs: null, version: 0, readVersion: null, assessedVersion: null }
-}
-
-function invalidate(tracked: Tracked, state: PartitionState): void {
-  tracked.version += 1
-  tracked.shown = { ...tracked.shown, state, outdated: tracked.shown.evidence !== null }
+  return { topic, partition, shown: { topic, partition, state, since }, logs: null, version: 0, readVersion: null }
 }

@@ -18,8 +18,8 @@ import { assessWhileBusy } from './assess-while-busy.js'
 import { FollowedRecord } from './followed-record.js'
 import { FollowedWait } from './followed-wait.js'
 import { LogSchedule, type ScheduleSources } from './log-schedule.js'
-import { changedBrokers, leftNotices, logDirNotices, type Notice } from './notices.js'
-import { OpenAlarms } from './open-alarms.js'
+import { NoticeLog } from './notice-log.js'
+import { changedBrokers, type Notice } from './notices.js'
 import type { Outage } from './outage.js'
 import { Tracker } from './tracker.js'
 
@@ -54,7 +54,6 @@ export interface Watched {
   readonly notices: readonly Notice[]
 }
 
-const NOTICES_KEPT = 2_000
 /** After an assessment, the watch rests this many times as long as it took, unless something urgent happens. */
 const REST_FACTOR = 4
 /** Caps the rest, because an assessment that only waited for a silent broker has caused no load. */
@@ -75,9 +74,8 @@ type Urgency = 'now' | 'afterRest'
 export class Watch {
   readonly #listeners = new Set<() => void>()
   readonly #tracker = new Tracker()
-  readonly #alarms = new OpenAlarms()
-  readonly #dirs = new Map<string, 'failed' | 'good'>()
   readonly #electing = new Set<string>()
+  readonly #notices = new NoticeLog((partition) => this.#electing.has(partitionName(partition)))
   readonly #logSchedule: LogSchedule
   readonly #record: FollowedRecord
   readonly #wait: FollowedWait
@@ -89,7 +87,6 @@ export class Watch {
     fullReadAt: null,
     failure: null,
   }
-  #notices: readonly Notice[] = []
   #choices: OperatorChoices = NO_CHOICES
   #advised: Assessment | null = null
   #problem: string | null = null
@@ -117,7 +114,7 @@ export class Watch {
   constructor(private readonly sources: WatchSources) {
     this.#record = new FollowedRecord(sources.ports)
     this.#wait = new FollowedWait({ ...sources, hosts: sources.ports.hosts }, () => this.#notify())
-    this.#logSchedule = new LogSchedule(sources, this.#tracker, () => this.#wake())
+    this.#logSchedule = new LogSchedule(sources, this.#tracker)
     this.#unsubscribe = sources.watcher.subscribe(() => this.#wake())
     void this.#loop()
   }
@@ -288,19 +285,12 @@ export class Watch {
     return this.#electing.size > 0 || this.sources.isBusy()
   }
 
-  #isElecting = (partition: TopicPartition): boolean => this.#electing.has(partitionName(partition))
-
-  #addNotices(notices: readonly Notice[]): void {
-    if (notices.length > 0) this.#notices = [...this.#notices, ...notices].slice(-NOTICES_KEPT)
-  }
-
   async #takeSnapshot(): Promise<void> {
     if (this.#isStopped) return
     const before = this.#seen
     const { snapshot, fullReadAt, failure } = this.sources.watcher.current()
     if (failure !== before.failure) {
-      const at = new Date()
-      this.#addNotices([failure === null ? { at, kind: 'readWorksAgain' } : { at, kind: 'readFailed', text: failure }])
+      this.#notices.takeFailure(failure)
       this.#changed('now')
     }
     if (snapshot !== null && snapshot !== before.snapshot) await this.#mergeSnapshot(snapshot, before.snapshot)
@@ -325,20 +315,12 @@ export class Watch {
     const brokers = before === null ? [] : changedBrokers(before.brokers, snapshot.brokers)
     this.#logSchedule.snapshotSeen({ haveBrokersChanged: brokers.length > 0 })
     const ids = brokers.map(({ broker }) => broker)
-    const { appeared, left, hasChanged } = await this.#tracker.merge(snapshot, ids, {
-      kind: before === null ? 'before' : 'at',
-      at,
-    })
-    this.#addNotices([
-      ...brokers.map((change): Notice => ({ at, kind: 'broker', ...change })),
-      ...logDirNotices(this.#dirs, snapshot.logDirs ?? [], at),
-      ...(before === null || appeared.length === 0 ? [] : [{ at, kind: 'wentOffline', partitions: appeared } as const]),
-      ...leftNotices(left, snapshot, this.#isElecting),
-    ])
+    const merged = await this.#tracker.merge(snapshot, ids, { kind: before === null ? 'before' : 'at', at })
+    this.#notices.takeSnapshot(snapshot, before, merged)
     if (
       before === null ||
       brokers.length > 0 ||
-      hasChanged ||
+      merged.hasChanged ||
       !isDeepStrictEqual(otherStepInputsOf(before), otherStepInputsOf(snapshot))
     ) {
       this.#changed(brokers.length > 0 || this.#live?.reading.alarms.length ? 'now' : 'afterRest')
@@ -376,7 +358,10 @@ export class Watch {
     try {
       const assessment = await this.#awaitWhilePublishing(read)
       if (assessment === undefined) return
-      if (assessment.reading.isLive) await this.#takeAssessment(assessment)
+      if (assessment.reading.isLive) {
+        await this.#notices.takeAlarms(assessment.reading)
+        this.#live = assessment
+      }
       // The steps stay as they were while one runs, but a check before a write needs the alarms.
       const kept = isBusy ? this.#advised : null
       const { alarms } = assessment.reading
@@ -407,9 +392,8 @@ export class Watch {
   #reusableReads(): Partial<ReadOptions> {
     const { snapshot, failure } = this.#seen
     const { capabilities } = this.#logSchedule
-    if (snapshot === null || failure !== null) return {}
-    const known = this.#tracker.beginAssessment()
-    if (this.#isSnapshotOld) return {}
+    if (snapshot === null || failure !== null || this.#isSnapshotOld) return {}
+    const known = this.#tracker.currentLogs()
     return { snapshot, known, ...(capabilities === null ? {} : { capabilities }) }
   }
 
@@ -443,27 +427,21 @@ export class Watch {
     )
   }
 
-  async #takeAssessment(assessment: Assessment): Promise<void> {
-    await this.#tracker.takeAssessed(assessment)
-    this.#addNotices(await this.#alarms.update(assessment.reading))
-    this.#live = assessment
-  }
-
   #publish(): void {
     const { snapshot } = this.#seen
     const before = this.#shown.outage
     const problems = [...this.#logSchedule.problems]
     const outage = snapshot && {
       clusterId: snapshot.clusterId,
-      ...this.#tracker.listed(),
+      partitions: this.#tracker.listed(),
       assessment: this.#live,
       alarms: this.#live?.reading.alarms ?? NONE,
-      reading: this.#logSchedule.reading,
+      isReading: this.#logSchedule.isReading,
       problems: before !== null && isDeepStrictEqual(problems, before.problems) ? before.problems : problems,
     }
     const isSame = outage === null || (before !== null && hasSameFields(outage, before))
-    if (!isSame || this.#notices !== this.#shown.notices) {
-      this.#shown = { ...this.#shown, outage: isSame ? before : outage, notices: this.#notices }
+    if (!isSame || this.#notices.all !== this.#shown.notices) {
+      this.#shown = { ...this.#shown, outage: isSame ? before : outage, notices: this.#notices.all }
     }
     this.#notify()
   }

@@ -10,7 +10,7 @@ import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.j
 import { byTopicPartition, partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { groupBy } from '../../../src/lib/groups.js'
-import type { Outage } from '../../../src/recovery/watch/outage.js'
+import { assessedLogsOf, type Outage } from '../../../src/recovery/watch/outage.js'
 import { UNCLEAN_OFF } from '../../console/steps-on.js'
 
 /** What a watcher would show of a cluster with these logs, no alarm and no incident record. */
@@ -54,21 +54,14 @@ export function outageOf(
     missingFolders: new Set(),
   }
   const assessment = assess(reading, { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS })
-  const partitions = assessment.verdicts.all.map((verdict) => {
-    const { state } = verdict
-    const since = { kind: 'before', at: readAt } as const
-    const evidence = verdict.evidence!
-    return {
-      topic: state.topic,
-      partition: state.partition,
-      state,
-      since,
-      evidence,
-      outdated: false,
-    }
-  })
-  const progress = { notRead: 0, outdated: 0, reading: null, problems: [] }
-  return { clusterId: 'here', partitions, assessment, alarms: [], ...progress, ...differing }
+  const since = { kind: 'before', at: readAt } as const
+  const partitions = assessment.verdicts.all.map(({ topic, partition, state }) => ({ topic, partition, state, since }))
+  return { clusterId: 'here', partitions, assessment, alarms: [], isReading: false, problems: [], ...differing }
+}
+
+/** The logs that the console shows of each offline partition. Undefined for one that is not assessed yet. */
+export function shownLogsOf({ partitions, assessment }: Outage): (PartitionEvidence | undefined)[] {
+  return partitions.map(({ state }) => assessedLogsOf(state, assessment))
 }
 
 /** The election of the best replicas, from what the watcher shows. */
@@ -78,7 +71,9 @@ export function planOfAll(
 ): Plan {
   const { planning } = assessment!.reading
   const decided = partitions.flatMap((one) =>
-    one.evidence === null || one.outdated ? [] : planPartition(rankedEvidenceOf(assessment!, one)!, planning),
+    assessedLogsOf(one.state, assessment) === undefined
+      ? []
+      : planPartition(rankedEvidenceOf(assessment!, one)!, planning),
   )
   const plan = makePlan({
     clusterId,
@@ -93,6 +88,9 @@ export function planOfAll(
 
 /** The names of the partitions, by the kind of their verdict. */
 export function inGroups({ partitions, assessment }: Outage): Record<string, string[]> {
-  const groups = groupBy(partitions, (one) => (one.evidence && assessment?.verdicts.of(one)?.kind) ?? 'reading')
+  const groups = groupBy(
+    partitions,
+    (one) => (assessedLogsOf(one.state, assessment) && assessment?.verdicts.of(one)?.kind) ?? 'reading',
+  )
   return Object.fromEntries([...groups].map(([id, own]) => [id, own.map(partitionName)]))
 }

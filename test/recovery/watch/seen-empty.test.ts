@@ -6,7 +6,7 @@ import type { Watch } from '../../../src/recovery/watch/watch.js'
 import { memoryPorts } from '../../console/steps-on.js'
 import { memoryStore } from '../../memory-store.js'
 import { cellsOf } from '../../views/partition-cells.js'
-import { planOfAll } from './outage-of.js'
+import { planOfAll, shownLogsOf } from './outage-of.js'
 import { settled, WatchedNight } from './watched-night.js'
 
 // A broker that was emptied and then stopped, as its alarm says, carries its warning on: in the groups and the plan, in the
@@ -26,7 +26,10 @@ function stop(night: WatchedNight) {
 
 async function shown(night: WatchedNight, live: Watch) {
   night.show(true)
-  await settled(() => live.current().outage?.notRead === 0)
+  await settled(() => {
+    const { outage } = live.current()
+    return outage !== null && !shownLogsOf(outage).includes(undefined)
+  })
   await settled()
   return live.current().outage!
 }

@@ -3,6 +3,7 @@ import { chooseLeader, type Draft, emptyDraft } from '../../../src/assessment/pl
 import { recordDiskDeclaration } from '../../../src/recovery/drive/declarations/declare.js'
 import { memoryPorts, UNCLEAN_OFF } from '../../console/steps-on.js'
 import { cellsOf } from '../../views/partition-cells.js'
+import { shownLogsOf } from './outage-of.js'
 import { held, settled, WatchedNight } from './watched-night.js'
 
 /** Advising takes `tookMs`, and its rests end when the test says so. */
@@ -125,9 +126,9 @@ describe('the steps of a watched cluster', () => {
     const { night, live, current } = await watched()
     night.brokers.set(3, 'up')
     night.add('a', 0, { 1: 50, 2: 40, 3: 20 }, { elr: [1], lastKnownElr: [1] }).show()
-    await expect.poll(() => live.current().outage?.partitions[0]?.evidence?.replicas.length).toBe(3)
-    const { partitions, assessment } = live.current().outage!
-    const chosen = chooseLeader(emptyDraft('night'), partitions[0]!.evidence!, 3, assessment!.reading.planning)
+    await expect.poll(() => shownLogsOf(live.current().outage!)[0]?.replicas.length).toBe(3)
+    const outage = live.current().outage!
+    const chosen = chooseLeader(emptyDraft('night'), shownLogsOf(outage)[0]!, 3, outage.assessment!.reading.planning)
     if (chosen.kind !== 'draft') throw new Error(chosen.reason)
     const shown = async (draft: Draft) => {
       live.choose(draft)

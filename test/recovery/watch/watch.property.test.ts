@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { Watched } from '../../../src/recovery/watch/watch.js'
 import { runs } from '../../runs.js'
+import { shownLogsOf } from './outage-of.js'
 import { WatchedNight } from './watched-night.js'
 
 type Happening = (night: WatchedNight) => void
@@ -84,12 +85,12 @@ describe('whatever happens', () => {
         for (const watched of published) checkItself(watched)
 
         const { outage, steps } = live.current()
-        expect([steps.isCurrent, outage?.notRead, outage?.outdated]).toEqual([true, 0, 0])
+        expect([steps.isCurrent, outage?.isReading]).toEqual([true, false])
         const offline = night.snapshot().partitions.filter(({ leader }) => leader === null)
         const { partitions } = outage!
         expect(
           timeless(
-            partitions.map(({ evidence }) => ({
+            shownLogsOf(outage!).map((evidence) => ({
               ...evidence!,
               elsewhere: undefined,
               committedEarlier: undefined,
@@ -100,7 +101,7 @@ describe('whatever happens', () => {
           ),
         ).toEqual(timeless(offline.map((state) => night.evidenceOf(state))))
         const { logs } = steps.assessment!.reading
-        expect(timeless(partitions.map(({ evidence }) => evidence!))).toEqual(
+        expect(timeless(shownLogsOf(outage!).map((evidence) => evidence!))).toEqual(
           timeless(partitions.map((one) => logs.get(partitionName(one))!)),
         )
       }),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Watch } from '../../../src/recovery/watch/watch.js'
 import { watchedUntil } from '../../console/steps-on.js'
-import { inGroups, planOfAll } from './outage-of.js'
+import { inGroups, planOfAll, shownLogsOf } from './outage-of.js'
 import { held, settled, WatchedNight } from './watched-night.js'
 
 /** 9 is down; a-0 can be elected, a-1 waits for 9, which led last; Kafka would elect the empty log of b-0 on 4; c-0 has a leader. */
@@ -31,14 +31,11 @@ describe('a watcher', () => {
     cluster.show()
     await settled()
     expect(inGroups(live.current().outage!)).toEqual({ reading: ['a-0', 'a-1', 'b-0'] })
-    expect(live.current().outage).toMatchObject({
-      notRead: 3,
-      reading: { partitions: 3, brokers: { answered: 1, failed: 0, asked: 2 } },
-    })
+    expect(live.current().outage?.isReading).toBe(true)
     release()
     await settled()
     expect(inGroups(live.current().outage!)).toEqual({ ready: ['a-0'], waiting: ['a-1'], held: ['b-0'] })
-    expect(live.current().outage).toMatchObject({ notRead: 0, reading: null })
+    expect(live.current().outage?.isReading).toBe(false)
     expect(planOfAll(live.current().outage!).partitions.map(({ designatedLeader }) => designatedLeader)).toEqual([1, 1])
     await live.stop()
   })
@@ -72,7 +69,7 @@ describe('a watcher', () => {
     await settled()
     expect(cluster.logReads.slice(1)).toEqual([['a-0']])
     expect(live.current().outage?.partitions[0]?.state).toMatchObject(state)
-    expect(live.current().outage?.partitions[0]?.evidence?.state).toMatchObject(state)
+    expect(shownLogsOf(live.current().outage!)[0]?.state).toMatchObject(state)
     await live.stop()
   })
 
@@ -148,13 +145,13 @@ describe('a watcher', () => {
     await settled()
     cluster.alter('a-0', { leaderEpoch: 6 }).add('a', 2, { 1: 5, 2: 5 }).show()
     await settled()
-    expect(live.current().outage).toMatchObject({ notRead: 1, outdated: 1 })
+    expect(inGroups(live.current().outage!).reading).toEqual(['a-2'])
     release()
     await settled()
     expect(cluster.logReads.slice(1)).toEqual([['a-0'], ['a-0', 'a-2']])
     expect(cluster.mostReadsUnderWay).toBe(1)
-    expect(live.current().outage).toMatchObject({ notRead: 0, outdated: 0 })
-    expect(live.current().outage?.partitions[0]?.evidence?.state.leaderEpoch).toBe(6)
+    expect(inGroups(live.current().outage!).reading).toBeUndefined()
+    expect(shownLogsOf(live.current().outage!)[0]?.state.leaderEpoch).toBe(6)
     await live.stop()
   })
 
@@ -220,7 +217,7 @@ describe('a watcher', () => {
     cluster.show()
     await settled()
     expect(live.current().outage?.problems).toEqual([])
-    expect(live.current().outage?.notRead).toBe(0)
+    expect(shownLogsOf(live.current().outage!)).not.toContain(undefined)
     await live.stop()
   })
 
@@ -322,10 +319,8 @@ describe('a watcher', () => {
     cluster.hold = promise
     cluster.alter('a-0', { topicId: 'another' }).show()
     await settled()
-    expect(live.current().outage?.partitions[0]).toMatchObject({
-      evidence: null,
-      since: { kind: 'at' },
-    })
+    expect(live.current().outage?.partitions[0]?.since.kind).toBe('at')
+    expect(shownLogsOf(live.current().outage!)[0]).toBeUndefined()
     release()
     await settled()
     expect(inGroups(live.current().outage!).ready).toContain('a-0')
