@@ -16,7 +16,7 @@ import type { Look } from '../terminal/look.js'
 
 /** A row of the list of steps. The same list shows the dry run, the approval, the progress and the result. */
 export interface StepRow {
-  /** Empty for a step that a running recovery has not begun. */
+  /** Empty for the later steps of a running recovery. */
   readonly number: string
   readonly step: StepSummary
   /** Null: the step is done. */
