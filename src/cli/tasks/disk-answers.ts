@@ -59,13 +59,13 @@ export async function withDiskAnswers(
     }
   }
   if (events.length === 0) return read
+  // A reading assumes intact disks, so that answer needs no new reading.
+  const isReadValid = answers.every(({ disks }) => disks === 'intact')
   if (dryRun) {
-    const assumedGone = answers.flatMap(({ broker, disks }) => (disks === 'gone' || disks === 'readable' ? broker : []))
-    const sized = assumedGone.length === 0 ? read : await session.read({ assumedGone })
-    return withIncident(sized, events.reduce(update, assessment.incident))
+    const assumed = events.reduce(update, assessment.incident)
+    return withIncident(isReadValid ? read : await session.read({ assumed: assumed.remembered }), assumed)
   }
   const incident = await record(session.ports, clusterId, ...events)
   say(output, ...texts)
-  // A reading assumes intact disks, so that answer needs no new reading.
-  return answers.every(({ disks }) => disks === 'intact') ? withIncident(read, incident) : session.read()
+  return isReadValid ? withIncident(read, incident) : session.read()
 }

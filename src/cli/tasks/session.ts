@@ -36,7 +36,7 @@ export function withIncident(read: SessionRead, incident: Incident): SessionRead
   return { ...read, assessment: withClosingSteps({ ...runAtOnce(assessing(reading, incident, choices)), request }) }
 }
 
-type SessionReadOptions = Pick<ReadOptions, 'directories' | 'assumedGone'>
+type SessionReadOptions = Pick<ReadOptions, 'directories' | 'assumed'>
 
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */
 export interface Session {

@@ -130,8 +130,8 @@ export interface ReadOptions extends LogOptions {
   readonly needsMoves?: boolean
   /** Leaves the consumer groups unread, for an assessment that is not stored. */
   readonly skipsGroups?: boolean
-  /** Reads for these brokers what their replacement needs, as if they were declared gone. */
-  readonly assumedGone?: readonly number[]
+  /** Declarations that a dry run assumes and does not store. They decide which sizes and reassignments are read. */
+  readonly assumed?: Pick<RememberedFacts, 'declarations'>
   /** Also read and record what these log directories hold. */
   readonly directories?: DirectoryQuery
 }
@@ -278,7 +278,7 @@ const NO_MOVES: ReadonlyMap<string, PendingMove> = new Map()
 async function readMoves(
   cluster: ClusterToRead,
   snapshot: ClusterSnapshot,
-  { declarations }: RememberedFacts,
+  remembered: RememberedFacts,
   options: ReadOptions,
 ): Promise<{
   /** Null if they are unknown. */
@@ -286,13 +286,13 @@ async function readMoves(
   readonly capabilities: Capabilities | null
   readonly logSizes: LogSizes | null
 }> {
+  const { declarations } = options.assumed ?? remembered
   const { withoutRecords } = groupBrokersByDeclaration(declarations)
   const withGoneDir = new Set(
     declarations?.flatMap(({ broker, disks, phase }) => (disks === 'gone' && phase === 'failed' ? broker : [])),
   )
   const hasLostReplica = ({ replicas, offlineReplicas }: PartitionState): boolean =>
-    replicas.some((id) => withoutRecords.has(id) || options.assumedGone?.includes(id)) ||
-    offlineReplicas.some((id) => withGoneDir.has(id))
+    replicas.some((id) => withoutRecords.has(id)) || offlineReplicas.some((id) => withGoneDir.has(id))
   const mayMove = snapshot.partitions.filter((state) => state.leader === null || hasLostReplica(state))
   const sized = mayMove.filter(hasLostReplica)
   const capabilities =
