@@ -130,12 +130,23 @@ async function readStored(path: string): Promise<Buffer | null> {
   })
 }
 
+/** Each write takes a turn of the thread pool, which costs as much as encoding many lines. */
+const WRITTEN_AT_ONCE = 64 * 1024
+
+/** Joins the texts into pieces for writing, and adds each piece to `pieces`. */
 function* collected(texts: Iterable<string>, pieces: Buffer[]): Generator<Buffer> {
-  for (const text of texts) {
-    const bytes = Buffer.from(text)
+  let unwritten = ''
+  const nextPiece = (): Buffer => {
+    const bytes = Buffer.from(unwritten)
+    unwritten = ''
     pieces.push(bytes)
-    yield bytes
+    return bytes
   }
+  for (const text of texts) {
+    unwritten += text
+    if (unwritten.length >= WRITTEN_AT_ONCE) yield nextPiece()
+  }
+  yield nextPiece()
 }
 
 const COMPARED_AT_ONCE = 1024 * 1024
