@@ -72,7 +72,8 @@ export class StepPrinter {
   readonly approved = new Set<string>()
   #shown: Shown | null = null
   #begunMs = 0
-  #lastPerformed: Step | undefined
+  /** The broker whose disks the last performed step has inspected, if it was an inspection. */
+  #justInspected: Step['broker'] | undefined
   /** Whether the last lines stand below a title. */
   #isIndented = false
   /** The step that is being performed. Null between steps, and for work that belongs to no step. */
@@ -300,9 +301,8 @@ export class StepPrinter {
     if (this.#shown?.hasReason !== false) return
     this.#shown.hasReason = true
     const { kind, broker, reason } = this.#shown.step
-    const last = this.#lastPerformed
     // The inspection before a remedy has just named the same faults.
-    if (kind === 'remedy' && last?.kind === 'inspect' && last.broker === broker) this.#title()
+    if (kind === 'remedy' && broker === this.#justInspected) this.#title()
     else this.#tell(reason)
   }
 
@@ -363,7 +363,7 @@ export class StepPrinter {
       this.#line(`Done: ${isTitled ? title : text}`)
     } else this.#tell(`${isDone ? 'Done' : 'Not done'}: ${text}`)
     if (undo !== undefined && !isCompact) say(output, '  Only to undo it, run:', ...commandLines(undo, this.#width))
-    this.#lastPerformed = this.#shown?.step
+    this.#justInspected = this.#shown?.step.kind === 'inspect' ? this.#shown.step.broker : undefined
     this.leaveStep()
   }
 

@@ -52,8 +52,9 @@ export async function performOwnStep<R extends AssessedCluster>(
     ? undefined
     : prefetchHostInspections(run.prefetchedLooks, assessed.assessment, step, performer)
   const outcome = await performStep(assessed.assessment, step, { ...performer, looked })
-  // The effects and events are recorded by now, and are too large to be kept for the whole run.
-  run.performed.push({ step: { ...step, effects: [] }, outcome: { ...outcome, events: [] } })
+  // The plans, effects and events are recorded by now, and are too large to be kept for the whole run.
+  const action = step.action.kind === 'elect' ? { ...step.action, plans: [] } : step.action
+  run.performed.push({ step: { ...step, action, effects: [] }, outcome: { ...outcome, events: [] } })
   operator.progress({ type: 'performed', outcome })
   operator.stop.throwIfAborted()
   if (outcome.isTimedOut) return 'timedOut'
