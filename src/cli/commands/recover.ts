@@ -10,7 +10,7 @@ import type { IncidentTotals } from '../../incident/outcome/totals.js'
 import { fromControllersText, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { previewDryRun } from '../../recovery/drive/approval/ceremony.js'
 import { unknownTopicText } from '../../recovery/drive/approval/choose-options.js'
-import { POLL_MS } from '../../recovery/drive/drive-session.js'
+import { type DriveSession, POLL_MS } from '../../recovery/drive/drive-session.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
 import { takeBackGivingUp } from '../../recovery/drive/perform/perform.js'
 import type { DryRunPreview, Operator } from '../../recovery/drive/ports/operator.js'
@@ -81,7 +81,7 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
     }
     const use = async (session: Session, first?: SessionRead): Promise<number> => {
       try {
-        return await drive(context, session, first ?? (await session.read()), operator, options)
+        return await drive(context, session, first, operator, options)
       } catch (error) {
         const { hosts } = session.target
         await noteHolds(context, hosts.supervisor, hosts.disks(), error)
@@ -98,19 +98,27 @@ function requestedStepOf({ step, rewindConsumers }: RecoverOptions): string | un
   return step ?? (rewindConsumers ? 'rewind' : undefined)
 }
 
-async function drive(
+/** The parts of one run of `recover`. */
+interface Run {
+  readonly session: Session
+  readonly driven: DriveSession<SessionRead>
+  readonly driver: Driver<SessionRead>
+  readonly operator: Operator
+}
+
+/**
+ * Reads the cluster unless a reading is `given`, applies the options, and runs the steps. It returns the driver's promise
+ * without awaiting it, which would keep the first reading in memory until the run ends.
+ */
+async function runSteps(
   context: CommandContext,
-  session: Session,
-  opening: SessionRead,
-  operator: Operator,
+  { session, driven, driver, operator }: Run,
+  given: SessionRead | undefined,
   options: RecoverOptions,
-): Promise<number> {
+): Promise<Ended> {
   const { output } = context
   const width = screenWidth(output.columns)
-  const limits = { ...options, pollMs: POLL_MS, folders: ownFolders(options.salvage) }
-  const isUnattended = options.yes === true || !(operator.takesTimeToAnswer || options.dryRun === true)
-  const driven = { ...driveSession(session, limits), isUnattended }
-  const driver = new Driver(driven, operator)
+  const opening = given ?? (await session.read())
   const unknown = unknownTopicText(opening.assessment, options.topic ?? [])
   if (unknown !== null) throw new CliError(EXIT.usage, `--topic: ${unknown}`)
   if (options.takeBack === true) say(output, await takeBackGivingUp(opening.assessment, session.ports))
@@ -125,23 +133,41 @@ async function drive(
   const source = fromControllersText(first.assessment.reading.snapshot)
   if (source !== null) say(output, ...labelled('', source, 0, width))
   if (options.all === true) say(output, ...voterLines(first.assessment.reading.snapshot, width))
-  const path =
-    options.dryRun === true ? await previewDryRun(first.assessment, driven, driven.portsAt(first), false) : null
-  const driving = async (): Promise<Ended> => {
-    if (path !== null) return dryRun(context, path, first, options.all === true)
-    if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options)
-    if (options.yes === true && !driven.readOnly) return driver.runUnattended(first)
-    if (!operator.takesTimeToAnswer) return driver.runStepByStep(first)
-    const ran = await driver.runAuto(first)
-    return ran.turn === 'next' ? driver.runOffers(ran.lastAssessed) : ran
+  if (options.dryRun === true) {
+    const path = await previewDryRun(first.assessment, driven, driven.portsAt(first), false)
+    return dryRun(context, path, first, options.all === true)
   }
-  const ended = await driving().catch((error: unknown) => Promise.reject(errorDuringRun(context, driver, error)))
+  const reworded = (error: unknown) => Promise.reject(errorDuringRun(context, driver, error))
+  if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options).catch(reworded)
+  if (options.yes === true && !driven.readOnly) return driver.runUnattended(first).catch(reworded)
+  if (!operator.takesTimeToAnswer) return driver.runStepByStep(first).catch(reworded)
+  return driver
+    .runAuto(first)
+    .then((ran) => (ran.turn === 'next' ? driver.runOffers(ran.lastAssessed) : ran))
+    .catch(reworded)
+}
+
+async function drive(
+  context: CommandContext,
+  session: Session,
+  given: SessionRead | undefined,
+  operator: Operator,
+  options: RecoverOptions,
+): Promise<number> {
+  const { output } = context
+  const width = screenWidth(output.columns)
+  const limits = { ...options, pollMs: POLL_MS, folders: ownFolders(options.salvage) }
+  const isUnattended = options.yes === true || !(operator.takesTimeToAnswer || options.dryRun === true)
+  const driven = { ...driveSession(session, limits), isUnattended }
+  const driver = new Driver(driven, operator)
+  const ended = await runSteps(context, { session, driven, driver, operator }, given, options)
+  const { path } = ended
   operator.progress({ type: 'ended' })
   const { assessment } = ended.lastAssessed
   const [step] = assessment.steps
   const { clusterId } = assessment.reading.snapshot
   const summary = incidentSummaryOf(assessment.incident.progress, assessment.reading.missingFolders)
-  const isOver = step === undefined || (path === null && isOutageOver(assessment))
+  const isOver = step === undefined || (path === undefined && isOutageOver(assessment))
   const closing = [
     ...(isOver ? endLines(assessment, summary, width) : []),
     ...offerLines(assessment, ended.lastAssessed.connection, width),
@@ -224,7 +250,8 @@ function recoverToJson(
   }
 }
 
-type Ended = DriverResult<SessionRead>
+/** Only a dry run has a `path`. */
+type Ended = DriverResult<SessionRead> & { readonly path?: DryRunPreview }
 
 function dryRun({ output }: CommandContext, path: DryRunPreview, reading: SessionRead, all: boolean): Ended {
   const { steps } = path.dryRun
@@ -239,7 +266,7 @@ function dryRun({ output }: CommandContext, path: DryRunPreview, reading: Sessio
     screenWidth(output.columns),
   )
   if (steps.length > 0) say(output, '', ...dryRunLines(dryRunView(path), output, all, 'last'), ...closing)
-  return { lastAssessed: reading, turn: 'next' }
+  return { lastAssessed: reading, turn: 'next', path }
 }
 
 async function oneStep(

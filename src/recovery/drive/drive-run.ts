@@ -28,7 +28,7 @@ export class DriveRun<R extends AssessedCluster> {
   readonly approval = new AutoApproval()
   readonly prefetchedLooks: PrefetchedHostInspections = new Map()
   readonly #inspectedLogs = new InspectedLogCache()
-  /** Null until this run has read the cluster itself. */
+  /** The newest reading that this run has made, or else the one with which it began. */
   lastAssessed: R | null = null
   lastReadMs = 0
   #freshUntilMs = 0

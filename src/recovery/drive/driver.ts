@@ -45,7 +45,7 @@ export class Driver<R extends AssessedCluster> {
    */
   runStepByStep(first: R, choose?: Choice): Promise<DriverResult<R>> {
     const turnAt: Turn<R> = (step, assessed) => this.#attempt(step, assessed)
-    return this.#offeringRelease(first, () => this.#loop(first, turnAt, choose))
+    return this.#offeringRelease(this.#loop(first, turnAt, choose))
   }
 
   /**
@@ -69,7 +69,7 @@ export class Driver<R extends AssessedCluster> {
       this.#run.note('This step needs your decision. The harmless steps that do not depend on it run meanwhile.')
       return 'next'
     }
-    return this.#offeringRelease(first, () => this.#loop(first, turnAt, choose))
+    return this.#offeringRelease(this.#loop(first, turnAt, choose))
   }
 
   /**
@@ -81,7 +81,7 @@ export class Driver<R extends AssessedCluster> {
     this.#isAuto = !this.#run.session.readOnly
     const turnAt = (step: Step, assessed: R) =>
       this.#isAuto ? this.#autoTurn(step, assessed) : this.#attempt(step, assessed)
-    return this.#offeringRelease(first, () => this.#loop(first, turnAt))
+    return this.#offeringRelease(this.#loop(first, turnAt))
   }
 
   /** Asks once about each optional step that the assessment offers. Declining one leaves it for later. */
@@ -105,18 +105,20 @@ export class Driver<R extends AssessedCluster> {
    */
   takeStep(step: Step, assessed: R): Promise<DriverResult<R>> {
     const run = this.#run
-    return this.#offeringRelease(assessed, async () => {
+    run.lastAssessed ??= assessed
+    const take = async (): Promise<DriverResult<R>> => {
       const attempt = await this.#attempt(step, assessed, true)
       const turn = attempt === 'next' && run.saves.isCopying ? await waitUntilStopped(run, step) : attempt
       return { lastAssessed: assessed, turn }
-    })
+    }
+    return this.#offeringRelease(take())
   }
 
-  /** Does a whole run. A failed step or an error leaves its nodes held, so the operator may then release them. */
-  async #offeringRelease(first: R, work: () => Promise<DriverResult<R>>): Promise<DriverResult<R>> {
+  /** Awaits a whole run. A failed step or an error leaves its nodes held, so the operator may then release them. */
+  async #offeringRelease(work: Promise<DriverResult<R>>): Promise<DriverResult<R>> {
     const run = this.#run
     const result = await run.saves.during(work).catch(async (error: unknown) => {
-      await offerReleaseOfRun(run, run.lastAssessed ?? first, errorText(error))
+      if (run.lastAssessed !== null) await offerReleaseOfRun(run, run.lastAssessed, errorText(error))
       throw error
     })
     const { lastAssessed, turn } = result
@@ -125,23 +127,27 @@ export class Driver<R extends AssessedCluster> {
     return (await offerReleaseOfRun(run, lastAssessed, cause)) ? { ...result, lastAssessed: await run.read() } : result
   }
 
-  async #loop(first: R, turnAt: Turn<R>, choose: Choice = ({ steps }) => steps[0]): Promise<DriverResult<R>> {
-    for (let assessed = first; ; assessed = await this.#run.read()) {
-      const { assessment } = assessed
-      const step = choose(assessment)
-      if (await this.#run.saves.settleBefore(step)) continue
-      if (assessment.steps.length === 0 && (await deleteNeedlessSaves(assessment, this.#run.stepPortsAt(assessed))))
-        continue
-      if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
-      if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)
-      const attempt = await turnAt(step, assessed)
-      const turn =
-        attempt === 'next' && isRestingDuring(this.#run, step, assessed)
-          ? await restUntilChange(this.#run, step, assessed)
-          : attempt
-      if (turn === 'failed' && startsNode(step)) return this.#endAfterFailedStart(step, assessed)
-      if (turn !== 'next') return { lastAssessed: assessed, turn, stoppedAt: step.id }
-    }
+  /**
+   * Takes one turn, and goes on with a new reading. It recurses because a running async function keeps its arguments, and
+   * the first reading of 20,000 partitions takes about 50 MB.
+   */
+  async #loop(assessed: R, turnAt: Turn<R>, choose: Choice = ({ steps }) => steps[0]): Promise<DriverResult<R>> {
+    this.#run.lastAssessed ??= assessed
+    const goOn = async () => this.#loop(await this.#run.read(), turnAt, choose)
+    const { assessment } = assessed
+    const step = choose(assessment)
+    if (await this.#run.saves.settleBefore(step)) return goOn()
+    if (assessment.steps.length === 0 && (await deleteNeedlessSaves(assessment, this.#run.stepPortsAt(assessed))))
+      return goOn()
+    if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
+    if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)
+    const attempt = await turnAt(step, assessed)
+    const turn =
+      attempt === 'next' && isRestingDuring(this.#run, step, assessed)
+        ? await restUntilChange(this.#run, step, assessed)
+        : attempt
+    if (turn === 'failed' && startsNode(step)) return this.#endAfterFailedStart(step, assessed)
+    return turn === 'next' ? goOn() : { lastAssessed: assessed, turn, stoppedAt: step.id }
   }
 
   async #endAfterFailedStart(step: Step, first: R): Promise<DriverResult<R>> {

@@ -1,4 +1,7 @@
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { Driver } from '../../../src/recovery/drive/driver.js'
 import { broker, log, offline } from '../../../src/simulator/scenarios/parts.js'
 import { played } from '../../cli/played.js'
 
@@ -64,4 +67,26 @@ test.each([
   })
   expect(events.slice(events.indexOf('step produce')).filter((type) => type === 'counted')).toHaveLength(plans)
   expect(night.writes).toContain('Produce')
+})
+
+test('recover does not keep its first reading in memory until it ends', async () => {
+  const night = await played(SCENARIO)
+  await night.run('declare', '--broker', '3', '--disks', 'gone')
+  // A spy of Vitest would keep the argument itself.
+  const { runUnattended } = Driver.prototype
+  onTestFinished(() => void Object.assign(Driver.prototype, { runUnattended }))
+  let first: WeakRef<object> | undefined
+  Driver.prototype.runUnattended = function (assessed) {
+    first = new WeakRef(assessed.assessment.reading)
+    return runUnattended.call(this, assessed)
+  }
+  setFlagsFromString('--expose-gc')
+  let isKept: boolean | undefined
+  night.beforeEachRequest(async (api) => {
+    if (api !== 'Produce') return
+    runInNewContext('gc')()
+    isKept = first && first.deref() !== undefined
+  })
+  await night.run('recover', '--yes', '--accept', 'committedLoss,betterMissing')
+  expect(isKept).toBe(false)
 })

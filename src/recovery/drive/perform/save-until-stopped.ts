@@ -43,9 +43,9 @@ export class SavesUntilStopped {
   }
 
   /** Wraps a whole run of the driver. However the run ends, this waits for pending shutdowns, and saves every copy. */
-  async during<T>(run: () => Promise<T>): Promise<T> {
+  async during<T>(run: Promise<T>): Promise<T> {
     try {
-      return await run()
+      return await run
     } finally {
       await this.settleBefore(undefined)
       await Promise.all([...this.#copies.values()].map((copy) => copy.end()))
