@@ -1,6 +1,7 @@
 import { wouldServeDeleted } from '../incident/ledger/deletions.js'
 import { type LedgerDifference, LedgerForecast } from '../incident/ledger/ledger-forecast.js'
 import { rangesShownOnlyByCommits } from '../incident/losses/unknown-losses.js'
+import { type IncidentTotals, uncertainOf } from '../incident/outcome/totals.js'
 import type { PartitionRanges } from '../incident/state/event.js'
 import { isLeftOutOfReplay } from '../incident/state/recovery-options.js'
 import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
@@ -134,6 +135,21 @@ export function truncationOf(assessment: Assessment, partition: TopicPartition):
   const atLeast = effects.reduce((sum, { truncated }) => sum + truncated, 0)
   const isExact = effects.every((effect) => effect.isExact)
   return { atLeast, known: isExact ? atLeast : null, ...(effects.some((one) => one.isLostEntirely) && { all: true }) }
+}
+
+/**
+ * The incident counts a lost disk as soon as it is seen, and the forecast counts it at the election that passes the disk
+ * over. That is one loss, so a partition that the incident already names is no further loss. Known offsets stay counted.
+ */
+export function withoutPastLosses(totals: Totals, past: IncidentTotals): Totals {
+  const uncertain = uncertainOf(past)
+  const isLost = (one: TopicPartition): boolean => findPartition(past.lostEntirely, one) !== undefined
+  const isUnknown = (one: TopicPartition): boolean => findPartition(uncertain, one) !== undefined
+  return {
+    ...totals,
+    lostEntirely: totals.lostEntirely.filter((one) => !isLost(one)),
+    unknowable: totals.unknowable.filter((one) => !isLost(one) && !isUnknown(one)),
+  }
 }
 
 function topicsToReplayOf(

@@ -6,6 +6,7 @@ import {
   lostWithoutConsent,
   type PartitionTotals,
   type TotalLoss,
+  uncertainOf,
 } from '../incident/outcome/totals.js'
 import type { RecordedLoss, WithheldCause } from '../incident/state/record.js'
 import { RECORDED_CAUSES } from '../incident/state/unknown-loss-list.js'
@@ -273,12 +274,6 @@ function unreplayedText({ partitions }: IncidentTotals): string | null {
     ...(internal.length === 0 ? [] : [`${offsetsText(offsetsOf(internal))} of internal topics${effect}`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
-}
-
-/** The partitions that may have lost more than is known, without those that are known to have lost all. */
-export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): PartitionTotals[] {
-  const lost = new Set(lostEntirely.map(partitionName))
-  return partitions.filter((entry) => entry.unknownLosses.length > 0 && !lost.has(partitionName(entry)))
 }
 
 /** Lists each partition that may have lost records, under its most serious cause. */

@@ -1,4 +1,11 @@
-import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
+import {
+  type DryRun,
+  type ForecastStep,
+  type PartitionEffect,
+  type Totals,
+  withoutPastLosses,
+  worstFirst,
+} from '../assessment/dry-run.js'
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
 import { DISK_STATE_ANSWERS } from '../assessment/steps/declare-text.js'
 import { CUT_SHORT_UNTIL } from '../assessment/steps/forecast-end.js'
@@ -6,15 +13,12 @@ import { startWarnings } from '../assessment/steps/start-text.js'
 import { inspectsHost, STEP_RISK_CODES, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
 import { nodeText } from '../assessment/steps/words.js'
 import { mayLackRecords } from '../incident/ledger/ledger.js'
-import type { IncidentTotals } from '../incident/outcome/totals.js'
-import { findPartition } from '../kafka/cluster/partition-map.js'
-import { isZookeeperBlackout, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
 import { mayYieldRecords } from '../kafka/replication/unknown-losses.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
 import { consumersOf } from '../recovery/drive/approval/preflight.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/ports/operator.js'
 import { consumerSection, consumerSentences, hasSkippingGroup } from './consumers.js'
-import { uncertainOf } from './cost-facts.js'
 import { type Document, type Fact, facts, section, sentences, tableOf } from './document.js'
 import { relabelled } from './figures.js'
 import { handChoices } from './hand-choices.js'
@@ -226,21 +230,6 @@ export function dryRunView(path: DryRunPreview): DryRunView {
     notes,
     gist: [...head, ...risksOf(steps, false)],
     details,
-  }
-}
-
-/**
- * The incident counts a lost disk as soon as it is seen, and the forecast counts it at the election that passes the disk
- * over. That is one loss, so a partition that the incident already names is no further loss. Known offsets stay counted.
- */
-function withoutPastLosses(totals: Totals, past: IncidentTotals): Totals {
-  const uncertain = uncertainOf(past)
-  const isLost = (one: TopicPartition): boolean => findPartition(past.lostEntirely, one) !== undefined
-  const isUnknown = (one: TopicPartition): boolean => findPartition(uncertain, one) !== undefined
-  return {
-    ...totals,
-    lostEntirely: totals.lostEntirely.filter((one) => !isLost(one)),
-    unknowable: totals.unknowable.filter((one) => !isLost(one) && !isUnknown(one)),
   }
 }
 

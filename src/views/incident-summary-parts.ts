@@ -1,19 +1,12 @@
 import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
-import { type IncidentTotals, offsetsGoneIn, type PartitionTotals } from '../incident/outcome/totals.js'
+import { type IncidentTotals, offsetsGoneIn, type PartitionTotals, uncertainOf } from '../incident/outcome/totals.js'
 import type { StepResult } from '../incident/state/record.js'
 import { isOfLog } from '../incident/state/unknown-loss-list.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { brokersOf, canReadingSettle } from '../kafka/replication/unknown-losses.js'
 import { count, counted, durationText, utcText } from '../lib/text/wording.js'
 import { consumerSection } from './consumers.js'
-import {
-  costFacts,
-  earlierIncidentLine,
-  LOST_ENTIRELY,
-  replayedFact,
-  totalLossText,
-  uncertainOf,
-} from './cost-facts.js'
+import { costFacts, earlierIncidentLine, LOST_ENTIRELY, replayedFact, totalLossText } from './cost-facts.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
 import { factSentence, type RecordFacts, recordFacts, relabelled } from './figures.js'
 import type { IncidentSummary, TimelineRow } from './incident-summary.js'

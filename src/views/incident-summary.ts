@@ -5,8 +5,7 @@ import { type OutagePeriod, outagePeriodsOf } from '../incident/outcome/outage-p
 import { earlierOutcomesOf, type Outcome, outcomeOf } from '../incident/outcome/outcome.js'
 import { type RecordWindow, recordWindowsOf, type SavedTimes } from '../incident/outcome/record-windows.js'
 import { totalsOf } from '../incident/outcome/totals.js'
-import { nodesWith } from '../incident/state/node-records.js'
-import type { Progress, StepResult, TimelineEntry } from '../incident/state/record.js'
+import { type Progress, type StepResult, type TimelineEntry, truncatedBrokersOf } from '../incident/state/record.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { count } from '../lib/text/wording.js'
 import type { KeptReport } from '../recovery/history/list-runs.js'
@@ -79,7 +78,7 @@ export function incidentSummaryOf(
     cameOnline: (progress.ledAgain ?? []).flatMap(({ partitions }) => partitions).filter((name) => !offline.has(name))
       .length,
     stillOffline: offline.size,
-    restartedUnread: nodesWith(progress, 'hasTruncated'),
+    restartedUnread: truncatedBrokersOf(progress),
     startedAt,
     knownSince: progress.lastOutageAt ?? startedAt,
     ...outcomeOf(progress, totals, now),

@@ -135,6 +135,12 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
 }
 
+/** The partitions that may have lost more than is known, without those that are known to have lost all. */
+export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): PartitionTotals[] {
+  const lost = new Set(lostEntirely.map(partitionName))
+  return partitions.filter((entry) => entry.unknownLosses.length > 0 && !lost.has(partitionName(entry)))
+}
+
 /** The truncated offsets that no replica and no salvage on this machine has, whether or not anyone gave them up. */
 export function offsetsGoneIn({ partitions }: Pick<IncidentTotals, 'partitions'>): number {
   return partitions.reduce(

@@ -9,7 +9,7 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import type { RememberedFacts } from '../detectors/remembered.js'
 import type { DeletionEvidence, ReplicaCheck, ReplicaRepair, ServedAgain, TransactionFinding } from './findings.js'
-import { type NodeRecords, nodeRecordOf } from './node-records.js'
+import { type NodeRecords, nodeRecordOf, nodesWith } from './node-records.js'
 import type { SeenCluster } from './seen-placements.js'
 import type { ServiceHistory } from './service-history.js'
 import type { StartFault } from './start-faults.js'
@@ -119,6 +119,11 @@ export const NO_PROGRESS: Progress = {
   settings: [],
   asked: null,
   timeline: [],
+}
+
+/** The brokers that have returned unread and followed other leaders. No reading can show what they held before. */
+export function truncatedBrokersOf(progress: Progress): number[] {
+  return nodesWith(progress, 'hasTruncated')
 }
 
 /** Whether a reading of the broker's logs can still show all that it held when it became unavailable. */
