@@ -152,12 +152,15 @@ export class Sources {
     return typeof read === 'string' ? read : readOnDisks(read)
   }
 
-  /** The controllers are asked first, and the hosts if they show more. */
+  /**
+   * The controllers are asked first, and the hosts if they show more. Only the hosts can compare a stopped node's copy of
+   * the metadata log with the others. If the controllers were restored from an older backup, that copy may be the best.
+   */
   async #answer(session: ClusterSession): Promise<ControllersAnswer | ReadOnDisks> {
     const asked = (await this.reads?.read(this.#brokersId)) ?? null
-    if (typeof asked === 'object' && asked !== null && showsEveryNode(asked)) return asked
-    const onDisks = await this.#hosts(session)
     const isAnswered = asked !== null && typeof asked !== 'string'
+    if (isAnswered && showsEveryNode(asked) && !(await this.hasDisputedCopy(asked.clusterId ?? ''))) return asked
+    const onDisks = await this.#hosts(session)
     if (onDisks !== null && typeof onDisks !== 'string' && !(isAnswered && hasUnreadControllers(onDisks.nodes)))
       return onDisks
     if (isAnswered) return asked
