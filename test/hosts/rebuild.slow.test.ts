@@ -19,9 +19,11 @@ import { ASIDE, SCRATCH, stagingName } from '../../src/disks/copy/machine.js'
 import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
 import { HELD_META, HOLDING_META } from '../../src/disks/log-dir/mounted-log-dir.js'
 import { localDisks } from '../../src/hosts/hosts.js'
+import { NO_OP_RECORD } from '../../src/kafka/protocol/metadata-log/record-frame.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { count } from '../../src/lib/text/wording.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { log, offline } from '../../src/simulator/scenarios/parts.js'
 import { played, unwrapped } from '../cli/played.js'
 import { batchAt, votersBatch } from './metadata-log.js'
 import { contentsOf } from './on-hosts.js'
@@ -151,9 +153,7 @@ describe('a dynamic quorum that has lost its majority', () => {
     const before = disks()
     const { id, performed } = await next('staleMetadata')
     expect(id).toBe('restoreQuorum-1')
-    expect(readFileSync(join(dirOf(3), 'meta.properties'), 'utf8')).toMatch(
-      /SIMULATED-blackout\nnode.id=3\n.*\ndirectory.id=/,
-    )
+    expect(readFileSync(join(dirOf(3), 'meta.properties'), 'utf8')).toMatch(/SIMULATED-blackout\nnode.id=3\n/)
     expect((await run('undo-remedy', journalIn(performed), '--yes')).stdout).toMatch(/broker 2.+broker 1.+broker 3/s)
     expect(disks()).toEqual(before)
   })
@@ -274,57 +274,92 @@ test('a disk of another cluster is to be formatted only if it has no log', async
   expect(await advice()).toContain('kafka-storage format --cluster-id SIMULATED-blackout')
 })
 
-test.each(['on their hosts', 'in copies'])(
-  "a lost dedicated controller gets a running broker's log, read %s",
-  async (where) => {
-    const [brokers, voters] = [
-      [1, 2],
-      [101, 102, 103],
-    ]
-    const { simulator, folder, run } = await played({
-      clusterId: 'SIMULATED-controllers',
-      brokers: brokers.map((id) => ({ id, logDirs: ['/a'] })),
-      topics: [],
-      quorum: { voters, leader: -1, requestTimeoutMs: 50 },
-    })
-    const dirOf = (node: number) => join(folder, `node-${node}`)
-    const writeSettings = (node: number, ...lines: string[]) =>
-      writeFileSync(
-        join(folder, `${node}.properties`),
-        [`node.id=${node}`, `log.dirs=${dirOf(node)}`, 'controller.listener.names=CONTROLLER', ...lines].join('\n'),
-      )
-    for (const id of brokers) {
-      writeSettings(id, 'process.roles=broker')
-      await simulator.writeDisk(id, '/a', dirOf(id))
-      await simulator.writeMetadataLog(dirOf(id))
-      const { end } = await readMetadataLog(localDisks, dirOf(id), 'copy')
-      const metadata = join(dirOf(id), '__cluster_metadata-0')
-      appendFileSync(
-        join(metadata, readdirSync(metadata).find((name) => name.endsWith('.log'))!),
-        votersBatch(end!.offset, voters),
-      )
-    }
-    writeSettings(101, 'process.roles=controller', 'listeners=CONTROLLER://ctl-1:9093')
-    mkdirSync(dirOf(101))
-    const onHosts = (...args: string[]) =>
-      run(...args, '--host-prefix', 'env', '--server-properties', join(folder, '{broker}.properties'))
-    const before = brokers.map((id) => contentsOf(dirOf(id)))
-    for (const id of voters) {
-      const { stdout } = await onHosts('declare', '--broker', String(id), '--disks', id === 101 ? 'emptied' : 'gone')
-      expect(stdout).toContain(`the disks of controller ${id}`)
-    }
-    const recover = ['recover', '--yes', '--accept', 'staleMetadata']
-    for (const id of where === 'in copies' ? brokers : []) rmSync(join(folder, `${id}.properties`))
-    for (const id of where === 'in copies' ? brokers : []) {
-      const advice =
-        id === 1 ? /each broker or its --metadata-copy/ : /metadata log of broker 2 readable.+--metadata-copy/
-      expect(unwrapped((await onHosts(...recover)).stdout)).toMatch(advice)
-      recover.push('--metadata-copy', dirOf(id))
-    }
-    const { stdout } = await onHosts(...recover)
-    expect(unwrapped(stdout)).toMatch(/rebuilt the quorum on node 101.+Start controller 101/)
-    const { voters: now } = await readMetadataLog(localDisks, dirOf(101), 'whole')
-    expect(readFileSync(join(dirOf(101), 'meta.properties'), 'utf8')).toContain(`directory.id=${now![0]!.directoryId}`)
-    expect(brokers.map((id) => contentsOf(dirOf(id)))).toEqual(before)
-  },
-)
+/** What the remedy for an unformatted disk writes. Kafka adds a directory id at its first start. */
+const FORMATTED_101 = 'cluster.id=SIMULATED-controllers\nnode.id=101\nversion=1\n'
+
+/** Dedicated controllers and brokers, each with a settings file and one directory on this machine. */
+async function dedicatedNodes(scenario: object) {
+  const night = await played({ clusterId: 'SIMULATED-controllers', topics: [], ...scenario })
+  const dirOf = (node: number) => join(night.folder, `node-${node}`)
+  const writeSettings = (node: number, ...lines: string[]) =>
+    writeFileSync(
+      join(night.folder, `${node}.properties`),
+      [`node.id=${node}`, `log.dirs=${dirOf(node)}`, 'controller.listener.names=CONTROLLER', ...lines].join('\n'),
+    )
+  const append = async (node: number, batchFrom: (offset: number) => Buffer) => {
+    const { end, basis } = await readMetadataLog(localDisks, dirOf(node), 'whole')
+    appendFileSync(join(dirOf(node), '__cluster_metadata-0', basis.segments.at(-1)!), batchFrom(end!.offset))
+  }
+  const onHosts = (...args: string[]) =>
+    night.run(...args, '--host-prefix', 'env', '--server-properties', join(night.folder, '{broker}.properties'))
+  return { ...night, dirOf, writeSettings, append, onHosts }
+}
+
+test.each([
+  ['on their hosts', 'blank'],
+  ['in copies', 'blank'],
+  ['on their hosts', 'formatted, and has never run'],
+])("a lost dedicated controller gets a running broker's log, read %s, if its disk is %s", async (where, disk) => {
+  const [brokers, voters] = [
+    [1, 2],
+    [101, 102, 103],
+  ]
+  const { simulator, folder, dirOf, writeSettings, append, onHosts } = await dedicatedNodes({
+    brokers: brokers.map((id) => ({ id, logDirs: ['/a'] })),
+    quorum: { voters, leader: -1, requestTimeoutMs: 50 },
+  })
+  for (const id of brokers) {
+    writeSettings(id, 'process.roles=broker')
+    await simulator.writeDisk(id, '/a', dirOf(id))
+    await simulator.writeMetadataLog(dirOf(id))
+    await append(id, (offset) => votersBatch(offset, voters))
+  }
+  writeSettings(101, 'process.roles=controller', 'listeners=CONTROLLER://ctl-1:9093')
+  mkdirSync(dirOf(101))
+  if (disk !== 'blank') writeFileSync(join(dirOf(101), 'meta.properties'), FORMATTED_101)
+  const empty = contentsOf(dirOf(101))
+  const before = brokers.map((id) => contentsOf(dirOf(id)))
+  for (const id of voters) {
+    const { stdout } = await onHosts('declare', '--broker', String(id), '--disks', id === 101 ? 'emptied' : 'gone')
+    expect(stdout).toContain(`the disks of controller ${id}`)
+  }
+  const recover = ['recover', '--yes', '--accept', 'staleMetadata']
+  for (const id of where === 'in copies' ? brokers : []) rmSync(join(folder, `${id}.properties`))
+  for (const id of where === 'in copies' ? brokers : []) {
+    const advice =
+      id === 1 ? /each broker or its --metadata-copy/ : /metadata log of broker 2 readable.+--metadata-copy/
+    expect(unwrapped((await onHosts(...recover)).stdout)).toMatch(advice)
+    recover.push('--metadata-copy', dirOf(id))
+  }
+  const { stdout } = await onHosts(...recover)
+  expect(unwrapped(stdout)).toMatch(/rebuilt the quorum on node 101.+Start controller 101/)
+  const { voters: now } = await readMetadataLog(localDisks, dirOf(101), 'whole')
+  expect(readFileSync(join(dirOf(101), 'meta.properties'), 'utf8')).toContain(`directory.id=${now![0]!.directoryId}`)
+  expect(brokers.map((id) => contentsOf(dirOf(id)))).toEqual(before)
+  await onHosts('undo-remedy', /\S+\/remedy-\w+/.exec(stdout)![0], '--yes')
+  expect(contentsOf(dirOf(101))).toEqual(empty)
+})
+
+test("with every broker down, a broker's copy that is ahead of the named controllers is compared, and kept", async () => {
+  const { simulator, dirOf, writeSettings, append, onHosts } = await dedicatedNodes({
+    brokers: [{ id: 1, logDirs: ['/a'], state: 'down', stopped: 'kill' }],
+    topics: [{ name: 'orders', partitions: [offline(0, [1], 1, { 1: log(0, 10, [[0, 0]], { logDir: '/a' }) })] }],
+    quorum: { voters: [101] },
+    bootstrapController: true,
+  })
+  const voters = `controller.quorum.voters=101@${simulator.bootstrapControllers}`
+  writeSettings(1, 'process.roles=broker', voters)
+  writeSettings(101, 'process.roles=controller', voters)
+  await simulator.writeDisk(1, '/a', dirOf(1))
+  for (const id of [1, 101]) await simulator.writeMetadataLog(dirOf(id))
+  writeFileSync(join(dirOf(101), 'meta.properties'), FORMATTED_101)
+  const { offset } = (await readMetadataLog(localDisks, dirOf(1), 'whole')).end!
+  const records = [{ offset, timestamp: 1, headers: [], ...NO_OP_RECORD }]
+  await append(1, () => encodeBatch({ records, leaderEpoch: 50 }))
+  writeFileSync(join(dirOf(1), '__cluster_metadata-0', 'leader-epoch-checkpoint'), `0\n1\n50 ${offset}\n`)
+  const { steps } = JSON.parse((await onHosts('recover', '--yes', '--json')).stdout)
+  expect(steps.find(({ state }: { state: string }) => state === 'ready')).toMatchObject({
+    kind: 'rebuildQuorum',
+    reason: expect.stringContaining('that of node 1 '),
+  })
+})

@@ -79,7 +79,7 @@ export function rebuildWords(target: number, rebuild: QuorumRebuild): Words {
   const { epoch, offset } = source.end
   const reasons = [
     REBUILD_CAUSES[cause],
-    `All copies are saved, and node ${target} gets that of node ${source.id} (epoch ${count(epoch)}, offset ${count(offset)}).`,
+    `All copies are saved, and node ${target} ${source.id === target ? 'keeps its own, which is the best' : `gets that of node ${source.id}`} (epoch ${count(epoch)}, offset ${count(offset)}).`,
     isAlone && `Node ${target} becomes the only voter, and later steps add the others.`,
     cleared.length > 0 && `The copy of ${brokerList(cleared, 'node')} is moved out.`,
     formatted.length > 0 && `The blank disks of ${brokerList(formatted, 'node')} are formatted.`,

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import type { Ownership } from '../../hosts/files.js'
 import type { KafkaReaction, RemedyRiskCode } from '../../incident/state/start-faults.js'
 import { shellWord } from '../../lib/text/command-text.js'
 import type { Change } from '../remedy/changes.js'
@@ -61,7 +62,12 @@ export function moveAsideChange(path: string): Change {
 }
 
 /** The changes that write a file, after moving any existing one aside. */
-export function replaceFileChanges(path: string, text: string, exists: boolean, { user }: BrokerFacts): Change[] {
+export function replaceFileChanges(
+  path: string,
+  text: string,
+  exists: boolean,
+  { user }: { readonly user: Ownership },
+): Change[] {
   const { uid, gid, mode } = user
   return [...(exists ? [moveAsideChange(path)] : []), { kind: 'write', path, text, owner: { uid, gid, mode } }]
 }

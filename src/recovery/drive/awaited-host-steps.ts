@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
-import { nodeStateOf } from '../../incident/nodes/node-state.js'
+import { nodeNameOf, nodeStateOf } from '../../incident/nodes/node-state.js'
 import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { isStepOnHost } from './approval/ceremony.js'
 import { pendingStopOrStartCommand } from './nodes/host-command.js'
@@ -118,7 +118,8 @@ export class AwaitedHostSteps {
     const isStart = kind === 'start' || kind === 'restoreQuorum'
     if (!isStart || broker === null || assessment.reading.hostsVia === undefined) return null
     const disks = () => brokerDiskAccess(getPorts().hosts, assessment)
-    const watched = this.#starts.get(startKey(step)) ?? new BrokerStartWatch(broker, disks)
+    const watched =
+      this.#starts.get(startKey(step)) ?? new BrokerStartWatch(broker, disks, nodeNameOf(assessment, broker))
     this.#starts.set(startKey(step), watched)
     return watched
   }

@@ -1,6 +1,7 @@
 import { MAX_INSPECTION_FILE_BYTES, parseInspection } from '../../../disks/inspection/inspection.js'
 import { commandExitText, commandSucceeded } from '../../../hosts/run-command.js'
 import { record } from '../../../incident/incident-stores.js'
+import { nodeNameOf } from '../../../incident/nodes/node-state.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { RefusedError } from '../../../lib/refused.js'
 import { bytesText } from '../../../lib/text/bytes.js'
@@ -33,10 +34,8 @@ export async function runHostStep(job: HostJob, ports: HostPorts, operator: Oper
       text,
       at: ports.clock.now(),
     })
-  await note(
-    'begun',
-    [`Running the ${command.name} command for broker ${step.broker}.`, ...commandNotesOf(command)].join(' '),
-  )
+  const node = step.broker === null ? 'the cluster' : nodeNameOf(assessment, step.broker)
+  await note('begun', [`Running the ${command.name} command for ${node}.`, ...commandNotesOf(command)].join(' '))
   if (command.own === undefined) {
     const outcome = await fetchInspection(job, ports, operator)
     // A failed inspection is recorded, so that the recovery continues without it. An interrupted one is offered again.

@@ -5,6 +5,7 @@ import { nullIfUnreadable } from '../../../hosts/files.js'
 import { activityOn, type ProcessActivity } from '../../../hosts/process-activity.js'
 import { failedExitText } from '../../../kafka/cluster/node-exit.js'
 import { markOf, type SupervisedState } from '../../../kafka/cluster/supervision.js'
+import { capitalized } from '../../../lib/text/wording.js'
 import type { Counters, Measurement } from '../../wait/wait-meter.js'
 import { failureWithExit } from '../inspection/last-failure.js'
 import { readLastStartFromServerLog } from '../inspection/read-last-start.js'
@@ -45,9 +46,11 @@ export class BrokerStartWatch {
   /** The node ran as a controller only, and that process has not been seen to end. */
   #isController = false
 
+  /** @param name what the texts call the node, such as "controller 101" */
   constructor(
     private readonly broker: number,
     private readonly disks: () => Disks,
+    private readonly name = `broker ${broker}`,
   ) {}
 
   /**
@@ -91,11 +94,15 @@ export class BrokerStartWatch {
       if (this.#hasRun && process !== null && process.startTime !== this.#startTime) return this.#failed(observed, null)
       const measured = { ...loading, isRunning, activity: process === null ? {} : countersOf(process) }
       if (log?.loading == null)
-        return { ...measured, kind: 'waiting', text: `Broker ${this.broker} runs, and has not joined the cluster yet.` }
+        return {
+          ...measured,
+          kind: 'waiting',
+          text: `${capitalized(this.name)} runs, and has not joined the cluster yet.`,
+        }
       return {
         ...measured,
         kind: 'loading',
-        text: `Broker ${this.broker} is loading its logs. A restart would begin that again.`,
+        text: `${capitalized(this.name)} is loading its logs. A restart would begin that again.`,
       }
     }
     const isLogNew = typeof this.#before?.log === 'object'
@@ -110,8 +117,8 @@ export class BrokerStartWatch {
     // The old process has ended, so the next one that takes the locks is the new one.
     if (this.#before?.isRunning === true) this.#before = observed
     const text = isLaunched
-      ? `Broker ${this.broker} is launched, and has not opened its log directories yet.`
-      : `No process uses the log directories of broker ${this.broker} yet.`
+      ? `${capitalized(this.name)} is launched, and has not opened its log directories yet.`
+      : `No process uses the log directories of ${this.name} yet.`
     return { ...loading, kind: 'waiting', text, ...(isLaunched && { isRunning: true }) }
   }
 
@@ -141,7 +148,7 @@ export class BrokerStartWatch {
     const noCause = isReplaced ? 'Read its log for the cause.' : 'Its log has no error.'
     const mark = markOf(ended, 'controllerOnly')
     const sentences = [
-      `Broker ${this.broker} has exited${isReplaced ? ' during its start, and was started again' : ''}.`,
+      `${capitalized(this.name)} has exited${isReplaced ? ' during its start, and was started again' : ''}.`,
       failure?.text ?? [],
       typeof log === 'string' ? log : failure === null ? noCause : [],
       mark === null ? [] : `It is still set up as a controller only, which you can undo by hand. ${mark.undo}`,

@@ -2,7 +2,7 @@ import type { Assessment } from '../../../assessment/assessment.js'
 import { stalledStartAdvice } from '../../../assessment/steps/starting-brokers.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import type { Hosts } from '../../../hosts/hosts.js'
-import { nodeStateOf } from '../../../incident/nodes/node-state.js'
+import { nodeNameOf, nodeStateOf } from '../../../incident/nodes/node-state.js'
 import type { Cluster } from '../../../kafka/cluster/cluster.js'
 import { metadataLagOf } from '../../../kafka/cluster/metadata-lag.js'
 import { faultIn, faultText } from '../../../kafka/cluster/service.js'
@@ -111,7 +111,11 @@ class StepWait {
       case 'start':
       case 'started':
       case 'restoreQuorum': {
-        this.#watch ??= new BrokerStartWatch(broker, () => brokerDiskAccess(ports.hosts, assessment))
+        this.#watch ??= new BrokerStartWatch(
+          broker,
+          () => brokerDiskAccess(ports.hosts, assessment),
+          nodeNameOf(assessment, broker),
+        )
         const onHost = start === undefined && hostsVia !== undefined ? await this.#watch.state() : start
         if (onHost?.isRunning || onHost?.kind === 'failed') return onHost
         // A fenced broker and a node that runs as a controller fetch metadata without being started.
