@@ -225,7 +225,8 @@ async function open(
   const { connectWithControllers } = await import('../../kafka/cluster/with-controllers/connect.js')
   const named = controllers === undefined ? null : sessionOptions({ ...settings, ...controllers }, options)
   if (hosts.key === null) return connectWithControllers(brokers, named)
-  const { leadTo, NodeReader } = await import('../../recovery/read/read-nodes.js')
+  const { leadTo } = await import('../../recovery/read/found-node.js')
+  const { NodeReader } = await import('../../recovery/read/read-nodes.js')
   const reader = new NodeReader(hosts, metadataCopies)
   const readNodes: ReadNodes = async (leads) => {
     const incidents = await progressAt(recordFolder, servers)

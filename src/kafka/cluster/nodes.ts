@@ -53,6 +53,8 @@ export interface NodeOnHost {
   readonly disk?: 'blank' | 'foreign'
   /** Set if its copy names the voters of a dynamic quorum, and no controller on the hosts has one of their addresses. */
   readonly hasOnlyFormerAddresses?: true
+  /** Set if a dynamic quorum knows this voter by a directory that it no longer has, so that its vote does not count. */
+  readonly isReplaced?: true
   /** Its entry in the voter set. */
   readonly entry?: VoterEntry
   /** Present if its settings give it the controller role, whether or not it is a voter. */

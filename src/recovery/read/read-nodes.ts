@@ -1,64 +1,21 @@
 import { join } from 'node:path'
-import { placeOfLog, throughHold } from '../../disks/copy/held-dirs.js'
-import { lostIdentityAdvice } from '../../disks/inspection/lost-identity.js'
-import { isWhole, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
-import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
+import { throughHold } from '../../disks/copy/held-dirs.js'
+import type { MetadataLog } from '../../disks/inspection/metadata-log.js'
 import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
-import { type Identity, isBlankDir, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
-import { canSetRoles } from '../../hosts/controller-only.js'
 import type { Disks } from '../../hosts/disks.js'
-import { errorCode, HostError, NoShellError, nullIfUnreadable, unreadable, unusable } from '../../hosts/files.js'
-import { nodeIdIn } from '../../hosts/find-node.js'
-import { type Hosts, localDisks, UNNAMED_NODE } from '../../hosts/hosts.js'
-import {
-  controllerListenerNamesIn,
-  hasBrokerRole,
-  hasControllerRole,
-  listenersIn,
-  listOf,
-  type NodeConfig,
-  type NodeSettings,
-} from '../../hosts/layout.js'
-import { boundHostOf, controllerAddressesIn, isLoopback, parseListener, protocolOf } from '../../hosts/listeners.js'
+import { HostError, NoShellError, nullIfUnreadable } from '../../hosts/files.js'
+import { type Hosts, UNNAMED_NODE } from '../../hosts/hosts.js'
 import { isOpenInVisibleProcess } from '../../hosts/node-process.js'
-import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
-import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
-import { bestCopyOf, hasTopicsBeyond, type MetadataCopy, standingOf } from '../../kafka/cluster/metadata-copies.js'
-import {
-  areVotersProven,
-  byLogEnd,
-  type ComparedNode,
-  type ControllerOnHost,
-  hasWholeLog,
-  isRunning,
-  type LogEnd,
-  type NodeOnHost,
-} from '../../kafka/cluster/nodes.js'
-import { UNCLEAN_SETTING } from '../../kafka/cluster/override-requests.js'
-import { isDynamic, staticVotersIn, type VoterEntry } from '../../kafka/cluster/voter-set.js'
-import type { ControllerListener, Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
+import { byLogEnd, isRunning, type LogEnd } from '../../kafka/cluster/nodes.js'
+import type { Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import { ConfigError } from '../../kafka/config/config-error.js'
-import { parseEndpoint } from '../../kafka/config/endpoint.js'
-import { formatAddress } from '../../kafka/protocol/transport/address.js'
-import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { clusterOf } from './compare-nodes.js'
+import { bestOf, configuredVotersOf, type Found, leadsOf, leadTo, withVotersOf } from './found-node.js'
+import { idOf, readCopy, readNode, readRecent } from './read-node.js'
 import { withStalledVoters } from './stalled-voters.js'
 import { zookeeperClusterOf } from './zookeeper-nodes.js'
 
-/** What one host shows of its node. Without a `process`, it is what a copy of the node's metadata directory shows. */
-interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir' | 'process'> {
-  readonly disks: Disks
-  readonly settings: NodeSettings
-  readonly config: NodeConfig | null
-  readonly hasOneDir: boolean
-  /** Whether all of its directories are missing or blank. */
-  readonly isBlank: boolean
-  /** Of the directory of its metadata log, or else of another one. */
-  readonly meta: Identity | null
-  readonly log: MetadataLog
-}
-
-const VOTERS_SETTING = 'controller.quorum.voters'
 /** A host that does not answer costs a timeout, so it is not tried at each reading. ms */
 const RETRY_HOST_MS = 30_000
 /** A follower has fetched its leader's last batch by then. ms */
@@ -122,9 +79,18 @@ export class NodeReader {
       ({ id }) => !onHosts.some((node) => node.id === id && (isRunning(node) || node.log.end !== null)),
     )
     const standIns = new Map(copied.map((copy) => [copy.id, withVotersOf(onHosts, copy)]))
-    const read = clusterOf([...onHosts.filter(({ id }) => !standIns.has(id)), ...standIns.values()], problems)
-    if (typeof read === 'string' || read.nodes.length === 1) return read
-    const [before, end] = [this.#lastEnd, read.nodes.find(({ isCurrent }) => isCurrent)?.log ?? null]
+    const all = [...onHosts.filter(({ id }) => !standIns.has(id)), ...standIns.values()]
+    const cluster = clusterOf(all, problems)
+    if (typeof cluster === 'string') return cluster
+    const [before, end] = [this.#lastEnd, cluster.nodes.find(({ isCurrent }) => isCurrent)?.log ?? null]
+    const voting = cluster.nodes.filter((node) => node.isVoter && node.problem === null && isRunning(node))
+    const appendingVoters = () =>
+      appendingBeyond(
+        end,
+        all.filter(({ id }) => voting.some((node) => node.id === id)),
+      )
+    const read = { ...cluster, appendingVoters }
+    if (read.nodes.length === 1) return read
     this.#lastEnd = end
     return before !== null && byLogEnd(end, before) > 0 ? read : withStalledVoters(read, (id) => found.get(id)?.disks)
   }
@@ -179,156 +145,6 @@ export class NodeReader {
 
 const NAME_A_NODE = 'if the ids of the nodes are others, name one with --broker-endpoint ID=HOST:PORT'
 
-/** The id in the node's settings, or else in its directories. */
-async function idOf(disks: Disks, node: number): Promise<number> {
-  const { values, file } = await disks.settingsOf(node)
-  const given = nodeIdIn(values)
-  if (given !== undefined) return given
-  const { logDirs } = await disks.layoutOf(node)
-  const meta = (await Promise.all(logDirs.map((dir) => metaIn(disks, dir)))).find((one) => one !== null)
-  if (meta === undefined)
-    throw new InputFileError(
-      `${file ?? logDirs.join(', ')}: names no node; give --server-properties with its id, or run inspect --broker ID for the remedy`,
-    )
-  return meta.broker
-}
-
-async function readNode(disks: Disks, id: number, host: string | null): Promise<Found> {
-  const [settings, { logDirs, config }] = [await disks.settingsOf(id), await disks.layoutOf(id)]
-  const own = await idOf(disks, id)
-  if (own !== id) throw new InputFileError(`the host settings lead to node ${own} instead`)
-  const holders = await Promise.all(logDirs.map((dir) => disks.stat(join(dir, METADATA_FOLDER)).catch(unusable)))
-  const metadataDir = config?.metadataDir ?? logDirs.find((_, index) => holders[index] !== null) ?? null
-  const dirs = [...new Set([metadataDir ?? [], logDirs].flat())]
-  const [process, metas, log] = await Promise.all([
-    disks.processOf(id),
-    Promise.all(dirs.map((dir) => metaIn(disks, dir).catch(unusable))),
-    readRecent({ disks, metadataDir: dirs[0] ?? '' }),
-  ])
-  await refuseUnreadLog(disks, dirs[0] ?? '', log)
-  const meta = metas.find((one) => one !== null) ?? deployedIdentity(id, settings, log)
-  const contents = meta === null ? await Promise.all(dirs.map((dir) => namesIn(disks, dir))) : null
-  return {
-    id,
-    host,
-    disks,
-    settings,
-    config,
-    metadataDir,
-    process,
-    log,
-    hasOneDir: dirs.length === 1,
-    isBlank: log.end === null && contents?.every(isBlankDir) === true,
-    meta,
-  }
-}
-
-/** Only a folder that does not exist is empty. @throws InputFileError */
-function namesIn(disks: Disks, folder: string): Promise<readonly string[]> {
-  return disks.list(folder).catch((error: unknown) => {
-    if (errorCode(error) === 'ENOENT') return []
-    throw unreadable(folder, errorCode(error))
-  })
-}
-
-/** A log that this program may not read, or whose folder cannot be listed, is neither empty nor damaged. @throws InputFileError */
-async function refuseUnreadLog(disks: Disks, dir: string, { end, damage }: MetadataLog): Promise<void> {
-  if (end === null) await namesIn(disks, join(dir, METADATA_FOLDER))
-  const code = damage && (await disks.open(damage.path).then((file) => file.close(), errorCode))
-  if (damage !== null && code === 'EACCES') throw unreadable(damage.path, code)
-}
-
-/** @throws InputFileError */
-async function readCopy(dir: string): Promise<Found> {
-  const place = { disks: localDisks, metadataDir: dir }
-  const [meta, log] = [await metaIn(localDisks, dir).catch(unusable), await readRecent(place)]
-  if (meta === null || log.end === null)
-    throw new InputFileError(
-      `--metadata-copy ${dir}: needs both the meta.properties and the ${METADATA_FOLDER} of a node`,
-    )
-  const settings = { file: null, values: new Map(), overridden: [], isControllerOnly: false }
-  return {
-    ...place,
-    id: meta.broker,
-    host: null,
-    process: null,
-    settings,
-    config: null,
-    hasOneDir: false,
-    isBlank: false,
-    meta,
-    log,
-  }
-}
-
-/** The voters of a static quorum are in the settings, so a copy gets those of the nodes that were found. */
-function withVotersOf(found: readonly Found[], copy: Found): Found {
-  const voters = found.flatMap(({ settings }) => [...settings.values].filter(([key]) => key === VOTERS_SETTING))
-  return { ...copy, settings: { ...copy.settings, values: new Map(voters) } }
-}
-
-/** An only voter that has lost its meta.properties belongs to the cluster with whose id its deployment formats. */
-function deployedIdentity(broker: number, settings: NodeSettings, log: MetadataLog): Identity | null {
-  const clusterId = settings.values.get('cluster.id')?.trim()
-  const isOnlyVoter =
-    votersOf({ log, settings })
-      .map(({ id }) => id)
-      .join() === String(broker)
-  return clusterId && isOnlyVoter && isWhole(log) ? { broker, clusterId, directoryId: null } : null
-}
-
-async function readRecent({ disks, metadataDir }: Pick<Found, 'disks' | 'metadataDir'>) {
-  return readMetadataLog(disks, await placeOfLog(disks, metadataDir ?? '', METADATA_FOLDER), 'recent')
-}
-
-/** Those in its metadata log come first: a dynamic quorum ignores controller.quorum.voters. Empty: it names none. */
-function votersOf({ log, settings }: Pick<Found, 'log' | 'settings'>): readonly VoterEntry[] {
-  const configured = configuredVotersOf({ settings })
-  return isDynamic(log.voters) || configured.length === 0 ? (log.voters ?? []) : configured
-}
-
-/** These are looked for even if the log names others, since the node may have been formatted as a quorum of its own. */
-function configuredVotersOf({ settings }: Pick<Found, 'settings'>): VoterEntry[] {
-  return staticVotersIn(listOf(settings.values.get(VOTERS_SETTING)))
-}
-
-export function leadTo({ id, listeners }: Pick<VoterEntry, 'id' | 'listeners'>): Lead & { readonly id: number } {
-  return { id, host: listeners[0]?.host ?? null }
-}
-
-function leadsOf(node: Found): (Lead & { readonly id: number })[] {
-  const brokers = node.log.image?.brokers ?? []
-  return [
-    ...brokers.flatMap(({ id, listeners }) => listeners.map(({ host }) => ({ id, host }))),
-    ...votersOf(node).map(leadTo),
-  ]
-}
-
-function copyOf(node: Found): Found & MetadataCopy {
-  const [isController, directoryId] = [hasControllerRole(node.settings.values), node.meta?.directoryId ?? null]
-  return { ...node, isController, directoryId, isWhole: isWhole(node.log) }
-}
-
-/**
- * The node whose disk names the cluster and its voters. A node that was formatted with another cluster id may have run
- * for long, so the cluster is the one whose topics the most nodes know.
- */
-function witnessOf(found: readonly Found[]): Found | undefined {
-  const named = found.filter(({ meta }) => meta?.clusterId != null)
-  const hasTopics = ({ log }: Found): boolean => [...(log.topics?.values() ?? [])].includes('exists')
-  const [first] = [...groupBy(named, ({ meta }) => meta?.clusterId).values()]
-    .flatMap((nodes) => {
-      const best = bestCopyOf(nodes.map(copyOf))
-      return best === undefined ? [] : { best, weight: nodes.filter(hasTopics).length }
-    })
-    .sort((a, b) => b.weight - a.weight || byLogEnd(b.best.log.end, a.best.log.end))
-  return first?.best ?? named.find((node) => votersOf(node).length > 0)
-}
-
-function bestOf(found: readonly Found[]): Found | undefined {
-  return found.filter(({ log }) => isWhole(log)).toSorted((a, b) => byLogEnd(b.log.end, a.log.end))[0]
-}
-
 /**
  * A shell in another container sees no process, and a cluster that runs must not be taken for one that is down.
  *
@@ -378,176 +194,11 @@ async function withLateStarts(found: readonly Found[]): Promise<readonly Found[]
   return Promise.all(again)
 }
 
-function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string>): NodesRead | string {
-  const named = found.filter(({ meta }) => meta?.clusterId != null)
-  const witness = witnessOf(found)
-  const [clusterId, voters] = [witness?.meta?.clusterId, witness === undefined ? [] : votersOf(witness)]
-  if (witness === undefined || clusterId == null || voters.length === 0) {
-    const unlisted = found.find(({ config, log }) => lacksStaticVoters(config, log))
-    if (unlisted !== undefined)
-      return `node ${unlisted.id} has the disk of a static quorum, but its settings name no voters; restore controller.quorum.voters, and do not format the disk`
-    const lost = named.length === 0 ? bestOf(found) : undefined
-    if (lost?.metadataDir != null)
-      return `node ${lost.id} has its logs, but no meta.properties that names its cluster; ${lostIdentityAdvice(lost.metadataDir, lost.id, lost.log, lost.hasOneDir)}`
-    return 'the hosts show neither a KRaft quorum nor zookeeper.connect; name the settings with --server-properties'
-  }
-  const ofCluster = named.filter((node) => node.meta?.clusterId === clusterId && isWhole(witness.log))
-  const standings = new Map(ofCluster.map((node) => [node.id, standingOf(copyOf(node), copyOf(witness), voters)]))
-  const unreadText = (id: number): string => problems.get(id) ?? 'its host is not known'
-  const problemOf = (node: Found): string | null => {
-    if (node.process === null) return unreadText(node.id)
-    const { clusterId: own = null, directoryId } = node.meta ?? {}
-    if (own !== null && own !== clusterId) return `its disk is of cluster ${own}`
-    const { standing = 'best', partsAt } = standings.get(node.id) ?? {}
-    if (standing !== 'best' && partsAt === undefined) return "its metadata log has another voter set than the cluster's"
-    if (standing !== 'best') return `its metadata log parts from that of node ${witness.id} at offset ${partsAt}`
-    const expected = voters.find(({ id }) => id === node.id)?.directoryId ?? null
-    const isReplaced = expected !== null && (node.log.end === null || (directoryId ?? expected) !== expected)
-    return isReplaced ? 'its disk was replaced, and a dynamic quorum counts no vote of the new one' : null
-  }
-  const isVoter = (id: number): boolean => voters.some((voter) => voter.id === id)
-  const voting = found.filter((node) => isVoter(node.id) && problemOf(node) === null)
-  const best = bestOf(voting)
-  const comparedOf = (id: number): ComparedNode => {
-    const node = found.find((one) => one.id === id)
-    const hasNewerTopics = node === witness && best !== undefined && hasTopicsBeyond(witness.log, best.log)
-    return {
-      isVoter: isVoter(id),
-      process: node?.process ?? null,
-      log: node?.log.end == null ? null : { ...node.log.end, isDamaged: !isWhole(node.log) },
-      problem: node === undefined ? unreadText(id) : problemOf(node),
-      ...standings.get(id),
-      ...(hasNewerTopics && { hasNewerTopics }),
-    }
-  }
-  const isProven = areVotersProven([...new Set([...found, ...voters].map(({ id }) => id))].map(comparedOf))
-  const image = (isWhole(witness.log) && !isProven ? witness : best)?.log.image ?? null
-  const leads = [...leadsOf(witness), ...leadsOf(best ?? witness)]
-  const ids = new Set(
-    [...leads, ...found.filter(({ settings }) => image === null || hasControllerRole(settings.values))].map(
-      ({ id }) => id,
-    ),
-  )
-  const staticOf = staticSettingsOf(found)
-  const controllers = new Map(
-    found.flatMap((node) =>
-      hasControllerRole(node.settings.values) ? [[node.id, controllerOf(node, voters, found)]] : [],
-    ),
-  )
-  const nodes = [...ids].map((id): NodeOnHost => {
-    const node = found.find((one) => one.id === id)
-    const registered = image?.brokers.find((broker) => broker.id === id)
-    const [entry, controller] = [voters.find((voter) => voter.id === id), controllers.get(id)]
-    const isOwn = node !== undefined && hasBrokerRole(node.settings.values) && canSetRoles(node.settings)
-    const seen = {
-      id,
-      host: node?.host ?? leads.find((lead) => lead.id === id)?.host ?? null,
-      ...comparedOf(id),
-      isBroker:
-        registered !== undefined || (node?.process == null ? image === null : hasBrokerRole(node.settings.values)),
-      isUnfenced: registered?.fenced === false,
-      isFencedSoon: registered?.fenced === false && image?.fencesUnasked === true,
-      ...(node !== undefined && diskOf(node, clusterId)),
-      ...(entry && { entry }),
-      ...(controller && { controller }),
-      ...(namesNoneOf([...controllers.values()], node?.log.voters ?? null) && {
-        hasOnlyFormerAddresses: true as const,
-      }),
-      metadataDir: node?.metadataDir ?? null,
-      rolesFile: isOwn && node.metadataDir !== null ? node.settings.file : null,
-      ...(image?.configs.uncleanOf([id], staticOf) === false && { hasUncleanOff: true as const }),
-    }
-    return { ...seen, isCurrent: hasWholeLog(seen) && byLogEnd(seen.log, best?.log.end ?? null) >= 0 }
-  })
-  // A voter whose host cannot be read may run, and become the active controller.
-  const electing = nodes.filter((node) => node.isVoter && (node.process === null || node.problem === null))
-  return {
-    clusterId,
-    nodes: nodes.sort((a, b) => a.id - b.id),
-    listener: controllerListenerOf(best ?? witness),
-    ...withStaticSettings(image, electing, staticOf),
-    appendingVoters: () => appendingBeyond(best?.log.end ?? null, voting.filter(isRunning)),
-  }
-}
-
-function diskOf({ meta, isBlank }: Found, clusterId: string): Pick<NodeOnHost, 'disk'> {
-  if (meta === null) return isBlank ? { disk: 'blank' } : {}
-  return (meta.clusterId ?? clusterId) === clusterId ? {} : { disk: 'foreign' }
-}
-
-/** A listener that is bound to every address advertises the machine's own name, which the voter set or the lead has. */
-function controllerOf(
-  { id, host, settings: { values } }: Found,
-  voters: readonly VoterEntry[],
-  found: readonly Found[],
-): ControllerOnHost {
-  const [name] = controllerListenerNamesIn(values)
-  const own = ['advertised.listeners', 'listeners']
-    .flatMap((key) => listenersIn(values, key, true).map(parseListener))
-    .find((listener) => listener.name === name)
-  const [listed] = voters.find((voter) => voter.id === id)?.listeners ?? []
-  const named = own === undefined || own.host.includes('${') ? null : boundHostOf(own)
-  const at = named ?? listed?.host ?? host
-  const listener = own === undefined || at === null ? null : { ...own, host: at }
-  const hasMoved = listener !== null && listed !== undefined && formatAddress(listed) !== formatAddress(listener)
-  const isBootstrap =
-    listener !== null &&
-    found.every(
-      ({ process, settings }) =>
-        process === null || controllerAddressesIn(settings.values).includes(formatAddress(listener)),
-    )
-  return { listener, ...(isBootstrap && { isBootstrap }), ...(hasMoved && isDynamic(voters) && { movedFrom: listed }) }
-}
-
-/** Whether these are the voters of a dynamic quorum, and all of the controllers are known to listen elsewhere. */
-function namesNoneOf(controllers: readonly ControllerOnHost[], voters: MetadataLog['voters']): boolean {
-  const addresses = (voters ?? []).flatMap(({ listeners }) => listeners.map(formatAddress))
-  const isElsewhere = ({ listener }: ControllerOnHost): boolean =>
-    listener !== null && !addresses.includes(formatAddress(listener))
-  return isDynamic(voters) && addresses.length > 0 && controllers.length > 0 && controllers.every(isElsewhere)
-}
-
 /** A working quorum appends twice a second, so after one such pause and a follower's fetch its voters have a new batch. */
 async function appendingBeyond(end: MetadataLog['end'], voters: readonly Found[]): Promise<number[]> {
   await new Promise((resolve) => setTimeout(resolve, 2 * FOLLOWED_MS))
   const logs = await Promise.all(voters.map((node) => readRecent(node).catch(nullIfUnreadable)))
   return voters.filter((_, index) => byLogEnd(logs[index]?.end ?? null, end) > 0).map(({ id }) => id)
-}
-
-/** A loopback address in the settings of another machine is left out, because it would lead to this one. */
-export function controllerListenerOf({
-  host,
-  settings: { values },
-}: Pick<Found, 'host'> & { readonly settings: Pick<NodeSettings, 'values'> }): ControllerListener {
-  const [name = 'PLAINTEXT'] = controllerListenerNamesIn(values)
-  const addresses = controllerAddressesIn(values)
-    .map(parseEndpoint)
-    .filter((at) => typeof at !== 'string')
-    .filter((at) => !isLoopback(at.host) || isLoopback(host ?? ''))
-  return { addresses, protocol: protocolOf({ name }, values) }
-}
-
-function staticSettingsOf(found: readonly Found[]): StaticSetting {
-  return (node, key) => {
-    const settings = found.find(({ id }) => id === node)?.settings
-    if (settings?.file == null) return null
-    const value = settings.values.get(key)?.trim() ?? (key === UNCLEAN_SETTING ? 'false' : null)
-    // Only the node's own process can resolve the reference of a config provider.
-    return value?.includes('${') ? null : value
-  }
-}
-
-/** Completes the metadata log's settings with the nodes' files. Without that log, a file's value may be overridden. */
-function withStaticSettings(
-  image: MetadataImage | null,
-  voters: readonly NodeOnHost[],
-  staticOf: StaticSetting,
-): Pick<NodesRead, 'image' | 'uncleanLeaderElection'> {
-  if (image === null) return { image, uncleanLeaderElection: null }
-  const [voterIds, brokerIds] = [voters.map(({ id }) => id), image.brokers.map(({ id }) => id)]
-  const unclean = image.configs.uncleanOf(voterIds, staticOf)
-  const topicConfigs = image.configs.topicConfigs([...image.topicConfigs.keys()], unclean, brokerIds, staticOf)
-  return { image: { ...image, topicConfigs }, uncleanLeaderElection: unclean }
 }
 
 function usesZookeeper({ config }: Found): boolean {

@@ -3,7 +3,7 @@ import type { SessionOptions } from '../../../../src/kafka/cluster/session.js'
 import { askFoundControllers } from '../../../../src/kafka/cluster/with-controllers/found-controllers.js'
 import { readOnDisks } from '../../../../src/kafka/cluster/with-controllers/from-hosts.js'
 import type { TransportSettings } from '../../../../src/kafka/protocol/transport/settings.js'
-import { controllerListenerOf } from '../../../../src/recovery/read/read-nodes.js'
+import { controllerListenerOf } from '../../../../src/recovery/read/compare-nodes.js'
 import { checkScenario } from '../../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../../src/simulator/simulator.js'
 
