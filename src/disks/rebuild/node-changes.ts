@@ -25,8 +25,9 @@ export interface Rebuild {
 /**
  * Gives each blank directory of a node the same meta.properties as the remedy `unformatted` does. That is all that Kafka
  * needs to join an existing quorum, since it adds a directory id at its first start.
+ * @param namedDir a directory that gets its id at once, because the rebuilt log names it
  */
-export async function format(rebuild: Rebuild, node: number): Promise<void> {
+export async function format(rebuild: Rebuild, node: number, namedDir: string | null): Promise<void> {
   const { disks } = rebuild
   const { logDirs } = await disks.layoutOf(node)
   await remedy(rebuild, node, `format-${node}`, logDirs, async () => {
@@ -34,7 +35,7 @@ export async function format(rebuild: Rebuild, node: number): Promise<void> {
     for (const dir of logDirs) {
       if (!isBlankDir(await disks.list(dir)) || (await metaIn(throughHold(disks), dir).catch(unusable)) !== null)
         throw new RefusedError('step', `${pathOnHost(dir)} on node ${node} is not empty, so it was not formatted.`)
-      changes.push(...(await identityChanges(rebuild, node, dir, null)))
+      changes.push(...(await identityChanges(rebuild, node, dir, dir === namedDir ? newDirectoryId() : null)))
     }
     return changes
   })
@@ -45,22 +46,26 @@ export async function ensureDirectoryId(rebuild: Rebuild, node: number, dir: str
   const meta = await metaIn(throughHold(rebuild.disks), dir)
   if (meta === null) throw new RefusedError('step', `${pathOnHost(dir)} on node ${node} has no ${META_PROPERTIES}.`)
   if (meta.directoryId !== null) return meta.directoryId
-  // Kafka's tools would take an id that begins with a dash for an option.
-  const directoryId = randomBytes(16).toString('base64url').replace(/^-/, 'K')
-  await remedy(rebuild, node, `identity-${node}`, [dir], () => identityChanges(rebuild, node, dir, directoryId))
+  const directoryId = newDirectoryId()
+  await remedy(rebuild, node, `identity-${node}`, [dir], () => identityChanges(rebuild, node, dir, directoryId, true))
   return directoryId
 }
 
-/** The changes that write meta.properties. With a `directoryId`, they replace the file that lacks it. */
+/** Kafka's tools would take an id that begins with a dash for an option. */
+function newDirectoryId(): string {
+  return randomBytes(16).toString('base64url').replace(/^-/, 'K')
+}
+
 async function identityChanges(
   { disks, clusterId }: Rebuild,
   broker: number,
   dir: string,
   directoryId: string | null,
+  exists = false,
 ): Promise<Change[]> {
   const text = metaPropertiesText({ broker, clusterId, directoryId }, true)
   const user = { ...(await ownerOf(disks, broker, dir)), mode: 0o644 }
-  return replaceFileChanges(join(dir, META_PROPERTIES), text, directoryId !== null, { user })
+  return replaceFileChanges(join(dir, META_PROPERTIES), text, exists, { user })
 }
 
 async function ownerOf(disks: Disks, node: number, dir: string): Promise<Ownership> {

@@ -44,7 +44,8 @@ export async function performRebuild(
   stop.throwIfAborted()
 
   await record(performer, clusterId, ...eventsOfRebuild(action, nodes, clock.now()))
-  for (const id of action.formatted) await format(rebuild, id)
+  for (const id of action.formatted)
+    await format(rebuild, id, action.isDynamic && id === target.id ? target.metadataDir : null)
 
   const epoch = Math.max(...[...saved.values()].map(({ seenEpoch }) => seenEpoch)) + EPOCH_JUMP
   const voter = action.isDynamic ? await voterOf(rebuild, target, target.metadataDir) : null
