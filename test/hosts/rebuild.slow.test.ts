@@ -23,7 +23,7 @@ import { NO_OP_RECORD } from '../../src/kafka/protocol/metadata-log/record-frame
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { count } from '../../src/lib/text/wording.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
-import { log, offline } from '../../src/simulator/scenarios/parts.js'
+import { healthy, log, offline } from '../../src/simulator/scenarios/parts.js'
 import { played, unwrapped } from '../cli/played.js'
 import { batchAt, votersBatch } from './metadata-log.js'
 import { contentsOf } from './on-hosts.js'
@@ -362,4 +362,19 @@ test("with every broker down, a broker's copy that is ahead of the named control
     kind: 'rebuildQuorum',
     reason: expect.stringContaining('that of node 1 '),
   })
+})
+
+test('beside a working quorum, a controller whose host is lost is asked about, and not started', async () => {
+  const { simulator, folder, run } = await played({
+    clusterId: 'SIMULATED-controllers',
+    brokers: [{ id: 1, logDirs: ['/data/a'] }],
+    topics: [{ name: 'orders', partitions: [healthy(0, [1], 10)] }],
+    quorum: { voters: [101, 102, 103], emptied: [103] },
+  })
+  expect(simulator.inspect().runningVoters).toEqual(new Set([101, 102]))
+  rmSync(join(folder, 'server-103.properties'))
+  const stepsOf = async () => JSON.parse((await run('recover', '--yes', '--json')).stdout).steps
+  expect(await stepsOf()).toContainEqual(expect.objectContaining({ kind: 'declare', broker: 103, state: 'ready' }))
+  await run('declare', '--broker', '103', '--disks', 'gone')
+  expect(await stepsOf()).not.toContainEqual(expect.objectContaining({ state: 'ready' }))
 })

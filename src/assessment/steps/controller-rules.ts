@@ -11,6 +11,7 @@ import { failedVotersOf, followsQuorum } from '../../kafka/cluster/voters.js'
 import {
   inspectStoppedNode,
   isDeclaredLost,
+  knownStartFaults,
   manualFixBeforeStart,
   nextRemedyOf,
   stoppedControllerOf,
@@ -19,7 +20,7 @@ import { lastKnownHostname } from './inspect-rules.js'
 import { STALE_CAUGHT_UP_MS } from './quorum-rules.js'
 import { holdOf, restartingNodesToHold } from './restart-rules.js'
 import { type ProposedStep, stepKey } from './step.js'
-import { skippedStepBaseIds, type World } from './world.js'
+import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
 
 /**
  * Brings a working quorum back to its full strength. A dedicated controller that does not follow it gets a hold, a look
@@ -44,13 +45,41 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
     const isStarting = pendingChangesOf(world.incident.progress, id).begun === 'restoreQuorum'
     const work = isStarting
       ? []
-      : [inspectStoppedNode(world, node), nextRemedyOf(world, node), manualFixBeforeStart(world, node)]
+      : [
+          inspectStoppedNode(world, node),
+          questionAfterFailedLook(world, node),
+          nextRemedyOf(world, node),
+          manualFixBeforeStart(world, node),
+        ]
     return work.find(isOpen) ?? startOf(world, id)
   })
   // All disks are looked at first, so that one dry run shows every remedy and start.
   const looks = steps.filter(({ action }) => action.kind === 'inspect')
   const next = [looks, steps, expectedVoters(world)].map((some) => some.filter(isOpen))
   return next.find((some) => some.length > 0) ?? []
+}
+
+/**
+ * The steps that a forecast still shows after the wait for a new quorum, or null before that wait. What the partitions
+ * need is unknown until the quorum has fenced the stopped brokers, but the other controllers do not depend on that.
+ */
+export function stepsAfterQuorumWait(world: World): ProposedStep[] | null {
+  return world.isForecast && world.settled.has('wait-fenced') ? restoreFailedControllers(world) : null
+}
+
+/** A host that cannot be read may be lost for good, and its start would then fail at each attempt. */
+function questionAfterFailedLook({ incident }: World, { id, disks }: BrokerWithDisks): ProposedStep | null {
+  const look = incident.progress.timeline.findLast(({ step }) => step?.kind === 'inspect' && step.broker === id)?.step
+  if (look?.result !== 'failed' || disks.pending.some(({ by }) => by === 'operator')) return null
+  const action = {
+    kind: 'declare',
+    broker: id,
+    question: 'down',
+    logDir: null,
+    ofQuorum: 'controller',
+    isQuorumUp: true,
+  } as const
+  return { action, partitions: [] }
 }
 
 /** The nodes that follow a dynamic quorum without a vote: on a replaced disk, or since a step has taken them out. */
@@ -84,12 +113,11 @@ function expectedVoters(world: World): ProposedStep[] {
 /** The voters that a dynamic quorum knows by a directory that they no longer have. */
 function replacedVotersOf(world: World): number[] {
   const { nodes, quorum } = world.reading.snapshot
-  if (nodes !== undefined)
-    return nodes.flatMap(({ id, entry, process, problem, standing }) =>
-      entry?.directoryId != null && process !== null && problem !== null && standing === undefined ? id : [],
-    )
+  if (nodes !== undefined) return nodes.flatMap(({ id, isReplaced }) => (isReplaced ? id : []))
+  const isBlank = (id: number): boolean =>
+    knownStartFaults(world, stoppedControllerOf(world, id)).some(({ code }) => code === 'unformatted')
   return failedVotersOf({ quorum }).flatMap(({ id, directoryId }) =>
-    directoryId != null && isDeclaredLost(world, id) ? id : [],
+    directoryId != null && (isDeclaredLost(world, id) || isBlank(id)) ? id : [],
   )
 }
 

@@ -5,13 +5,15 @@ import type { DiskStateQuestion } from './step.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
 export function declareWords(
-  { broker, question, logDir, copy, isEarly, unread = [], ofQuorum, hostProblem }: ActionOf<'declare'>,
+  { broker, question, logDir, copy, isEarly, unread = [], ofQuorum, isQuorumUp, hostProblem }: ActionOf<'declare'>,
   partitions: readonly TopicPartition[],
 ): Words {
   if (ofQuorum !== undefined)
     return {
       title: `Declare the state of the disks of ${ofQuorum} ${broker}.`,
-      reason: `There is no quorum, and the metadata log of this ${ofQuorum} cannot be read${hostProblem ? ` (${hostProblem})` : ''}. It may have later changes than any other copy. If the controllers run, name them with --bootstrap-controller.`,
+      reason: isQuorumUp
+        ? 'Its host cannot be read. The quorum works without it, and the answer decides whether it is started.'
+        : `There is no quorum, and the metadata log of this ${ofQuorum} cannot be read${hostProblem ? ` (${hostProblem})` : ''}. It may have later changes than any other copy. If the controllers run, name them with --bootstrap-controller.`,
     }
   const names = partitionsText(partitions)
   const decides =

@@ -1,5 +1,6 @@
 import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { findActiveAlarm } from './check-start.js'
+import { stepsAfterQuorumWait } from './controller-rules.js'
 import { type Action, type ForecastCut, holdsRestartingNode, inspectsHost, leavesQuorumToOperator } from './step.js'
 import type { World } from './world.js'
 
@@ -25,8 +26,10 @@ export const CUT_SHORT_UNTIL: Readonly<Record<ForecastCut, string>> = {
 export function forecastEndAfter(world: World, action: Action): ForecastEnd | null {
   const { snapshot } = world.reading
   const isLastStart = action.kind === 'start' && action.isAlone === true
+  const remaining = stepsAfterQuorumWait(world)
+  if (remaining !== null) return remaining.length === 0 ? 'quorum' : null
   if (action.kind === 'returnLogs') return 'strayLogs'
-  if (action.kind === 'declare' && action.ofQuorum !== undefined) return 'quorum'
+  if (action.kind === 'declare' && action.ofQuorum !== undefined && !action.isQuorumUp) return 'quorum'
   if (action.kind === 'rebuildQuorum') return null
   if (action.kind === 'wait' && action.until === 'fenced') return 'quorum'
   if (action.kind === 'wait' && (action.until === 'started' || action.until === 'notRestarted')) return 'lastStep'

@@ -23,8 +23,7 @@ import {
   type Replica,
   replicaOnBroker,
 } from './partition.js'
-import { eventsOfRebuild } from './rebuild-effects.js'
-import { nodeAfterRebuild } from './rebuild-rules.js'
+import { eventsOfRebuild, nodeAfterRebuild } from './rebuild-effects.js'
 import { type AssignmentChange, type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 

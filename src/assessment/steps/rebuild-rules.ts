@@ -10,7 +10,6 @@ import {
   majorityOf,
   type NodeOnHost,
   unusableLongerCopies,
-  withoutMetadata,
 } from '../../kafka/cluster/nodes.js'
 import { isDynamic } from '../../kafka/cluster/voter-set.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
@@ -144,21 +143,4 @@ function byFitness(a: NodeOnHost, b: NodeOnHost): number {
   const serves = (node: NodeOnHost): number => Number(node.isBroker && isRunning(node) && !hasWholeLog(node))
   const wholeLogOf = (node: NodeOnHost) => (hasUnusableLog(node) ? null : node.log)
   return isFound(b) - isFound(a) || serves(a) - serves(b) || byLogEnd(wholeLogOf(b), wholeLogOf(a)) || a.id - b.id
-}
-
-/** A node as the forecast expects it after the rebuild on `target`. */
-export function nodeAfterRebuild(
-  { standing: _, hasNewerTopics: __, partsAt: ___, disk, ...node }: NodeOnHost,
-  target: number,
-  { source, isDynamic: isAlone, cleared, formatted }: QuorumRebuild,
-): NodeOnHost {
-  if (node.id === target) {
-    const log = { epoch: source.end.epoch + 1, offset: source.end.offset + 1, isDamaged: false }
-    const { listener = null, isBootstrap } = node.controller ?? {}
-    const controller = { listener, ...(isBootstrap && { isBootstrap }) }
-    return { ...node, isVoter: true, log, isCurrent: true, problem: null, standing: 'best', controller }
-  }
-  const left = cleared.includes(node.id) ? withoutMetadata(node) : node
-  const stillBlank = disk !== undefined && !formatted.includes(node.id) && { disk }
-  return { ...left, ...stillBlank, isVoter: node.isVoter && !isAlone, isCurrent: false }
 }

@@ -3,6 +3,7 @@ import type { AdvisedNodes } from '../../incident/state/event.js'
 import type { Reading } from '../../incident/state/reading.js'
 import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { findActiveAlarm, startBlockersOf } from './check-start.js'
+import { stepsAfterQuorumWait } from './controller-rules.js'
 import {
   adaptedToKeepQuorum,
   restoreQuorumStep,
@@ -52,6 +53,8 @@ export function nextStepsWithSafeguards(
   { voters, unheld }: VotersAndUnconfirmedStops,
   propose = nextStepsFromRules,
 ): readonly ProposedStep[] {
+  const remaining = stepsAfterQuorumWait(world)
+  if (remaining !== null) return remaining
   const adapted = (of: World): ProposedStep[] => {
     const proposals = returningStrayLogsFirst(of, propose(of))
     // The vote of a restarting node comes and goes, so its hold does not try to keep the quorum.

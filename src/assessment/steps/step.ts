@@ -196,6 +196,8 @@ export type Action =
       readonly copy?: LogCopyCandidates
       /** What the node is called, if the question is whether the quorum may be rebuilt without its metadata log. */
       readonly ofQuorum?: 'controller' | 'node'
+      /** Set if the quorum works without that node. */
+      readonly isQuorumUp?: true
       /** Why the host of that node cannot be read, as a clause. */
       readonly hostProblem?: string
       /** Set if 'mount' is asked before the starts and elections. If skipped, it is asked again once the disk is needed. */

@@ -8,7 +8,7 @@ import { observedNight } from '../repair/night-guide.js'
 
 const listener = { name: 'CONTROLLER', host: 'ctl', port: 9093 }
 const RUNS = { process: 'controller' } as const
-const REPLACED = { log: null, isCurrent: false, problem: 'its disk was replaced' } as const
+const REPLACED = { log: null, isCurrent: false, isReplaced: true, problem: 'its disk was replaced' } as const
 const TAKEN_OUT = { isVoter: false, log: null, isCurrent: false } as const
 
 function controller(id: number, more: Partial<NodeOnHost> = {}): NodeOnHost {
@@ -44,4 +44,41 @@ test('in a blackout beside a working quorum, a dry run shows every start and new
 
   const oneReplaced = [controller(101, RUNS), controller(102, RUNS), controller(103, REPLACED)]
   expect.soft(stepsOf('down', oneReplaced)).toEqual(['restoreQuorum-103', 'addVoter-103'])
+})
+
+const BLANK = { ...REPLACED, disk: 'blank' } as const
+const GONE = { process: null, log: null, isCurrent: false, problem: 'No route to host' } as const
+
+test.for(['up', 'down'] as const)('with the brokers %s, the first dry run shows every start and new vote', (state) => {
+  const lostMajority = [controller(101, { standing: 'best' }), controller(102, BLANK), controller(103, GONE)]
+  expect
+    .soft(stepsOf(state, lostMajority, { 102: 'emptied', 103: 'gone' }))
+    .toEqual(['rebuildQuorum-101', 'restoreQuorum-101', 'restoreQuorum-102', 'addVoter-102'])
+
+  const rebuilt = [controller(101), controller(102, TAKEN_OUT), controller(103, { ...TAKEN_OUT, ...RUNS })]
+  expect
+    .soft(stepsOf(state, rebuilt))
+    .toEqual(['restoreQuorum-101', 'restoreQuorum-102', 'addVoter-102', 'addVoter-103'])
+
+  const oneReplaced = [controller(101), controller(102), controller(103, REPLACED)]
+  expect
+    .soft(stepsOf(state, oneReplaced))
+    .toEqual(['restoreQuorum-101', 'restoreQuorum-102', 'restoreQuorum-103', 'addVoter-103'])
+})
+
+test('beside a working quorum, the dry run that formats a voter also shows its new vote', () => {
+  const voters = [101, 102, 103].map((id) => ({ id, directoryId: `dir-${id}`, logEndOffset: 9, caughtUp: id < 103 }))
+  const quorum = { leader: 101, highWatermark: 9, voters, observers: new Map() }
+  const { reading } = observedNight({ ...snapshotOf({ brokers: [[1, 'up']] }), quorum }, [])
+  const blank = {
+    code: 'unformatted',
+    reaction: 'exits',
+    directory: '/meta',
+    path: '/meta',
+    isAutomatic: true,
+  } as never
+  const looks = [{ broker: 103, logDir: null, faults: [blank], via: 'ssh', at: new Date(1) }]
+  const incident = { remembered: NOTHING_REMEMBERED, progress: { ...NO_PROGRESS, looks } }
+  const { steps } = assess({ ...reading, hostsVia: 'ssh' }, incident)
+  expect(steps.map(({ kind }) => kind)).toEqual(['remedy', 'restoreQuorum', 'addVoter'])
 })
