@@ -91,11 +91,18 @@ export function testRebuilds(version: string): void {
     await expectNoFailedWrite()
   })
 
-  test('combined nodes of a dynamic quorum: two are replaced; then all get new addresses', async () => {
+  test('combined nodes of a dynamic quorum: two are replaced; one gets a new disk; then all move', async () => {
     const site = await quorumSite({ version, combined: true, dynamic: true })
     await site.replace(2, 3)
     await site.untilQuorumIsLost()
     expect(await site.recover('lost majority')).toContain('Rebuild the quorum on node 1')
+    await site.expectWhole()
+
+    await site.replace(3)
+    const formatArguments = ['--cluster-id', site.kafka.clusterId!, '--no-initial-controllers']
+    await site.kafka.broker(3).start({ format: true, formatArguments })
+    await site.untilStatusSays(/node 3 CANNOT VOTE/)
+    expect(await site.recover('new disk')).toContain('Replace voter 3')
     await site.expectWhole()
 
     await site.moveVoters()
