@@ -55,7 +55,7 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
   })
   // All disks are looked at first, so that one dry run shows every remedy and start.
   const looks = steps.filter(({ action }) => action.kind === 'inspect')
-  const next = [looks, steps, expectedVoters(world)].map((some) => some.filter(isOpen))
+  const next = [looks, steps, expectedVoters(world), awaitFormerVoters(world)].map((some) => some.filter(isOpen))
   return next.find((some) => some.length > 0) ?? []
 }
 
@@ -108,6 +108,17 @@ function expectedVoters(world: World): ProposedStep[] {
   return [...ids]
     .filter(willRun)
     .map((broker) => ({ action: { kind: 'addVoter', broker, change: null }, partitions: [] }))
+}
+
+/**
+ * Waits for the former voters that serve as brokers, and that the quorum does not list as caught up yet. Example: node 1 is
+ * the only voter after a rebuild, and has just restarted. For a moment it knows no observer, and no other step is left.
+ */
+function awaitFormerVoters({ reading: { snapshot }, incident, hosts, isForecast }: World): ProposedStep[] {
+  if (isForecast || snapshot.quorum?.joinable === undefined) return []
+  return formerVotersOf(incident.progress)
+    .filter(({ id }) => hosts.get(id)?.state === 'up' && !followsQuorum(id, snapshot))
+    .map(({ id: broker }) => ({ action: { kind: 'wait', until: 'voterCaughtUp', broker }, partitions: [] }))
 }
 
 /** The voters that a dynamic quorum knows by a directory that they no longer have. */

@@ -25,7 +25,7 @@ export function waitWords(action: ActionOf<'wait'>, names: string): Words {
     case 'voterCaughtUp':
       return {
         title: `Wait for node ${broker} to catch up with the controller quorum.`,
-        reason: 'Its metadata log is behind, and the quorum needs its vote while the next step stops another voter.',
+        reason: 'Its metadata log is behind, and the quorum needs its vote.',
       }
     case 'started':
       return {

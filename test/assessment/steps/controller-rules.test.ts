@@ -85,6 +85,19 @@ test('a dry run from the hosts adds a former voter once its broker is forecast t
   expect([actionsWith('down'), actionsWith('up')]).toEqual([[], [{ kind: 'addVoter', broker: 1, change: null }]])
 })
 
+test('the steps do not end while a former voter serves as a broker, and the quorum does not list it yet', () => {
+  const world = worldWith(NODES.controller, { nodes: [{ id: 1, formerVoter: { listeners: [] } }] }, true)
+  const { snapshot } = world.reading
+  const quorum = { ...snapshot.quorum!, joinable: new Map() }
+  const hosts = new Map(world.hosts).set(1, { ...world.hosts.get(1)!, state: 'up' })
+  const steps = restoreFailedControllers({
+    ...world,
+    hosts,
+    reading: { ...world.reading, snapshot: { ...snapshot, quorum } },
+  })
+  expect(steps.map(({ action }) => action)).toEqual([{ kind: 'wait', until: 'voterCaughtUp', broker: 1 }])
+})
+
 test('the vote of a controller that a step has stopped ends the steps only once it cannot be stale', () => {
   const { readAt } = worldWith({}).reading.snapshot
   const stoppedAt = (at: Date) => worldWith(NODES.held, after('stopRestarts-9', 'stop', 'done', at), true)
