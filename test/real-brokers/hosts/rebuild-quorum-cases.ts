@@ -140,7 +140,7 @@ export function testRebuilds(version: string): void {
     expect(await recoverUnattended()).toContain('Choose which history of the metadata to keep')
     expect(kafka.broker(1).isRunning).toBe(false)
     await kafka.broker(2).ask(DeleteTopics, { topicNames: ['first'], timeoutMs: 30_000 })
-    expect(await site.recover('outvoted')).toContain('rebuilt the quorum on node 1 from that of node 1')
+    expect(await site.recover('outvoted')).toContain('rebuilt the quorum on node 1 from its own copy')
     await site.expectWhole()
   })
 
