@@ -5,15 +5,11 @@ import { count, counted } from '../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
 import { CUT_SHORT_UNTIL } from './steps/forecast-end.js'
 import type { ForecastCut, PlannedMove, Step, StepRiskCode } from './steps/step.js'
-import { STEP_TRAITS } from './steps/traits.js'
+import { isRiskyAsProposed } from './steps/traits.js'
 
 /** Whether a step can cost records or take a broker down, so that it is confirmed with a typed phrase. */
-export function isRisky({ step: { action }, totals, risks }: ForecastStep): boolean {
-  const emptied = action.kind === 'start' ? action.emptied.length : 0
-  return (
-    STEP_TRAITS[action.kind].consent !== 'yes' ||
-    risks.length + emptied + totals.truncated + totals.lostEntirely.length > 0
-  )
+export function isRisky({ step, totals, risks }: ForecastStep): boolean {
+  return isRiskyAsProposed(step) || risks.length + totals.truncated + totals.lostEntirely.length > 0
 }
 
 /** The changes that a step makes, each as one key. A step is within another if that has all of its keys. */

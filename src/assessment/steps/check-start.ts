@@ -300,19 +300,11 @@ function possibleWipeRisks(
   return isUnread ? [{ code: 'unreadDisk', holder: broker }] : []
 }
 
-/** The names of the topics in which unclean election is on, or may be, so that Kafka could elect any replica by itself. */
-interface UncleanTopics {
-  readonly on: readonly string[]
-  /** Topics whose setting was not read, or that inherit the controllers' default while that default is unknown. */
-  readonly unknown: readonly string[]
-}
-
 /**
- * Checks the unclean election setting of each replicated topic that has an offline partition, or will have one while
- * one of the `stopped` groups of brokers is down. With the setting on, any start or Kafka's own timer elects the first
- * live replica. Example: broker 2 is elected with offsets 0-12, and broker 1, which is down with 0-14, loses 13-14.
+ * The replicated topics that have an offline partition, or will have one while one of the `stopped` groups of brokers is
+ * down. Each maps to whether a broker of such a partition may start.
  */
-export function uncleanElectionTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
+export function topicsWithoutLeader(world: World, stopped: readonly (readonly number[])[]): Map<string, boolean> {
   const { snapshot, isLive } = world.reading
   const atRisk = new Map<string, boolean>()
   const note = ({ topic, replicas }: PartitionState, mayStart: boolean): void => {
@@ -324,6 +316,24 @@ export function uncleanElectionTopics(world: World, stopped: readonly (readonly 
   for (const state of stopped.flat().length === 0 ? [] : snapshot.partitions) {
     if (state.leader !== null && stopped.some((group) => state.isr.every((id) => group.includes(id)))) note(state, true)
   }
+  return atRisk
+}
+
+/** The names of the topics in which unclean election is on, or may be, so that Kafka could elect any replica by itself. */
+interface UncleanTopics {
+  readonly on: readonly string[]
+  /** Topics whose setting was not read, or that inherit the controllers' default while that default is unknown. */
+  readonly unknown: readonly string[]
+}
+
+/**
+ * Checks the unclean election setting of each topic in `topicsWithoutLeader`.
+ * With the setting on, any start or Kafka's own timer elects the first
+ * live replica. Example: broker 2 is elected with offsets 0-12, and broker 1, which is down with 0-14, loses 13-14.
+ */
+export function uncleanElectionTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
+  const { snapshot } = world.reading
+  const atRisk = topicsWithoutLeader(world, stopped)
   const controller = snapshot.quorum?.leader
   // A controller that is not a broker elects by its own default, which the brokers do not report.
   const isDefaultUnknown =

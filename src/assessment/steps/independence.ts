@@ -1,8 +1,9 @@
+import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { worldAfter } from './forecast.js'
 import { phaseOf } from './phases.js'
 import { nodesChangedBy, type Step } from './step.js'
-import { STEP_TRAITS } from './traits.js'
+import { isRiskyAsProposed, STEP_TRAITS } from './traits.js'
 import type { World } from './world.js'
 
 // A step that can destroy records may wait for its owner's decision for hours. The harmless steps after it that do not
@@ -18,9 +19,10 @@ export function concernsOnlyItsPartitions(step: Step): boolean {
 
 /** Whether a step is work that risks nothing. Questions and waits are no work, and a save is part of the step that it guards. */
 export function isHarmless(step: Step): boolean {
-  const { needs, consent, phase } = STEP_TRAITS[step.kind]
+  const { needs, phase } = STEP_TRAITS[step.kind]
   const isWork = needs !== 'operator' || nodesChangedBy(step).length > 0
-  return isWork && phase !== 'save' && consent === 'yes' && step.accept.length === 0
+  const truncates = step.effects.some(({ lacked, beginsEmpty }) => lacked.length > 0 || beginsEmpty !== null)
+  return isWork && phase !== 'save' && !isRiskyAsProposed(step) && !truncates
 }
 
 /** The harmless steps that can be done while the first step waits for the operator. */
@@ -47,14 +49,24 @@ export function withIndependentStepsReady(
   })
 }
 
-function needsDecision({ kind, accept }: Step): boolean {
-  return accept.length > 0 || STEP_TRAITS[kind].consent !== 'yes' || kind === 'chooseLeader'
+/**
+ * Whether a step that is not ready may still be done now. Reading or remedying a stopped broker's disk affects no other
+ * step, unless that broker has to be held first.
+ */
+export function mayRunEarly(step: Step, steps: readonly Step[]): boolean {
+  const awaitsHold = steps.some((other) => other.broker === step.broker && isRestartHold(other))
+  return (step.kind === 'inspect' || step.kind === 'remedy') && !awaitsHold
 }
 
-/** Whether `step`, if it is done now, changes a partition of the `earlier` steps. It stops at the first such partition. */
+function needsDecision(step: Step): boolean {
+  return isRiskyAsProposed(step) || step.kind === 'chooseLeader'
+}
+
+/** Whether `step`, if it is done now, names or changes a partition of the `earlier` steps. */
 function changesPartitionsOf(earlier: readonly Step[], step: Step, world: World): boolean {
   const named = new PartitionMap<true>()
   for (const { partitions } of earlier) for (const partition of partitions) named.set(partition, true)
+  if (step.partitions.some((partition) => named.get(partition))) return true
   return world.partitions.some(
     (one) => named.get(one.state) && worldAfter({ ...world, partitions: [one] }, step).partitions[0] !== one,
   )

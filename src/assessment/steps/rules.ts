@@ -3,7 +3,13 @@ import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
 import { startBroker, stopBrokerThatEndangersRecords } from './broker-rules.js'
-import { brokersToStop, findActiveAlarm, possiblyEmptiedBrokers, uncleanElectionTopics } from './check-start.js'
+import {
+  brokersToStop,
+  findActiveAlarm,
+  possiblyEmptiedBrokers,
+  topicsWithoutLeader,
+  uncleanElectionTopics,
+} from './check-start.js'
 import { restoreFailedControllers } from './controller-rules.js'
 import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
@@ -130,28 +136,36 @@ function fixRecord(world: World): ProposedStep | null {
   return alarm === undefined ? null : { action: { kind: 'fixRecord', problem: alarm.text }, partitions: [] }
 }
 
-function disableUnclean(world: World): ProposedStep | null {
+/** The groups of running brokers that later steps take down together. */
+function stopsToCome(world: World): number[][] {
   const repaired = runningBrokersWithFailedLogDirs(world).filter(({ disks }) => disks.pending.length > 0)
   const copy = pendingLogCopy(world)
   const hung = nodeStatesOf(world).filter(({ phase }) => phase === 'hung')
   const restarted = [...[...repaired, ...hung].map(({ id }) => id), ...(copy === null ? [] : [copy.target.broker])]
-  const { on, unknown } = uncleanElectionTopics(world, [
-    [...brokersToStop(world).keys()],
-    ...restarted.map((id) => [id]),
-  ])
+  return [[...brokersToStop(world).keys()], ...restarted.map((id) => [id])]
+}
+
+function disableUnclean(world: World): ProposedStep | null {
+  const { on, unknown } = uncleanElectionTopics(world, stopsToCome(world))
   const topics = [...on, ...unknown].sort()
   return topics.length === 0
     ? null
     : { action: { kind: 'disableUnclean', topics, isKnownOn: on.length > 0 }, partitions: [] }
 }
 
-/** A topic's setting stays off while one of its partitions is offline, or waits for its followers to reach min ISR. */
+/**
+ * A topic's setting stays off while one of its partitions is offline, or waits for its followers to reach min ISR. It also
+ * stays off for a stop to come, because `disableUnclean` would otherwise undo the step, again and again.
+ */
 function restoreUnclean(world: World): ProposedStep | null {
   const { settings, partitions, reading, isForecast } = world
   if (settings.length === 0 || !(reading.isLive || isForecast)) return null
   const offline = partitions.flatMap(({ state }) => (state.leader === null ? state : []))
   const awaited = stepsOfFirstRule(world, [awaitMinIsr]).flatMap((wait) => wait.partitions)
-  const open = new Set([...offline, ...awaited].map(({ topic }) => topic))
+  const open = new Set([
+    ...[...offline, ...awaited].map(({ topic }) => topic),
+    ...topicsWithoutLeader(world, stopsToCome(world)).keys(),
+  ])
   const safe = settings.filter(({ topic }) => !open.has(topic))
   const later = settings.flatMap(({ topic }) => (open.has(topic) ? topic : []))
   return safe.length === 0 ? null : { action: { kind: 'restoreUnclean', settings: safe, later }, partitions: [] }

@@ -1,4 +1,4 @@
-import type { Action } from './step.js'
+import type { Action, Step } from './step.js'
 
 /** The phases of every recovery, in order. The steps change as answers arrive, but the phases stay the same. */
 export type StepPhase = 'contain' | 'ask' | 'save' | 'restore' | 'replay' | 'replicate'
@@ -79,4 +79,10 @@ export const STEP_TRAITS: Readonly<Record<Action['kind'], TraitsOfKind>> = {
   unthrottle: { ...REPLICATE, expires: 'never' },
   preferLeaders: { ...REPLICATE, expires: 'whenOld' },
   unregister: { ...REPLICATE, expires: 'whenOld' },
+}
+
+/** Whether the step is risky by its kind, its codes or its action, whatever its effects on the logs turn out to be. */
+export function isRiskyAsProposed({ action, accept }: Step): boolean {
+  const emptied = action.kind === 'start' ? action.emptied.length : 0
+  return STEP_TRAITS[action.kind].consent !== 'yes' || accept.length + emptied > 0
 }

@@ -3,6 +3,7 @@ import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { isStartThatRisksRecords, needsAcknowledgementByHand, type Step } from '../../assessment/steps/step.js'
 import { stopOutageText } from '../../assessment/steps/stop-outage.js'
 import { verifyBeforeHolds } from '../../hosts/supervisors/preflight.js'
+import { record } from '../../incident/incident-stores.js'
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import { isBlackout } from '../../kafka/cluster/snapshot.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
@@ -40,6 +41,8 @@ export async function beginOnHost<R extends AssessedCluster>(
   const command = typeof found === 'string' ? null : found
   const outage = step.action.kind === 'stop' ? stopOutageText(step.action.broker, step.action.outage) : null
   if (outage !== null) run.note(outage)
+  if (step.kind === 'start' && command === null && step.id !== assessment.steps[0]?.id)
+    await recordRequest(run, step, first)
   const awaitsRepair = followsRepair(step) && run.performed.some(({ step: done }) => isStopForRepair(step.broker, done))
   if (!operator.isPresent && (command === null || awaitsRepair)) {
     if (!isStartThatRisksRecords(step)) return 'byHand'
@@ -75,6 +78,13 @@ export async function beginOnHost<R extends AssessedCluster>(
   run.awaited.add(step)
   run.announced = { step, sinceMs: performance.now() }
   return 'next'
+}
+
+/** A reading records only its first step as requested. Without that record, the broker's return would pass for a restart. */
+async function recordRequest<R extends AssessedCluster>(run: DriveRun<R>, next: Step, assessed: R): Promise<void> {
+  const ports = run.session.portsAt(assessed)
+  const { snapshot, missingFolders } = assessed.assessment.reading
+  await record(ports, snapshot.clusterId, { type: 'advised', next, missingFolders, at: ports.clock.now() })
 }
 
 /**

@@ -1,7 +1,7 @@
 import { Approval } from '../../assessment/approval.js'
 import { stepsAndOffersOf } from '../../assessment/assessment.js'
+import { mayRunEarly } from '../../assessment/steps/independence.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import { forecastOfStep, stepConfirmationPhrase } from './approval/ceremony.js'
 import type { DriveRun } from './drive-run.js'
 import type { AssessedCluster, StepAttemptResult } from './drive-session.js'
@@ -63,12 +63,8 @@ export async function confirmAndRecheck<R extends AssessedCluster>(
   const isOutdated = operator.takesTimeToAnswer ? isAsked || !run.isFresh(assessed) : changes && !run.isFresh(assessed)
   if (!isOutdated) return { step, assessed }
   const fresh = await run.read()
-  // The step must still be ready. Reading or remedying a stopped broker's disk affects no other step, so it may run out of
-  // turn, unless the broker has to be held first.
-  const awaitsHold = fresh.assessment.steps.some((other) => other.broker === step.broker && isRestartHold(other))
-  const mayRunEarly = (step.kind === 'inspect' || step.kind === 'remedy') && !awaitsHold
   const still = stepsAndOffersOf(fresh.assessment).find(
-    ({ id, state }) => id === step.id && (state === 'ready' || mayRunEarly),
+    ({ id, state }) => id === step.id && (state === 'ready' || mayRunEarly(step, fresh.assessment.steps)),
   )
   if (
     still !== undefined &&

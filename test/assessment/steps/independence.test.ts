@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest'
-import { stepsBesideFirst } from '../../../src/assessment/steps/independence.js'
+import { stepAfter } from '../../../src/assessment/steps/advise.js'
+import { worldAfter } from '../../../src/assessment/steps/forecast.js'
+import { stepsBesideFirst, withIndependentStepsReady } from '../../../src/assessment/steps/independence.js'
+import { stepOutOfTurn } from '../../../src/assessment/steps/rules.js'
+import type { Step } from '../../../src/assessment/steps/step.js'
+import { worldOf } from '../../../src/assessment/steps/world.js'
 import { incidentOf } from '../../robot/incident.js'
 import { modelProgram } from '../../robot/model-program.js'
 import type { OpenProgram } from '../../robot/program.js'
@@ -30,6 +35,37 @@ test('a start waits for the decision about a partition of its broker', async () 
     expect.stringMatching(/^elect.*start-3/),
     [],
   ])
+})
+
+test('a start that brings a partition back empty is not harmless', async () => {
+  const outage = undecided([1, 2])
+  const { steps } = await assessed({ ...outage, declared: { ...outage.declared, 3: 'emptied' } })
+  expect([steps.map(({ id }) => id), stepsBesideFirst(steps)]).toEqual([expect.arrayContaining(['start-3']), []])
+})
+
+test('a setting is not restored while a stop to come needs it off', async () => {
+  const { reading, incident, steps } = await assessed({
+    partitions: [
+      [[1, '/b'], 2],
+      [1, 3],
+    ],
+    config: { 'unclean.leader.election.enable': 'true' },
+    history: [write(5), stop(3), write(5, 1), { failLogDir: { broker: 1, path: '/b' } }],
+    declared: { 1: 'intact', 3: 'gone' },
+  })
+  const off = worldAfter(worldOf(reading, incident), steps[0]!)
+  expect([steps[0]!.id, stepOutOfTurn(off, 'restoreUnclean')]).toEqual(['disableUnclean', []])
+})
+
+test('a move of leadership waits for a decision about the same partition, and for no other', async () => {
+  const { reading, incident, steps } = await assessed(undecided([1, 2]))
+  const states = [0, 1].map((partition) => {
+    const action = { kind: 'moveLeader', moves: [], problem: '' } as const
+    const move = stepAfter([], steps, { action, partitions: [{ topic: 't', partition }] })
+    const ready = (step: Step): Step => ({ ...step, state: 'ready' })
+    return withIndependentStepsReady([steps[0]!, move], worldOf(reading, incident), ready)[1]!.state
+  })
+  expect(states).toEqual(['blocked', 'ready'])
 })
 
 test.each(
