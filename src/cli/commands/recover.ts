@@ -222,7 +222,8 @@ function closingLines(
     ...(topic === undefined ? [] : ['--topic', topic.join()]),
   ]
   const accepted = id === undefined ? accept : []
-  return stoppedLines(step, turn, assessment, { connection, yes: yes === true, kept, accepted, width })
+  const open = step === beside ? labelled('', `Still open: ${next.title}`, 0, width) : []
+  return [...stoppedLines(step, turn, assessment, { connection, yes: yes === true, kept, accepted, width }), ...open]
 }
 
 interface RecoverJson {

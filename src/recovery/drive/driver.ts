@@ -61,10 +61,9 @@ export class Driver<R extends AssessedCluster> {
     }
     const turnAt: Turn<R> = async (step, assessed) => {
       const turn = await this.#attempt(step, assessed)
-      const isFirst = step === assessed.assessment.steps[0]
-      if (turn === 'next' || turn === 'failed' || (isFirst && turn === 'timedOut')) return turn
+      if (turn !== 'decision' && turn !== 'byHand') return turn
       stopped.add(step.id)
-      if (!isFirst) return 'next'
+      if (step !== assessed.assessment.steps[0]) return 'next'
       if (besideIn(assessed.assessment) === undefined) return turn
       this.#run.note('This step needs your decision. The harmless steps that do not depend on it run meanwhile.')
       return 'next'

@@ -78,10 +78,11 @@ test('neither writes nor full replication wait for the decision to empty another
   ])
 })
 
-test('a run whose moves time out beside an undecided step ends at that decision', async () => {
+test('a run whose moves time out beside an undecided step says both', async () => {
   const rack = await lostRack([payments(1_000 * MIB, 1), metrics])
   const { stopped, performed } = JSON.parse((await rack.recover(...SLOWLY, '--json')).stdout)
-  expect([stopped, idsOf(performed)]).toEqual(['decision', ['replicate']])
+  expect([stopped, idsOf(performed)]).toEqual(['timedOut', ['replicate']])
+  expect((await rack.recover(...SLOWLY)).text).toMatch(/in time.*--step replicate --skip.*Still open: /)
 })
 
 test('a dry run names the topics, targets, bytes and rate of each move', async () => {
