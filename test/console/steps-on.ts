@@ -2,7 +2,7 @@ import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../../src/inciden
 import { NO_PROGRESS } from '../../src/incident/state/record.js'
 import type { TopicConfig } from '../../src/kafka/cluster/snapshot.js'
 import type { DiskDeclarationPorts } from '../../src/recovery/drive/declarations/statement.js'
-import type { RecordPorts } from '../../src/recovery/read/read-assessment.js'
+import type { RecordPorts } from '../../src/recovery/read/ports.js'
 import { Watch, type Watched, type WatchSources } from '../../src/recovery/watch/watch.js'
 import { memoryStore } from '../memory-store.js'
 

@@ -327,9 +327,9 @@ interface UncleanTopics {
 }
 
 /**
- * Checks the unclean election setting of each topic in `topicsWithoutLeader`.
- * With the setting on, any start or Kafka's own timer elects the first
- * live replica. Example: broker 2 is elected with offsets 0-12, and broker 1, which is down with 0-14, loses 13-14.
+ * Checks the unclean election setting of each topic in `topicsWithoutLeader`. With the setting on, any start or Kafka's
+ * own timer elects the first live replica. Example: broker 2 is elected with offsets 0-12, and broker 1, which is down
+ * with 0-14, loses 13-14.
  */
 export function uncleanElectionTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
   const { snapshot } = world.reading

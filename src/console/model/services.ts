@@ -6,7 +6,7 @@ import type { Progress } from '../../incident/state/record.js'
 import type { DiskDeclarationPorts } from '../../recovery/drive/declarations/statement.js'
 import type { StepQuestion } from '../../recovery/drive/ports/operator.js'
 import type { DrivePorts } from '../../recovery/drive/ports/performing.js'
-import type { RecordPorts } from '../../recovery/read/read-assessment.js'
+import type { RecordPorts } from '../../recovery/read/ports.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
 
 /**

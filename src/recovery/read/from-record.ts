@@ -6,7 +6,8 @@ import type { Incident } from '../../incident/state/record.js'
 import { type ClusterSnapshot, withoutLeader } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { missingFoldersOf } from './missing-salvages.js'
-import { observeAndAssess, type RecordPorts } from './read-assessment.js'
+import { observeAndAssess } from './observe-and-assess.js'
+import type { RecordPorts } from './ports.js'
 
 /**
  * Assesses the cluster from the incident state alone, for when a step has stopped the last running broker. Returns null

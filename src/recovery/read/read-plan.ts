@@ -8,7 +8,8 @@ import { ledWithoutLoss, otherLeaderText } from '../../election/apply/other-lead
 import { type Cluster, takeSnapshot } from '../../kafka/cluster/cluster.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { byTopicPartition, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
-import { type ClusterToRead, type ReadOptions, type RecordPorts, readAssessment } from './read-assessment.js'
+import type { ClusterToRead, RecordPorts } from './ports.js'
+import { type ReadOptions, readAssessment } from './read-assessment.js'
 
 export type PlanningOptions = PlanRequest & Pick<ReadOptions, 'durationMs' | 'onProgress'>
 

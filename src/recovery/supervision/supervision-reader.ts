@@ -10,7 +10,7 @@ import type { Progress } from '../../incident/state/record.js'
 import { type ClusterSnapshot, isCaughtUpVoter, isCountedOn } from '../../kafka/cluster/snapshot.js'
 import type { SupervisedNodes } from '../../kafka/cluster/supervised-node.js'
 import { answeredWithin } from '../../lib/deadline.js'
-import type { Supervision } from '../read/read-assessment.js'
+import type { Supervision } from '../read/ports.js'
 import { NodeFollower, type NodeQuery } from './node-follower.js'
 
 /** How long a reading waits for a host, depending on whether its steps are only shown or also performed. */

@@ -1,7 +1,7 @@
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../../src/incident/state/record.js'
 import { NOTHING_SEEN } from '../../../src/incident/state/seen-placements.js'
-import type { RecordPorts } from '../../../src/recovery/read/read-assessment.js'
+import type { RecordPorts } from '../../../src/recovery/read/ports.js'
 import { memoryStore } from '../../memory-store.js'
 
 /** An incident record in memory, on a machine without journals. */

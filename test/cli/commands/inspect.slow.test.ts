@@ -29,7 +29,7 @@ import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts
 import { performInspect } from '../../../src/recovery/drive/inspection/examine.js'
 import { importInspectionIntoIncident } from '../../../src/recovery/drive/inspection/join-inspection.js'
 import type { StepPortsWithOptionalCluster } from '../../../src/recovery/drive/ports/performing.js'
-import { observeAndAssess } from '../../../src/recovery/read/read-assessment.js'
+import { observeAndAssess } from '../../../src/recovery/read/observe-and-assess.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { writeMetadataLog } from '../../hosts/metadata-log.js'
 import { bin } from '../harness.js'

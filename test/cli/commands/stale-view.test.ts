@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { withSession } from '../../../src/cli/tasks/session.js'
-import { observeAndAssess } from '../../../src/recovery/read/read-assessment.js'
+import { observeAndAssess } from '../../../src/recovery/read/observe-and-assess.js'
 import { contextOf } from '../in-process.js'
 import { played } from '../played.js'
 

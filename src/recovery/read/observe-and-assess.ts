@@ -1,0 +1,107 @@
+import { type Assessment, assessing } from '../../assessment/assessment.js'
+import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
+import { areChoicesFromEarlierIncident, NO_CHOICES } from '../../assessment/steps/choices.js'
+import { withInspectableBrokers } from '../../assessment/steps/inspect-rules.js'
+import { nodesToHoldOrRunAsController } from '../../assessment/steps/safeguards.js'
+import type { Alarm } from '../../incident/detectors/alarm.js'
+import { withRememberedAlarms } from '../../incident/detectors/alarms.js'
+import { type IncidentStores, notKept, recordApplied } from '../../incident/incident-stores.js'
+import { isOpen } from '../../incident/outcome/lifecycle.js'
+import { hasNewUnseenElection } from '../../incident/outcome/unseen-elections.js'
+import type { IncidentEvent } from '../../incident/state/event.js'
+import type { Reading } from '../../incident/state/reading.js'
+import type { Incident } from '../../incident/state/record.js'
+import { observing, update } from '../../incident/update.js'
+import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import type { RecordPorts } from './ports.js'
+
+type AssessPorts = IncidentStores &
+  Pick<
+    RecordPorts,
+    | 'servers'
+    | 'canInspect'
+    | 'holdMs'
+    | 'bytesForSaves'
+    | 'choices'
+    | 'runChoices'
+    | 'hosts'
+    | 'findHosts'
+    | 'strayFolders'
+    | 'supervision'
+  >
+
+/**
+ * Records a reading in the incident state, and assesses both. Nothing is stored for a healthy cluster, unless an incident
+ * is open or an unclean election shows one.
+ */
+export async function observeAndAssess(
+  given: Reading,
+  before: Incident,
+  ports: AssessPorts,
+  trouble: string | null = null,
+  complete: (advice: Assessment) => Promise<Assessment> | Assessment = (advice) => advice,
+): Promise<Assessment> {
+  const located = (await ports.findHosts?.(given, before.progress)) ?? given
+  const read = (await ports.strayFolders?.complete(located, before.remembered.declarations)) ?? located
+  const at = read.snapshot.readAt
+  const assess = (from: Reading): Promise<Assessment> => assessUnrecorded(from, before, ports)
+  const advice = await complete(await (ports.supervision?.assess(read, before.progress, assess) ?? assess(read)))
+  const { reading, incident, choices } = advice
+  const { supervised } = reading
+  const observed = observedEvent({ ...read, ...(supervised && { supervised }) }, ports)
+  const troubled = async (text: string): Promise<Assessment> => {
+    const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }
+    return runInSlices(assessing({ ...reading, alarms: [...reading.alarms, alarm] }, incident, choices), sharedSlices)
+  }
+  if (trouble !== null) return troubled(trouble)
+  if (before.remembered.trouble !== undefined) return advice
+  if (
+    advice.steps.length === 0 &&
+    !isOpen(before.progress) &&
+    !hasNewUnseenElection(before.progress, incident.progress)
+  ) {
+    return { ...advice, reading, incident: { ...incident, progress: before.progress } }
+  }
+  const advised: IncidentEvent = {
+    type: 'advised',
+    next: advice.steps[0] ?? null,
+    nodes: nodesToHoldOrRunAsController(advice.steps, reading),
+    missingFolders: reading.missingFolders,
+    at,
+  }
+  const applied = { before, after: update(incident, advised) }
+  return recordApplied(ports, reading.snapshot.clusterId, [observed, advised], applied).then(
+    (recorded) => ({ ...advice, reading, incident: recorded }),
+    (error: unknown) => troubled(notKept(error)),
+  )
+}
+
+function observedEvent(reading: Reading, { servers }: AssessPorts) {
+  return { type: 'observed', reading, servers, at: reading.snapshot.readAt } satisfies IncidentEvent
+}
+
+async function assessUnrecorded(read: Reading, before: Incident, ports: AssessPorts): Promise<Assessment> {
+  const incident = await runInSlices(observing(before, observedEvent(read, ports)), sharedSlices)
+  const alarms = read.isLive ? withRememberedAlarms(read.alarms, incident.remembered) : read.alarms
+  const isAnyOffline = read.snapshot.partitions.some(({ leader }) => leader === null)
+  const bytesForSaves = isAnyOffline ? await ports.bytesForSaves?.(incident.progress) : null
+  const held: Reading = {
+    ...read,
+    alarms,
+    ...(ports.hosts?.key != null && { hostsVia: ports.hosts.key }),
+    ...(ports.hosts?.supervisor.risk && { supervisorRisk: ports.hosts.supervisor.risk }),
+    ...(bytesForSaves != null && { bytesForSaves }),
+    ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }),
+  }
+  const reading = withInspectableBrokers(withDiskLogs(held, incident), incident.progress, ports.canInspect)
+  const saved = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
+  const current = areChoicesFromEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
+  const choices = ports.runChoices === undefined ? current : { ...current, ...ports.runChoices }
+  return runInSlices(assessing(reading, incident, choices), sharedSlices)
+}
+
+function withDiskLogs(reading: Reading, incident: Incident): Reading {
+  const diskLogs = diskLogsIn(incident, reading.snapshot, reading.missingFolders)
+  if (diskLogs === NO_DISK_LOGS) return reading
+  return { ...reading, logs: new Map([...reading.logs].map(([name, evidence]) => [name, diskLogs(evidence)])) }
+}

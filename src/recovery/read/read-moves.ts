@@ -1,0 +1,71 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
+import type { RememberedFacts } from '../../incident/detectors/remembered.js'
+import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
+import type { Capabilities, PendingMove } from '../../kafka/cluster/cluster.js'
+import { type LogSizes, readLogSizes } from '../../kafka/cluster/log-sizes.js'
+import {
+  answeringBrokers,
+  type ClusterSnapshot,
+  groupByTopic,
+  type PartitionState,
+} from '../../kafka/cluster/snapshot.js'
+import type { ClusterToRead } from './ports.js'
+
+export interface MoveOptions {
+  readonly capabilities?: Capabilities
+  /** Reject if the pending reassignments cannot be read. The steps do without them, and a plan for Kafka's tools cannot. */
+  readonly needsMoves?: boolean
+  /** Declarations that a dry run assumes and does not store. They decide which sizes and reassignments are read. */
+  readonly assumed?: Pick<RememberedFacts, 'declarations'>
+}
+
+export const NO_MOVES: ReadonlyMap<string, PendingMove> = new Map()
+
+/** The pending reassignments and the sizes of partitions that a step may elect or move, and what the cluster supports for that. */
+export async function readMoves(
+  cluster: ClusterToRead,
+  snapshot: ClusterSnapshot,
+  remembered: RememberedFacts,
+  options: MoveOptions,
+): Promise<{
+  /** Null if they are unknown. */
+  readonly moves: typeof NO_MOVES | null
+  readonly capabilities: Capabilities | null
+  readonly logSizes: LogSizes | null
+}> {
+  const { declarations } = options.assumed ?? remembered
+  const { withoutRecords } = groupBrokersByDeclaration(declarations)
+  const withGoneDir = new Set(
+    declarations?.flatMap(({ broker, disks, phase }) => (disks === 'gone' && phase === 'failed' ? broker : [])),
+  )
+  const hasLostReplica = ({ replicas, offlineReplicas }: PartitionState): boolean =>
+    replicas.some((id) => withoutRecords.has(id)) || offlineReplicas.some((id) => withGoneDir.has(id))
+  const mayMove = snapshot.partitions.filter((state) => state.leader === null || hasLostReplica(state))
+  const sized = mayMove.filter(hasLostReplica)
+  const capabilities =
+    options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
+  const isAsked = capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
+  const failed = (error: unknown): null | Promise<never> => (options.needsMoves ? Promise.reject(error) : null)
+  // Without a quorum or the permission, no reassignment can be sent either.
+  const unasked = capabilities === null && mayMove.length > 0 ? null : NO_MOVES
+  const [moves, read] = await Promise.all([
+    isAsked ? cluster.pendingMoves(mayMove).catch(failed) : unasked,
+    sized.length === 0 ? null : readLogSizes(cluster, answeringBrokers(snapshot), sized),
+  ])
+  return { capabilities, moves, logSizes: read?.sizes ?? null }
+}
+
+/**
+ * Reads the throttles where replicas may move, and with the service checks, which find those of a killed run. The topics
+ * are searched only if a broker has a rate, since `throttleChanges` leaves no list without one.
+ */
+export async function withThrottles(cluster: ClusterToRead, assessment: Assessment): Promise<Assessment> {
+  const { snapshot, service, logSizes } = assessment.reading
+  if (service === undefined && logSizes === undefined) return assessment
+  const brokers = answeringBrokers(snapshot)
+  const rates = await cluster.throttles(brokers, [])
+  const topics = (): string[] => [...groupByTopic(snapshot.partitions).keys()]
+  const throttles = rates.settings.length === 0 ? rates : await cluster.throttles(brokers, topics())
+  return { ...assessment, reading: { ...assessment.reading, throttles } }
+}
