@@ -158,6 +158,21 @@ describe('a dynamic quorum that has lost its majority', () => {
     expect(disks()).toEqual(before)
   })
 
+  test('waits for a directory that a replaced machine lacks, and changes no disk until it exists', async () => {
+    const { next, run, dirOf, fileOf } = await blackout('dynamic')
+    truncateSync(fileOf(2, '.checkpoint'), 100)
+    rmSync(dirOf(3), { recursive: true })
+    await run('declare', '--broker', '3', '--disks', 'emptied')
+    const others = () => [1, 2].map((node) => contentsOf(dirOf(node)))
+    const before = others()
+    const said = await run('recover', '--yes', '--accept', 'staleMetadata').then(({ stdout }) => stdout, String)
+    expect(unwrapped(said)).toMatch(/on node 3 does not exist.+Mount its volume, or create it/)
+    expect(others()).toEqual(before)
+    mkdirSync(dirOf(3))
+    expect(await next('staleMetadata')).toMatchObject({ id: 'restoreQuorum-1' })
+    expect(readFileSync(join(dirOf(3), 'meta.properties'), 'utf8')).toContain('node.id=3')
+  })
+
   test('is not rebuilt if the copies part, and the step says where', async () => {
     const { next, gone, append, metadataOf, logOf, disks } = await blackout('dynamic')
     const { offset } = (await logOf(1)).end!
@@ -298,6 +313,7 @@ async function dedicatedNodes(scenario: object) {
 test.each([
   ['on their hosts', 'blank'],
   ['in copies', 'blank'],
+  ['on their hosts', 'missing at first'],
   ['on their hosts', 'formatted, and has never run'],
 ])("a lost dedicated controller gets a running broker's log, read %s, if its disk is %s", async (where, disk) => {
   const [brokers, voters] = [
@@ -316,7 +332,7 @@ test.each([
   }
   writeSettings(101, 'process.roles=controller', 'listeners=CONTROLLER://ctl-1:9093')
   mkdirSync(dirOf(101))
-  if (disk !== 'blank') writeFileSync(join(dirOf(101), 'meta.properties'), FORMATTED_101)
+  if (disk.startsWith('formatted')) writeFileSync(join(dirOf(101), 'meta.properties'), FORMATTED_101)
   const empty = contentsOf(dirOf(101))
   const before = brokers.map((id) => contentsOf(dirOf(id)))
   for (const id of voters) {
@@ -330,6 +346,12 @@ test.each([
       id === 1 ? /each broker or its --metadata-copy/ : /metadata log of broker 2 readable.+--metadata-copy/
     expect(unwrapped((await onHosts(...recover)).stdout)).toMatch(advice)
     recover.push('--metadata-copy', dirOf(id))
+  }
+  if (disk === 'missing at first') {
+    rmSync(dirOf(101), { recursive: true })
+    const said = await onHosts(...recover).then(({ stdout }) => stdout, String)
+    expect(unwrapped(said)).toContain('on node 101 does not exist')
+    mkdirSync(dirOf(101))
   }
   const { stdout } = await onHosts(...recover)
   expect(unwrapped(stdout)).toMatch(/rebuilt the quorum on node 101.+Start controller 101/)
