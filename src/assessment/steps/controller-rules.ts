@@ -14,13 +14,14 @@ import {
   knownStartFaults,
   manualFixBeforeStart,
   nextRemedyOf,
+  questionAbout,
   stoppedControllerOf,
 } from './host-rules.js'
 import { lastKnownHostname } from './inspect-rules.js'
 import { STALE_CAUGHT_UP_MS } from './quorum-rules.js'
 import { holdOf, restartingNodesToHold } from './restart-rules.js'
 import { type ProposedStep, stepKey } from './step.js'
-import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
+import { skippedStepBaseIds, type World } from './world.js'
 
 /**
  * Brings a working quorum back to its full strength. A dedicated controller that does not follow it gets a hold, a look
@@ -47,7 +48,7 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
       ? []
       : [
           inspectStoppedNode(world, node),
-          questionAfterFailedLook(world, node),
+          askIfUnread(world, id),
           nextRemedyOf(world, node),
           manualFixBeforeStart(world, node),
         ]
@@ -67,19 +68,11 @@ export function stepsAfterQuorumWait(world: World): ProposedStep[] | null {
   return world.isForecast && world.settled.has('wait-fenced') ? restoreFailedControllers(world) : null
 }
 
-/** A host that cannot be read may be lost for good, and its start would then fail at each attempt. */
-function questionAfterFailedLook({ incident }: World, { id, disks }: BrokerWithDisks): ProposedStep | null {
-  const look = incident.progress.timeline.findLast(({ step }) => step?.kind === 'inspect' && step.broker === id)?.step
-  if (look?.result !== 'failed' || disks.pending.some(({ by }) => by === 'operator')) return null
-  const action = {
-    kind: 'declare',
-    broker: id,
-    question: 'down',
-    logDir: null,
-    ofQuorum: 'controller',
-    isQuorumUp: true,
-  } as const
-  return { action, partitions: [] }
+/** Asks about a controller whose inspection has failed. Its host may be lost for good, and each start would then fail. */
+function askIfUnread(world: World, id: number): ProposedStep | null {
+  const look = world.incident.progress.timeline.findLast(({ step }) => step?.kind === 'inspect' && step.broker === id)
+  const node = { id, isBroker: false, process: null, problem: null }
+  return look?.step?.result === 'failed' ? questionAbout(world, node, { isQuorumUp: true }) : null
 }
 
 /** The nodes that follow a dynamic quorum without a vote: on a replaced disk, or since a step has taken them out. */

@@ -63,6 +63,25 @@ export function isAccountedFor(world: World, { id, log }: NodeOnHost): boolean {
   return isDeclaredLost(world, id) || (isReadable && log !== null)
 }
 
+/** The question about the disks of a node that the quorum lacks. Null if it runs as a broker, or the operator has answered. */
+export function questionAbout(
+  world: World,
+  { id, isBroker, process, problem }: Pick<NodeOnHost, 'id' | 'isBroker' | 'process' | 'problem'>,
+  { isQuorumUp = false } = {},
+): ProposedStep | null {
+  const action = {
+    kind: 'declare',
+    broker: id,
+    question: 'down',
+    logDir: null,
+    ofQuorum: isBroker ? 'node' : 'controller',
+    ...(isQuorumUp && { isQuorumUp }),
+    ...(process === null && problem !== null && { hostProblem: problem }),
+  } as const
+  const isAnswered = brokerDisksLookup(world.incident)(id).pending.some(({ by }) => by === 'operator')
+  return isAnswered || world.hosts.get(id)?.state === 'up' ? null : { action, partitions: [] }
+}
+
 function nodeOf(world: World, broker: number): { readonly broker: number; readonly isController?: true } {
   return { broker, ...(isController(world, broker) && { isController: true }) }
 }

@@ -13,7 +13,7 @@ import {
 } from '../../kafka/cluster/nodes.js'
 import { isDynamic } from '../../kafka/cluster/voter-set.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
-import { isAccountedFor, isDeclaredLost } from './host-rules.js'
+import { isAccountedFor, isDeclaredLost, questionAbout } from './host-rules.js'
 import { stopForRebuildText } from './quorum-text.js'
 import { stopNodesForQuorum } from './restart-rules.js'
 import type { ProposedStep, QuorumRebuild, QuorumRestoreBlocker } from './step.js'
@@ -118,20 +118,6 @@ function isSilent(node: NodeOnHost): boolean {
 function canReturn(world: World, { id, process, disk }: NodeOnHost): boolean {
   const isOwnDisk = disk === undefined || (disk === 'blank' && isDeclaredLost(world, id))
   return process !== null && isOwnDisk && brokerDisksLookup(world.incident)(id).returns
-}
-
-/** Null if the node runs as a broker, or the operator has answered. */
-export function questionAbout(world: World, { id, isBroker, process, problem }: NodeOnHost): ProposedStep | null {
-  const action = {
-    kind: 'declare',
-    broker: id,
-    question: 'down',
-    logDir: null,
-    ofQuorum: isBroker ? 'node' : 'controller',
-    ...(process === null && problem !== null && { hostProblem: problem }),
-  } as const
-  const isAnswered = brokerDisksLookup(world.incident)(id).pending.some(({ by }) => by === 'operator')
-  return isAnswered || world.hosts.get(id)?.state === 'up' ? null : { action, partitions: [] }
 }
 
 /**

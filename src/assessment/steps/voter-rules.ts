@@ -24,10 +24,9 @@ import {
   knownStartFaults,
   manualFixBeforeStart,
   nextRemedyOf,
-  stoppedControllerOf,
-} from './host-rules.js'
+  stoppedControllerOf, questionAbout } from './host-rules.js'
 import { stallText } from './quorum-text.js'
-import { questionAbout, rebuildSteps } from './rebuild-rules.js'
+import { rebuildSteps } from './rebuild-rules.js'
 import { stopNodesForQuorum } from './restart-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { type ProposedStep, type QuorumRestoreBlocker, STALLED_QUORUM_KEY, stepKey } from './step.js'
