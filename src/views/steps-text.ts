@@ -147,7 +147,7 @@ function formatAdvice(broker: number, evidence: Evidence): string {
   if (voters.length === 0) return ''
   const format = `Format a new disk first, unless the start script does that: "kafka-storage format --ignore-formatted --cluster-id ${snapshot.clusterId} --config FILE".`
   const dynamic =
-    ' If the quorum is dynamic and the metadata directory is new, add --no-initial-controllers; the node then votes only after remove-controller and add-controller of kafka-metadata-quorum.'
+    ' If the quorum is dynamic and the metadata directory is new, add --no-initial-controllers. A later step then adds the node to the voters.'
   return voters.includes(broker) ? format + dynamic : format
 }
 
