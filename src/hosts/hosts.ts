@@ -156,7 +156,7 @@ export class Hosts {
     const key = JSON.stringify([broker, hostPrefix, line])
     const known = this.#connections.get(key)
     if (known !== undefined && !known.shell.isLost) return known
-    const subject = broker === null ? 'this machine' : `the host of broker ${broker}`
+    const subject = broker === null ? 'this machine' : `the host of node ${broker}`
     const shell = new Shell(hostPrefix, subject, this.supervisor.shellStartMs)
     const connection = { shell, files: shellFiles(shell) }
     this.#connections.set(key, connection)

@@ -30,13 +30,13 @@ export function prefixSupervisor(settings: HostSettings | null): Supervisor {
 /** The settings with the node's id and host in place of {broker} and {host}. @throws HostError */
 export function filledSettings(settings: HostSettings | null, { broker, host }: NodeAddress): HostSettings {
   if (settings === null) {
-    throw new HostError(`The host of broker ${broker} cannot be reached: give --host-prefix, or a profile with one.`)
+    throw new HostError(`The host of node ${broker} cannot be reached: give --host-prefix, or a profile with one.`)
   }
   const fill = (text: string): string =>
     text.replaceAll('{broker}', String(broker)).replaceAll('{host}', () => {
       if (host !== null && SAFE_HOST.test(host)) return host
       throw new HostError(
-        `The host name of broker ${broker} is not known: give --broker-endpoint ${broker}=HOST:PORT, or write the name in place of {host}.`,
+        `The host name of node ${broker} is not known: give --broker-endpoint ${broker}=HOST:PORT, or write the name in place of {host}.`,
       )
     })
   const entries = Object.entries(settings)

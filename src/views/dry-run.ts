@@ -368,7 +368,7 @@ function titleCell({ steps, partitions, isByHand }: Row, room: CellRoom | null):
     fix: `Fix ${nodeText(action)} by hand`,
     giveUp: `Give up records of broker ${broker}`,
     copy: `Copy logs to broker ${broker}`,
-    stop: `Stop broker ${broker}`,
+    stop: `Stop ${nodeText(action)}`,
     start: `${isReconnect ? 'Reconnect' : 'Start'} broker ${broker}`,
     disableUnclean: 'Switch unclean election off',
   }

@@ -154,7 +154,7 @@ describe('a dynamic quorum that has lost its majority', () => {
     const { id, performed } = await next('staleMetadata')
     expect(id).toBe('restoreQuorum-1')
     expect(readFileSync(join(dirOf(3), 'meta.properties'), 'utf8')).toMatch(/SIMULATED-blackout\nnode.id=3\n/)
-    expect((await run('undo-remedy', journalIn(performed), '--yes')).stdout).toMatch(/broker 2.+broker 1.+broker 3/s)
+    expect((await run('undo-remedy', journalIn(performed), '--yes')).stdout).toMatch(/node 2.+node 1.+node 3/s)
     expect(disks()).toEqual(before)
   })
 

@@ -126,7 +126,7 @@ test('a lost shell is reconnected only for the next task', async () => {
   const disk = madeDisk({})
   const hosts = hostsBehind(['env'])
   const [first, path] = [hosts.disks(), hostPath(1, disk)]
-  await expect(first.writerOf(1).run('exit')).rejects.toThrow('The connection to the host of broker 1 was lost')
+  await expect(first.writerOf(1).run('exit')).rejects.toThrow('The connection to the host of node 1 was lost')
   await expect(first.list(path)).rejects.toBeInstanceOf(HostError)
   expect(await hosts.disks().list(path)).toEqual(['meta.properties'])
 })
@@ -137,7 +137,7 @@ test('a read-only run gets no shell that writes', () => {
 
 test('an advertised name that is no host name never reaches the prefix', async () => {
   const disks = hostsBehind(['env', '{host}']).disks(() => '-oProxyCommand=x')
-  await expect(disks.list(hostPath(1, '/'))).rejects.toThrow('The host name of broker 1 is not known')
+  await expect(disks.list(hostPath(1, '/'))).rejects.toThrow('The host name of node 1 is not known')
 })
 
 test('server.properties gives the directories and the role, and is never quoted', async () => {

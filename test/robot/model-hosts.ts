@@ -32,7 +32,7 @@ const IN_FILES: Record<StartFault, { make(dir: string, log: string): void; isIn(
   }
 
 function supervisedState(world: World, broker: number): SupervisedState {
-  if (world.dead.has(broker)) throw new HostError(`No shell on the host of broker ${broker}: No route to host.`)
+  if (world.dead.has(broker)) throw new HostError(`No shell on the host of node ${broker}: No route to host.`)
   const unit = { name: 'unit kafka.service', runId: 'first', uptimeMs: null, restarts: 3, lastExit: null, marks: [] }
   if (world.broker(broker).isUp) return { ...unit, phase: 'running', uptimeMs: 3_600_000 }
   if (world.booting.has(broker)) return { ...unit, phase: 'running', uptimeMs: 1_000 }
@@ -82,7 +82,7 @@ export class ModelHosts extends Hosts {
     const local = super.disks()
     const diskAt = (path: string): Disk | undefined => {
       const { broker, path: own } = parseHostPath(path)!
-      if (world.dead.has(broker)) throw new HostError(`No shell on the host of broker ${broker}: No route to host.`)
+      if (world.dead.has(broker)) throw new HostError(`No shell on the host of node ${broker}: No route to host.`)
       return world.disksOf(broker).find((disk) => `${own}/`.startsWith(`${disk.path}/`))
     }
     const real = (path: string): string => {

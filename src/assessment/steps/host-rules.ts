@@ -82,7 +82,8 @@ export function questionAbout(
   return isAnswered || world.hosts.get(id)?.state === 'up' ? null : { action, partitions: [] }
 }
 
-function nodeOf(world: World, broker: number): { readonly broker: number; readonly isController?: true } {
+/** The fields with which an action names its node, so that `nodeText` can tell a controller from a broker. */
+export function nodeOf(world: World, broker: number): { readonly broker: number; readonly isController?: true } {
   return { broker, ...(isController(world, broker) && { isController: true }) }
 }
 

@@ -2,6 +2,7 @@ import { controllersBesideQuorum, nodeStateOf, nodeStatesOf, nodesOnHosts } from
 import { begunRestartHold, restartHoldId } from '../../incident/nodes/restart-holds.js'
 import { hasMajorityRunning, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout, isCountedOn } from '../../kafka/cluster/snapshot.js'
+import { nodeOf } from './host-rules.js'
 import { saveFromBrokers } from './save-rules.js'
 import type { ProposedStep } from './step.js'
 import { outageOfStop } from './stop-outage.js'
@@ -50,7 +51,7 @@ export function holdOf(world: World, broker: number, awaitsQuorum = false): Prop
     ...(awaitsQuorum && { awaitsQuorum }),
   }
   return {
-    action: { kind: 'stop', broker, cause: 'restarts', endangered, outage, ...why },
+    action: { kind: 'stop', ...nodeOf(world, broker), cause: 'restarts', endangered, outage, ...why },
     partitions: [],
     ...(hang && { accept: ['killHung'] }),
   }

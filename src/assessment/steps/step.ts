@@ -207,6 +207,8 @@ export type Action =
     }
   | {
       readonly kind: 'stop'
+      /** Set if the node is a dedicated controller. */
+      readonly isController?: true
       readonly broker: number
       readonly cause: StopCause
       /**

@@ -1,16 +1,14 @@
 import { restartsText } from '../../kafka/cluster/supervised-node.js'
 import { brokerList, offsetsText } from '../../lib/text/wording.js'
 import { KILL_AFTER_SECONDS } from './step.js'
-import type { ActionOf, Words } from './words.js'
+import { type ActionOf, nodeText, type Words } from './words.js'
 
-export function stopWords(
-  { broker, cause, endangered, restarts, hang, awaitsQuorum, hasFailedAgain, quorumReason }: ActionOf<'stop'>,
-  names: string,
-): Words {
+export function stopWords(action: ActionOf<'stop'>, names: string): Words {
+  const { broker, cause, endangered, restarts, hang, awaitsQuorum, hasFailedAgain, quorumReason } = action
   if (quorumReason !== undefined) return { title: `Stop node ${broker}.`, reason: quorumReason }
   if (hang !== undefined) {
     return {
-      title: `Stop broker ${broker}, because it hangs.`,
+      title: `Stop ${nodeText(action)}, because it hangs.`,
       reason: `${hang} Its disks can be read, and a new process can start, only once it has stopped. If SIGTERM has not stopped it after ${KILL_AFTER_SECONDS} s, it needs SIGKILL.`,
     }
   }

@@ -24,7 +24,9 @@ import {
   knownStartFaults,
   manualFixBeforeStart,
   nextRemedyOf,
-  stoppedControllerOf, questionAbout } from './host-rules.js'
+  questionAbout,
+  stoppedControllerOf,
+} from './host-rules.js'
 import { stallText } from './quorum-text.js'
 import { rebuildSteps } from './rebuild-rules.js'
 import { stopNodesForQuorum } from './restart-rules.js'

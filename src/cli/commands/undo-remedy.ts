@@ -37,9 +37,9 @@ export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (conte
     for (const { journal, changes, wasInterrupted } of parts) {
       const { broker } = journal
       if (wasInterrupted)
-        output.note(`The remedy was interrupted. Its unfinished files are removed, and broker ${broker} is released.`)
+        output.note(`The remedy was interrupted. Its unfinished files are removed, and node ${broker} is released.`)
       if (changes.length > 0)
-        output.note(`The undo makes these changes on broker ${broker}, which bring the faults back:`)
+        output.note(`The undo makes these changes on node ${broker}, which bring the faults back:`)
       const table = documentText(changesTable(changes, undoWords), { width: output.columns, all: options.all === true })
       for (const line of table) output.note(typeof line === 'string' ? line : line.text)
     }

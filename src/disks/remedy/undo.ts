@@ -41,7 +41,7 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
     const kept = asideFolder(journal, dir)
     throw new RefusedError(
       'step',
-      `Broker ${broker} has run since the remedy, so an undo could lose records. What was moved is in ${kept}.`,
+      `Node ${broker} has run since the remedy, so an undo could lose records. What was moved is in ${kept}.`,
     )
   }
   // The folders of moved files are not under a hold, so `throughHold` would misread a meta.properties in them.

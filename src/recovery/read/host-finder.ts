@@ -112,7 +112,7 @@ export class HostFinder {
     const { identity = null } = candidate ?? {}
     const problem = identity === null || identity.kind === 'own' ? 'It has not answered.' : identity.problem
     const tried = candidate === null ? '' : ` Its last known host, ${candidate.host}, is not used. ${problem}`
-    const line = `The host name of broker ${broker} is not known: give --broker-endpoint ${broker}=HOST:PORT.${tried}`
+    const line = `The host name of node ${broker} is not known: give --broker-endpoint ${broker}=HOST:PORT.${tried}`
     if (!this.#noted.has(line)) this.hosts.note(line)
     this.#noted.add(line)
     return null

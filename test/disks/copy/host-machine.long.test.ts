@@ -32,7 +32,7 @@ describe.runIf(process.platform === 'linux').each(PREFIXES)('an interrupted copy
       (result) => outcomes(result)[0] === 'copied',
       (error: Error) => {
         expect(error).toBeInstanceOf(HostError)
-        expect(error.message).toMatch(/^[^\n]*host of broker 2[^\n]*$/)
+        expect(error.message).toMatch(/^[^\n]*host of node 2[^\n]*$/)
         return false
       },
     )

@@ -101,7 +101,7 @@ describe.runIf(process.platform === 'linux')('a copy to a host', () => {
       renameSync(join(target, META), join(target, HELD))
       const undo = (...words: string[]) => runInProcess(['kafka-recovery', 'undo-copy', folder, '--yes', ...words])
       const reach = ['--host-prefix', 'env', '--host-log-dirs', target]
-      await expect(undo()).rejects.toThrow(/broker 2 cannot be reached: give --host-prefix/)
+      await expect(undo()).rejects.toThrow(/node 2 cannot be reached: give --host-prefix/)
       await expect(undo(...reach, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
       expect(await undo(...reach)).toMatchObject({
         exit: 0,

@@ -354,7 +354,7 @@ describe('the state of the disks', () => {
   test('is asked for where the host does not answer, and the recovery goes on from the answer', async () => {
     const { run, open } = await onHosts(OUTAGE, ['sh', '-c', 'echo "No route to host" >&2; exit 255'])
     const said = unwrapped((await run('recover', '--yes')).stdout)
-    expect(said).toMatch(/No shell on the host of broker 1: No route to host\..* needs your answer/)
+    expect(said).toMatch(/No shell on the host of node 1: No route to host\..* needs your answer/)
     await run('declare', '--broker', '1', '--disks', 'intact')
     await run('recover', '--yes')
     expect(await open()).toEqual(['start-1'])

@@ -47,7 +47,7 @@ describe.runIf(process.platform === 'linux').each([
     const { dir, undo } = await remediedDisk()
     writeFileSync(join(dir, HIGH_WATERMARKS), checkpoint('t 0 9'))
     const before = tree(dir)
-    await expect(undo()).rejects.toThrow('Broker 1 has run since the remedy')
+    await expect(undo()).rejects.toThrow('Node 1 has run since the remedy')
     expect(tree(dir)).toEqual(before)
   })
 })

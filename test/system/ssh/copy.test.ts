@@ -26,7 +26,7 @@ it.each([
     isCut = process.kill(Number(readFileSync(join(root, `ssh-${broker}`), 'utf8')), 'SIGKILL')
   }
   await expect(copyLogs(betweenHosts(request, hostsBehind(noting).disks()), { onProgress })).rejects.toThrow(
-    `The connection to the host of broker ${broker} was lost`,
+    `The connection to the host of node ${broker} was lost`,
   )
   await expect.poll(() => existsSync(join(target, 'meta.properties')), { timeout: 30_000 }).toBe(true)
   expect(contents(target)).toMatchObject(old)

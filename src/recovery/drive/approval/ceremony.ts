@@ -94,7 +94,7 @@ export function stepConfirmationPhrase(
   // producers have already sent the records again, for example.
   if ((!isRisky(forecast) && !isRepeated) || replay?.records === 0) return null
   if (kind === 'stop' || kind === 'start')
-    return `${command?.name ?? kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
+    return `${command?.name ?? kind} ${nodeText(step.action)}${isRepeated ? ' again' : ''}`
   if (kind === 'restoreQuorum') return `start node ${step.broker}${isRepeated ? ' again' : ''}`
   if (kind === 'rebuildQuorum') return `rebuild on node ${step.broker}`
   if (kind === 'remedy') return `remedy ${nodeText(step.action)}`

@@ -72,7 +72,7 @@ export function undoRemedyStep(
   parts: readonly RemedyToUndo[],
 ): NamedStep<{ readonly problem: string | null; readonly text: string }> {
   return {
-    write: { refused, phrase: `undo ${parts.flatMap(({ changes }) => changes).length} broker ${broker}` },
+    write: { refused, phrase: `undo ${parts.flatMap(({ changes }) => changes).length} node ${broker}` },
     async perform() {
       const texts: string[] = []
       for (const part of parts) {
@@ -89,7 +89,7 @@ async function undoAndRecord(stores: IncidentStores, disks: Disks, { journal, ch
   const { clusterId, broker, faults } = journal
   const problem = await undoRemedy(disks, journal)
   const at = new Date()
-  const text = problem === null ? `Undid ${counted(changes.length, 'change')} on broker ${broker}.` : `${problem}.`
+  const text = problem === null ? `Undid ${counted(changes.length, 'change')} on node ${broker}.` : `${problem}.`
   const step = { id: `undo-${at.getTime()}`, kind: 'undoRemedy', title: text, reason: '', broker, partitions: [] }
   if ((await stores.progress.load(clusterId)).id !== null) {
     await record(
