@@ -219,18 +219,23 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
       }
     case 'forked': {
       const best = nodes.filter(({ standing }) => standing === 'best')
-      const parted = nodes.flatMap(({ id, partsAt, standing }) =>
-        partsAt === undefined
-          ? []
-          : `The copy of node ${id} parts from it at offset ${count(partsAt)}${standing === 'fork' ? ', and has topics that it lacks' : ''}.`,
-      )
+      const parted = nodes.flatMap(({ id, partsAt, standing }) => {
+        const how = partsAt === undefined ? 'has other voters' : `parts from it at offset ${count(partsAt)}`
+        if (standing === 'fork') return `The copy of node ${id} ${how}, and may have topics that it lacks.`
+        return partsAt === undefined ? [] : `The copy of node ${id} ${how}.`
+      })
+      const damaged = nodes.filter(({ standing, log }) => standing === 'fork' && log?.isDamaged)
+      const repair =
+        damaged.length === 0
+          ? ''
+          : ` The copy of ${names(damaged)} is damaged, so to keep that history, put a backup of it in its place. ${save}`
       const longer = unusableLongerCopies(nodes).map(
         ({ id, log }) =>
           `The copy of node ${id} goes beyond it, to offset ${count(log?.offset ?? 0)}, but ${log?.isDamaged ? 'is damaged' : 'has no meta.properties beside it'}. To keep those changes, repair it.`,
       )
       return {
         title: 'Choose which history of the metadata to keep.',
-        reason: `The best copy of the metadata log is that of ${names(best)}. ${[...parted, ...longer].join(' ')} Start no node. On each node whose history you give up, stop Kafka, and move __cluster_metadata-0 out of the log directories. Then run this again.`,
+        reason: `The best copy of the metadata log is that of ${names(best)}. ${[...parted, ...longer].join(' ')} Start no node. On each node whose history you give up, stop Kafka, and move __cluster_metadata-0 out of the log directories. Then run this again.${repair}`,
       }
     }
     case 'tooFewVoters':

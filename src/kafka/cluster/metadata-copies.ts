@@ -115,7 +115,18 @@ export function hasRivalVoters(
   return !isListed || (own?.length === 1 && voters.length > 1)
 }
 
-/** How a copy relates to the best one, whose cluster has these voters. */
+/** Whether all topics of a copy are known, and the other log has them too. Any topic may lie behind a damaged batch. */
+function isCoveredBy({ isWhole, log }: MetadataCopy, other: MetadataLineage): boolean {
+  return isWhole && log.topics !== null && other.topics !== null && !hasTopicsBeyond(log, other)
+}
+
+/**
+ * How a copy relates to the best one, whose cluster has these voters.
+ *
+ * The steps move a rival's copy out, so it must be proven to have no topic of its own. Example: two voters were formatted
+ * again and have elected each other, and the third has a damaged batch. The empty history is then the only whole one, and
+ * so the best. The third voter's copy is a fork, even if the damage comes before its first topic.
+ */
 export function standingOf(
   copy: MetadataCopy,
   best: MetadataCopy,
@@ -124,8 +135,10 @@ export function standingOf(
   if (copy.id === best.id) return { standing: 'best' }
   const parting = partingOf(copy.log, best.log)
   const where = parting === null ? {} : { partsAt: parting.offset }
-  if (copy.isWhole && wouldLoseTopics(copy, best)) return { ...where, standing: 'fork' }
-  const isOther = parting !== null && (parting.isForeign || (copy.isWhole && byLogEnd(copy.log.end, best.log.end) > 0))
+  const isLonger = byLogEnd(copy.log.end, best.log.end) > 0
+  const isOther = parting !== null && (parting.isForeign || (copy.isWhole && isLonger))
   const isRival = isOther || (copy.isController && hasRivalVoters(copy, copy.log.voters, voters))
+  const mayHaveOwnTopics = (parting !== null || isLonger) && !isCoveredBy(copy, best.log)
+  if (isRival ? mayHaveOwnTopics : wouldLoseTopics(copy, best)) return { ...where, standing: 'fork' }
   return { ...where, ...(isRival && { standing: 'rival' }) }
 }

@@ -42,7 +42,7 @@ export interface NodeOnHost {
    * How its copy compares with those of all nodes. Absent: it is a prefix of the best one, or there is none.
    * - best: the cluster should go on from it.
    * - rival: it has another history or voter set, and no topic of its own. Its node must not start with it.
-   * - fork: it has another history, with topics that the best one lacks. Only the operator can choose.
+   * - fork: it has another history, which may have topics that the best one lacks. Only the operator can choose.
    */
   readonly standing?: 'best' | 'rival' | 'fork'
   /** The offset from which its copy differs from the best one. */

@@ -70,3 +70,21 @@ test("a broker's copy from before a restore does not replace the controllers' fo
   const [before, after] = [copy(1, [FIRST, [2, 60], [7, 90]], 'a'), copy(101, [FIRST, [2, 70, 55]], 'a')]
   expect(compared(before, after)).toBe('1 rival at 40, 101 best')
 })
+
+const damaged = (one: MetadataCopy): MetadataCopy => ({ ...one, isWhole: false })
+const undecodable = (one: MetadataCopy): MetadataCopy => ({ ...one, log: { ...one.log, topics: null } })
+const FORMATTED = copy(101, [[1, 500, 77]], '')
+
+test.each<[string, MetadataCopy, MetadataCopy]>([
+  ['is damaged after a topic', FORMATTED, damaged(copy(103, [FIRST], 'a'))],
+  ['is damaged before its first topic', FORMATTED, damaged(copy(103, [FIRST], ''))],
+  ['has a topic record that cannot be decoded', FORMATTED, undecodable(copy(103, [FIRST], 'a'))],
+  ['cannot be compared with the topics of the best copy', undecodable(FORMATTED), copy(103, [FIRST], 'a')],
+])('another history is a fork, and no rival, if it %s', (_, best, other) => {
+  expect(compared(best, other)).toBe('101 best, 103 fork at 0')
+})
+
+test('a damaged copy with other voters is a rival only if it is a prefix of the best one', () => {
+  const [shorter, longer] = [damaged(copy(102, [[1, 30]], 'a')), damaged(copy(103, [FIRST, [2, 90]], 'ab'))]
+  expect(compared(copy(101, [FIRST], 'a', [101]), shorter, longer)).toBe('101 best, 102 rival, 103 fork')
+})
