@@ -20,6 +20,9 @@ type Restore = Action & { readonly kind: 'restoreQuorum' }
 const REBUILD_OFFER =
   ' If voters are lost for good, recover can rebuild the quorum. It needs a --host-prefix that reaches a controller, and each broker or its --metadata-copy.'
 
+const MOVED_STATIC_QUORUM =
+  " The exception is a static quorum that already works at new addresses: put them in each broker's controller.quorum.voters, stop all brokers, and run this again."
+
 /** Returns "node 1 as a controller only" or "nodes 1, 2 as controllers only". */
 export function asControllersOnlyText(ids: readonly number[]): string {
   return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
@@ -37,6 +40,7 @@ export function quorumStepTitleAndReason({
 }: Restore): Words {
   const keep =
     survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
+  const unlessMoved = survivors.length === 0 ? '' : MOVED_STATIC_QUORUM
   if (start !== undefined) return startWords(start)
   if (held !== undefined) {
     const { title, reason } = blockedQuorumRestoreWords(held)
@@ -52,7 +56,7 @@ export function quorumStepTitleAndReason({
       title: isZookeeper
         ? 'Start a majority of the ZooKeeper servers. If they run, check that they do not hang, and that the brokers reach them.'
         : 'Bring the controller quorum back.',
-      reason: `${asSentence(problem)}${keep}${isZookeeper ? '' : REBUILD_OFFER}`,
+      reason: `${asSentence(problem)}${keep}${isZookeeper ? '' : unlessMoved + REBUILD_OFFER}`,
     }
   const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
   return {

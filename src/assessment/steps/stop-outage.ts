@@ -17,6 +17,16 @@ export function outageOfStop(world: World, broker: number, isUrgent: boolean): S
   return withEffectsDecided(world.reading, broker, { offline: [], unwritable: [], minIsrUnknown: states })
 }
 
+/** What the stop of a broker costs while the brokers reach no quorum, so that no leader moves and no ISR shrinks. */
+export function outageWithoutQuorum(world: World, broker: number): StopOutage {
+  const served = onlinePartitionsOf(world, broker)
+  return {
+    offline: served.filter(({ leader }) => leader === broker),
+    unwritable: served.filter(({ leader, isr }) => leader !== broker && isr.includes(broker)),
+    minIsrUnknown: [],
+  }
+}
+
 /** Works out the effect on the partitions in `minIsrUnknown`, if the reading has the configurations of their topics. */
 export function withEffectsDecided(reading: Reading, broker: number, outage: StopOutage): StopOutage {
   const byEffect = groupBy(outage.minIsrUnknown, (state) => effectOn(reading, state, broker))

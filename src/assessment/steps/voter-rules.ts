@@ -1,5 +1,4 @@
-import { nodeStateOf, SILENCE_MS } from '../../incident/nodes/node-state.js'
-import { lastStopOrStartOf } from '../../incident/nodes/restart-holds.js'
+import { nodeStateOf } from '../../incident/nodes/node-state.js'
 import type { StepResult } from '../../incident/state/record.js'
 import { isRemediable, type StartFault } from '../../incident/state/start-faults.js'
 import {
@@ -16,6 +15,7 @@ import {
   isUnread,
   majorityOf,
   type NodeOnHost,
+  strandedBesideQuorum,
   unusableLongerCopies,
 } from '../../kafka/cluster/nodes.js'
 import {
@@ -32,6 +32,7 @@ import { rebuildSteps } from './rebuild-rules.js'
 import { stopNodesForQuorum } from './restart-rules.js'
 import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { type ProposedStep, type QuorumRestoreBlocker, STALLED_QUORUM_KEY, stepKey } from './step.js'
+import { stopStrandedBrokers } from './stranded-rules.js'
 import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
 
 /** The faults of a metadata directory that also keep a controller from starting. Faults of partition logs do not. */
@@ -135,6 +136,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     action: { kind: 'wait', until: 'fenced', broker: null, ...(problem && { problem }) },
     partitions: [],
   }
+  if (strandedBesideQuorum(nodes).length > 0) return [wait]
   // Enough voters run, but a running broker still reports no quorum. If a step has started a voter, wait for the quorum
   // to form. Otherwise the hosts show no cause, so no step is proposed here.
   if (world.reading.snapshot.brokers.some(({ state }) => state === 'up'))
@@ -142,31 +144,6 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   const isElected = (hasMajorityRunning(found) && problem === undefined) || atWork !== undefined
   return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
 }
-
-/**
- * Stops the brokers that only a restart can lead to the running `voters`. A broker keeps the controllers' addresses with
- * which it started, and nothing shows whether those include the new ones, so it first gets time to find the quorum.
- * It keeps serving until the settings name a voter, because its next start would fail.
- *
- * All of them stop before any starts. The quorum has fenced them without their knowing, so a restarted broker could
- * become the leader of a partition that another one still leads.
- */
-function stopStrandedBrokers(
-  world: World,
-  nodes: readonly NodeOnHost[],
-  voters: readonly NodeOnHost[],
-): ProposedStep[] {
-  const hasRunLongEnough = ({ id }: NodeOnHost): boolean => {
-    const startedAt = lastStopOrStartOf(world.incident.progress, id)?.at.getTime() ?? Number.NEGATIVE_INFINITY
-    return world.isForecast || world.reading.snapshot.readAt.getTime() - startedAt >= SILENCE_MS
-  }
-  const isDue =
-    !isStalled(nodes) && voters.some((node) => node.controller?.isBootstrap) && voters.every(hasRunLongEnough)
-  return isDue ? stopNodesForQuorum(world, nodes.filter(isStranded), () => STRANDED_REASON) : []
-}
-
-const STRANDED_REASON =
-  'It looks for the controllers at their former addresses until it is restarted. Its partitions are offline until later steps start the brokers again.'
 
 /** A voter as the rules for disks take it. Undefined for a dedicated controller that is not known to be stopped. */
 function disksOf(world: World, node: NodeOnHost): BrokerWithDisks | undefined {

@@ -8,6 +8,7 @@ export interface NodeLists {
   readonly restartingBrokers?: readonly number[]
   readonly ranAfter?: readonly { readonly broker: number; readonly at: Date }[]
   readonly silent: readonly { readonly broker: number; readonly since: Date }[]
+  readonly stranded?: readonly { readonly broker: number; readonly since: Date }[]
   readonly voters?: readonly (Voter & { readonly id: number })[]
   readonly formerVoters?: readonly Pick<VoterEntry, 'id' | 'listeners'>[]
   readonly holds?: readonly (Hold & { readonly broker: number })[]
@@ -19,6 +20,7 @@ export function withNodeLists<T extends NodeRecords>(progress: T): Omit<T, 'node
     truncatedBrokers: nodesWith(progress, 'hasTruncated'),
     restartingBrokers: nodesWith(progress, 'isRoutineRestart'),
     ranAfter: nodes.flatMap(({ id, ranAfter }) => (ranAfter ? { broker: id, at: ranAfter } : [])),
+    stranded: nodes.flatMap(({ id, strandedSince }) => (strandedSince ? { broker: id, since: strandedSince } : [])),
     voters: nodes.flatMap(({ id, voter }) => (voter ? { id, ...voter } : [])),
     formerVoters: nodes.flatMap(({ id, formerVoter }) => (formerVoter ? { id, ...formerVoter } : [])),
     holds: nodes.flatMap(({ id, hold }) => (hold ? { broker: id, ...hold } : [])),
@@ -38,6 +40,7 @@ export function withNodeRecords<T extends NodeLists>(stored: T): Omit<T, keyof N
     restartingBrokers = [],
     ranAfter = [],
     silent,
+    stranded = [],
     voters = [],
     formerVoters = [],
     holds = [],
@@ -46,11 +49,12 @@ export function withNodeRecords<T extends NodeLists>(stored: T): Omit<T, keyof N
   const voterOf = new Map(voters.map(({ id, ...voter }) => [id, voter]))
   const formerOf = new Map(formerVoters.map(({ id, ...former }) => [id, former]))
   const holdOf = new Map(holds.map(({ broker, ...hold }) => [broker, hold]))
-  const ids = [...ranAfter, ...silent, ...holds]
+  const ids = [...ranAfter, ...silent, ...stranded, ...holds]
     .map(({ broker }) => broker)
     .concat(unreadBrokers, truncatedBrokers, restartingBrokers, [...voterOf.keys(), ...formerOf.keys()])
   const nodes = changedNodes({ nodes: [] }, ids, ({ id }) => ({
     silentSince: silent.find(({ broker }) => broker === id)?.since,
+    strandedSince: stranded.find(({ broker }) => broker === id)?.since,
     ranAfter: ranAfter.find(({ broker }) => broker === id)?.at,
     isUnread: unreadBrokers.includes(id),
     hasTruncated: truncatedBrokers.includes(id),

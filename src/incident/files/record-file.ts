@@ -141,6 +141,7 @@ const progressFields = {
   ranAfter: z.array(z.object({ broker: z.int(), at: date })).exactOptional(),
   copies: z.array(copy).exactOptional(),
   silent: z.array(z.object({ broker: z.int(), since: date })),
+  stranded: z.array(z.object({ broker: z.int(), since: date })).exactOptional(),
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
   repairs: z
     .array(

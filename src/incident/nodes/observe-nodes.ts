@@ -1,3 +1,4 @@
+import { strandedBesideQuorum } from '../../kafka/cluster/nodes.js'
 import { type ClusterSnapshot, isCaughtUpVoter, isCountedOn } from '../../kafka/cluster/snapshot.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import type { AdvisedNodes } from '../state/event.js'
@@ -24,16 +25,18 @@ export function votersShownBy({ nodes, quorum }: Pick<ClusterSnapshot, 'nodes' |
   return (onHosts.length > 0 ? onHosts : quorum?.voters)?.map(({ id }) => id)
 }
 
-/** What a view shows of the processes on the brokers' hosts: their votes, and whether protective stops hold. */
+/** What a reading shows of the nodes' processes: whether they vote or find the quorum, and whether protective stops hold. */
 export function observeNodes(progress: Progress, reading: Reading, at: Date): NodeRecord[] {
   const known = votersShownBy(reading.snapshot) ?? nodesWith(progress, 'voter')
   const voters = known.length > 0 ? known : (reading.configuredVoters ?? []).map(({ id }) => id)
-  return changedNodes(progress, voters, (node) => {
+  const stranded = strandedBesideQuorum(reading.snapshot.nodes ?? []).map(({ id }) => id)
+  return changedNodes(progress, [...voters, ...stranded], (node) => {
     const isAskedToStart = node.id === brokerAskedToStart(progress)
     const voter = voters.includes(node.id) ? observeVoter(node, reading, isAskedToStart, at) : undefined
     const hasRejoined = isCaughtUpVoter(node.id, reading.snapshot) && reading.snapshot.nodes === undefined
     return {
       voter,
+      strandedSince: stranded.includes(node.id) && (node.strandedSince ?? at),
       formerVoter: !hasRejoined && node.formerVoter,
       hold: observeHold(node, reading, isAskedToStart, at),
     }

@@ -42,6 +42,7 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
     partitions: finished.partitions.map((watched) => inheritedPartition(watched, missingFolders)),
     nodes: changedNodes(finished, [], ({ id }) => ({
       silentSince: undefined,
+      strandedSince: undefined,
       hold: undefined,
       isRoutineRestart: false,
       ...(!isStillAway(id) && { isUnread: false, hasTruncated: false }),

@@ -5,6 +5,8 @@ export interface NodeRecord {
   readonly id: number
   /** Since when it leaves requests unanswered, although it is counted on or its process runs. */
   readonly silentSince?: Date
+  /** Since when it is seen to serve with the controllers' former addresses, beside a working quorum. */
+  readonly strandedSince?: Date
   /** It has run again in this incident, so an inspection that was made up to this time is outdated. */
   readonly ranAfter?: Date
   /** It was unavailable and its disks were never read, so what it had not replicated is unknown. */

@@ -98,6 +98,11 @@ export function isStranded({ process, controller, hasOnlyFormerAddresses }: Node
   return process === 'serving' && controller === undefined && hasOnlyFormerAddresses === true
 }
 
+/** The stranded brokers, while there is a working quorum that they could find. */
+export function strandedBesideQuorum(nodes: readonly NodeOnHost[]): NodeOnHost[] {
+  return hasMajorityRunning(nodes) && !isStalled(nodes) ? nodes.filter(isStranded) : []
+}
+
 /** The node once its metadata log is moved out. */
 export function withoutMetadata({ standing: _, partsAt: __, ...node }: NodeOnHost): NodeOnHost {
   return { ...node, log: null, isCurrent: false, problem: null }

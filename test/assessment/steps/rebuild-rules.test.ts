@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest'
+import { quorumStepTitleAndReason } from '../../../src/assessment/steps/quorum-text.js'
 import { quorumRecoverySteps } from '../../../src/assessment/steps/voter-rules.js'
 import { worldOf } from '../../../src/assessment/steps/world.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import { observeNodes } from '../../../src/incident/nodes/observe-nodes.js'
 import { NO_PROGRESS } from '../../../src/incident/state/record.js'
 import type { ControllerOnHost, NodeOnHost } from '../../../src/kafka/cluster/nodes.js'
-import { snapshotOf } from '../repair/night.js'
+import { partition, snapshotOf } from '../repair/night.js'
 import { observedNight } from '../repair/night-guide.js'
 
 const listener = { name: 'CONTROLLER', host: 'new', port: 9093 }
@@ -86,8 +88,6 @@ test.each<[string, NodeOnHost[], string | undefined]>([
     [node(1, RIVAL), node(101, RIVAL), node(102, RIVAL), node(103, { standing: 'best' })],
     'stop 1',
   ],
-  ['need the stop of a broker that has their former addresses', [stranded, rebuilt({ isBootstrap: true })], 'stop 1'],
-  ['leave that broker running until its settings name them', [stranded, rebuilt({})], undefined],
 ])('voters with whole logs %s', (_, nodes, expected) => {
   const { reading } = observedNight(
     snapshotOf({
@@ -100,4 +100,50 @@ test.each<[string, NodeOnHost[], string | undefined]>([
   )
   const [step] = quorumRecoverySteps(worldOf(reading, { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS }), nodes)
   expect(step && [step.action.kind, 'broker' in step.action ? step.action.broker : []].flat().join(' ')).toBe(expected)
+})
+
+const LED = partition({ leader: 1, isr: [1, 2] })
+const FOLLOWED = partition({ partition: 1, leader: 2, isr: [1, 2] })
+
+/** The first step after these readings of broker 1 and a controller that no step has started. */
+function stepAfter(...readings: readonly (readonly [seconds: number, controller: NodeOnHost])[]) {
+  let progress = NO_PROGRESS
+  const steps = readings.map(([seconds, controller]) => {
+    const nodes = [stranded, controller]
+    const { reading } = observedNight({ ...snapshotOf({ partitions: [LED, FOLLOWED], at: seconds * 1000 }), nodes }, [])
+    progress = { ...progress, nodes: observeNodes(progress, reading, reading.snapshot.readAt) }
+    return quorumRecoverySteps(worldOf(reading, { remembered: NOTHING_REMEMBERED, progress }), nodes)[0]
+  })
+  return steps.at(-1)?.action
+}
+
+const FOUND = rebuilt({ isBootstrap: true })
+const WAIT = { kind: 'wait', problem: expect.stringContaining('only former addresses') }
+
+test('a broker with former addresses gets 30 s beside a working quorum, also one that was started by hand', () => {
+  expect(stepAfter([0, FOUND])).toMatchObject(WAIT)
+  expect(stepAfter([0, FOUND], [29, FOUND])).toMatchObject(WAIT)
+  expect(stepAfter([0, FOUND], [10, { ...FOUND, process: 'stopped' }], [40, FOUND])).toMatchObject(WAIT)
+  expect(stepAfter([0, rebuilt({ isStalled: true })], [40, FOUND])).toMatchObject(WAIT)
+})
+
+test('a broker with former addresses keeps running until its settings name a voter', () => {
+  expect(stepAfter([0, rebuilt({})], [30, rebuilt({})])).toMatchObject(WAIT)
+})
+
+test('the stop of a broker with former addresses names what it leads as offline, and what it follows as unwritable', () => {
+  const outage = { offline: [LED], unwritable: [FOLLOWED] }
+  expect(stepAfter([0, FOUND], [30, FOUND])).toMatchObject({ kind: 'stop', broker: 1, outage })
+})
+
+test('the advice against a restart names its exception, a static quorum at new addresses', () => {
+  const action = {
+    kind: 'restoreQuorum',
+    problem: 'no quorum',
+    controllerOnly: [],
+    others: [],
+    survivors: [1],
+  } as const
+  expect(quorumStepTitleAndReason(action).reason).toMatch(/Do not restart broker 1.+new addresses.+stop all brokers/)
+  expect(quorumStepTitleAndReason({ ...action, isZookeeper: true }).reason).not.toContain('new addresses')
 })

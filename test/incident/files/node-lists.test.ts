@@ -12,11 +12,12 @@ test('the lists that releases store by broker survive a reading and a writing, a
     restartingBrokers: [3],
     ranAfter: [{ broker: 4, at }],
     silent: [{ broker: 5, since: at }],
+    stranded: [{ broker: 8, since: at }],
     voters: [{ id: 0, isAsked: true, aloneSince: at }, { id: 6 }],
     holds: [{ broker: 7, quietSince: null, offset: 0, returns: 0 }],
   }
   const stored = { format, clusterId, ...incident, earlier: [incident] }
   const { value } = progressOf(Buffer.from(JSON.stringify(stored)))!
-  expect(value.nodes.map(({ id }) => id)).toEqual([0, 1, 2, 3, 4, 5, 6, 7])
+  expect(value.nodes.map(({ id }) => id)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8])
   expect(JSON.parse(progressText('id', value))).toEqual(stored)
 })

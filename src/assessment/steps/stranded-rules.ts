@@ -1,0 +1,37 @@
+import { SILENCE_MS } from '../../incident/nodes/node-state.js'
+import { nodeRecordOf } from '../../incident/state/node-records.js'
+import { type NodeOnHost, strandedBesideQuorum } from '../../kafka/cluster/nodes.js'
+import { stopNodesForQuorum } from './restart-rules.js'
+import type { ProposedStep } from './step.js'
+import { outageWithoutQuorum } from './stop-outage.js'
+import type { World } from './world.js'
+
+const REASON =
+  'It looks for the controllers at their former addresses until it is restarted. Its partitions are offline until later steps start the brokers again.'
+
+/**
+ * Stops the brokers that only a restart can lead to the running `voters`. A broker keeps the controllers' addresses with
+ * which it started, and nothing shows whether those include the new ones. So it first gets time to find the quorum,
+ * counted from the first reading that shows it stranded beside that quorum. It also keeps serving until the settings
+ * name a voter, because its next start would fail.
+ *
+ * All of them stop before any starts. The quorum has fenced them without their knowing, so a restarted broker could
+ * become the leader of a partition that another one still leads.
+ */
+export function stopStrandedBrokers(
+  world: World,
+  nodes: readonly NodeOnHost[],
+  voters: readonly NodeOnHost[],
+): ProposedStep[] {
+  const { readAt } = world.reading.snapshot
+  const hasHadTime = ({ id }: NodeOnHost): boolean => {
+    const { strandedSince = readAt } = nodeRecordOf(world.incident.progress, id)
+    return world.isForecast || readAt.getTime() - strandedSince.getTime() >= SILENCE_MS
+  }
+  const stranded = strandedBesideQuorum(nodes)
+  if (!voters.some((node) => node.controller?.isBootstrap) || !stranded.every(hasHadTime)) return []
+  return stopNodesForQuorum(world, stranded, () => REASON).map(({ action, ...step }) => ({
+    ...step,
+    action: action.kind === 'stop' ? { ...action, outage: outageWithoutQuorum(world, action.broker) } : action,
+  }))
+}
