@@ -27,6 +27,11 @@ export function prefixSupervisor(settings: HostSettings | null): Supervisor {
   }
 }
 
+/** Says that a node's host name is missing, and how to give it. The caller ends the sentence. */
+export function unknownHostText(node: number): string {
+  return `The host name of node ${node} is not known: give --broker-endpoint ${node}=HOST:PORT`
+}
+
 /** The settings with the node's id and host in place of {broker} and {host}. @throws HostError */
 export function filledSettings(settings: HostSettings | null, { broker, host }: NodeAddress): HostSettings {
   if (settings === null) {
@@ -35,9 +40,7 @@ export function filledSettings(settings: HostSettings | null, { broker, host }: 
   const fill = (text: string): string =>
     text.replaceAll('{broker}', String(broker)).replaceAll('{host}', () => {
       if (host !== null && SAFE_HOST.test(host)) return host
-      throw new HostError(
-        `The host name of node ${broker} is not known: give --broker-endpoint ${broker}=HOST:PORT, or write the name in place of {host}.`,
-      )
+      throw new HostError(`${unknownHostText(broker)}, or write the name in place of {host}.`)
     })
   const entries = Object.entries(settings)
   const filled = entries.map(([key, value]) => [key, typeof value === 'string' ? fill(value) : value.map(fill)])

@@ -2,6 +2,7 @@ import { SAFE_HOST } from '../../assessment/repair/repair-commands.js'
 import { readMetadataLog } from '../../disks/inspection/metadata-log.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import { knownAddresses, knownAddressesFile, rememberAddresses } from '../../hosts/known-addresses.js'
+import { unknownHostText } from '../../hosts/prefix.js'
 import { isOpen } from '../../incident/outcome/lifecycle.js'
 import type { Reading } from '../../incident/state/reading.js'
 import type { Progress } from '../../incident/state/record.js'
@@ -112,7 +113,7 @@ export class HostFinder {
     const { identity = null } = candidate ?? {}
     const problem = identity === null || identity.kind === 'own' ? 'It has not answered.' : identity.problem
     const tried = candidate === null ? '' : ` Its last known host, ${candidate.host}, is not used. ${problem}`
-    const line = `The host name of node ${broker} is not known: give --broker-endpoint ${broker}=HOST:PORT.${tried}`
+    const line = `${unknownHostText(broker)}.${tried}`
     if (!this.#noted.has(line)) this.hosts.note(line)
     this.#noted.add(line)
     return null
