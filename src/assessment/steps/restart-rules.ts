@@ -5,7 +5,7 @@ import { isBlackout, isCountedOn } from '../../kafka/cluster/snapshot.js'
 import { nodeOf } from './host-rules.js'
 import { saveFromBrokers } from './save-rules.js'
 import type { ProposedStep } from './step.js'
-import { outageOfStop } from './stop-outage.js'
+import { outageOfStop, outageWithoutQuorum } from './stop-outage.js'
 import type { World } from './world.js'
 
 /**
@@ -33,7 +33,8 @@ export function stopNodesForQuorum(
     if (!isRunning(node) || action.kind !== 'stop' || world.settled.has(restartHoldId(node.id))) return []
     const kill =
       node.process === 'controller' ? '' : ' Without a quorum a broker cannot finish its shutdown, so it may be killed.'
-    return { ...hold, action: { ...action, quorumReason: reasonOf(node) + kill } }
+    const outage = node.process === 'serving' ? outageWithoutQuorum(world, node.id) : action.outage
+    return { ...hold, action: { ...action, outage, quorumReason: reasonOf(node) + kill } }
   })
 }
 

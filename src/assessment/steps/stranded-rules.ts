@@ -1,9 +1,7 @@
-import { SILENCE_MS } from '../../incident/nodes/node-state.js'
-import { nodeRecordOf } from '../../incident/state/node-records.js'
+import { nodeStateOf, SILENCE_MS } from '../../incident/nodes/node-state.js'
 import { type NodeOnHost, strandedBesideQuorum } from '../../kafka/cluster/nodes.js'
 import { stopNodesForQuorum } from './restart-rules.js'
 import type { ProposedStep } from './step.js'
-import { outageWithoutQuorum } from './stop-outage.js'
 import type { World } from './world.js'
 
 const REASON =
@@ -25,13 +23,10 @@ export function stopStrandedBrokers(
 ): ProposedStep[] {
   const { readAt } = world.reading.snapshot
   const hasHadTime = ({ id }: NodeOnHost): boolean => {
-    const { strandedSince = readAt } = nodeRecordOf(world.incident.progress, id)
-    return world.isForecast || readAt.getTime() - strandedSince.getTime() >= SILENCE_MS
+    const since = nodeStateOf(world, id).strandedSince ?? readAt
+    return world.isForecast || readAt.getTime() - since.getTime() >= SILENCE_MS
   }
   const stranded = strandedBesideQuorum(nodes)
   if (!voters.some((node) => node.controller?.isBootstrap) || !stranded.every(hasHadTime)) return []
-  return stopNodesForQuorum(world, stranded, () => REASON).map(({ action, ...step }) => ({
-    ...step,
-    action: action.kind === 'stop' ? { ...action, outage: outageWithoutQuorum(world, action.broker) } : action,
-  }))
+  return stopNodesForQuorum(world, stranded, () => REASON)
 }

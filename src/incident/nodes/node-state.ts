@@ -47,8 +47,9 @@ export interface NodeState {
   readonly phase: NodePhase
   /** The time of the oldest evidence for the phase: the cluster snapshot, or an earlier answer of its host. */
   readonly seenAt: Date
-  /** These four are as in `NodeRecord`. */
+  /** These five are as in `NodeRecord`. */
   readonly silentSince: Date | null
+  readonly strandedSince: Date | null
   readonly ranAfter: Date | null
   readonly voter: Voter | null
   readonly hold: Hold | null
@@ -81,7 +82,8 @@ export function nodeStateOf(evidence: Evidence, id: number): NodeState {
     incident: { progress },
   } = evidence
   const supervised = reading.supervised?.get(id)
-  const { silentSince = null, ranAfter = null, voter = null, hold = null } = nodeRecordOf(progress, id)
+  const record = nodeRecordOf(progress, id)
+  const { silentSince = null, strandedSince = null, ranAfter = null, voter = null, hold = null } = record
   const hang = hangOf(reading, id, silentSince)
   const { readAt } = reading.snapshot
   const answeredAt = reading.supervisedAt?.get(id) ?? readAt
@@ -90,6 +92,7 @@ export function nodeStateOf(evidence: Evidence, id: number): NodeState {
     seenAt: new Date(Math.min(answeredAt.getTime(), readAt.getTime())),
     phase: hang === null ? phaseOf(evidence, id) : 'hung',
     silentSince,
+    strandedSince,
     ranAfter,
     voter,
     hold,
