@@ -26,7 +26,6 @@ import {
   type Action,
   brokerOfAction,
   holdsRestartingNode,
-  isPartOfLogCopy,
   isPrecaution,
   joinsWorkingQuorum,
   type LogDirChangedSinceLastRun,
@@ -35,8 +34,8 @@ import {
   type ProposedStep,
   type RecoveryAdvice,
   type Step,
-  stepKey,
 } from './step.js'
+import { isPartOfLogCopy, stepKey } from './step-key.js'
 import { stepTitleAndReason } from './text.js'
 import { STEP_TRAITS } from './traits.js'
 import { buildWorldInSlices, type LazyWorld, type World, worldOf } from './world.js'

@@ -20,7 +20,8 @@ import {
 import { lastKnownHostname } from './inspect-rules.js'
 import { STALE_CAUGHT_UP_MS } from './quorum-rules.js'
 import { holdOf, restartingNodesToHold } from './restart-rules.js'
-import { type ProposedStep, stepKey } from './step.js'
+import type { ProposedStep } from './step.js'
+import { stepKey } from './step-key.js'
 import { skippedStepBaseIds, type World } from './world.js'
 
 /**

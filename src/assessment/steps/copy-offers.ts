@@ -8,7 +8,7 @@ import {
   replicaOnBroker,
   replicasAndOldDisksBestFirst,
 } from './partition.js'
-import { LOG_COPY_STEP_KEYS } from './step.js'
+import { LOG_COPY_STEP_KEYS } from './step-key.js'
 import type { World } from './world.js'
 
 /** A possible log copy: an offline partition's best log is on a readable disk (`source`), and could replace one of `targets`. */

@@ -24,7 +24,8 @@ import {
   replicaOnBroker,
 } from './partition.js'
 import { eventsOfRebuild, nodeAfterRebuild } from './rebuild-effects.js'
-import { type AssignmentChange, type ProposedStep, type RecordsToSave, stepKey } from './step.js'
+import type { AssignmentChange, ProposedStep, RecordsToSave } from './step.js'
+import { stepKey } from './step-key.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 
 /**

@@ -15,7 +15,8 @@ import { areRolesOpen } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { neededDownOrFencedBrokers } from './path.js'
-import { type ProposedStep, stepKey } from './step.js'
+import type { ProposedStep } from './step.js'
+import { stepKey } from './step-key.js'
 import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
 
 /** Inspects stopped brokers and failed directories on their hosts, if those can be reached, before the operator is asked. */

@@ -1,7 +1,8 @@
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import type { StepSummary } from '../../incident/state/record.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { isPartOfLogCopy, leavesQuorumToOperator, type RecoveryAdvice, type Step } from './step.js'
+import { leavesQuorumToOperator, type RecoveryAdvice, type Step } from './step.js'
+import { isPartOfLogCopy } from './step-key.js'
 import { STEP_TRAITS, type StepPhase } from './traits.js'
 
 /** The phase of a step. It uses only the fields that the incident state stores, so a finished step keeps its phase. */

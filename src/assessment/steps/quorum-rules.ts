@@ -1,7 +1,8 @@
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { type Evidence, nodeStateOf, votersOf } from '../../incident/nodes/node-state.js'
 import { brokerAskedToStart } from '../../incident/state/record.js'
-import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep, stepKey } from './step.js'
+import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep } from './step.js'
+import { stepKey } from './step-key.js'
 import type { World } from './world.js'
 
 /** How each voter of the controller quorum runs: 'combined' with its broker, 'alone' as a controller only, or not at all. */

@@ -15,7 +15,8 @@ import {
   type UnsavedOffsets,
 } from './partition.js'
 import { exceedsShare, newestRecords, precautionBytesOf, precautionLimitText, precautionShareOf } from './precaution.js'
-import { brokerExaminedBy, type ProposedStep, type RecordsToSave, type StopCause, stepKey } from './step.js'
+import { brokerExaminedBy, type ProposedStep, type RecordsToSave, type StopCause } from './step.js'
+import { stepKey } from './step-key.js'
 import type { World } from './world.js'
 
 /** Maximum bytes of a precaution, or of one emptied log, before the stop of a broker that endangers records. */

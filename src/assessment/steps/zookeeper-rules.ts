@@ -7,7 +7,8 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { startOrRepairStep } from './broker-rules.js'
 import { manualFixBeforeStart } from './host-rules.js'
-import { type ProposedStep, stepKey } from './step.js'
+import type { ProposedStep } from './step.js'
+import { stepKey } from './step-key.js'
 import type { World } from './world.js'
 
 /** ZooKeeper drops the registration of a killed broker within this time, unless its maxSessionTimeout was raised. */

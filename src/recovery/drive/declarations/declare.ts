@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import type { Assessment } from '../../../assessment/assessment.js'
 import type { LogCopyCandidates, Step } from '../../../assessment/steps/step.js'
-import { isPartOfLogCopy } from '../../../assessment/steps/step.js'
+import { isPartOfLogCopy } from '../../../assessment/steps/step-key.js'
 import { refuseWithoutExchange } from '../../../disks/copy/held-dirs.js'
 import { afterRunOnNewDisks, type Declaration, type DiskState } from '../../../incident/detectors/declarations.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../../incident/disks/disks.js'

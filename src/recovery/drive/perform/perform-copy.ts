@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
 import type { Assessment } from '../../../assessment/assessment.js'
-import { isPartOfLogCopy, type Step } from '../../../assessment/steps/step.js'
+import type { Step } from '../../../assessment/steps/step.js'
+import { isPartOfLogCopy } from '../../../assessment/steps/step-key.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
 import { checkCopy, copyLogs } from '../../../disks/copy/copy-logs.js'
 import type { CopyCheck, CopyOptions, CopyRequest, CopyResult } from '../../../disks/copy/request.js'
