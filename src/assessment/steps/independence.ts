@@ -18,7 +18,7 @@ export function concernsOnlyItsPartitions(step: Step): boolean {
 }
 
 /** Whether a step is work that risks nothing. Questions and waits are no work, and a save is part of the step that it guards. */
-export function isHarmless(step: Step): boolean {
+function isHarmless(step: Step): boolean {
   const { needs, phase } = STEP_TRAITS[step.kind]
   const isWork = needs !== 'operator' || nodesChangedBy(step).length > 0
   const truncates = step.effects.some(({ lacked, beginsEmpty }) => lacked.length > 0 || beginsEmpty !== null)

@@ -2,7 +2,7 @@ import type { AclOperation } from '../../kafka/cluster/answers.js'
 import { NAMES } from '../../kafka/cluster/snapshot.js'
 import { count } from '../../lib/text/wording.js'
 
-export interface Permission {
+interface Permission {
   readonly resource: 'Cluster' | 'Topic'
   readonly operation: AclOperation
 }
