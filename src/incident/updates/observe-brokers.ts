@@ -154,11 +154,15 @@ function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {
 /**
  * The offline partitions that the broker led last; null while the metadata does not show them.
  *
- * Metadata from the disks has a killed broker as their leader until it is fenced. An only node is fenced by its own next
- * start. If its list counted as empty before that, the partitions that then go offline would pass for a sign of a run.
+ * The metadata has a killed broker as their leader until it is fenced. If its list counted as empty before that, the
+ * partitions that then go offline would pass for a sign of a run. Example: broker 3 dies with the quorum, and is declared
+ * gone. The rebuilt quorum lists it as unreachable for one more session, and only then takes its partitions offline. An
+ * only node is not fenced until its own next start.
  */
 export function ledLastBy(broker: number, { snapshot, isLive }: Reading): Declaration['lastLed'] {
-  const isStillUnfenced = snapshot.nodes?.some(({ id, isUnfenced }) => id === broker && isUnfenced) === true
+  const isStillUnfenced =
+    snapshot.brokers.some(({ id, state }) => id === broker && state === 'unreachable') ||
+    snapshot.nodes?.some(({ id, isUnfenced }) => id === broker && isUnfenced) === true
   if (!isLive || isStillUnfenced || brokersToFence(snapshot.nodes).length > 0) return null
   return snapshot.partitions
     .filter((state) => state.leader === null && lastLeader(state) === broker)

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { DISK_STATES } from '../../../src/incident/detectors/declarations.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { nodeRecordOf } from '../../../src/incident/state/node-records.js'
 import type { Reading } from '../../../src/incident/state/reading.js'
@@ -34,6 +35,37 @@ test.each([
   const declared: Incident = { remembered: { ...NOTHING_REMEMBERED, declarations }, progress: NO_PROGRESS }
   const after = later.reduce((incident, epoch) => observeBrokers(incident, readingAt(epoch), at), declared)
   expect(after.remembered.declarations).toMatchObject([{ phase }])
+})
+
+test.each([
+  ['is fenced after its declaration', ['unreachable 0', 'down 1'], 'down'],
+  ['is declared without a quorum, and fenced by the new one', ['unread 0', 'unreachable 0', 'down 1'], 'down'],
+  ['inherits the leadership before it is fenced', ['unread 0', 'unreachable 0', 'unreachable 1', 'down 2'], 'down'],
+  ['is fenced, and then shown again by stale metadata', ['down 1', 'unreachable 0', 'down 1'], 'down'],
+  ['is fenced, and then leads unseen', ['unreachable 0', 'down 1', 'down 3'], 'past'],
+  ['is fenced, and then leads without answering', ['down 1', 'unreachable 2', 'down 3'], 'past'],
+])('if a dead broker %s, the declaration of its disks ends only after a run', (_, [first, ...later], phase) => {
+  const readingOf = (stage: string): Reading => {
+    const [state, epoch] = stage.split(' ')
+    const isFenced = state === 'down'
+    const led = { ...partition({ replicas: [1, 3] }), isr: [1], lastKnownElr: [], leaderEpoch: Number(epoch) }
+    const snapshot = snapshotOf({
+      brokers: [
+        [1, isFenced ? 'down' : 'unreachable'],
+        [2, 'up'],
+      ],
+      partitions: [{ ...led, leader: isFenced ? null : 1 }],
+    })
+    return { ...observedNight(snapshot, []).reading, isLive: state !== 'unread' }
+  }
+  const at = new Date()
+  const lastLed = ledLastBy(1, readingOf(first!))
+  for (const disks of DISK_STATES) {
+    const fact = { broker: 1, disks, logDir: null, mounts: [], at, by: 'operator', phase: 'down', lastLed } as const
+    const declared: Incident = { remembered: { ...NOTHING_REMEMBERED, declarations: [fact] }, progress: NO_PROGRESS }
+    const after = later.reduce((incident, stage) => observeBrokers(incident, readingOf(stage), at), declared)
+    expect(after.remembered.declarations).toMatchObject([{ disks, phase }])
+  }
 })
 
 test.each([['up'], ['unreachable', 'up'], ['fenced', 'up'], ['fenced', 'unreachable', 'up']] as const)(
