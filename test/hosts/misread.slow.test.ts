@@ -405,3 +405,35 @@ describe('a loss in __remote_log_metadata', () => {
     expect(await (await gone(lost(['orders'], [1])))('recover', '--dry-run', '--all')).not.toMatch(REMOTE)
   })
 })
+
+describe('a directory that is declared lost leaves its broker unread, unless it only held the metadata log', () => {
+  const wiped = (dir: string): string => {
+    rmSync(dir, { recursive: true })
+    mkdirSync(dir)
+    return dir
+  }
+  const CASES: [string, (host: Host) => string[], number[]][] = [
+    ['a separate metadata directory', (host) => [wiped(addMetadataDir(host))], []],
+    ['one that is formatted again', (host) => [formatted(wiped(addMetadataDir(host)), host.a)], []],
+    ['that and a log directory', (host) => [wiped(addMetadataDir(host)), wiped(host.b)], [1]],
+    ['the first of log.dirs', ({ a }) => [wiped(a)], [1]],
+    [
+      'a metadata directory that was taken out of log.dirs',
+      ({ a, b, configure }) => {
+        configure([b], `metadata.log.dir=${a}`)
+        return [wiped(a)]
+      },
+      [1],
+    ],
+  ]
+  test.each(CASES)('%s', async (_, lose, unread) => {
+    const host = await onHost(outage())
+    const dirs = lose(host).flatMap((dir) => ['--log-dir', dir])
+    await host.night.run('declare', '--broker', '1', '--disks', 'emptied', ...dirs)
+    expect(await host.said('recover', '--step', 'inspect-1', '--yes')).toMatch(/Read \d logs? on the disk of broker 1/)
+    expect(host.recorded().unreadBrokers).toEqual(unread)
+    if (unread.length > 0) return
+    await recovered(host)
+    expect(host.recorded()).toMatchObject({ brokers: [{ state: 'up' }, { state: 'up' }], unreadBrokers: [] })
+  })
+})

@@ -141,6 +141,8 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly logs: readonly DiskLog[]
       /** Some replica of the broker was not found, or could not be compared with the cluster. */
       readonly isPartial?: boolean
+      /** The broker's metadata.log.dir as `hostPath` gives it, if its settings show that it is none of log.dirs. */
+      readonly separateMetadataDir?: string
       /** How the broker stopped, and what later shows that it has run since. */
       readonly marks?: Pick<
         HandledDisk,

@@ -2,7 +2,7 @@ import { type ReplicaLog, showsDeletion } from '../../kafka/cluster/replica-log.
 import { lastLeader, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
 import { mergeRanges } from '../../kafka/replication/ranges.js'
-import { parseHostPath } from '../../lib/files/host-path.js'
+import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { afterRunOnNewDisks } from '../detectors/declarations.js'
 import { hasRecordsBeforeEpoch } from '../detectors/held-logs.js'
 import { type BrokerSeenEmpty, isSurelyEmptied, seenEmptyLogLookup } from '../detectors/seen-empty.js'
@@ -107,9 +107,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
     ...declarationsAfter(incident, event),
   }
   const found = new Set(whole.map(partitionName))
-  const hasLostData = (incident.remembered.declarations ?? []).some(
-    (fact) => fact.broker === broker && (fact.disks === 'emptied' || (fact.disks === 'gone' && fact.logDir !== null)),
-  )
+  const hasLostData = isAnyLogDirDeclaredLost(incident, event)
   const isAllRead =
     !isPartial &&
     // A damaged log still counts as read. The incident summary reports the unknown loss for that partition alone.
@@ -139,6 +137,25 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
       nodes: changedNodes(progress, [], ({ id }) => (id === broker && isAllRead ? { isUnread: false } : {})),
     },
   }
+}
+
+/**
+ * Whether a directory that may have held logs of the broker is declared lost, so that no read can show all that it held.
+ * A separate metadata directory held none. That counts only if no replica's folder is absent, because the operator may
+ * have taken the directory out of log.dirs after it was lost.
+ */
+function isAnyLogDirDeclaredLost(
+  { remembered }: Incident,
+  { broker, separateMetadataDir, marks }: IncidentEvent & { readonly type: 'diskRead' },
+): boolean {
+  const heldNoLog = (logDir: string | null): boolean =>
+    logDir !== null && hostPath(broker, logDir) === separateMetadataDir && (marks?.absent ?? []).length === 0
+  return (remembered.declarations ?? []).some(
+    (fact) =>
+      fact.broker === broker &&
+      (fact.disks === 'emptied' || (fact.disks === 'gone' && fact.logDir !== null)) &&
+      !heldNoLog(fact.logDir),
+  )
 }
 
 /**

@@ -184,10 +184,11 @@ async function examineStoppedDisks(
   // A directory that is declared lost but still has records may be replaced soon, so its faults are not reported.
   const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(mayHaveRecords))
   const leftOut = layout === null ? [] : await leftOutDirectories(assessment, request, inspection, layout)
+  const separateMetadataDir = layout?.config?.isMetadataApart ? layout.config.metadataDir : null
   return {
     dirs,
     inspection,
-    joined,
+    joined: separateMetadataDir === null ? joined : { ...joined, event: { ...joined.event, separateMetadataDir } },
     writable,
     findings: [...leftOut, ...findings.filter(({ directory }) => !going.some(({ path }) => path === directory))],
     isComplete: layout?.isComplete === true || joined.event.isPartial !== true,
