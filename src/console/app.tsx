@@ -122,7 +122,7 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
   const body = { width, height: height - HEADER_ROWS - above.length }
   return (
     <>
-      <Header tab={tab} marked={list.marks.size} />
+      <Header tab={tab} marked={list.marks.size} unserved={list.groups['not served'].length} />
       <Lines lines={above} />
       <Area {...body} isShown={!isCovered}>
         {tab === 'Partitions' && (

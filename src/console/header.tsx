@@ -16,8 +16,15 @@ export type Tab = (typeof TABS)[number]
 
 export const HEADER_ROWS = 2
 
+interface HeaderProps {
+  readonly tab: Tab
+  readonly marked: number
+  /** How many partitions have a leader that is not known to serve them. */
+  readonly unserved: number
+}
+
 /** The cluster's figures, and the tabs. */
-export function Header({ tab, marked }: { readonly tab: Tab; readonly marked: number }) {
+export function Header({ tab, marked, unserved }: HeaderProps) {
   const { place, watched } = useConsole().data
   const look = useContext(LookContext)
   const { width } = useContext(Room)
@@ -44,11 +51,12 @@ export function Header({ tab, marked }: { readonly tab: Tab; readonly marked: nu
       )
     if (failed > 0) figures.push(span('offline', `${counted(failed, 'disk')} failed`))
     else if (snapshot.logDirs !== null && directories.some(isUnreported)) figures.push(span('unknown', 'disks unknown'))
-    const led = partitions.length - offline
-    if (led < partitions.length) figures.push(span('danger', `${count(partitions.length - led)} offline`))
-    else if (behind > 0) figures.push(span('warning', `${count(behind)} under-replicated`))
-    const bar = progressBar(partitions.length === 0 ? 0 : led / partitions.length, width < 100 ? 8 : 20, look, 'ok')
-    online = [span('muted', 'Online '), ...bar, ` ${count(led)}/${count(partitions.length)}`]
+    const served = partitions.length - offline - unserved
+    if (offline > 0) figures.push(span('danger', `${count(offline)} offline`))
+    if (unserved > 0) figures.push(span('danger', `${count(unserved)} not served`))
+    if (served === partitions.length && behind > 0) figures.push(span('warning', `${count(behind)} under-replicated`))
+    const bar = progressBar(partitions.length === 0 ? 0 : served / partitions.length, width < 100 ? 8 : 20, look, 'ok')
+    online = [span('muted', 'Online '), ...bar, ` ${count(served)}/${count(partitions.length)}`]
   }
 
   const name = span(place.colour === null ? 'title' : `label.${place.colour}`, place.name)

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { farewellOf } from '../../src/console/model/farewell.js'
 import { ErrorCode } from '../../src/kafka/protocol/error-codes.js'
 import { shownConsole } from '../console/shown-console.js'
 import { press } from '../terminal/harness/operate.js'
@@ -46,7 +47,11 @@ test.each(['KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR', 'NOT_LEADER_OR_FOLLOWE
     ])
     const screen = await shownConsole(await played(scenario), { columns: 160, rows: 40 })
     expect(unwrapped(screen.text())).toContain(sentence)
-    expect(screen.text()).toMatch(/tolls-0 +not served/)
+    expect(screen.text()).toMatch(/tolls-0 +not served .* check broker 1/)
+    expect(screen.lines()[0]).toMatch(/1 not served .*Online .* 1\/2/)
+    expect(farewellOf(screen.model.current())[0]).toMatchObject({
+      sentence: expect.stringMatching(/: 1 of 2 partitions not served$/),
+    })
     await press(screen, '2', /No step can help|Next: /)
     const text = screen.text()
     expect(text).toContain('LEADER CANNOT SERVE 1 partition')

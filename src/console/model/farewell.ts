@@ -1,6 +1,7 @@
 import { salvageFoldersIn } from '../../incident/ledger/ledger.js'
+import { unservedPartitionsOf } from '../../incident/outcome/outcome.js'
 import { hasLeader } from '../../kafka/cluster/partition-map.js'
-import { offlineCount } from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, offlineCount, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { count, counted } from '../../lib/text/wording.js'
 import { type Document, sentences } from '../../views/document.js'
 import { clockText } from '../../views/layout/amounts.js'
@@ -13,10 +14,10 @@ export function farewellOf({ place, watched, steps: { assessment } }: ConsoleDat
   const newest = assessment?.reading.snapshot
   const snapshot = newest && watched.snapshot && newest.readAt > watched.snapshot.readAt ? newest : watched.snapshot
   if (snapshot === null) return sentences([`${place.name}: closed before the cluster was read`])
-  const { simulated, clusterId, partitions, readAt } = snapshot
-  const offline = offlineCount(snapshot)
+  const { simulated, clusterId, readAt } = snapshot
+  const outage = outageText(snapshot, assessment === null ? [] : unservedPartitionsOf(assessment.reading))
   const age = watched.failure === null ? '' : ` at ${clockText(readAt)}; the connection was lost after that`
-  const state = `${simulated ? 'SIMULATED ' : ''}${place.name} (${clusterId}): ${count(offline)} of ${counted(partitions.length, 'partition')} offline${age}`
+  const state = `${simulated ? 'SIMULATED ' : ''}${place.name} (${clusterId}): ${outage}${age}`
   if (assessment === null || !place.filesKept) return sentences([state])
   const chosen = [...assessment.choices.entries.values()].filter((one) => !hasLeader(one, snapshot)).length
   const [next] = assessment.steps
@@ -28,4 +29,13 @@ export function farewellOf({ place, watched, steps: { assessment } }: ConsoleDat
     ]),
     ...(next === undefined ? [] : [{ sentence: `Next step: ${next.title}` }, { command: commandOn(place, 'recover') }]),
   ]
+}
+
+/** Such as "2 of 7 partitions offline, and 1 not served". `unserved` may be from an older reading than the snapshot. */
+function outageText(snapshot: ClusterSnapshot, unserved: readonly TopicPartition[]): string {
+  const offline = offlineCount(snapshot)
+  const notServed = new Set(unserved.filter((one) => hasLeader(one, snapshot)).map(partitionName)).size
+  const ofAll = `of ${counted(snapshot.partitions.length, 'partition')}`
+  if (offline === 0 && notServed > 0) return `${count(notServed)} ${ofAll} not served`
+  return `${count(offline)} ${ofAll} offline${notServed === 0 ? '' : `, and ${count(notServed)} not served`}`
 }

@@ -167,7 +167,7 @@ function columnsOf(list: PartitionList, data: ConsoleData, widest: { readonly na
     { title: 'PARTITION', cut: 'middle', min: Math.min(widest.name, 18), want: widest.name, cell: partitionName },
     { title: 'STATE', min: 16, want: 16, cell: stateCell },
     { title: 'REPLICAS', min: 18, want: 'rest', drop: 2, cell: (row) => replicasText(row, snapshot, assessment) },
-    { title: 'NEXT', min: 19, want: 28, cell: (row) => (assessment === null ? '' : nextCell(row, assessment)) },
+    { title: 'NEXT', min: 19, want: 28, cell: (row) => (assessment === null ? '' : nextCell(row, list, assessment)) },
     {
       title: 'TRUNCATES',
       min: 13,
@@ -179,8 +179,9 @@ function columnsOf(list: PartitionList, data: ConsoleData, widest: { readonly na
 }
 
 /** What the steps do for the partition, and who leads it. */
-function nextCell(row: PartitionRow, assessment: Assessment): Span {
+function nextCell(row: PartitionRow, list: PartitionList, assessment: Assessment): Span {
   if (isOffline(row)) return verdictCell(row, assessment)
+  if (list.stateOf(row) === 'not served') return `check broker ${row.leader}`
   const isMissing = (broker: number | null): boolean =>
     broker !== null && row.replicas.includes(broker) && !row.isr.includes(broker)
   const start = assessment.steps.find(({ kind, broker }) => kind === 'start' && isMissing(broker))
