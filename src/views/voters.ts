@@ -98,7 +98,8 @@ export function quorumSummary(snapshot: ClusterSnapshot): string {
   if (nodes !== undefined || typeof quorum?.leader !== 'number' || quorum.voters.length < 2) return ''
   const failed = failedVotersOf(snapshot).map((voter) => `node ${voter.id} ${STATES[voterStateOf(voter, quorum)]}`)
   const { length } = quorum.voters
-  return [`${length - failed.length} of ${length} vote, and node ${quorum.leader} leads`, ...failed].join('; ')
+  const remarks = length === 2 && failed.length === 0 ? ['one failure ends the quorum'] : failed
+  return [`${length - failed.length} of ${length} vote, and node ${quorum.leader} leads`, ...remarks].join('; ')
 }
 
 /** What to do about each dedicated controller that does not vote, once no step deals with it. */

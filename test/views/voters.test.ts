@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest'
+import { quorumSummary } from '../../src/views/voters.js'
+import { snapshotOf } from '../assessment/repair/night.js'
+
+test.each([
+  [[1, 2], '2 of 2 vote, and node 1 leads; one failure ends the quorum'],
+  [[1, 2, 3], '3 of 3 vote, and node 1 leads'],
+])('the voters %j are summed up as "%s"', (ids, summary) => {
+  const voters = ids.map((id) => ({ id, logEndOffset: 1, caughtUp: true }))
+  const quorum = { leader: 1, highWatermark: 1, voters, observers: new Map() }
+  expect(quorumSummary(snapshotOf({ quorum }))).toBe(summary)
+})
