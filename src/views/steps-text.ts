@@ -7,7 +7,9 @@ import { endsByItself, holdsRestartingNode } from '../assessment/steps/step.js'
 import { worstOutageText } from '../assessment/steps/stop-outage.js'
 import { nodesAskedText } from '../assessment/steps/words.js'
 import { brokerDisksLookup } from '../incident/disks/disks.js'
-import { type Evidence, votersOf } from '../incident/nodes/node-state.js'
+import { type Evidence, formerVotersOf, votersOf } from '../incident/nodes/node-state.js'
+import { storageFormatCommand } from '../kafka/cluster/format-command.js'
+import { isDynamic } from '../kafka/cluster/voter-set.js'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { counted } from '../lib/text/wording.js'
@@ -112,7 +114,9 @@ export function hostAdvice(
     if (start === undefined && emptied !== undefined)
       return `Node ${emptied} has new disks. ${formatAdvice(emptied, { reading, incident })} ${CONTROLLER_ONLY_INSTRUCTIONS}`
     if (start === undefined)
-      return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY_INSTRUCTIONS} If it is lost, run "declare --broker ID --disks gone".`
+      return controllerOnly.length === 0
+        ? ''
+        : `Format no disk. ${CONTROLLER_ONLY_INSTRUCTIONS} If a node is lost, run "declare --broker ID --disks gone".`
     const { host, rolesFile } = start.node
     const where =
       host === null
@@ -140,15 +144,18 @@ export function hostAdvice(
   return `${where} ${hold}${pause}${action.cause === 'leads' || action.cause === 'mayLead' ? ' Start no other broker.' : ''}`.trim()
 }
 
-/** Kafka exits on a directory that is not formatted. A dynamic quorum knows each voter by the id of its old directory. */
-function formatAdvice(broker: number, evidence: Evidence): string {
-  const { snapshot } = evidence.reading
-  const voters = votersOf(evidence)
-  if (voters.length === 0) return ''
-  const format = `Format a new disk first, unless the start script does that: "kafka-storage format --ignore-formatted --cluster-id ${snapshot.clusterId} --config FILE".`
-  const dynamic =
-    ' If the quorum is dynamic and the metadata directory is new, add --no-initial-controllers. A later step then adds the node to the voters.'
-  return voters.includes(broker) ? format + dynamic : format
+/** Kafka in KRaft mode exits on a directory that is not formatted. Only a dynamic quorum has former voters. */
+function formatAdvice(node: number, evidence: Evidence): string {
+  const { clusterId, quorum, nodes = [] } = evidence.reading.snapshot
+  const former = formerVotersOf(evidence.incident.progress).map(({ id }) => id)
+  const controllers = [...votersOf(evidence), ...former]
+  if (controllers.length === 0) return ''
+  const entries = [...(quorum?.voters ?? []), ...nodes.flatMap(({ entry }) => entry ?? [])]
+  const isKnownDynamic = former.length > 0 || isDynamic(entries)
+  const isVoter = controllers.includes(node)
+  const command = storageFormatCommand(clusterId, isVoter && isKnownDynamic)
+  const doubt = isVoter && !isKnownDynamic ? ' If the quorum is dynamic, add --no-initial-controllers.' : ''
+  return `Format a new disk first, unless the start script does that: ${command}.${doubt}`
 }
 
 /** How to keep the node's vote, and to keep its supervisor from undoing a stop. */

@@ -286,7 +286,7 @@ test('a disk of another cluster is to be formatted only if it has no log', async
   expect(await advice()).toContain('Do not edit the id or format')
   rmSync(dirOf(3), { recursive: true })
   mkdirSync(dirOf(3))
-  expect(await advice()).toContain('kafka-storage format --cluster-id SIMULATED-blackout')
+  expect(await advice()).toContain('kafka-storage format --ignore-formatted --cluster-id SIMULATED-blackout')
 })
 
 /** What the remedy for an unformatted disk writes. Kafka adds a directory id at its first start. */

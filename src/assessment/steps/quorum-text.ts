@@ -18,10 +18,7 @@ type Words = Pick<Step, 'title' | 'reason'>
 type Restore = Action & { readonly kind: 'restoreQuorum' }
 
 const REBUILD_OFFER =
-  ' If voters are lost for good, recover can rebuild the quorum. It needs a --host-prefix that reaches a controller, and each broker or its --metadata-copy.'
-
-const MOVED_STATIC_QUORUM =
-  " The exception is a static quorum that already works at new addresses: put them in each broker's controller.quorum.voters, stop all brokers, and run this again."
+  ' To rebuild the quorum, recover needs a --host-prefix that reaches a controller, and each broker or its --metadata-copy.'
 
 /** Returns "node 1 as a controller only" or "nodes 1, 2 as controllers only". */
 export function asControllersOnlyText(ids: readonly number[]): string {
@@ -40,7 +37,6 @@ export function quorumStepTitleAndReason({
 }: Restore): Words {
   const keep =
     survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
-  const unlessMoved = survivors.length === 0 ? '' : MOVED_STATIC_QUORUM
   if (start !== undefined) return startWords(start)
   if (held !== undefined) {
     const { title, reason } = blockedQuorumRestoreWords(held)
@@ -51,13 +47,21 @@ export function quorumStepTitleAndReason({
       title: `Replace node ${lost[0]}, because the voters that are left are no majority.`,
       reason: `Set up a machine with its node.id, address and settings, and do not start it yet. Then run "declare --broker ${lost[0]} --disks emptied", and the steps go on. Start only the nodes that they name, because empty voters could elect each other and erase the metadata. Changes of the metadata that only the lost voters had are gone.${keep}${REBUILD_OFFER}`,
     }
-  if (controllerOnly.length === 0)
+  if (isZookeeper && controllerOnly.length === 0)
     return {
-      title: isZookeeper
-        ? 'Start a majority of the ZooKeeper servers. If they run, check that they do not hang, and that the brokers reach them.'
-        : 'Bring the controller quorum back.',
-      reason: `${asSentence(problem)}${keep}${isZookeeper ? '' : unlessMoved + REBUILD_OFFER}`,
+      title:
+        'Start a majority of the ZooKeeper servers. If they run, check that they do not hang, and that the brokers reach them.',
+      reason: `${asSentence(problem)}${keep}`,
     }
+  if (controllerOnly.length === 0) {
+    const first = problem === '' ? 'Start a majority of the controllers.' : asSentence(problem)
+    // Brokers find a static quorum at new addresses only after a restart, which is the exception to `keep`.
+    const unlessMoved = survivors.length === 0 ? '' : ' If the controllers have new addresses, see docs/quorum.md.'
+    return {
+      title: 'Bring the controller quorum back.',
+      reason: `${first} Format no disk, and start a node that is also a broker as a controller only (docs/blackout.md).${keep}${unlessMoved} If a controller is lost, run "declare --broker ID --disks gone".${REBUILD_OFFER}`,
+    }
+  }
   const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
   return {
     title: `Start ${asControllersOnlyText(controllerOnly)}, to bring the quorum back.`,

@@ -84,9 +84,10 @@ export function nextStepsWithSafeguards(
   const work = node === null ? [] : guarded(asIfRestored)
   if (work.length > 0 && work.every(({ action }) => worksOnNodeWithoutQuorum(node, action))) return work
   const onHosts = nodes === undefined ? [] : quorumRecoverySteps(world, nodes)
-  return onHosts.length > 0
-    ? onHosts
-    : [restoreQuorumStep(world, voters, [lost.text, stallText(nodes)].filter(Boolean).join('. '))]
+  if (onHosts.length > 0) return onHosts
+  // Unless the hosts were read, the alarm of a KRaft cluster says no more than the title of the step.
+  const causes = nodes === undefined && !world.reading.snapshot.usesZookeeper ? [] : [lost.text, stallText(nodes)]
+  return [restoreQuorumStep(world, voters, causes.filter(Boolean).join('. '))]
 }
 
 /** Adds the risk 'endQuorum' to the stop of a hung broker if the quorum needs its node, which may still be voting. */

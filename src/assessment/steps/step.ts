@@ -158,6 +158,7 @@ export type Action =
   | { readonly kind: 'fixRecord' | 'chooseLeader'; readonly problem: string }
   | {
       readonly kind: 'restoreQuorum'
+      /** What is known of the cause. May be empty. */
       readonly problem: string
       /** The combined nodes to start as controllers only. Empty if none is known. `others` lists possible substitutes. */
       readonly controllerOnly: readonly number[]
@@ -252,6 +253,8 @@ export type Action =
       readonly isAlone?: true
       /** The partitions in which the broker may follow with a log that no one has read, and so truncate unknown records. */
       readonly unread: readonly TopicPartition[]
+      /** Set if the program was given access to the hosts. A log is then unread although it had that access. */
+      readonly hasHostAccess?: true
       /** The partitions in which the broker may follow, and so delete records that the operator has given up. */
       readonly givenUp: readonly TopicPartition[]
       /** Whether a replica with an unread log may become leader of a partition that has saved or given-up records. */

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { storageFormatCommand } from '../../kafka/cluster/format-command.js'
 import { HELD_META, HOLDING_LINE, isBlankDir, META_PROPERTIES, metaPropertiesText } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import {
@@ -42,7 +43,7 @@ export const IDENTITY_CHECKS = {
     is: 'names another cluster',
     byHand: (_, facts) =>
       hasNothingToLose(facts)
-        ? `No directory of this node has a log or knows a topic. If these are the right disks, empty them, and format them with "kafka-storage format --cluster-id ${expectedClusterIdOf(facts)} --config FILE${joinOptionOf(facts.layout)}".`
+        ? `No directory of this node has a log or knows a topic. If these are the right disks, empty them, and format them with ${formatCommandOf(expectedClusterIdOf(facts) ?? 'ID', facts.layout)}.`
         : `${OTHER_CLUSTER_ADVICE} or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.`,
     find: (dir, facts) =>
       metaFaultIf(
@@ -88,7 +89,7 @@ export const IDENTITY_CHECKS = {
     byHand: (_, { kafkaKind, layout }) =>
       kafkaKind === 'zookeeper'
         ? 'Mount its volume. Skip this step only if it is a new disk.'
-        : `Mount its volume. Only if it is a new disk, format it with "kafka-storage format --ignore-formatted --cluster-id ID --config FILE${joinOptionOf(layout)}".`,
+        : `Mount its volume. Only if it is a new disk, format it with ${formatCommandOf('ID', layout)}.`,
     find(dir, facts) {
       // Such a directory has no partition to lose, and the steps never let empty voters outvote the others.
       const isForMetadata = !dir.isScanned || facts.brokers?.includes(facts.broker) === false
@@ -236,10 +237,10 @@ function recoverDirectoryId({ metaText, isScanned }: LogDirFacts, facts: BrokerF
   return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
 }
 
-/** Kafka formats a controller whose settings list no voters only if a flag says how the quorum begins. */
-function joinOptionOf(layout: BrokerFacts['layout']): string {
+/** A controller whose settings list no voters belongs to a dynamic quorum. */
+function formatCommandOf(clusterId: string, layout: BrokerFacts['layout']): string {
   const { isController, voters, hasUnreadVoters } = layout?.config ?? {}
-  return isController && voters === null && !hasUnreadVoters ? ' --no-initial-controllers' : ''
+  return storageFormatCommand(clusterId, isController === true && voters === null && !hasUnreadVoters)
 }
 
 function writeMeta({ path: dir, metaText }: LogDirFacts, facts: BrokerFacts, directoryId: string | null): Change[] {

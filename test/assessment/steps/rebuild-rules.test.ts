@@ -144,6 +144,6 @@ test('the advice against a restart names its exception, a static quorum at new a
     others: [],
     survivors: [1],
   } as const
-  expect(quorumStepTitleAndReason(action).reason).toMatch(/Do not restart broker 1.+new addresses.+stop all brokers/)
+  expect(quorumStepTitleAndReason(action).reason).toMatch(/Do not restart broker 1.+new addresses.+docs\/quorum.md/)
   expect(quorumStepTitleAndReason({ ...action, isZookeeper: true }).reason).not.toContain('new addresses')
 })
