@@ -1,7 +1,7 @@
 import { wouldServeDeleted } from '../incident/ledger/deletions.js'
 import { type LedgerDifference, LedgerForecast } from '../incident/ledger/ledger-forecast.js'
 import { rangesShownOnlyByCommits } from '../incident/losses/unknown-losses.js'
-import { type IncidentTotals, uncertainOf } from '../incident/outcome/totals.js'
+import type { IncidentTotals } from '../incident/outcome/totals.js'
 import type { PartitionRanges } from '../incident/state/event.js'
 import { isLeftOutOfReplay } from '../incident/state/recovery-options.js'
 import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
@@ -140,17 +140,22 @@ export function truncationOf(assessment: Assessment, partition: TopicPartition):
 }
 
 /**
- * The incident counts a lost disk as soon as it is seen, and the forecast counts it at the election that passes the disk
- * over. That is one loss, so a partition that the incident already names is no further loss. Known offsets stay counted.
+ * The totals of a dry run, without the losses that the incident already names. The incident counts a lost disk as soon as
+ * it is seen, and the forecast counts it again at the election that passes the disk over. Another cause in the same
+ * partition, such as a torn log on a second broker, is a further loss. Known offsets stay counted.
  */
-export function withoutPastLosses(totals: Totals, past: IncidentTotals): Totals {
-  const uncertain = uncertainOf(past)
-  const isLost = (one: TopicPartition): boolean => findPartition(past.lostEntirely, one) !== undefined
-  const isUnknown = (one: TopicPartition): boolean => findPartition(uncertain, one) !== undefined
+export function withoutPastLosses({ steps, totals }: Pick<DryRun, 'steps' | 'totals'>, past: IncidentTotals): Totals {
+  const hasFurtherCause = (effect: PartitionEffect): boolean => {
+    const named = findPartition(past.partitions, effect)?.unknownLosses ?? NONE
+    const isNamed = (loss: UnknownLoss): boolean =>
+      named.some(({ broker, cause }) => broker === loss.broker && cause === loss.cause)
+    return effect.unknownOn.some((loss) => !canReadingSettle(loss) && !isNamed(loss))
+  }
+  const further = new Set(steps.flatMap(({ effects }) => effects.filter(hasFurtherCause).map(partitionName)))
   return {
     ...totals,
-    lostEntirely: totals.lostEntirely.filter((one) => !isLost(one)),
-    unknowable: totals.unknowable.filter((one) => !isLost(one) && !isUnknown(one)),
+    lostEntirely: totals.lostEntirely.filter((one) => findPartition(past.lostEntirely, one) === undefined),
+    unknowable: totals.unknowable.filter((one) => further.has(partitionName(one))),
   }
 }
 

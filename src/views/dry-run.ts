@@ -160,7 +160,7 @@ export function dryRunView(path: DryRunPreview): DryRunView {
       : figuresOf(
           stillToTruncate(truncated, totals),
           toSave,
-          relabelled('Further loss', totalFacts(withoutPastLosses(totals, past.totals), words).lost),
+          relabelled('Further loss', totalFacts(withoutPastLosses(dryRun, past.totals), words).lost),
           lostSoFarFact(past),
         )
   const time = sentences([path.offline && offlineTimeText(path.offline)])
