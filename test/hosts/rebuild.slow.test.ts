@@ -18,6 +18,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { ASIDE, SCRATCH, stagingName } from '../../src/disks/copy/machine.js'
 import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
 import { HELD_META, HOLDING_META } from '../../src/disks/log-dir/mounted-log-dir.js'
+import { readRemedies } from '../../src/disks/remedy/journal.js'
 import { localDisks } from '../../src/hosts/hosts.js'
 import { NO_OP_RECORD } from '../../src/kafka/protocol/metadata-log/record-frame.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
@@ -358,7 +359,10 @@ test.each([
   const { voters: now } = await readMetadataLog(localDisks, dirOf(101), 'whole')
   expect(readFileSync(join(dirOf(101), 'meta.properties'), 'utf8')).toContain(`directory.id=${now![0]!.directoryId}`)
   expect(brokers.map((id) => contentsOf(dirOf(id)))).toEqual(before)
-  await onHosts('undo-remedy', /\S+\/remedy-\w+/.exec(stdout)![0], '--yes')
+  const journals = /\S+\/remedy-\w+/.exec(stdout)![0]
+  // An undo that is interrupted must not leave a log that names a directory id which meta.properties has lost.
+  expect((await readRemedies(journals)).map(({ changes }) => changes.at(-1)!.kind)).toEqual(['install', 'write'])
+  await onHosts('undo-remedy', journals, '--yes')
   expect(contentsOf(dirOf(101))).toEqual(empty)
 })
 

@@ -106,13 +106,13 @@ export async function readRemedy(folder: string): Promise<RemedyJournal> {
 
 /**
  * Reads the journal of a remedy, or those of a rebuild, which has one subfolder for each part. They come in the order of
- * their undo: the copies that were moved out, then the installed log, and then the formats.
+ * their undo: the copies that were moved out, then the installed log, and then each meta.properties that was written.
  * @throws InputFileError in one line
  */
 export async function readRemedies(folder: string): Promise<RemedyJournal[]> {
   const parts = ((await readdir(folder).catch(unusable)) ?? [])
     .map((name) => join(folder, name))
     .filter((part) => existsSync(join(part, JOURNAL)))
-  const rank = ({ changes }: RemedyJournal): number => ['aside', 'install', 'write'].indexOf(changes[0]?.kind ?? '')
+  const rank = ({ changes }: RemedyJournal): number => ['aside', 'install', 'write'].indexOf(changes.at(-1)?.kind ?? '')
   return (await Promise.all((parts.length === 0 ? [folder] : parts).map(readRemedy))).sort((a, b) => rank(a) - rank(b))
 }
