@@ -17,4 +17,6 @@ test('status ends with the same optional steps as recover, and each command name
     const { stdout } = await rack.run('status', ...options)
     expect(optionalIn(stdout.replace(/[\s\\]+/g, ' '))).toEqual(offered)
   }
+  const declared = await rack.run('declare', '--broker', '1', '--disks', 'gone')
+  expect(declared.stdout).toMatch(/No recovery step is left\.\nOptional: /)
 })

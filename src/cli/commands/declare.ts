@@ -47,8 +47,8 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
       }))
       output.document({ declarations, steps: stepsToJson(assessment) })
     } else {
-      const next = nextStepLines(assessment, connection, output.columns)
-      output.text([text, ...(next.length === 0 ? ['No recovery step is left.'] : next)])
+      const ending = assessment.steps.length === 0 ? ['No recovery step is left.'] : []
+      output.text([text, ...ending, ...nextStepLines(assessment, connection, output.columns)])
     }
     return EXIT.done
   })

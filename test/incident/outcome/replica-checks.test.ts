@@ -133,7 +133,7 @@ test('the summary says "Unknown" once, and its advice settles the doubt', async 
   const summary = (await text(...RECOVER)).split('No step is left')[1]!
   expect(summary.match(/Unknown:/g)).toHaveLength(1)
   await simulator.writeDisk(3, '/d', join(folder, 'disk'))
-  await run(.../(declare --broker .*?) PATH/.exec(summary)![1]!.split(' '), join(folder, 'disk'))
+  await run(.../(declare --broker .*?) PATH/.exec(summary)![1]!.split(/[\s\\]+/), join(folder, 'disk'))
   await run(...RECOVER)
   expect(await json('incident', 'show')).toMatchObject({ outcome: 'recovered', totals: { cut: 10, produced: 10 } })
 })
