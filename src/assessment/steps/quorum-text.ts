@@ -1,11 +1,13 @@
 import { faultText } from '../../incident/state/start-faults.js'
 import {
+  isQuorumInSettings,
   isRunning,
   isStalled,
-  isStranded,
   isUnread,
   majorityOf,
   type NodeOnHost,
+  runningControllersOf,
+  strandedBesideQuorum,
   unusableLongerCopies,
 } from '../../kafka/cluster/nodes.js'
 import { isDynamic, type VoterChange } from '../../kafka/cluster/voter-set.js'
@@ -142,14 +144,12 @@ export function stallText(nodes: readonly NodeOnHost[] = []): string {
 }
 
 function strandedText(nodes: readonly NodeOnHost[]): string[] {
-  const brokers = isStalled(nodes) ? [] : nodes.filter(isStranded).map(({ id }) => id)
-  const controllers = nodes.flatMap((node) => (node.isVoter && isRunning(node) && node.controller) || [])
-  const addresses = controllers.flatMap(({ listener }) => (listener === null ? [] : formatAddress(listener)))
+  const brokers = strandedBesideQuorum(nodes).map(({ id }) => id)
+  const addresses = runningControllersOf(nodes).flatMap(({ listener }) => (listener ? formatAddress(listener) : []))
   if (brokers.length === 0 || addresses.length === 0) return []
-  const isListed = controllers.some(({ isBootstrap }) => isBootstrap)
   return [
     `The metadata log of ${brokerList(brokers)} has only former addresses of the controllers.`,
-    ...(isListed
+    ...(isQuorumInSettings(nodes)
       ? []
       : [`Add ${addresses.join(', ')} to controller.quorum.bootstrap.servers in the settings of each node.`]),
   ]

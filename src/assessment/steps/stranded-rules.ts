@@ -1,5 +1,5 @@
 import { nodeStateOf, SILENCE_MS } from '../../incident/nodes/node-state.js'
-import { type NodeOnHost, strandedBesideQuorum } from '../../kafka/cluster/nodes.js'
+import { isQuorumInSettings, type NodeOnHost, strandedBesideQuorum } from '../../kafka/cluster/nodes.js'
 import { stopNodesForQuorum } from './restart-rules.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
@@ -8,7 +8,7 @@ const REASON =
   'It looks for the controllers at their former addresses until it is restarted. Its partitions are offline until later steps start the brokers again.'
 
 /**
- * Stops the brokers that only a restart can lead to the running `voters`. A broker keeps the controllers' addresses with
+ * Stops the brokers that only a restart can lead to the running voters. A broker keeps the controllers' addresses with
  * which it started, and nothing shows whether those include the new ones. So it first gets time to find the quorum,
  * counted from the first reading that shows it stranded beside that quorum. It also keeps serving until the settings
  * name a voter, because its next start would fail.
@@ -16,17 +16,13 @@ const REASON =
  * All of them stop before any starts. The quorum has fenced them without their knowing, so a restarted broker could
  * become the leader of a partition that another one still leads.
  */
-export function stopStrandedBrokers(
-  world: World,
-  nodes: readonly NodeOnHost[],
-  voters: readonly NodeOnHost[],
-): ProposedStep[] {
+export function stopStrandedBrokers(world: World, nodes: readonly NodeOnHost[]): ProposedStep[] {
   const { readAt } = world.reading.snapshot
   const hasHadTime = ({ id }: NodeOnHost): boolean => {
     const since = nodeStateOf(world, id).strandedSince ?? readAt
     return world.isForecast || readAt.getTime() - since.getTime() >= SILENCE_MS
   }
   const stranded = strandedBesideQuorum(nodes)
-  if (!voters.some((node) => node.controller?.isBootstrap) || !stranded.every(hasHadTime)) return []
+  if (!isQuorumInSettings(nodes) || !stranded.every(hasHadTime)) return []
   return stopNodesForQuorum(world, stranded, () => REASON)
 }

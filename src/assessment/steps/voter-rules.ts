@@ -128,7 +128,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     const [fix] = next === 'tooFewVoters' ? voters.flatMap((node) => fixOfObstacles(world, node) ?? []) : []
     return [fix ?? blockedQuorumStep(world, nodes, next)]
   }
-  const stranded = stopStrandedBrokers(world, nodes, counted)
+  const stranded = stopStrandedBrokers(world, nodes)
   if (stranded.length > 0) return stranded
   // The restart of a voter as a broker interrupts the quorum for a moment.
   const isStuck = (atWork === undefined && isStalled(nodes)) || nodes.some(isStranded)

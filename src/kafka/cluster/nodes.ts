@@ -103,6 +103,16 @@ export function strandedBesideQuorum(nodes: readonly NodeOnHost[]): NodeOnHost[]
   return hasMajorityRunning(nodes) && !isStalled(nodes) ? nodes.filter(isStranded) : []
 }
 
+/** The running voters whose votes count. A broker finds the quorum only through one of these. */
+export function runningControllersOf(nodes: readonly NodeOnHost[]): ControllerOnHost[] {
+  return nodes.flatMap((node) => (votesNow(node) && node.controller) || [])
+}
+
+/** Whether a broker that starts now would find the quorum, because each node's settings name a running voter. */
+export function isQuorumInSettings(nodes: readonly NodeOnHost[]): boolean {
+  return runningControllersOf(nodes).some(({ isBootstrap }) => isBootstrap)
+}
+
 /** The node once its metadata log is moved out. */
 export function withoutMetadata({ standing: _, partsAt: __, ...node }: NodeOnHost): NodeOnHost {
   return { ...node, log: null, isCurrent: false, problem: null }
@@ -119,7 +129,11 @@ export function majorityOf(nodes: readonly Pick<NodeOnHost, 'isVoter'>[]): numbe
 }
 
 export function hasMajorityRunning(nodes: readonly ComparedNode[]): boolean {
-  return nodes.filter((node) => node.isVoter && node.problem === null && isRunning(node)).length >= majorityOf(nodes)
+  return nodes.filter(votesNow).length >= majorityOf(nodes)
+}
+
+function votesNow(node: ComparedNode): boolean {
+  return node.isVoter && node.problem === null && isRunning(node)
 }
 
 /** What the comparison of the copies needs of a node. */
