@@ -56,8 +56,6 @@ export interface Totals extends Amounts {
   /** Further partitions that a start can truncate unread, although nothing shows that it will, and the brokers of those logs. */
   readonly unread: readonly TopicPartition[]
   readonly unreadOn: readonly number[]
-  /** Set if those logs are unread although the program was given access to the hosts. */
-  readonly hasHostAccess?: true
 }
 
 export interface ForecastStep {
@@ -277,7 +275,7 @@ function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Tot
 function unreadAtStarts(
   steps: readonly Step[],
   unknown: readonly TopicPartition[],
-): Pick<Totals, 'unread' | 'unreadOn' | 'hasHostAccess'> {
+): Pick<Totals, 'unread' | 'unreadOn'> {
   const listedAs = new PartitionMap<'unknown' | 'unread'>()
   for (const partition of unknown) listedAs.set(partition, 'unknown')
   const unread: TopicPartition[] = []
@@ -290,6 +288,5 @@ function unreadAtStarts(
       brokers.add(action.broker)
     }
   }
-  const hasHostAccess = brokers.size > 0 && steps.some(({ action }) => action.kind === 'start' && action.hasHostAccess)
-  return { unread, unreadOn: [...brokers].sort((a, b) => a - b), ...(hasHostAccess && { hasHostAccess }) }
+  return { unread, unreadOn: [...brokers].sort((a, b) => a - b) }
 }

@@ -70,7 +70,7 @@ export function truncationNotes({ truncated, committed, countedBefore }: Totals)
 
 /** Why a loss is unknown, and how to read the logs that a start would truncate unread. */
 export function doubtNotes(totals: Totals): Document {
-  const { unknowable, unknownOn, unread, unreadOn, hasHostAccess = false, servesDeleted } = totals
+  const { unknowable, unknownOn, unread, unreadOn, servesDeleted } = totals
   const causes = unknownLossText(
     unknownOn.filter((loss) => !canReadingSettle(loss)),
     'why',
@@ -78,7 +78,7 @@ export function doubtNotes(totals: Totals): Document {
   return sentences(
     [
       unknowable.length === 0 ? null : `The loss in ${partitionsText(unknowable)} is unknown: ${causes}.`,
-      unread.length === 0 ? null : notComparedText(unreadOn, unread, hasHostAccess),
+      unread.length === 0 ? null : notComparedText(unreadOn, unread),
       servesDeleted.length === 0
         ? null
         : `Records of ${partitionsText(servesDeleted)} that seem to have been deleted are served again, because the new leader still has them. A later step deletes them, as far as the replicas show that deletion.`,

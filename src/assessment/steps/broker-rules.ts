@@ -269,7 +269,6 @@ export function startOrRepairStep(world: World, host: BrokerWithDisks): Proposed
       ...(dependsOnStop && { recoversIfKilled: led.filter((one) => leaderIf('unclean', one) !== null).length }),
       emptied: emptied.map((partition) => partition.state),
       unread,
-      ...(world.reading.hostsVia !== undefined && { hasHostAccess: true }),
       ...(unsaved !== null && { unsaved }),
       givenUp: following(logs.filter(({ safety }) => safety.kind === 'givenUp')),
       mayCutSaved: led.some((partition) => {

@@ -46,11 +46,14 @@ export function startWords(action: ActionOf<'start'>, state: Step['state'], effe
   }
 }
 
+/** The operator may have given a prefix already, through which the broker was not found. */
+const HOW_TO_READ = 'use a working --host-prefix or declare --log-dir'
+
 type StartWarning = 'faults' | 'emptied' | 'unsaved' | 'emptiedAlone' | 'givenUp' | 'unread'
 
 /** The sentences of a start's reason that name a loss or a risk. */
 export function startWarnings(action: ActionOf<'start'>): Record<StartWarning, string[]> {
-  const { broker, faults = [], emptied, unread, givenUp, mayCutSaved, unsaved, hasHostAccess = false } = action
+  const { broker, faults = [], emptied, unread, givenUp, mayCutSaved, unsaved } = action
   const when = (isSaid: boolean | undefined, text: () => string): string[] => (isSaid ? [text()] : [])
   return {
     faults: faults.map((fault) => `First remedy this: ${faultText(fault)}`),
@@ -61,7 +64,7 @@ export function startWarnings(action: ActionOf<'start'>): Record<StartWarning, s
     unsaved:
       unsaved === undefined
         ? when(mayCutSaved, () => 'Other replicas may be truncated. Only their saved records are then kept.')
-        : [`${unsavedText(broker, unsaved)} To check its disk first, ${howToRead(hasHostAccess)}.`],
+        : [`${unsavedText(broker, unsaved)} To check its disk first, ${HOW_TO_READ}.`],
     emptiedAlone: when(
       action.isAlone && startsOnEmptiedDisk(action) && action.recovers + action.electable + emptied.length === 0,
       () => 'The partitions of an emptied disk return without ANY of their records.',
@@ -70,7 +73,7 @@ export function startWarnings(action: ActionOf<'start'>): Record<StartWarning, s
       givenUp.length > 0,
       () => `The start deletes the given-up records of ${partitionsText(givenUp)} for good.`,
     ),
-    unread: when(unread.length > 0, () => notComparedText([broker], unread, hasHostAccess)),
+    unread: when(unread.length > 0, () => notComparedText([broker], unread)),
   }
 }
 
@@ -83,17 +86,9 @@ export function unsavedText(
 }
 
 /** Says that a start follows leaders with logs that no one has read, and how to read them first. */
-export function notComparedText(
-  brokers: readonly number[],
-  partitions: readonly TopicPartition[],
-  hasHostAccess: boolean,
-): string {
+export function notComparedText(brokers: readonly number[], partitions: readonly TopicPartition[]): string {
   const [logs, were, them] = brokers.length + partitions.length > 2 ? ['logs', 'were', 'them'] : ['log', 'was', 'it']
-  return `The ${logs} of ${partitionsText(partitions)} on ${brokerList(brokers)} ${were} not read, and a start truncates what the leader lacks. To read ${them} first, ${howToRead(hasHostAccess)}.`
-}
-
-function howToRead(hasHostAccess: boolean): string {
-  return hasHostAccess ? 'fix the host access or use declare --log-dir' : 'use --host-prefix or declare --log-dir'
+  return `The ${logs} of ${partitionsText(partitions)} on ${brokerList(brokers)} ${were} not read, and a start truncates what the leader lacks. To read ${them} first, ${HOW_TO_READ}.`
 }
 
 function ifKilledText({ broker, recovers, recoversIfKilled = 0 }: ActionOf<'start'>): string {

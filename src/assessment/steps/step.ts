@@ -253,8 +253,6 @@ export type Action =
       readonly isAlone?: true
       /** The partitions in which the broker may follow with a log that no one has read, and so truncate unknown records. */
       readonly unread: readonly TopicPartition[]
-      /** Set if the program was given access to the hosts. A log is then unread although it had that access. */
-      readonly hasHostAccess?: true
       /** The partitions in which the broker may follow, and so delete records that the operator has given up. */
       readonly givenUp: readonly TopicPartition[]
       /** Whether a replica with an unread log may become leader of a partition that has saved or given-up records. */
