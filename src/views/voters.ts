@@ -1,7 +1,7 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { byLogEnd, type NodeOnHost } from '../kafka/cluster/nodes.js'
 import { type ClusterSnapshot, isDedicatedController, type QuorumVoter } from '../kafka/cluster/snapshot.js'
-import { isDynamic } from '../kafka/cluster/voter-set.js'
+import { isDynamic, majorityAmong } from '../kafka/cluster/voter-set.js'
 import { failedVotersOf, type VoterState, voterLagOf, voterStateOf } from '../kafka/cluster/voters.js'
 import { formatAddress } from '../kafka/protocol/transport/address.js'
 import { count } from '../lib/text/wording.js'
@@ -98,7 +98,7 @@ export function quorumSummary(snapshot: ClusterSnapshot): string {
   if (nodes !== undefined || typeof quorum?.leader !== 'number' || quorum.voters.length < 2) return ''
   const failed = failedVotersOf(snapshot).map((voter) => `node ${voter.id} ${STATES[voterStateOf(voter, quorum)]}`)
   const { length } = quorum.voters
-  const remarks = length === 2 && failed.length === 0 ? ['one failure ends the quorum'] : failed
+  const remarks = failed.length === 0 && majorityAmong(length) === length ? ['one failure ends the quorum'] : failed
   return [`${length - failed.length} of ${length} vote, and node ${quorum.leader} leads`, ...remarks].join('; ')
 }
 

@@ -1,6 +1,7 @@
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { type Evidence, nodeStateOf, votersOf } from '../../incident/nodes/node-state.js'
 import { brokerAskedToStart } from '../../incident/state/record.js'
+import { majorityAmong } from '../../kafka/cluster/voter-set.js'
 import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep } from './step.js'
 import { stepKey } from './step-key.js'
 import type { World } from './world.js'
@@ -36,7 +37,7 @@ export function voterRunModesOf(evidence: Evidence): VoterRunModes {
 /** The ids of the running voters, and how many voters are needed for a majority. */
 function countVoters(voters: VoterRunModes): { readonly running: readonly number[]; readonly needed: number } {
   const running = [...voters].filter(([, runs]) => runs !== 'stopped').map(([id]) => id)
-  return { running, needed: Math.floor(voters.size / 2) + 1 }
+  return { running, needed: majorityAmong(voters.size) }
 }
 
 /** Whether stopping this node leaves fewer than a majority of the voters running. */

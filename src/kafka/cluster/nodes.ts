@@ -1,4 +1,4 @@
-import type { VoterEntry, VoterListener } from './voter-set.js'
+import { majorityAmong, type VoterEntry, type VoterListener } from './voter-set.js'
 
 /** The end of a metadata log. `epoch`: of the controller that wrote its last batch. */
 export interface LogEnd {
@@ -125,7 +125,7 @@ export function isStalled(nodes: readonly NodeOnHost[]): boolean {
 
 /** The number of voters that is a quorum. */
 export function majorityOf(nodes: readonly Pick<NodeOnHost, 'isVoter'>[]): number {
-  return Math.floor(nodes.filter(({ isVoter }) => isVoter).length / 2) + 1
+  return majorityAmong(nodes.filter(({ isVoter }) => isVoter).length)
 }
 
 export function hasMajorityRunning(nodes: readonly ComparedNode[]): boolean {

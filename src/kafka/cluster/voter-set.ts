@@ -31,3 +31,8 @@ export function staticVotersIn(entries: readonly string[]): VoterEntry[] {
 export function isDynamic(voters: readonly Partial<Pick<VoterEntry, 'directoryId'>>[] | null): boolean {
   return voters?.some(({ directoryId }) => directoryId != null) === true
 }
+
+/** How many of this number of voters elect a leader, and commit a record. */
+export function majorityAmong(voters: number): number {
+  return Math.floor(voters / 2) + 1
+}
