@@ -102,7 +102,7 @@ export function testRebuilds(version: string): void {
     const formatArguments = ['--cluster-id', site.kafka.clusterId!, '--no-initial-controllers']
     await site.kafka.broker(3).start({ format: true, formatArguments })
     await site.untilStatusSays(/node 3 CANNOT VOTE/)
-    expect(await site.recover('new disk')).toContain('Replace voter 3')
+    expect(await site.recover('new disk')).toContain('Node 3 is a voter')
     await site.expectWhole()
 
     await site.moveVoters()
@@ -153,7 +153,7 @@ export function testRebuilds(version: string): void {
     await site.replace(102)
     await untilDown(102)
     expect((await site.robot.run('status', '--exit-code')).exit).toBe(1)
-    expect(await site.recover('blank disk')).toContain('Replace voter 102')
+    expect(await site.recover('blank disk')).toContain('Node 102 is a voter')
     await site.expectWhole()
 
     await site.kill(101)
