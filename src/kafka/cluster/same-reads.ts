@@ -3,7 +3,7 @@ import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import type { PartitionEvidence, ReplicaLog, ReplicaRead } from './replica-log.js'
 import { byTopicPartition, type PartitionState } from './snapshot.js'
 
-/** Nothing differs on which a decision depends. The order of the lists counts: that of the assignment decides elections. */
+/** Whether two states agree in all that decisions depend on. Order counts, since the assignment's decides elections. */
 export function sameState(a: PartitionState, b: PartitionState): boolean {
   return (
     a === b ||
@@ -28,7 +28,7 @@ export function sameList<T>(
   return a.every((member, index) => isSame(member, b[index] as T))
 }
 
-/** A broker's log in an earlier reading. Of another topic of the same name nothing is known. */
+/** A broker's log in an earlier reading. Undefined if it was not read, or if the topic has been created again since. */
 export function logBefore(
   evidence: PartitionEvidence | undefined,
   { topicId }: PartitionState,
@@ -54,7 +54,7 @@ export function sameEvidence(a: PartitionEvidence, b: PartitionEvidence): boolea
   )
 }
 
-/** The same logs, or the same reasons for not having them. When they were read does not matter. */
+/** Whether both have the same logs, or the same reasons for lacking them. The time of the reading does not matter. */
 function sameLogs(a: PartitionEvidence, b: PartitionEvidence): boolean {
   return (
     sameState(a.state, b.state) &&
@@ -108,8 +108,8 @@ export function sameEpochs(a: ReplicaLog['epochs'], b: ReplicaLog['epochs']): bo
 }
 
 /**
- * Partitions as read now, with those that are as before being the objects of before: kept twice they would take their memory twice. Both by topic, then
- * partition. @returns `before` itself where nothing differs at all
+ * Returns `now` with each unchanged partition replaced by its object in `before`, so that it takes memory only once.
+ * Returns `before` itself if nothing has changed. Both lists must be sorted by topic, then partition.
  */
 export async function keepSame(
   before: readonly PartitionState[],

@@ -1,10 +1,10 @@
 import { type PartitionState, partitionName, type TopicPartition } from './snapshot.js'
 
 /**
- * Why partitions do not work although their leaders answer. The metadata shows none of this.
+ * A reason why partitions do not work although their leaders answer. The metadata shows none of these.
  * - damagedLog: the leader has a damaged batch, at which its followers, consumers or coordinator stop.
  * - loadingCoordinator: the leader is still loading the groups or transactions of these partitions.
- * - failedCoordinator: it has not loaded them, and does not try.
+ * - failedCoordinator: the leader has not loaded them, and has stopped trying.
  * - stalledFollower: a follower lags behind, and copies nothing. `broker` is the one that needs a restart.
  * - tooFewReplicas: min.insync.replicas exceeds the replication factor, which Kafka enforces before 3.7.
  * - noOffsetsTopic: Kafka cannot create __consumer_offsets, so no group works. This fault names no partition.
@@ -23,18 +23,18 @@ export interface ServiceFault {
   readonly cause: string
   /** What the operator can do if no step deals with it. */
   readonly fix: string
-  /** The in-sync replica whose log is whole where that of the leader is damaged. */
+  /** An in-sync replica whose log is intact where the leader's is damaged. */
   readonly successor?: number
-  /** With `successor`: the first damaged offset. */
+  /** The first damaged offset. Set together with `successor`. */
   readonly offset?: number
 }
 
 /** The evidence that a cluster serves, beyond the answers of its leaders. */
 export interface Service {
   readonly faults: readonly ServiceFault[]
-  /** Sentences about what works now and is at risk, and the errors in the logs of the brokers that do not serve. */
+  /** Sentences about what works but is at risk, and the errors in the server logs of brokers that do not serve. */
   readonly notes: readonly string[]
-  /** What could not be checked, each as a clause. */
+  /** The checks that could not be made, each as a clause. */
   readonly notChecked: readonly string[]
 }
 
@@ -42,7 +42,7 @@ export interface Service {
 export interface UnloadedPartition {
   readonly state: PartitionState
   readonly leader: number
-  /** Kafka's name of the answer, such as NOT_COORDINATOR. */
+  /** The name of the error that the leader answered with, such as NOT_COORDINATOR. */
   readonly error: string
 }
 
@@ -56,7 +56,7 @@ export function failsClients(service: Service | undefined): boolean {
   return service?.faults.some(({ code }) => code !== 'stalledFollower') === true
 }
 
-/** The first fault of one of these partitions. */
+/** The first fault that affects any of these partitions. */
 export function faultIn(partitions: readonly TopicPartition[], service: Service | undefined): ServiceFault | undefined {
   if (service === undefined || service.faults.length === 0) return undefined
   const names = new Set(partitions.map(partitionName))

@@ -1,14 +1,14 @@
 import { counted } from '../../lib/text/wording.js'
 import type { SupervisedState } from './supervision.js'
 
-/** A start that follows a failure later than this is not taken for that of an unknown supervisor. */
+/** A start that comes later than this after a failure is not attributed to an unknown supervisor. */
 export const LONGEST_PAUSE_MS = 60_000
 
 /** The restarts of a node that has exited, and does not serve again yet. */
 export interface NodeRestarts {
-  /** As the supervisor counts them. Without one, as many as the host shows. */
+  /** The supervisor's count of restarts. If the supervisor is unknown, the number that the host shows. */
   readonly count: number
-  /** Whether its starts keep failing. Otherwise the present or the next start may well succeed. */
+  /** Whether the node's starts keep failing. Otherwise the current or the next start may well succeed. */
   readonly isCrashLoop: boolean
   /** Whether the present process may be loading its logs, or has loaded them, and has not failed. */
   readonly isLoading: boolean
@@ -16,7 +16,7 @@ export interface NodeRestarts {
   readonly cause: string | null
 }
 
-/** What a node's supervisor and its host show together. It has no times, so two readings of a steady node are equal. */
+/** A node's state according to its supervisor and its host. It has no times, so readings of a steady node are equal. */
 export interface SupervisedNode extends Pick<SupervisedState, 'marks' | 'obstacle'> {
   /** The supervisor's name for the node. Null if the supervisor is unknown. */
   readonly name: string | null
@@ -24,17 +24,19 @@ export interface SupervisedNode extends Pick<SupervisedState, 'marks' | 'obstacl
   readonly phase: SupervisedState['phase'] | 'launched'
   /** Null if the node serves, stays stopped, or was started on request and has not exited since. */
   readonly restarts: NodeRestarts | null
-  /** Its process holds its directories, and its server log shows that it loads their logs. */
+  /** Set if the node's process has locked its directories, and its server log shows that it is loading their logs. */
   readonly isLoading?: true
-  /** Its last start has only just failed, and nothing shows whether an unknown supervisor will try again. */
+  /** Set if the last start has only just failed, and nothing shows whether an unknown supervisor will try again. */
   readonly hasJustFailed?: true
-  /** Why its process has failed, in sentences, if its supervisor leaves it stopped and no hold has stopped it. */
+  /**
+   * Why the process failed, in sentences. Set if the supervisor leaves the node stopped, and no hold has stopped it.
+   */
   readonly failure?: string
-  /** A sentence with the host's proof that the process cannot serve. That it does not answer this machine is no proof. */
+  /** The host's proof that the process cannot serve, as a sentence. Not answering this machine is no such proof. */
   readonly hang?: string
 }
 
-/** By node id. A node whose host was not asked or has not answered is absent. */
+/** Keyed by node id. A node is absent if its host was not asked or has not answered. */
 export type SupervisedNodes = ReadonlyMap<number, SupervisedNode>
 
 /** Says how a node is being restarted, and why. */

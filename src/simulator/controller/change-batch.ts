@@ -4,12 +4,12 @@ import type { SimulatedPartition } from '../model/partition.js'
 import type { Registration } from '../model/registration.js'
 import type { Controller } from './controller.js'
 
-/** A request of one client may make so many records at most (QuorumController.MAX_RECORDS_PER_USER_OP). */
+/** The most metadata records that one client request may produce (QuorumController.MAX_RECORDS_PER_USER_OP). */
 const MAX_CHANGES = 10_000
 
 /**
- * The changes of one request. All are judged by the state before the request, and made true together: all, or (too many for one
- * request) nothing.
+ * The partition changes of one request. All are judged by the state before the request, and applied together. If there
+ * are too many, none is applied.
  */
 export class ChangeBatch {
   readonly #controller: Controller

@@ -5,24 +5,30 @@ import { hasLeader, type Registration } from '../model/registration.js'
 import { type ChangeRequest, changePartition } from './partition-change.js'
 import { Replication } from './replication.js'
 
-/** What a touch asks of changePartition, beside what the cluster itself shows. */
+/**
+ * The input to `changePartition` that an event adds to the cluster's state. To touch a partition is to have the
+ * controller evaluate it again, which may elect a leader.
+ */
 export type Touch = Partial<Omit<ChangeRequest, 'isAcceptable' | 'minIsr' | 'elrEnabled'>> & {
-  /** Counts as alive already: a broker that is being unfenced. */
+  /** A broker that is being unfenced, and already counts as alive. */
   readonly joining?: number
-  /** Counts as gone already. */
+  /** A broker that is being fenced or whose directory failed, and may no longer lead. */
   readonly leaving?: number
-  /** Replicas in a directory that the controller does not know yet may not lead (LeaderAcceptor). */
+  /**
+   * Whether the replica is in a directory that the controller does not know yet. It may then not lead (LeaderAcceptor).
+   */
   readonly unknownDirectory?: (partition: SimulatedPartition, broker: number) => boolean
 }
 
 /**
- * The controller's rules: which partitions an event touches, and what becomes of them. A second writing of what real brokers do,
- * on purpose apart from the program's own prediction (src/kafka/replication). Source: behaviour of ReplicationControlManager, 4.4.0.
+ * The simulated controller, which decides which partitions an event touches, and how they change. It follows
+ * ReplicationControlManager of Kafka 4.4.0. It deliberately shares no code with the program's predictions
+ * (src/kafka/replication), so that each checks the other.
  */
 export class Controller {
   readonly cluster: SimulatedCluster
   readonly replication: Replication
-  /** What waits for a controller to lead again. */
+  /** The tasks that wait for the quorum to have a leader again. */
   readonly #waiting: (() => void)[] = []
 
   constructor(cluster: SimulatedCluster, catchUpOffsetsPerSecond: number | null) {
@@ -34,20 +40,20 @@ export class Controller {
     })
   }
 
-  /** Runs now, or once a controller leads. */
+  /** Runs the task now, or as soon as the quorum has a leader. */
   whenLed(task: () => void): void {
     if (this.cluster.quorum.leader >= 0) task()
     else this.#waiting.push(task)
   }
 
-  /** Another voter leads, or (-1) no one. */
+  /** Makes a voter the quorum's leader. -1 leaves the quorum without one. */
   setLeader(leader: number): void {
     this.cluster.quorum.leader = leader
     this.cluster.quorum.leaderEpoch += 1
     if (leader >= 0) for (const task of this.#waiting.splice(0)) task()
   }
 
-  /** What a touch would make of the partition; null: nothing. */
+  /** The registration that a touch would produce, without applying it. Null if nothing would change. */
   preview(partition: SimulatedPartition, touch: Touch): Registration | null {
     const { joining, leaving, unknownDirectory, election, ...targets } = touch
     const { cluster } = this
@@ -76,22 +82,24 @@ export class Controller {
     return true
   }
 
-  /** Makes a change of registration true, and has the brokers follow. */
+  /** Applies a new registration, and lets the brokers act on it. */
   commit(partition: SimulatedPartition, next: Registration): void {
     const before = partition.registration.current
     this.cluster.register(partition, next)
     this.replication.follow(partition, before)
   }
 
-  /** A broker's session expired, or it is shutting down: it leaves every ISR; its leaderships go to others in sync. */
+  /**
+   * Handles an expired session or a shutdown. The broker leaves every ISR, and in-sync replicas take over as leaders.
+   */
   brokerFenced(broker: SimulatedBroker): void {
     this.#removeFromIsr(broker, (partition) => partition.registration.current.isr.includes(broker.id))
     if (this.cluster.controllerBroker === broker.id) this.#failOver()
   }
 
   /**
-   * ZooKeeper mode: another broker becomes the controller. It looks at every partition without a leader, and raises its epoch even where it elects no
-   * one (measured on 3.9.2).
+   * In ZooKeeper mode, makes another broker the controller. The new controller raises the leader epoch of every offline
+   * partition, even if it elects no leader (measured on 3.9.2).
    */
   #failOver(): void {
     this.#chooseControllerBroker()
@@ -101,12 +109,12 @@ export class Controller {
     }
   }
 
-  /** Any live broker may become it; the simulator takes the last, so that runs repeat. */
+  /** Kafka may choose any live broker. The simulator takes the last one, so that runs are repeatable. */
   #chooseControllerBroker(): void {
     this.cluster.controllerBroker = [...this.cluster.brokers.values()].findLast(({ isUp }) => isUp)?.id ?? null
   }
 
-  /** Registers again. After an unclean stop it is in no ISR and no ELR any more (only where ELR is kept). */
+  /** Handles a broker's registration. If ELR is enabled, an unclean stop removes the broker from every ISR and ELR. */
   brokerRegistered(broker: SimulatedBroker, clean: boolean): void {
     broker.isRegistered = true
     if (this.cluster.usesZookeeper) return
@@ -125,8 +133,9 @@ export class Controller {
   }
 
   /**
-   * Unfenced: every leaderless partition of the cluster is touched, whether this broker has a replica or not (measured: an emptied leader
-   * goes off when any other broker comes back). Then its followers cut their logs and catch up.
+   * Handles an unfenced broker. Kafka touches every offline partition, even those without a replica on this broker. So
+   * an emptied leader can be elected when any other broker returns (measured). Where a partition has a leader, the
+   * broker's replica truncates its log and catches up.
    */
   brokerUnfenced(
     broker: SimulatedBroker,
@@ -139,7 +148,8 @@ export class Controller {
       if (!hasLeader(current)) {
         this.#touchWithConfig(partition, {
           joining: broker.id,
-          // In ZooKeeper mode directories have no ids: a last leader that returns leads at once, whatever its disk holds (measured on 2.4.1 and 3.9.2).
+          // In ZooKeeper mode, directories have no ids. A last leader that returns leads at once, whatever its disk
+          // holds (measured on 2.4.1 and 3.9.2).
           ...(unknownDirectory === undefined || usesZookeeper ? {} : { unknownDirectory }),
         })
       } else if (current.replicas.includes(broker.id)) {
@@ -148,7 +158,7 @@ export class Controller {
     }
   }
 
-  /** A directory failed: its replicas leave the ISR; leaderships go to others in sync. */
+  /** Handles a failed log directory. Its replicas leave the ISR, and in-sync replicas take over as leaders. */
   directoryFailed(broker: SimulatedBroker, logDir: string): void {
     this.#removeFromIsr(
       broker,
@@ -157,7 +167,10 @@ export class Controller {
     )
   }
 
-  /** The timer auto.leader.rebalance.enable: whatever is not led by the first of its list, leaderless ones included. */
+  /**
+   * The timer of auto.leader.rebalance.enable. It touches each partition that its preferred replica does not lead,
+   * including offline ones.
+   */
   balanceLeaders(): void {
     for (const partition of this.cluster.partitions()) {
       const { leader, replicas } = partition.registration.current
@@ -166,8 +179,8 @@ export class Controller {
   }
 
   /**
-   * The timer unclean.leader.election.interval.ms: elects any live replica where there is no leader, of topics that allow it (measured on 4.4.0,
-   * test/real-brokers/twin/unclean-topics.test.ts).
+   * The timer of unclean.leader.election.interval.ms. It elects any live replica of an offline partition, if the topic
+   * allows that (measured on 4.4.0 by test/real-brokers/twin/unclean-topics.test.ts).
    */
   electUncleanly(): void {
     for (const partition of this.cluster.partitions()) {
@@ -184,7 +197,7 @@ export class Controller {
     }
   }
 
-  /** Touches of the cluster's own making elect uncleanly where the topic allows it. */
+  /** Touches a partition on the controller's own initiative, which elects uncleanly if the topic allows that. */
   #touchWithConfig(partition: SimulatedPartition, touch: Touch): void {
     const unclean = this.cluster.uncleanElectionEnabled(partition.topic)
     this.touch(partition, unclean ? { ...touch, election: 'unclean' } : touch)

@@ -9,19 +9,19 @@ const PREFERRED = 0
 export const UNCLEAN = 1
 export const DESIGNATED = 2
 
-/** KIP-1275: the rest is answered REQUEST_LIMIT_REACHED. */
+/** The most partitions in one request of KIP-1275. The rest are answered with REQUEST_LIMIT_REACHED. */
 export const KIP_1275_REQUEST_LIMIT = 1000
 
 export interface Candidate {
   readonly topic: string
   readonly partition: number
-  /** KIP-1275; null where none is named. */
+  /** The leader that a KIP-1275 request names, or null if it names none. */
   readonly designatedLeader: number | null
 }
 
 /**
- * Elects as ElectLeaders asks. All partitions are judged by the state before the request, also one that is named twice: it is
- * answered twice.
+ * The elections of one ElectLeaders request. Every partition is judged by its state before the request, so one that is
+ * named twice gets two answers.
  */
 export class Elections {
   readonly #controller: Controller
@@ -60,7 +60,10 @@ export class Elections {
     return SUCCESS
   }
 
-  /** KIP-1275: only while leaderless, only to a member that is unfenced with its replica online. It obeys, whichever replica has a role. */
+  /**
+   * Elects the designated leader (KIP-1275), even if another replica is in the ISR or ELR. The partition must be
+   * offline, and the replica must be online on an unfenced broker.
+   */
   #designate(partition: SimulatedPartition, leader: number | null): ApiError {
     const { cluster } = this.#controller
     const { current } = partition.registration
@@ -81,7 +84,7 @@ export class Elections {
     return SUCCESS
   }
 
-  /** Makes it true. */
+  /** Applies the elections together. */
   commit(): ApiError {
     return this.#batch.commit()
   }

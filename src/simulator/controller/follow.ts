@@ -9,8 +9,8 @@ import {
 } from '../model/replica-log.js'
 
 /**
- * Cuts a follower's log back to what it shares with its leader's, by leader epochs, as a follower does with the diverging epoch
- * of its fetch answers (KIP-595). Against an empty leader nothing is shared: everything goes.
+ * Truncates a follower's log to the part that it shares with the leader's. Like a real follower, it goes by the
+ * diverging epoch of Fetch responses (KIP-595). An empty leader shares nothing, so the whole log is truncated.
  */
 export function cutToLeader(follower: ReplicaLog, leader: ReplicaLog): ReplicaLog {
   let log = follower
@@ -18,7 +18,7 @@ export function cutToLeader(follower: ReplicaLog, leader: ReplicaLog): ReplicaLo
     const epoch = lastEpoch(log)
     if (epoch === null) break
     const theirs = endOfEpoch(leader, epoch)
-    // The leader knows no such epoch: its own last epoch is older. It is asked with the newest one that it has.
+    // If the leader's last epoch is older than the follower's, the leader's is used.
     const known = theirs ?? newestEpoch(leader)
     if (known === null) {
       log = truncatedTo(log, leader.logStartOffset)
@@ -32,7 +32,7 @@ export function cutToLeader(follower: ReplicaLog, leader: ReplicaLog): ReplicaLo
     if (settled) break
   }
   if (log.logEndOffset > leader.logEndOffset) log = cutAt(log, leader.logEndOffset)
-  // Out of the leader's range: the follower starts again at the leader's log start.
+  // A follower that is out of the leader's range starts again at the leader's log start offset.
   return withLogStart(log, leader.logStartOffset)
 }
 
@@ -41,14 +41,16 @@ function newestEpoch(log: ReplicaLog): { readonly epoch: number; readonly endOff
   return epoch === null ? null : { epoch, endOffset: log.logEndOffset }
 }
 
-/** An epoch that would start at the new end goes too, also when no record goes: a follower has only epochs of records. */
+/**
+ * Truncates a log. An epoch that starts at the new end is dropped too: a follower only has epochs that have records.
+ */
 function cutAt(log: ReplicaLog, offset: number): ReplicaLog {
   const cut = truncatedTo(log, offset)
   const epochs = cut.epochs.filter(([, start]) => start < cut.logEndOffset)
   return epochs.length === cut.epochs.length ? cut : { ...cut, epochs }
 }
 
-/** Copies at most `limit` offsets from the leader to a follower that was cut to it. */
+/** Copies at most `limit` offsets from the leader to a follower that has been through `cutToLeader`. */
 export function copyFromLeader(follower: ReplicaLog, leader: ReplicaLog, limit: number): ReplicaLog {
   const wanted = leader.logEndOffset - follower.logEndOffset
   const copied = Math.max(0, Math.min(wanted, limit))
@@ -58,7 +60,7 @@ export function copyFromLeader(follower: ReplicaLog, leader: ReplicaLog, limit: 
   const carried = epochsOfRecords(leader)
   carried.forEach(([epoch, start], index) => {
     const end = carried[index + 1]?.[1] ?? leader.logEndOffset
-    // Only epochs with a record that was copied; where the follower begins inside of one, it begins there.
+    // Only epochs with a copied record are added. An epoch starts no earlier than the first copied offset.
     if (end <= follower.logEndOffset || Math.max(start, follower.logEndOffset) >= logEndOffset || end <= start) return
     if (known !== null && epoch <= known) return
     epochs.push([epoch, Math.max(start, follower.logEndOffset)])
@@ -75,8 +77,8 @@ export function copyFromLeader(follower: ReplicaLog, leader: ReplicaLog, limit: 
 }
 
 /**
- * The leader's high watermark: the least end among those in sync. It never falls, and stays where it is while fewer than
- * min.insync.replicas are in sync (measured on 4.4.0: records that one alone acknowledged are no committed ones).
+ * The leader's high watermark, which is the lowest end offset in the ISR. It never falls, and does not advance while
+ * the ISR is smaller than min.insync.replicas. Records that are appended then stay uncommitted (measured on 4.4.0).
  */
 export function advancedHighWatermark(partition: SimulatedPartition, leader: ReplicaLog, minIsr: number): number {
   const { isr } = partition.registration.current

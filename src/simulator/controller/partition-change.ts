@@ -1,13 +1,15 @@
 import { NO_LEADER, type Registration, sameList } from '../model/registration.js'
 
 /**
- * online: from ISR or ELR only. preferred: the same, but the first of the list if it may lead. unclean: anyone alive, at last.
+ * - online: keeps the leader, or elects from the ISR, the ELR or the last known ELR.
+ * - preferred: the same, but the first replica of the assignment wins if it may lead.
+ * - unclean: like `online`, but any live replica is elected as a last resort.
  */
 type Election = 'online' | 'preferred' | 'unclean'
 
 export interface ChangeRequest {
   readonly election: Election
-  /** Unfenced, with the replica's log directory online. */
+  /** Whether the broker is unfenced, and the replica's log directory is online. */
   isAcceptable(broker: number): boolean
   /** min.insync.replicas, at most the replication factor. */
   readonly minIsr: number
@@ -17,7 +19,10 @@ export interface ChangeRequest {
   readonly replicas?: readonly number[]
   readonly removing?: readonly number[]
   readonly adding?: readonly number[]
-  /** In ZooKeeper mode each change that the controller itself makes to the ISR or to a led partition's order raises the leader epoch. */
+  /**
+   * Set in ZooKeeper mode, where the controller also raises the leader epoch when it shrinks the ISR or reorders the
+   * replicas of an online partition.
+   */
   readonly alwaysRaisesEpoch?: boolean
   /** A broker that registered again without a clean shutdown. */
   readonly uncleanShutdown?: number
@@ -32,10 +37,11 @@ interface Target {
 }
 
 /**
- * What the controller makes of a partition when anything touches it: an election, a reassignment, a broker or a directory that
- * goes or comes, its own timer. All of them pass here, and all of them may elect: that is why a partition in an emptied leader goes off at
- * any touch. Null: nothing changes.
- * Source: behaviour of Kafka 4.4.0's PartitionChangeBuilder (docs/contributing/kafka.md, and its byte code).
+ * Works out a partition's next registration, or null if nothing changes. It follows PartitionChangeBuilder of Kafka
+ * 4.4.0 (see docs/contributing/kafka.md).
+ *
+ * Every change passes through here: elections, reassignments, timers, and brokers or directories that come and go. Each
+ * of them may elect a leader. That is why even an unrelated change can elect an emptied leader.
  */
 export function changePartition(now: Registration, request: ChangeRequest): Registration | null {
   const target: Target = {
@@ -49,7 +55,7 @@ export function changePartition(now: Registration, request: ChangeRequest): Regi
   if (request.elrEnabled) keepEligibleReplicas(now, target, request)
 
   const winner = elect(now, target, request)
-  /** undefined: not in the change record; the same number as before still raises the leader epoch. */
+  /** Undefined if the change record names no leader. Naming the same leader again still raises the leader epoch. */
   let leader: number | undefined
   let isr: readonly number[] | undefined
   if (winner.broker !== now.leader) {
@@ -134,20 +140,21 @@ function elect(now: Registration, target: Target, request: ChangeRequest): Winne
   return { broker: NO_LEADER, unclean: false }
 }
 
-/** Under min ISR a replica that leaves the ISR stays eligible, unless it stopped uncleanly (KIP-966). */
+/** Below min.insync.replicas, a replica that leaves the ISR joins the ELR, unless it stopped uncleanly (KIP-966). */
 function keepEligibleReplicas(now: Registration, target: Target, request: ChangeRequest): void {
   if (target.isr.length >= request.minIsr) {
     target.elr = []
     return
   }
   const candidates = [...new Set([...target.elr, ...now.isr])].sort((a, b) => a - b)
-  // In id order, as Kafka's sets of small numbers are: an ELR in another order is a change.
+  // Sorted by id, like Kafka's sets of small numbers. An ELR in another order would count as a change.
   target.elr = candidates.filter((member) => !target.isr.includes(member) && member !== request.uncleanShutdown)
 }
 
 /**
- * A move is done when every new replica is in sync; one that only drops replicas when all that stay are (4.4.0). Without any
- * replica in sync that stays it is not done: a leaderless partition keeps its removals pending.
+ * Completes a reassignment once every added replica is in sync. If it lowers the replication factor, all remaining
+ * replicas must be in sync (4.4.0). Removals also need a remaining replica in the ISR, so they stay pending in an
+ * offline partition.
  */
 function completeReassignment(target: Target): void {
   const { removing, adding } = target

@@ -6,9 +6,9 @@ import type { ChangeBatch } from './change-batch.js'
 import type { Controller, Touch } from './controller.js'
 
 /**
- * Changes an assignment, or cancels a change in progress (`replicas` null). A re-ordering is done at once; a member that is missing
- * is dropped; a new one starts a move. Each is a touch: where the partition has no leader it may elect (an emptied leader).
- * Source: measured on 4.4.0 (docs/contributing/kafka.md), and the behaviour of ReplicationControlManager.
+ * Changes an assignment, or cancels a reassignment in progress if `replicas` is null. A new order takes effect at once,
+ * omitted replicas are removed, and new ones start a move. In an offline partition, each of these may elect a leader,
+ * even an emptied one. This follows ReplicationControlManager, as measured on 4.4.0 (docs/contributing/kafka.md).
  */
 export function reassign(
   controller: Controller,
@@ -50,7 +50,7 @@ export function reassign(
   return note(controller, batch, partition, touch)
 }
 
-/** What the assignment will be once a move in progress is done. */
+/** The assignment after the reassignment in progress has completed. */
 function targetOf({ replicas, removing }: Registration): readonly number[] {
   return replicas.filter((member) => !removing.includes(member))
 }

@@ -1,14 +1,20 @@
 import type { QuorumEpochs } from './quorum-epochs.js'
 
-/** What only the controllers can tell. */
+/** The facts that the KRaft controllers report and the brokers do not. */
 export interface ControllerFacts {
-  /** Their own unclean.leader.election.enable; true if any of them has it on. Null: not every controller reported it. */
+  /**
+   * The controllers' own unclean.leader.election.enable. True if any of them has it on. Otherwise null if one of them
+   * did not report it.
+   */
   readonly uncleanLeaderElection: boolean | null
-  /** Null: the metadata log could not be read, or has a record of an unknown version. */
+  /** Null if the metadata log could not be read, or has a record of an unknown version. */
   readonly history: MetadataHistory | null
 }
 
-/** An election of a replica that was neither in sync nor eligible. A last known leader that was killed is one, too. */
+/**
+ * An election of a replica that was in neither the ISR nor the ELR. This includes Kafka's fallback on a last known
+ * leader that stopped uncleanly.
+ */
 export interface UncleanElection {
   readonly topicId: string
   readonly partition: number
@@ -16,32 +22,32 @@ export interface UncleanElection {
   readonly at: Date
 }
 
-/** What the metadata snapshot and the log after it show of the past. */
+/** The past of brokers and partitions, according to a metadata snapshot and the log after it. */
 export interface MetadataHistory {
-  /** Earlier changes are trimmed from the log. Null: it goes back to the cluster's creation. */
+  /** The time at which this history starts. Null if it goes back to the cluster's creation. */
   readonly since: Date | null
-  /** Absent unless the active controller gave the log, since a voter's disk may lag. */
+  /** The log's leader epochs. Absent unless the active controller served the log, since a voter's disk may lag. */
   readonly epochs?: QuorumEpochs
   readonly brokers: ReadonlyMap<number, BrokerHistory>
-  /** By partitionName. A partition whose replicas are all in sync has no entry. */
+  /** Keyed by `partitionName`. A partition whose replicas are all in sync has no entry. */
   readonly partitions: ReadonlyMap<string, PartitionHistory>
 }
 
 export interface BrokerHistory {
-  /** Each start of the broker raises it. */
+  /** The broker epoch, which rises with each start of the broker. */
   readonly epoch: number
-  /** Its last start. Null: before `since`. */
+  /** The time of the broker's last start. Null if that was before `since`. */
   readonly registeredAt: Date | null
-  /** The ids of the log directories that it started with. Empty: this version of Kafka records none. */
+  /** The ids of the log directories that the broker started with. Empty if this version of Kafka records none. */
   readonly directories: readonly string[]
-  /** Directories that it registered earlier, and started without. `at` null: before `since`. */
+  /** Directories that the broker once registered and later started without. `at` is null if that was before `since`. */
   readonly replaced: readonly { readonly directory: string; readonly at: Date | null }[]
 }
 
 export interface PartitionHistory {
-  /** The present leader, or the last one. Null: unknown. */
+  /** The current leader, or the last one if the partition is offline. Null if unknown. */
   readonly lastLeader: { readonly broker: number; readonly leaderEpoch: number | null } | null
-  /** When a follower last caught up and completed the ISR. Absent: the log does not show that. */
+  /** When a follower last caught up and completed the ISR. Absent if the metadata log does not show that. */
   readonly caughtUpAt?: Date
   /** In the order of the assignment. */
   readonly replicas: readonly ReplicaHistory[]
@@ -49,21 +55,28 @@ export interface PartitionHistory {
 
 export interface ReplicaHistory {
   readonly broker: number
-  /** The id of the directory that holds it. Null: none is recorded, or the directory has failed. */
+  /** The id of the replica's log directory. Null if none is recorded, or if the directory has failed. */
   readonly directory: string | null
-  /** Null: it is in the ISR, never was, or left it before `since`. */
+  /** When the replica left the ISR. Null if it is in the ISR, never was, or left before `since`. */
   readonly leftIsrAt: Date | null
-  /** It had left the ISR, and is back. The brokers' metadata may not show that yet. */
+  /** Set if the replica left the ISR and is back. The brokers' metadata may not show that yet. */
   readonly hasRejoined?: true
-  /** An unclean election has chosen another replica since it was last in sync. `leaderEpoch`: the one before it. */
+  /**
+   * Set if an unclean election has taken place since this replica was last in sync. `leaderEpoch` is the epoch before
+   * that election.
+   */
   readonly passedOver?: { readonly leaderEpoch: number }
-  /** Ever since then the partition has had a leader, each from the ISR: none lacks what this replica had committed. */
+  /**
+   * Set if the partition has always had a leader from the ISR since this replica left it. No leader can then lack the
+   * replica's committed records.
+   */
   readonly isSucceeded?: true
   /**
-   * Its broker started without the directory that held it, and it has not been in sync under another leader since: its
-   * log began again from nothing, in this leader epoch or a later one. Null: the metadata shows no such start.
-   * The metadata knows directories, not files: a log that someone copied into the other directory looks the same.
-   * `unreported`: the broker started with a new directory in its place, and has not yet reported the replica there.
+   * Set if the broker started without the replica's directory, and the replica has not been in sync under another
+   * leader since. Its log then began empty, in `leaderEpoch` or later.
+   *
+   * The metadata records directories, not files, so a log that someone copied into the new directory looks the same.
+   * `unreported` means that the broker has a new directory, but has not yet reported the replica in it.
    */
   readonly emptied: { readonly at: Date | null; readonly leaderEpoch: number; readonly unreported?: true } | null
 }

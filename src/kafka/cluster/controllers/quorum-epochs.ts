@@ -1,9 +1,9 @@
 import type { RecordBatch } from '../../records/batch.js'
 
-/** When each leader epoch of a metadata log began, in ms since 1970. Null: its first batch was not read. */
+/** When each leader epoch of a metadata log began, in ms since 1970. Null if the epoch's first batch was not read. */
 export type QuorumEpochs = ReadonlyMap<number, number | null>
 
-/** The epochs after the next batch of a metadata log. It is the given object unless that batch has a new epoch. */
+/** Adds the epoch of a metadata log's next batch. Returns `epochs` itself if that epoch is already known. */
 export function withEpochOf(
   { leaderEpoch, baseOffset, maxTimestamp }: Pick<RecordBatch, 'leaderEpoch' | 'baseOffset' | 'maxTimestamp'>,
   epochs: QuorumEpochs,

@@ -61,7 +61,10 @@ function foundIn({ clusterId, read, image, isConfirmed }: Outage): FoundCluster 
   return { id: clusterId, source: 'nodes' in read ? 'disks' : 'network', otherPorts: isConfirmed ? null : ports }
 }
 
-/** What is not listed here needs a broker, and fails as it does without controllers. */
+/**
+ * Wraps the brokers' `Cluster`, so that the controllers answer while no broker does. The methods that are not
+ * overridden here need a broker, and fail without one.
+ */
 function decorated(
   session: ClusterSession,
   records: ClusterRecords,
@@ -71,7 +74,7 @@ function decorated(
   const brokers = clusterOf(session, records)
   const either = <T>(fromBrokers: () => Promise<T>, fromControllers: (outage: Outage) => T | Promise<T>): Promise<T> =>
     sources.either(session, fromBrokers, fromControllers)
-  // Asked after the brokers: facts older than the snapshot would miss a broker that has just returned emptied.
+  // The controllers are asked after the brokers. Older facts would miss a broker that has just returned emptied.
   const beside = (): Promise<ControllersAnswer | null> => sources.besideBrokers(session)
   const withNodes = (
     { nodes: _, ...read }: ClusterSnapshot,
@@ -144,7 +147,10 @@ function decorated(
   }
 }
 
-/** A refresh keeps the topics' settings, so those that came from the controllers are read again when theirs changes. */
+/**
+ * Adds the controllers' facts to a refresh. A refresh keeps the topics' settings, so a change of the controllers'
+ * default for unclean election requires a full read.
+ */
 function refreshedWith(
   { snapshot, fullReadNeeded }: RefreshedSnapshot,
   answer: ControllersAnswer | null,
@@ -175,7 +181,10 @@ function withPermissions(permissions: Permissions, answer: ControllersAnswer | n
   return { ...permissions, controllers: typeof answer === 'string' ? new Map() : allowedBy(answer) }
 }
 
-/** A controller reports the authorized operations only to a login with Alter. Without it, what was read shows them. */
+/**
+ * The operations that the controller login may perform. A controller reports them only to a login with Alter. For any
+ * other login, they are inferred from which reads succeeded.
+ */
 function allowedBy({ authorizedOperations, problems, image, quorum, facts }: ControllersRead): AllowedOperations {
   if (authorizedOperations !== null) return operationsOf(authorizedOperations)
   if (!problems.some(({ code }) => code === 'permission')) return new Map()
@@ -212,13 +221,14 @@ export function withFacts(snapshot: ClusterSnapshot, answer: ControllersAnswer |
   }
 }
 
-/** Controllers whose cluster is unconfirmed give no facts: they may be those of another. */
+/** The controllers' read, if their cluster id is confirmed. Otherwise their facts may be those of another cluster. */
 function confirmed(answer: ControllersAnswer | null): ControllersRead | null {
   return answer === null || typeof answer === 'string' || answer.clusterId === null ? null : answer
 }
 
 /**
- * Where a topic has only a broker's default, the controllers elect by their own. A dynamic value for one controller
+ * Replaces a broker's view of unclean.leader.election.enable with that of the controllers, which hold the elections. A
+ * topic without an override follows the controllers' default, not the broker's. A dynamic value for one controller
  * overrides even the cluster's default, and only the metadata log shows it.
  */
 export function withOwnUnclean(
@@ -235,7 +245,9 @@ export function withOwnUnclean(
   return replaced.length === 0 ? configs : new Map<string, TopicConfig>([...configs, ...replaced])
 }
 
-/** A broker whose disks are of another cluster never registers, so no step can name it. */
+/**
+ * A broker whose disks belong to another cluster never registers, so no step can name it. This text advises instead.
+ */
 const NO_BROKER =
   'The controllers know no broker. If they were formatted again, bring the old controllers back before any broker starts. Do not edit a cluster id or format a disk; inspect --broker ID compares the ids.'
 

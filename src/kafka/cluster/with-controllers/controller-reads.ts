@@ -4,9 +4,9 @@ import { NoControllerReachableError } from '../controllers/reader/controller-lin
 import { type Controllers, type ControllersRead, openControllers } from '../controllers/reader/controllers.js'
 import type { SessionOptions } from '../session.js'
 
-/** While brokers answer, controllers are waited for this long until their first answer. ms */
+/** While brokers answer, this is the longest wait for the controllers' first response. */
 const FIRST_ANSWER_MS = 1_000
-/** And this long for each further one: a large metadata log takes many. ms */
+/** The longest wait for each further response. Fetching a large metadata log takes many requests. */
 const NEXT_ANSWER_MS = 3_000
 
 /** A read, or one line that says why there is none. */
@@ -16,9 +16,9 @@ export type ControllersAnswer = ControllersRead | string
 export class ControllerReads {
   readonly controllers: Controllers
   #underWay: Promise<ControllersAnswer> | null = null
-  /** Why the last read gave nothing. Null: it did. */
+  /** Why the last read failed. Null if it succeeded. */
   #failure: string | null = null
-  /** Answered requests of the read that is under way. */
+  /** The number of requests that were answered in the read that is under way. */
   #answers = 0
 
   constructor({ bootstrapServers, transport, requestTimeoutMs }: SessionOptions) {
@@ -35,7 +35,7 @@ export class ControllerReads {
     })
   }
 
-  /** Joins a read that is under way. `clusterId`: the brokers', if it is known. */
+  /** Starts a read, or joins the one that is under way. `clusterId` is the brokers' cluster id, if known. */
   read(clusterId?: string): Promise<ControllersAnswer> {
     this.#underWay ??= this.#read(clusterId).finally(() => {
       this.#underWay = null
@@ -43,7 +43,10 @@ export class ControllerReads {
     return this.#underWay
   }
 
-  /** Gives up on controllers that fall silent. After a failure it waits no more until a read has succeeded. */
+  /**
+   * Reads, but gives up when the controllers fall silent. After a failure, it returns that failure at once until a read
+   * in the background has succeeded.
+   */
   async readPromptly(clusterId: string, timeLeftMs: number): Promise<ControllersAnswer> {
     const failure = this.#failure
     const reading = this.read(clusterId)
@@ -73,7 +76,7 @@ export class ControllerReads {
   }
 }
 
-/** What is missing in an answer, in one line. Null: nothing. */
+/** The problems of an answer, in one line. Null if it has none. */
 export function troubleOf(answer: ControllersAnswer): string | null {
   return typeof answer === 'string' ? answer : answer.problems.map(({ text }) => text).join('; ') || null
 }

@@ -16,7 +16,7 @@ export async function askFoundControllers<T>(
   ask: (controllers: Controllers) => Promise<T>,
 ): Promise<T> {
   const listener = 'nodes' in read ? read.listener : undefined
-  // If the brokers are reached at other addresses than their own, those of the controllers may lead anywhere from here.
+  // If the brokers are reached through other addresses than their own, the voters' addresses may be wrong here too.
   const isRedirected = !isConfirmed || endpoints.size > 0 || transport.hasPublishedPorts === true
   if (listener === undefined || listener.addresses.length === 0 || isRedirected) throw unreached('')
   const { addresses, protocol } = listener

@@ -17,11 +17,11 @@ export interface ControllerListener {
 /** A cluster as the disks of its nodes show it. */
 export interface NodesRead {
   readonly clusterId: string
-  /** By id. */
+  /** Sorted by id. */
   readonly nodes: readonly NodeOnHost[]
-  /** From the best metadata log. Null: no voter has a whole one that this program can read. */
+  /** The replay of the best metadata log. Null if no voter has a complete log that this program can read. */
   readonly image: MetadataImage | null
-  /** The voters' default for unclean.leader.election.enable. Null: unknown. */
+  /** The voters' default for unclean.leader.election.enable. Null if unknown. */
   readonly uncleanLeaderElection: boolean | null
   /** Absent in ZooKeeper mode. */
   readonly listener?: ControllerListener | undefined
@@ -31,22 +31,22 @@ export interface NodesRead {
   readonly appendingVoters?: (() => Promise<number[]>) | undefined
 }
 
-/** Where a node may be. `id` null: only its address is known. `host` null: only its id is. */
+/** A hint at where a node may be. Either its id or its host may be unknown, and is then null. */
 export interface Lead {
   readonly id: number | null
   readonly host: string | null
 }
 
-/** Reads a cluster on its hosts. A string: why none was found. */
+/** Reads a cluster on its hosts. Resolves to a string with the reason if no cluster was found. */
 export type ReadNodes = (leads: readonly Lead[]) => Promise<NodesRead | string>
 
-/** Reads the unclean elections of a running cluster on a broker's host. Null: no host gave them. */
+/** Reads a running cluster's unclean elections from the metadata log on a broker's host. Null if no host answered. */
 export type ReadElections = (snapshot: ClusterSnapshot) => Promise<readonly UncleanElection[] | null>
 
-/** The controllers' answer as their disks give it. */
+/** The controllers' answer, reconstructed from the nodes' disks. */
 export interface ReadOnDisks extends ControllersRead, Pick<NodesRead, 'nodes' | 'listener' | 'appendingVoters'> {}
 
-/** A string: why the disks cannot stand in for the controllers. */
+/** Builds the controllers' answer from the disks. Returns a string with the reason if the disks cannot stand in. */
 export function readOnDisks({
   clusterId,
   nodes,
@@ -81,7 +81,7 @@ export function readOnDisks({
   const hasMajority = hasMajorityRunning(nodes)
   if (image === null && hasMajority && nodes.length > 1) return `the metadata log on the disks cannot be read; ${name}`
   const text = `the controller quorum is down: ${voters.filter(isRunning).length} of its ${voters.length} voters run`
-  // The only node brings its own quorum.
+  // A single node forms its own quorum when it starts.
   const problems: ReadProblem[] = hasMajority || nodes.length === 1 ? [] : [{ code: 'noQuorum', broker: null, text }]
   const votes = voters.map(({ id, log, process }) => ({
     id,
@@ -104,10 +104,13 @@ export function readOnDisks({
 }
 
 /**
- * Before Kafka 4.0, the controllers fence no dead broker until one registers. That one stays in each ISR while the others
- * leave it, and so leads. Example: with an ISR of 1, 2 and 3, the broker that starts first is elected, whatever its log.
+ * Adjusts the metadata on the disks to what the first broker that starts will find.
  *
- * In any version, no controller outlives an only node, so its metadata log still names it as every leader.
+ * Before Kafka 4.0, the controllers fence no dead broker until some broker registers. That broker stays in each ISR
+ * while the others leave it, and so becomes leader. Example: with an ISR of 1, 2 and 3, the broker that starts first is
+ * elected, whatever its log holds.
+ *
+ * In any version, the metadata log of a single node still names it as every leader: no controller was left to fence it.
  */
 function asFirstStartFindsIt(image: MetadataImage, nodes: readonly NodeOnHost[]): MetadataImage {
   const isServed = nodes.some(({ process }) => process === 'serving')
@@ -130,7 +133,7 @@ const NO_TOPICS: MetadataImage = {
   history: { since: null, brokers: new Map(), partitions: new Map() },
 }
 
-/** A broker whose registration the metadata lacks has disks to look at nevertheless. */
+/** Lists each broker that the hosts show. A broker that the metadata lacks still has disks to inspect. */
 function withEachBroker(image: MetadataImage, nodes: readonly NodeOnHost[]): MetadataImage {
   const brokers = nodes.flatMap(({ id, isBroker }) =>
     isBroker ? (image.brokers.find((one) => one.id === id) ?? { id, listeners: [], rack: null, fenced: true }) : [],

@@ -21,12 +21,15 @@ import {
   workingQuorumOnDisks,
 } from './from-hosts.js'
 
-/** One reading makes several calls, and hosts without power would cost each a timeout. ms */
+/**
+ * The pause before silent brokers are tried again. One reading makes several calls, and without the pause each would
+ * wait out a timeout on hosts that have no power.
+ */
 const ASK_BROKERS_AGAIN_MS = 1_000
 
 /**
- * A hung broker accepts connections and never answers, so each attempt waits out its timeout. Once one has, the next
- * ones get this long. Otherwise every question of every reading would wait again, and delay that broker's stop. ms
+ * The timeout for connecting once a broker has hung. A hung broker accepts connections and never answers. With the full
+ * timeout, every call of every reading would wait for it again, and delay the step that stops it.
  */
 const ASK_HUNG_BROKERS_MS = 3_000
 
@@ -39,23 +42,26 @@ export interface Outage {
   readonly read: ControllersRead | ReadOnDisks
   readonly image: MetadataImage
   readonly brokers: readonly Broker[]
-  /** False: nothing shows that the given servers belong to this cluster. */
+  /** False if nothing shows that the bootstrap servers belong to this cluster. */
   readonly isConfirmed: boolean
 }
 
-/** Whether a look at a stopped node of this cluster has found its metadata log to be newer than the quorum's, or another. */
+/** Whether an inspection found a stopped node's metadata log to be newer than the quorum's, or of another history. */
 export type HasDisputedCopy = (clusterId: string) => Promise<boolean>
 
-/** Decides whether the brokers, the controllers or the voters' disks answer a question, and keeps them from being two clusters. */
+/**
+ * Decides whether the brokers, the controllers or the voters' disks answer a question. It refuses brokers and
+ * controllers that belong to different clusters.
+ */
 export class Sources {
   #brokersId: string | undefined
   #controllersId: string | undefined
 
-  /** What the hosts have shown in the present reading. */
+  /** The hosts' answer, cached for the current reading. */
   #onHosts: NodesRead | string | null = null
   #hasBegun = false
 
-  /** `reads` null: no controller is named. `readNodes` null: no host is reached. */
+  /** `reads` is null if no controller is named, and `readNodes` is null if the hosts cannot be reached. */
   constructor(
     private readonly reads: ControllerReads | null,
     private readonly readNodes: ReadNodes | null,
@@ -63,7 +69,9 @@ export class Sources {
     private readonly hasDisputedCopy: HasDisputedCopy = async () => false,
   ) {}
 
-  /** Begins a reading, all of whose questions get the same answer from the hosts. Connecting is part of the first. */
+  /**
+   * Begins a new reading, within which the hosts are read only once. The first reading reuses what connecting has read.
+   */
   renew(session: ClusterSession): void {
     if (this.#hasBegun && this.#onHosts !== null) {
       this.#onHosts = null
@@ -105,9 +113,11 @@ export class Sources {
   }
 
   /**
-   * A node that was formatted again may have taken the cluster over. The nodes that it has ended still have the topics on
-   * their disks. Such a quorum counts as none, so that the steps lead back to them. The copies are compared if the cluster
-   * has no topics, or if a stopped node's copy disagrees with it.
+   * Reports a quorum as missing if it has another history than the cluster's data.
+   *
+   * A node that was formatted again may have taken the cluster over, while the nodes that exited because of it still
+   * have the topics on their disks. Reporting no quorum makes the steps lead back to those nodes. The copies of the
+   * metadata log are compared only if the cluster has no topics, or if a stopped node's copy disagrees with the quorum.
    */
   async #withHistoryChecked(session: ClusterSession, snapshot: ClusterSnapshot): Promise<ClusterSnapshot> {
     if (snapshot.quorum === null) return snapshot
@@ -129,7 +139,9 @@ export class Sources {
     }
   }
 
-  /** Adds the elections that a host shows, if the controllers gave none and nothing else shows that there was trouble. */
+  /**
+   * Adds the unclean elections from a host's metadata log, if the controllers gave none and the cluster looks healthy.
+   */
   async withElections(snapshot: ClusterSnapshot): Promise<ClusterSnapshot> {
     const { uncleanElections, quorum, brokers, partitions } = snapshot
     if (this.readElections === null || uncleanElections !== undefined || quorum === null) return snapshot
@@ -153,8 +165,9 @@ export class Sources {
   }
 
   /**
-   * The controllers are asked first, and the hosts if they show more. Only the hosts can compare a stopped node's copy of
-   * the metadata log with the others. If the controllers were restored from an older backup, that copy may be the best.
+   * Asks the controllers, and then the hosts if those can show more. Only the hosts can compare a stopped node's copy
+   * of the metadata log with the others. If the controllers were restored from an older backup, that copy may be the
+   * best.
    */
   async #answer(session: ClusterSession): Promise<ControllersAnswer | ReadOnDisks> {
     const asked = (await this.reads?.read(this.#brokersId)) ?? null
@@ -167,7 +180,10 @@ export class Sources {
     return [asked, onDisks].filter(Boolean).join('; ')
   }
 
-  /** @throws NoBrokerReachableError if neither answers, MixedClustersError */
+  /**
+   * Answers from the brokers, or from the controllers or disks while no broker answers.
+   * @throws NoBrokerReachableError if none of them answers, MixedClustersError
+   */
   async either<T>(
     session: ClusterSession,
     fromBrokers: () => Promise<T>,
@@ -188,13 +204,13 @@ export class Sources {
     }
   }
 
-  /** The controllers' answer beside brokers that answer. Null: none is named. @throws MixedClustersError */
+  /** Reads the controllers while brokers answer too. Null if no controller is named. @throws MixedClustersError */
   async besideBrokers(session: ClusterSession): Promise<ControllersAnswer | null> {
     if (this.reads === null) return null
     return this.#checked(await this.reads.readPromptly(await session.clusterId(), session.timeLeftMs))
   }
 
-  /** Null: a broker answers again. */
+  /** Describes the cluster without its brokers. Returns null if a broker answers again. */
   async #outage(session: ClusterSession, before: Silence): Promise<Outage | null> {
     const answer = this.#checked(await this.#answer(session))
     const image = typeof answer === 'string' ? null : answer.image
@@ -262,7 +278,9 @@ function showsEveryNode({ image, quorum, facts }: ControllersRead): boolean {
   return brokers.length > 0 && brokers.every(({ id, fenced }) => fenced && isShown(id))
 }
 
-/** A connection breaks when the last broker dies during a read: only a new attempt shows that none is left. */
+/**
+ * Finds the cause of a broken connection by connecting again. Only that shows whether the last broker has just died.
+ */
 async function causeOf({ connections, requestTimeoutMs }: ClusterSession, error: unknown): Promise<unknown> {
   if (!(error instanceof TransportError) || error.failure !== 'connection') return error
   return connections.bootstrap(requestTimeoutMs).then(
@@ -282,7 +300,10 @@ function introduce({ connections, options }: ClusterSession, image: MetadataImag
   return listeners
 }
 
-/** Null: one answers. A fenced broker is asked too, since it may run and only be cut off from the controllers. */
+/**
+ * Tries the brokers again, and returns null if one answers. Fenced brokers are tried too, since one may be running and
+ * only cut off from the controllers.
+ */
 async function askBrokers(
   { connections, requestTimeoutMs }: ClusterSession,
   image: MetadataImage | null,
@@ -308,13 +329,16 @@ function silenceSince(began: number, error: unknown, unfenced: string | null): S
 
 /** The listeners of the brokers' registrations that this program would connect to. */
 export interface Listeners {
-  /** Their names. Empty: none fits the login. */
+  /** The listener names. Empty if no listener has the login's security protocol. */
   readonly names: readonly string[]
-  /** False: servers were given and no broker has registered one of them, so they may belong to another cluster. */
+  /** False if no broker has registered any of the given servers, which may then belong to another cluster. */
   readonly isTrusted: boolean
 }
 
-/** `known`: the bootstrap servers, and the addresses that brokers behind them have reported. */
+/**
+ * Chooses the listeners that have a known address, or else those with the login's security protocol.
+ * @param known the bootstrap servers, and the addresses that the brokers behind them have reported
+ */
 export function chooseListeners(
   brokers: readonly RegisteredBroker[],
   known: readonly BrokerAddress[],
@@ -332,7 +356,7 @@ export function chooseListeners(
   }
 }
 
-/** The addresses of a broker on these listeners, in their order. */
+/** A broker's addresses on these listeners, in the order of `names`. */
 export function addressesOn({ names }: Listeners, { listeners }: RegisteredBroker): BrokerAddress[] {
   return names.flatMap((name) =>
     listeners.filter((listener) => listener.name === name).map(({ host, port }) => ({ host, port })),

@@ -26,7 +26,7 @@ export interface RecordSchema {
   readonly fields: Fields
 }
 
-/** PartitionChange.leader of a change that keeps the leader and its epoch. */
+/** The value of PartitionChange.leader in a change that keeps the leader and its epoch. */
 export const LEADER_UNCHANGED = -2
 
 const changedIds = nullable(brokerIds)
@@ -107,7 +107,7 @@ export const RECORD_SCHEMAS = {
       /** 1 fenced, -1 unfenced, 0 unchanged. */
       fenced: tagged(0, 0, int8, 0),
       inControlledShutdown: tagged(1, 1, int8, 0),
-      /** The directories that are still online. Empty: unchanged. */
+      /** The directories that are still online. An empty list means no change. */
       logDirs: tagged(2, 2, array(uuid), []),
       cordonedLogDirs: tagged(3, 3, nullable(array(uuid)), null),
     },
@@ -146,7 +146,7 @@ export type MetadataRecord = {
 
 /** A metadata snapshot and the log after it, decoded. Times are ms since 1970. */
 export interface DecodedMetadataLog {
-  /** Null: the log goes back to the cluster's creation. */
+  /** Null if the log goes back to the cluster's creation. */
   readonly snapshot: { readonly at: number; readonly records: Iterable<MetadataRecord> } | null
   readonly log: Iterable<{ readonly at: number; readonly record: MetadataRecord }>
 }

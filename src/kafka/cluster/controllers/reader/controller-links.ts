@@ -13,14 +13,14 @@ import { LogRefusedError, LogRequests } from './log-requests.js'
 
 /** EndpointType of KIP-919. */
 const CONTROLLER_ENDPOINTS = 2
-/** Addresses taken from the controllers' answers, at most. A quorum has three to seven members. */
+/** The most addresses that are taken from the controllers' answers. A real quorum has three to seven members. */
 const MAX_LEARNED = 32
 const IS_BROKER = "is a broker's listener, not a controller's: give it as --bootstrap-server"
-/** A controller that is silent for this long is not waited for alone. ms */
+/** After this long without an answer, a controller is passed over and the others are used. */
 const SILENT_AFTER_MS = 1_000
 
 export interface ControllerSettings {
-  /** One controller suffices, if it may list the others. */
+  /** One address is enough if the login may list the other controllers. */
   readonly endpoints: readonly BrokerAddress[]
   readonly transport: TransportSettings
   readonly requestTimeoutMs: number
@@ -38,9 +38,9 @@ export class NoControllerReachableError extends Error {
 export interface ControllerLink {
   readonly link: BrokerLink
   readonly log: LogRequests
-  /** Null: not known yet. */
+  /** The controller's node id. Null until an answer shows it. */
   id: number | null
-  /** It left its last request for settings unanswered. */
+  /** Whether the controller left its last DescribeConfigs request unanswered. */
   isSilent: boolean
 }
 
@@ -48,24 +48,26 @@ export interface ControllerLink {
 export interface Probe {
   readonly controller: ControllerLink
   readonly isActive: boolean
-  /** Null: DescribeCluster was refused. */
+  /** Null if DescribeCluster was refused. */
   readonly clusterId: string | null
   /** The error code of DescribeCluster. */
   readonly clusterError: number
-  /** What the login may do on the cluster, as bits (KIP-430). Null: DescribeCluster was refused. */
+  /**
+   * The operations that the login may perform on the cluster, as bits (KIP-430). Null if DescribeCluster was refused.
+   */
   readonly authorizedOperations: number | null
-  /** It reported that the quorum has no leader. */
+  /** Whether the controller reported that the quorum has no leader. */
   readonly knowsNoLeader: boolean
   /** The ids of the registered controllers. */
   readonly registered: readonly number[]
-  /** Null: this controller does not lead. */
+  /** Null if this controller does not lead the quorum. */
   readonly quorum: Quorum | 'notAllowed' | null
 }
 
 /** The connections to the named controllers, and to those that they list. */
 export class ControllerLinks {
   readonly #settings: ControllerSettings
-  /** By address. */
+  /** Keyed by address. */
   readonly #links = new Map<string, ControllerLink>()
   #active: ControllerLink | null = null
   #isClosed = false
@@ -80,7 +82,8 @@ export class ControllerLinks {
   }
 
   /**
-   * The active controller, or else any that answered. All are asked at once, so a silent one delays nothing.
+   * Finds the active controller, or else a standby that answered. The last active one is tried first. Then all are
+   * asked in parallel, so that a silent one does not delay the rest.
    * @throws NoControllerReachableError
    */
   async find(): Promise<Probe> {
@@ -186,7 +189,10 @@ export class ControllerLinks {
   }
 }
 
-/** Only the active controller serves the log. An offset beyond its end brings no records. Null: not allowed. */
+/**
+ * Tests whether a controller is the active one, since only that one serves the metadata log. The fetch asks for an
+ * offset beyond the log's end, so it transfers no records. Returns null if the login may not fetch.
+ */
 async function servesLog({ log }: ControllerLink): Promise<boolean | null> {
   try {
     await log.fetch(Number.MAX_SAFE_INTEGER, null)

@@ -23,22 +23,25 @@ import { ControllerLinks, type ControllerSettings, type Probe } from './controll
 import { LogFollower } from './log-follower.js'
 import { LogRefusedError } from './log-requests.js'
 
-/** A read that a failover interrupts is tried this often, with this pause in ms. */
+/** The number of attempts at a read that a controller failover interrupts. */
 const ATTEMPTS = 3
 const RETRY_PAUSE_MS = 200
 
-/** One read of the controllers. What is missing has a line in `problems`. */
+/** The result of one read of the controllers. Each part that could not be read has an entry in `problems`. */
 export interface ControllersRead {
-  /** Null: not allowed, and no expected id was confirmed. */
+  /** Null if the login may not ask for the id, and no fetch confirmed the expected one. */
   readonly clusterId: string | null
-  /** Node id of the active controller. Null: none answered. */
+  /** The node id of the active controller. Null if no active controller answered. */
   readonly active: number | null
   readonly quorum: Quorum | null
-  /** What the login may do on the cluster, as bits (KIP-430). Null: not reported, which takes Alter. */
+  /**
+   * The operations that the login may perform on the cluster, as bits (KIP-430). Null if the login lacks Alter, which a
+   * controller requires for reporting them.
+   */
   readonly authorizedOperations: number | null
   readonly image: MetadataImage | null
   readonly facts: ControllerFacts
-  /** As in ClusterSnapshot. */
+  /** See `ClusterSnapshot.uncleanElections`. */
   readonly uncleanElections?: readonly UncleanElection[]
   readonly problems: readonly ReadProblem[]
 }
@@ -46,21 +49,22 @@ export interface ControllersRead {
 /** The KRaft controllers of one cluster. They answer while every broker is down. */
 export interface Controllers {
   /**
-   * Later reads fetch only what the log has gained.
-   * @param expectedClusterId the brokers' cluster id: controllers of another cluster give only a mixedClusters problem
+   * Reads the quorum and the metadata log. Later calls fetch only the new end of the log.
+   * @param expectedClusterId the brokers' cluster id. Controllers of another cluster give only a `mixedClusters`
+   *   problem.
    * @throws NoControllerReachableError
    */
   read(expectedClusterId?: string): Promise<ControllersRead>
-  /** Null: the login may not ask for it. @throws NoControllerReachableError */
+  /** Resolves to null if the login may not ask for the id. @throws NoControllerReachableError */
   clusterId(): Promise<string | null>
-  /** As Cluster.uncleanOverrides. @throws NoControllerReachableError, TransportError */
+  /** Like `Cluster.uncleanOverrides`. @throws NoControllerReachableError, TransportError */
   uncleanOverrides(topics: readonly string[]): Promise<ReadonlyMap<string, OverrideRead>>
-  /** As Cluster.alterUncleanOverrides. @throws RequestFailedError */
+  /** Like `Cluster.alterUncleanOverrides`. @throws RequestFailedError */
   alterUncleanOverrides(values: ReadonlyMap<string, boolean | null>, timeoutMs: number): Promise<TopicAnswer[]>
   close(): Promise<void>
 }
 
-/** Connects at the first request. */
+/** Opens no connection until the first request. */
 export function openControllers(settings: ControllerSettings): Controllers {
   return new ControllerReader(settings)
 }
@@ -69,10 +73,10 @@ class ControllerReader implements Controllers {
   readonly #links: ControllerLinks
   readonly #timeoutMs: number
   readonly #follower = new LogFollower()
-  /** The cluster of the first read. The replay and every write belong to it alone. */
+  /** The cluster id of the first read. Later reads and writes refuse controllers of any other cluster. */
   #clusterId: string | null = null
   #hasMetOtherCluster = false
-  /** A record that cannot be read stays in the log, so the log is not fetched again. */
+  /** Remembered so that the log is not fetched again: the unreadable record would still be in it. */
   #unknownRecord: UnknownRecordError | null = null
   #lastRead: Promise<unknown> = Promise.resolve()
 
@@ -213,24 +217,24 @@ function isOtherCluster({ clusterId }: Probe, expected: string | null): boolean 
   return clusterId !== null && expected !== null && clusterId !== expected
 }
 
-/** What a failover, or a snapshot that was deleted meanwhile, looks like. */
+/** Whether a retry may succeed, as after a failover or the deletion of a snapshot during the read. */
 function isPassing(error: unknown): boolean {
   if (error instanceof TransportError) return error.failure === 'connection'
   return error instanceof LogRefusedError && (isRetriable(error.code) || error.code === ErrorCode.SNAPSHOT_NOT_FOUND)
 }
 
-/** A standby controller that is silent must not hold up every read. ms */
+/** The wait for the controllers' settings. It is short, so that a silent standby does not delay every read. */
 const ANSWER_WITHIN_MS = 1_000
 
 interface OwnUncleanRead {
-  /** By controller id; one that did not report it is missing. */
+  /** Keyed by controller id. A controller that did not report the setting has no entry. */
   readonly values: ReadonlyMap<number, boolean>
   readonly isRefused: boolean
 }
 
 /**
- * Each controller's unclean.leader.election.enable, from its file or set dynamically. A controller answers for its own
- * id alone, which also shows who is at an address. Never fails.
+ * Reads each controller's unclean.leader.election.enable, static or dynamic. A controller answers only for its own id,
+ * so the answer also shows which controller is at an address. Never rejects.
  */
 async function readOwnUnclean(
   controllers: readonly ControllerLink[],
@@ -267,7 +271,7 @@ async function readOwnUnclean(
     }
     if (ids.every((id) => values.has(id))) allReported()
   }
-  // One that was silent is asked too, and waited for only once it has answered again.
+  // A controller that was silent last time is asked too, but not waited for until it has answered again.
   const [silent, others] = [
     controllers.filter(({ isSilent }) => isSilent),
     controllers.filter(({ isSilent }) => !isSilent),
@@ -286,7 +290,7 @@ function notAllowed(what: string, operation: string): ReadProblem {
   return problem('permission', `not allowed to read ${what}: the controller login needs ${operation} on the cluster`)
 }
 
-/** One line for each part that a probe could not read. */
+/** Returns a problem for each part that the probe could not read. */
 function probeProblems({ isActive, clusterError, quorum }: Probe): ReadProblem[] {
   const problems: ReadProblem[] = []
   // A controller demands Alter for DescribeCluster, where a broker demands nothing (KIP-919).
@@ -305,7 +309,9 @@ function probeProblems({ isActive, clusterError, quorum }: Probe): ReadProblem[]
   return problems
 }
 
-/** Why the metadata log gave no image. @throws the error itself if it is a defect of this program */
+/**
+ * Explains why the metadata log could not be replayed. Rethrows an unexpected error, which is a bug in this program.
+ */
 export function logProblem(error: unknown): ReadProblem {
   if (error instanceof UnknownRecordError) {
     const text = `the metadata log has ${error.message}, which this version cannot read: upgrade kafka-recovery`

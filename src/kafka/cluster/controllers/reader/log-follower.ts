@@ -10,15 +10,15 @@ import type { ReplayedPartition } from '../replay/replayed-partition.js'
 import { uncleanElectionsIn } from '../replay/unclean-election.js'
 import { LOG_BEGINNING, type LogPosition, LogRefusedError, type LogRequests } from './log-requests.js'
 
-/** The log before the newest snapshot is read up to this length. An idle quorum writes 1.2 million records a week. */
+/** The most offsets before the newest snapshot that are replayed. An idle quorum writes 1.2 million records a week. */
 const MAX_EARLIER_OFFSETS = 2_000_000
-/** Time for that log; then the history starts at the newest snapshot. ms */
+/** The time limit for replaying those offsets. If it runs out, the history starts at the newest snapshot. */
 const EARLIER_LOG_MS = 10_000
-/** The end of the log that is searched for unclean elections. An idle quorum writes this much in 14 hours. */
+/** The number of offsets at the log's end that are searched for unclean elections: 14 hours of an idle quorum. */
 const SEARCHED_OFFSETS = 100_000
 /** Kafka's largest metadata batch has 8 MB. A length far above it is damage, and is not buffered. */
 const MAX_BATCH_BYTES = 64 * 1024 * 1024
-/** Snapshots loaded in one read, at most: a log that is trimmed faster than it is read would never end. */
+/** The most snapshots that one read loads. Otherwise a log that is trimmed faster than it is read would never end. */
 const MAX_RESTARTS = 3
 const RECORDS_BETWEEN_PAUSES = 64
 
@@ -28,13 +28,13 @@ export type LogSource = Pick<LogRequests, 'fetch' | 'snapshotPart'>
 interface Cursor {
   readonly replay: MetadataReplay
   position: LogPosition
-  /** Where its snapshot ends; 0: it has none. */
+  /** The end offset of the snapshot that the replay began with, or 0 if it began without one. */
   readonly start: number
-  /** The log before its snapshot has been searched for unclean elections. */
+  /** Set once the log before the snapshot has been searched for unclean elections. */
   isSearched?: true
-  /** The partitions that were not fully in sync in its snapshot: their history began earlier. */
+  /** The partitions that were not fully in sync in the snapshot. Their trouble began in the log before it. */
   readonly degradedAtStart: Set<ReplayedPartition>
-  /** Those of them whose earlier history is in the log, but was too long or too slow to read. */
+  /** The degraded partitions whose earlier history is in the log, but was too long or too slow to read. */
   withUnreadHistory?: readonly ReplayedPartition[]
 }
 
@@ -48,9 +48,9 @@ export class LogFollower {
   }
 
   /**
-   * Reads what was committed since the last call. One call at a time.
-   * @param clusterId if given, a controller of another cluster refuses
-   * @throws LogRefusedError, TransportError; UnknownRecordError, MalformedMessageError, MalformedBatchError
+   * Replays the records that were committed since the last call. Calls must not overlap.
+   * @param clusterId if given, a controller of another cluster refuses the fetch
+   * @throws LogRefusedError, TransportError, UnknownRecordError, MalformedMessageError, MalformedBatchError
    */
   async catchUp(requests: LogSource, clusterId: string | null): Promise<MetadataReplay> {
     for (let restarts = 0; restarts <= MAX_RESTARTS; restarts++) {
@@ -81,14 +81,17 @@ function emptyCursor(position: LogPosition): Cursor {
 
 type LogEnd =
   | { readonly kind: 'current'; readonly logStartOffset: number }
-  /** The controller no longer has the position, or the time is up. */
+  /** The controller's log no longer contains the position, or the deadline has passed. */
   | { readonly kind: 'lost'; readonly snapshot: LogPosition | null }
 
 interface LogReading {
   readonly clusterId?: string | null
-  /** Up to this offset the position's epoch is not sent: the controller refuses epochs below its oldest snapshot's. */
+  /**
+   * Up to this offset, fetches send the current epoch instead of the position's. The controller refuses an epoch below
+   * that of its oldest snapshot.
+   */
   readonly anyEpochUpTo?: number
-  /** Monotonic, ms. */
+  /** The deadline, on the clock of `performance.now()`. */
   readonly until?: number
 }
 
@@ -139,7 +142,7 @@ async function readSnapshot(requests: LogSource, id: LogPosition): Promise<Curso
   throw new MalformedMessageError(`the snapshot at offset ${id.offset} is incomplete`)
 }
 
-/** Yields where the caller may pause. Control batches belong to the quorum; only a snapshot's header is of use. */
+/** Applies a batch, and yields where the caller may pause. Of control batches, only a snapshot's header is used. */
 function* applyBatch(replay: MetadataReplay, batch: RecordBatch, isLog: boolean): Generator<void> {
   if (!isIntact(batch)) throw new MalformedMessageError(`the batch at offset ${batch.baseOffset} fails its checksum`)
   if (isLog) replay.noteEpoch(batch)
@@ -157,9 +160,10 @@ function* applyBatch(replay: MetadataReplay, batch: RecordBatch, isLog: boolean)
 }
 
 /**
- * A controller sends its newest snapshot, which it writes every hour, and keeps the log before it for days. Where an
- * outage began before that snapshot, this replays the log from its start. Tried once for each cursor.
- * @returns null: nothing is gained, or the earlier log could not be read
+ * Replays the log from its start if a partition was already degraded in the newest snapshot. A controller serves its
+ * newest snapshot, which it writes every hour, but keeps the log before it for days. So the beginning of an outage that
+ * is two hours old is only in that earlier log. This is tried once for each cursor.
+ * @returns null if the earlier log adds nothing, or could not be read
  */
 async function withEarlierHistory(requests: LogSource, cursor: Cursor, logStart: number): Promise<Cursor | null> {
   const degraded = [...cursor.degradedAtStart].filter((partition) => !partition.isInSync)
@@ -179,12 +183,15 @@ async function withEarlierHistory(requests: LogSource, cursor: Cursor, logStart:
     const end = await readLog(requests, earlier, { until, anyEpochUpTo: logStart === 0 ? cursor.start : -1 })
     return end.kind === 'current' ? earlier : null
   } catch {
-    // The image is complete without it, and `since` says where the history starts.
+    // The image is complete without the earlier log, and `since` says where the history starts.
     return null
   }
 }
 
-/** A snapshot keeps no trace of an election, and the newest one may be only seconds old. Tried once for each cursor. */
+/**
+ * Searches the log before the snapshot for unclean elections, once for each cursor. A snapshot keeps no trace of an
+ * election, and the newest one may be only seconds old.
+ */
 async function addEarlierElections(requests: LogSource, cursor: Cursor, logStart: number): Promise<void> {
   if (cursor.isSearched) return
   cursor.isSearched = true

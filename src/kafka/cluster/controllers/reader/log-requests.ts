@@ -5,7 +5,7 @@ import { FetchSnapshot } from '../../../protocol/rpc/fetch-snapshot.js'
 import type { BrokerLink } from '../../broker-link.js'
 import { offsetFromWire } from '../../offset.js'
 
-/** Bytes asked for in one request. A controller may send more of the log: a batch has up to 8 MB. */
+/** The bytes asked for in one request. A controller may send more, since one batch can have 8 MB. */
 const CHUNK_BYTES = 4 * 1024 * 1024
 
 /** A place in the metadata log: the next offset, and the epoch of the record before it. Also a snapshot's id. */
@@ -17,14 +17,14 @@ export interface LogPosition {
 export const LOG_BEGINNING: LogPosition = { offset: 0, epoch: 0 }
 
 export interface Fetched {
-  /** Null: a new leader has committed nothing yet. */
+  /** Null while a new leader has committed nothing. */
   readonly highWatermark: number | null
   readonly logStartOffset: number
-  /** The newest snapshot, which the controller names where it will not serve the position. */
+  /** The newest snapshot. The controller names it instead of serving a position that is too old. */
   readonly snapshot: LogPosition | null
-  /** The controller's log does not contain the position. */
+  /** Whether the position is not in the controller's log. */
   readonly diverges: boolean
-  /** May reach beyond the high watermark. */
+  /** Record batches, which may reach beyond the high watermark. */
   readonly records: Buffer
 }
 
@@ -39,7 +39,7 @@ export class LogRefusedError extends Error {
 
 /** Reads the metadata log of one controller as replica -1, which the quorum does not count as a member. */
 export class LogRequests {
-  /** Both requests must name the quorum's epoch. A refusal reports it. */
+  /** The quorum's leader epoch, which Fetch and FetchSnapshot must send. It is learned from a refused fetch. */
   #leaderEpoch = 0
   /** The controller's node id, once it has served a fetch. */
   leaderId: number | null = null
@@ -50,8 +50,9 @@ export class LogRequests {
   ) {}
 
   /**
-   * @param epoch null: the present one, which the controller accepts for any offset that it has
-   * @param clusterId if given, a controller of another cluster refuses
+   * @param epoch the epoch of the record before `offset`. Null sends the current epoch, which the controller accepts
+   *   for any offset that it has.
+   * @param clusterId if given, a controller of another cluster refuses the fetch
    * @throws LogRefusedError, TransportError
    */
   async fetch(offset: number, epoch: number | null, clusterId: string | null = null): Promise<Fetched> {
@@ -87,7 +88,11 @@ export class LogRequests {
     }
   }
 
-  /** A part of a snapshot, and the size of the whole in bytes. Follows a fetch. @throws LogRefusedError, TransportError */
+  /**
+   * Reads a part of a snapshot. `size` is that of the whole snapshot. Call `fetch` first, which learns the leader
+   * epoch.
+   * @throws LogRefusedError, TransportError
+   */
   async snapshotPart({ offset, epoch }: LogPosition, position: number): Promise<{ bytes: Buffer; size: number }> {
     const wanted = {
       partition: 0,

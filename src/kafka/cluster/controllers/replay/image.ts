@@ -6,19 +6,22 @@ import type { ReplayedConfigs } from './replayed-configs.js'
 
 /** The cluster as the committed metadata log describes it. Immutable; unchanged partitions keep their objects. */
 export interface MetadataImage {
-  /** By id. A broker that is down stays registered. */
+  /** Sorted by id. A broker that is down stays registered. */
   readonly brokers: readonly RegisteredBroker[]
-  /** By topic, then partition. */
+  /** Sorted by topic, then partition. */
   readonly partitions: readonly PartitionState[]
-  /** Of every topic. A value that only the brokers' own files set is null. */
+  /** The settings of every topic. A value that is set only in the brokers' server.properties is null. */
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
-  /** Gives the settings again for a reader that has the nodes' files. */
+  /** Lets a caller that has read the nodes' server.properties work out the settings with those static values. */
   readonly configs: Pick<ReplayedConfigs, 'uncleanOf' | 'topicConfigs'>
-  /** The feature eligible.leader.replicas.version is above 0. */
+  /** Whether the feature eligible.leader.replicas.version is above 0. */
   readonly elr: boolean
-  /** The features show Kafka 4.0 or later. Earlier controllers fence a dead broker only once another one has registered. */
+  /**
+   * Whether the features show Kafka 4.0 or later. Older controllers fence a dead broker only after another broker has
+   * registered.
+   */
   readonly fencesUnasked: boolean
-  /** By partitionName. */
+  /** The reassignments in progress, keyed by `partitionName`. */
   readonly pendingMoves: ReadonlyMap<string, PendingMove>
   readonly history: MetadataHistory
 }
@@ -34,6 +37,6 @@ interface BrokerListener {
   readonly name: string
   readonly host: string
   readonly port: number
-  /** Null: a protocol that this program does not know. */
+  /** Null if this program does not know the protocol. */
   readonly securityProtocol: SecurityProtocol | null
 }

@@ -13,7 +13,9 @@ import { ReplayedPartition } from './replayed-partition.js'
 import { uncleanElectionOf } from './unclean-election.js'
 
 const ELR_FEATURE = 'eligible.leader.replicas.version'
-/** A broker reports a replica's new directory within seconds of being unfenced. After this long it will not. ms */
+/**
+ * A broker reports a replica's new directory within seconds of being unfenced. After this long, no report is expected.
+ */
 const REPORTED_WITHIN_MS = 60_000
 /** The first level of the feature metadata.version that only Kafka 4.0 has. */
 const KAFKA_4_LEVEL = 22
@@ -29,10 +31,10 @@ interface ReplayedTopic {
 export class MetadataReplay {
   readonly configs = new ReplayedConfigs()
   readonly uncleanElections: UncleanElection[] = []
-  /** When the snapshot ends, ms since 1970. Null: the records go back to the cluster's creation. */
+  /** The time of the snapshot's end, in ms since 1970. Null if the records go back to the cluster's creation. */
   since: number | null = null
   readonly #brokers = new Map<number, ReplayedBroker>()
-  /** By topic id. */
+  /** Keyed by topic id. */
   readonly #topics = new Map<string, ReplayedTopic>()
   readonly #directoryIndexes = new Map<string, number>()
   readonly #directoryLists = new SharedLists<string>((directory) => {
@@ -45,14 +47,16 @@ export class MetadataReplay {
   #metadataVersion = 0
   /** The time of the last change. The changes of one batch share this object. */
   #changedAt = new Date(0)
-  /** The records of an open metadata transaction (KIP-868): they count only once it ends. */
+  /** The records of an open metadata transaction (KIP-868). They are applied only when it ends. */
   #transaction: [MetadataRecord, number | null][] | null = null
-  /** Brokers that started with a new directory, and since when they are unfenced (null: they are fenced). */
+  /**
+   * The brokers that started with a new directory, each with the time at which it was unfenced, or null while fenced.
+   */
   readonly #expectedToReport = new Map<number, number | null>()
   #last: { readonly image: MetadataImage; readonly unclean: boolean | null } | null = null
 
   /**
-   * @param at when the record was written, ms since 1970; null: it is from the snapshot
+   * @param at when the record was written, in ms since 1970, or null for a record of the snapshot
    * @throws MalformedMessageError for a record about a topic or partition that does not exist
    */
   apply(record: MetadataRecord, at: number | null): void {
@@ -70,14 +74,14 @@ export class MetadataReplay {
     }
   }
 
-  /** Call it for each batch of the active controller's log. */
+  /** Tracks the quorum's leader epochs. Must be called for each batch of the active controller's log. */
   noteEpoch(batch: RecordBatch): void {
     const epochs = withEpochOf(batch, this.#epochs)
     if (epochs !== this.#epochs) this.#last = null
     this.#epochs = epochs
   }
 
-  /** The log has reached this time, ms since 1970. */
+  /** Stops expecting directory reports that are overdue at this time of the log, in ms since 1970. */
   advanceTo(at: number): void {
     if (this.#expectedToReport.size === 0) return
     for (const [id, unfencedAt] of this.#expectedToReport) {
@@ -96,8 +100,9 @@ export class MetadataReplay {
   }
 
   /**
-   * Yields where a caller may pause; no record may be applied meanwhile. Without a change it returns the same object.
-   * @param unclean ControllerFacts.uncleanLeaderElection, for topics without an override
+   * Builds the image, and yields where the caller may pause. No record may be applied until it returns. If nothing has
+   * changed, it returns the previous object.
+   * @param unclean `ControllerFacts.uncleanLeaderElection`, which applies to topics without an override
    */
   *image(unclean: boolean | null): Generator<void, MetadataImage> {
     if (this.#last?.unclean === unclean) return this.#last.image
@@ -202,7 +207,7 @@ export class MetadataReplay {
       homeless.push([partition, directory])
       if (past?.emptied?.unreported !== true) missing.add(directory)
     }
-    // With fewer new directories than missing ones, one may only have failed. Kafka then creates no log again.
+    // If fewer directories are new than missing, a missing one may only have failed. Kafka then recreates no log.
     const isReplaced = fresh.length > 0 && fresh.length >= missing.size
     for (const directory of missing) broker.noteLeftOut(directory, registeredAt)
     for (const [partition, directory] of homeless) {

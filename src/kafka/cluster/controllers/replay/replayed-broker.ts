@@ -4,7 +4,6 @@ import type { BrokerHistory } from '../facts.js'
 import type { RegisteredBroker } from './image.js'
 import type { ReplicaPast } from './replica-past.js'
 
-/** By Kafka's SecurityProtocol id. */
 /** The first ids are reserved (Kafka's DirectoryId): MIGRATING, UNASSIGNED and LOST name no directory. */
 const RESERVED_PREFIX = 'AAAAAAAAAAAAAAAAAAAA'
 const LOST = 'AAAAAAAAAAAAAAAAAAAAAg'
@@ -13,24 +12,28 @@ export function isRealDirectory(directory: string | undefined): directory is str
   return directory !== undefined && !directory.startsWith(RESERVED_PREFIX)
 }
 
-/** What the records so far say of one broker. It outlives an unregistration: its id may return with other disks. */
+/** A broker's state in the replay. It is kept after an unregistration, since the id may return with other disks. */
 export class ReplayedBroker {
-  /** Null: unregistered. */
+  /** Null while the broker is unregistered. */
   registration: RegisteredBroker | null = null
   history: BrokerHistory = { epoch: -1, registeredAt: null, directories: [], replaced: [] }
-  /** Its directories that have not failed since it started. */
+  /** The broker's log directories that have not failed since it started. */
   online: readonly string[] = []
-  /** False: `history.directories` is from a snapshot, which leaves out those that failed while the broker ran. */
+  /**
+   * Whether `history.directories` lists all the directories of the broker's start. A snapshot leaves out those that
+   * failed while the broker ran.
+   */
   isStartKnown = false
   readonly earlyReports = new EarlyReports()
-  /** It has been unfenced since it started. A snapshot does not show that, and it mostly holds. */
+  /** Whether the broker has been unfenced since it started. A snapshot does not show that, so it is then assumed. */
   #hasServed = false
   #incarnation: string | null = null
   readonly #everSeen = new Set<string>()
 
   /**
-   * @param at ms since 1970; null: the record is from a snapshot
-   * @returns the directories that it never had before; null: the running broker only amended its registration
+   * @param at in ms since 1970, or null for a record of the snapshot
+   * @returns the directories that the broker never had before, or null if a running broker only amended its
+   *   registration
    */
   register(record: RecordData<'RegisterBroker'>, at: number | null): string[] | null {
     const { brokerId: id, rack, fenced, logDirs, incarnationId } = record
@@ -68,7 +71,7 @@ export class ReplayedBroker {
     if (this.registration !== null) this.registration = { ...this.registration, fenced }
     if (fenced) return
     this.#hasServed = true
-    // The registered start still runs, so the reports were its own.
+    // The registered process still runs, so the reports were not those of a new start.
     this.earlyReports.take()
   }
 
@@ -77,12 +80,12 @@ export class ReplayedBroker {
     this.earlyReports.note(report, hasStopped || !this.history.directories.includes(report.to))
   }
 
-  /** Notes a directory that holds a replica. A snapshot's registration lacks it if it had failed. */
+  /** Notes a directory that holds a replica. If it had failed, the registration in a snapshot does not list it. */
   noteDirectory(directory: string): void {
     this.#everSeen.add(directory)
   }
 
-  /** Notes that it started without a directory that a snapshot's registration did not list. */
+  /** Notes that the broker started without a directory, which the registration in a snapshot may not have listed. */
   noteLeftOut(directory: string, at: Date | null): void {
     const { replaced } = this.history
     if (replaced.some((known) => known.directory === directory)) return
@@ -94,14 +97,17 @@ export class ReplayedBroker {
     return this.isStartKnown && directories.length > 0 && !directories.includes(directory)
   }
 
-  /** As Kafka's DirectoryId.isOnline: what names no directory, or a broker that names none, counts as online. */
+  /**
+   * Like Kafka's DirectoryId.isOnline: an unassigned replica is online, and so is any on a broker that lists no
+   * directory.
+   */
   hasOnline(directory: string | undefined): boolean {
     if (!isRealDirectory(directory)) return directory !== LOST
     return this.online.length === 0 || this.online.includes(directory)
   }
 }
 
-/** Reports of one start reach the log within this time of each other. ms */
+/** The directory reports of one broker start reach the log within this time of each other. */
 const SAME_START_MS = 1_000
 
 /** A broker reported a replica in another directory, although it is registered with the earlier one. */
@@ -113,21 +119,26 @@ export interface DirectoryReport {
   readonly from: string
   readonly to: string
   readonly leaderEpoch: number
-  /** ms since 1970. */
+  /** In ms since 1970. */
   readonly at: number
 }
 
 /**
- * A starting broker may report its replicas' directories before it registers, with the epoch of its earlier start: the
- * controller refuses the registration until the earlier session has run out (measured on 4.4.0). Such a report looks
- * like a move. This keeps those that a running broker cannot have sent, until the registration shows what is missing.
+ * Keeps the directory reports that a broker sent before it registered.
+ *
+ * The controller refuses a restarted broker's registration until its earlier session has expired. Meanwhile the broker
+ * may already report its replicas' directories, with its earlier broker epoch (measured on 4.4.0). Such a report looks
+ * like a move between directories. The reports that a running broker cannot have sent are kept here, until the
+ * registration shows which directories are missing.
  */
 class EarlyReports {
   #certain: DirectoryReport[] = []
-  /** The last second's other reports: moves, unless a certain one follows. */
+  /** The other reports of the last second. They count as moves unless a report of a new start follows. */
   #recent: DirectoryReport[] = []
 
-  /** @param isCertain it names a directory that is not registered, or the registered broker has stopped serving */
+  /**
+   * @param isCertain whether the report names an unregistered directory, or the registered broker has stopped serving
+   */
   note(report: DirectoryReport, isCertain: boolean): void {
     if (report.at - (this.#recent.at(-1)?.at ?? report.at) > SAME_START_MS) this.#recent = []
     if (!isCertain && this.#certain.length === 0) {
@@ -139,7 +150,7 @@ class EarlyReports {
     this.#certain.push(report)
   }
 
-  /** Returns the reports of a new start, and forgets all. */
+  /** Returns the reports of a new start, and forgets every report. */
   take(): readonly DirectoryReport[] {
     const reports = this.#certain
     this.#certain = []

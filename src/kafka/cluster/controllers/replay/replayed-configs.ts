@@ -4,7 +4,7 @@ import { UNCLEAN_SETTING } from '../../override-requests.js'
 import { booleanSetting } from '../../read-topic-configs.js'
 import type { TopicConfig } from '../../snapshot.js'
 
-/** Only these settings are kept. The log has the others in clear text, passwords among them. */
+/** Only these settings are kept, because the metadata log has the others in clear text, including passwords. */
 const KEPT = [
   UNCLEAN_SETTING,
   'min.insync.replicas',
@@ -16,7 +16,7 @@ const KEPT = [
 type Key = (typeof KEPT)[number]
 type Settings = Partial<Record<Key, string>>
 
-/** A node's static value of a setting. Null: unknown. */
+/** Looks up a setting in a node's server.properties. Returns null if the value is unknown. */
 export type StaticSetting = (node: number, key: Key) => string | null
 
 /** The broker resource that holds the settings of the whole cluster. */
@@ -35,13 +35,13 @@ export class ReplayedConfigs {
   readonly #topics: Map<string, Settings>
   readonly #nodes: Map<string, Settings>
 
-  /** @param original is copied, and its later changes do not reach the copy */
+  /** @param original the settings to copy. Later changes to them do not reach the copy. */
   constructor(original?: ReplayedConfigs) {
     this.#topics = new Map(original === undefined ? [] : original.#topics)
     this.#nodes = new Map(original === undefined ? [] : original.#nodes)
   }
 
-  /** @param record one for which isKeptConfig holds */
+  /** @param record a record that `isKeptConfig` accepts */
   set({ resourceType, resourceName, name, value }: RecordData<'Config'>): void {
     const resources = resourceType === TOPIC_RESOURCE ? this.#topics : this.#nodes
     resources.set(resourceName, { ...resources.get(resourceName), [name]: value ?? undefined })
@@ -51,14 +51,17 @@ export class ReplayedConfigs {
     this.#topics.delete(topic)
   }
 
-  /** The default for unclean election. Any voter may become the active controller, so it must be off on all. */
+  /**
+   * The default for unclean election. It counts as off only if it is off on all voters, since any may become active.
+   */
   uncleanOf(voters: readonly number[], staticOf: StaticSetting): boolean | null {
     const values = this.#valuesOn(voters, UNCLEAN_SETTING, staticOf).map(booleanSetting)
     return values.includes(true) || (values.includes(null) ? null : false)
   }
 
   /**
-   * A default on which the brokers differ is unknown, except that one broker is enough to compact a log.
+   * Works out each topic's settings. A default on which the brokers differ is unknown, except for compaction: one
+   * broker is enough to compact a log.
    * @param unclean the result of `uncleanOf`
    */
   topicConfigs(
@@ -82,7 +85,7 @@ export class ReplayedConfigs {
     return new Map(topics.map((topic) => [topic, configOf(this.#topics.get(topic))]))
   }
 
-  /** The value on each node. If the nodes are unknown, only the cluster's default is left. */
+  /** The setting's value on each node. If the nodes are unknown, this returns only the cluster's dynamic default. */
   #valuesOn(nodes: readonly number[], key: Key, staticOf: StaticSetting): (string | null)[] {
     const shared = this.#nodes.get(CLUSTER_WIDE)?.[key] ?? null
     if (nodes.length === 0) return [shared]

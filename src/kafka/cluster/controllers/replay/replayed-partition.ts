@@ -8,15 +8,15 @@ import { ReplicaPast } from './replica-past.js'
 
 type Brokers = ReadonlyMap<number, ReplayedBroker>
 
-/** What the records so far say of one partition. A cluster has 200,000, so a healthy one keeps no past. */
+/** A partition's state in the replay. A healthy partition keeps no history, since a cluster may have 200,000. */
 export class ReplayedPartition {
-  /** `offlineReplicas` is as of the last call of `stateFor`. */
+  /** Its `offlineReplicas` are updated only by `stateFor`. */
   state: PartitionState
-  /** In the order of the assignment. Empty: this version of Kafka records none. */
+  /** The replicas' directory ids, in the order of the assignment. Empty if this version of Kafka records none. */
   #directories: readonly string[]
   #adding: readonly number[]
   #removing: readonly number[]
-  /** The last leader of a partition that lost it after the snapshot. */
+  /** The last leader, if the partition went offline after the snapshot. */
   #ledBy: PartitionHistory['lastLeader'] = null
   #caughtUpAt: Date | null = null
   #pasts: readonly ReplicaPast[] = NONE
@@ -39,7 +39,7 @@ export class ReplayedPartition {
     this.#removing = record.removingReplicas
   }
 
-  /** Undefined: it has no replica there, or no directory is recorded. */
+  /** Undefined if the broker has no replica of this partition, or if no directory is recorded. */
   directoryOn(broker: number): string | undefined {
     return this.#directories[this.state.replicas.indexOf(broker)]
   }
@@ -56,7 +56,7 @@ export class ReplayedPartition {
     return past
   }
 
-  /** As Kafka's PartitionRegistration.merge. @param directories the record's, as a shared list */
+  /** Applies a change like Kafka's PartitionRegistration.merge. `directories` are the record's, as a shared list. */
   change(
     record: RecordData<'PartitionChange'>,
     directories: readonly string[] | null,

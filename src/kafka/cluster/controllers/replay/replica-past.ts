@@ -4,7 +4,7 @@ import type { ReplicaHistory } from '../facts.js'
 /** A start of a broker without the directory that held a replica. */
 interface StartWithout {
   readonly directory: string
-  /** Null: before the snapshot. */
+  /** Null if the start was before the snapshot. */
   readonly at: Date | null
   readonly leaderEpoch: number
 }
@@ -20,18 +20,18 @@ export class ReplicaPast {
   passedOver: ReplicaHistory['passedOver']
   /** Whether every later leader came from the ISR, so that none lacks this replica's committed records. */
   isSucceeded = false
-  /** The broker runs without the assigned directory, and has reported no other. */
+  /** Set while the broker runs without the assigned directory, and has reported no other. */
   #missing: StartWithout | null = null
-  /** A new directory stands in for the missing one, so the broker creates the log there before it reports that. */
+  /** Whether a new directory replaces the missing one. The broker then creates the log there before it reports that. */
   #isReplaced = false
   /** Each directory that the replica had to leave, oldest first. */
   #left: readonly StartWithout[] = NONE
-  /** The assigned directory is missing, and the replica caught up elsewhere before its broker reported where. */
+  /** The missing directory, if the replica caught up in another one before its broker reported which. */
   #refilledFrom: string | null = null
 
   constructor(readonly broker: number) {}
 
-  /** @param isReplaced the broker has a new directory for each one that is missing */
+  /** @param isReplaced whether the broker has a new directory for each one that is missing */
   startedWithout(start: StartWithout, isReplaced: boolean): void {
     if (isReplaced) this.#refilledFrom = null
     if (this.#refilledFrom === start.directory || (this.#isReplaced && !isReplaced)) return
@@ -40,7 +40,7 @@ export class ReplicaPast {
   }
 
   /**
-   * The broker started with these directories. One that the replica had left still holds its earlier log.
+   * Notes the directories that the broker started with. A directory that the replica had left still holds its old log.
    * @returns whether one of them holds a log of the replica
    */
   startedWith(directories: readonly string[], assigned: string): boolean {
@@ -54,16 +54,16 @@ export class ReplicaPast {
   }
 
   /**
-   * The broker has served for long without reporting the replica. So its new directory is an addition, and the missing
-   * one has failed and may still hold the log.
+   * Notes that the broker has served for a long time without reporting the replica. Its new directory is therefore an
+   * addition, and the missing one has failed and may still hold the log.
    */
   notTakenIn(): void {
     this.#isReplaced = false
   }
 
   /**
-   * The broker reported the replica in the directory `to`.
-   * @param start null: the broker started with the earlier directory, so it moved the log
+   * Notes that the broker reported the replica in the directory `to`.
+   * @param start null if the broker started with the earlier directory, and so has moved the log
    */
   reassigned(start: StartWithout | null, to: string): void {
     if (start !== null && this.#refilledFrom !== start.directory) {
@@ -81,7 +81,7 @@ export class ReplicaPast {
     this.#forgetMissing()
   }
 
-  /** A later report of its directory must find this object, even if the partition is fully in sync. */
+  /** Whether a directory report is still due. This object must then be kept, even if the partition is fully in sync. */
   get awaitsReport(): boolean {
     return this.#refilledFrom !== null
   }

@@ -7,13 +7,13 @@ import type { UncleanElection } from '../facts.js'
 /** The leader recovery state with which the controller marks an unclean election (KIP-704). */
 const RECOVERING = 1
 
-/** Null: this change is no unclean election. @param at ms since 1970 */
+/** The unclean election in this change, or null if it has none. `at` is in ms since 1970. */
 export function uncleanElectionOf(change: RecordData<'PartitionChange'>, at: number): UncleanElection | null {
   const { topicId, partitionId: partition, leader, leaderRecoveryState } = change
   return leader >= 0 && leaderRecoveryState === RECOVERING ? { topicId, partition, leader, at: new Date(at) } : null
 }
 
-/** Needs no earlier record, and so no snapshot. @throws as decodeMetadataRecord does */
+/** Finds the unclean elections in a batch, without needing a snapshot. Throws what `decodeMetadataRecord` throws. */
 export function* uncleanElectionsIn(batch: RecordBatch): Generator<UncleanElection> {
   for (const { value } of batch.isControl ? [] : recordsOf(batch)) {
     const record = value && decodeMetadataRecord(value)
