@@ -3,8 +3,8 @@ import type { Line, Token } from './layout/line.js'
 import type { Sentence } from './layout/sentence.js'
 
 /**
- * What is said about one thing, once, for a terminal, a pipe, Markdown and the console. It holds no widths and nothing
- * is escaped: the renderers wrap, escape and shorten.
+ * A piece of output that can be rendered for a terminal, a pipe, Markdown or the console. It has no widths and no
+ * escapes, because the renderers wrap, escape and shorten it.
  */
 export type Document = readonly Block[]
 
@@ -26,11 +26,11 @@ export type Fact = readonly [label: string, text: string, token?: Token]
 export interface Table {
   readonly length: number
   readonly columns: readonly Column<number>[]
-  /** Stands for a long table where not all rows are wanted. Absent: its first rows do. */
+  /** Replaces a long table if not all rows are wanted. Without it, the table's first rows are shown. */
   readonly summary?: () => Document
 }
 
-/** No rows, no table. */
+/** Makes a table, or an empty document if there are no rows. */
 export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[], summary?: () => Document): Document {
   return rows.length === 0 ? [] : [{ table: { ...tableOf(columns, rows), ...(summary && { summary }) } }]
 }
@@ -48,18 +48,18 @@ export function tableOf<Row>(columns: readonly Column<Row>[], rows: readonly Row
   return { length: rows.length, columns: byIndex }
 }
 
-/** One sentence for each text that is there. */
+/** Makes a sentence of each text, skipping null and empty ones. */
 export function sentences(texts: readonly (string | null)[], token: Token = 'plain'): Document {
   return texts.flatMap((sentence) => (sentence === null || sentence === '' ? [] : [{ sentence, token }]))
 }
 
-/** The facts that have a value. */
+/** Makes a block of facts, skipping null ones. */
 export function facts(...given: readonly (Fact | null)[]): Document {
   const known = given.filter((fact) => fact !== null)
   return known.length === 0 ? [] : [{ facts: known }]
 }
 
-/** No contents, no heading. */
+/** Puts a heading above the contents, or returns an empty document if there are none. */
 export function section(heading: string, ...contents: readonly Document[]): Document {
   const blocks = contents.flat()
   return blocks.length === 0 ? [] : [{ heading }, ...blocks]

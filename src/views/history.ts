@@ -12,7 +12,7 @@ type HistoryRow = { readonly name: string; readonly at: Date } & (
   | { readonly report: null; readonly interrupted: InterruptedRun }
 )
 
-/** Newest first. A report is named by the start of its plan's id, where no other has the same. */
+/** Newest first. A report is named by the first 8 characters of its plan id, if those are unique. */
 function historyRows({ runs, interrupted }: Pick<History, 'runs' | 'interrupted'>): HistoryRow[] {
   const short = ({ planId }: EarlierRun) => planId.slice(0, 8)
   const isAlone = (run: EarlierRun) => runs.every((other) => other === run || short(other) !== short(run))
@@ -55,7 +55,7 @@ const HISTORY_COLUMNS: readonly Column<HistoryRow>[] = [
   },
 ]
 
-/** `program`: the words that start this program. */
+/** `program` is the command that starts this program. */
 export function historyView(history: History, program: readonly string[]): Document {
   return [
     ...table([{ title: 'RUN', cell: ({ name }) => name }, ...HISTORY_COLUMNS], historyRows(history)),

@@ -25,7 +25,7 @@ import { EXAMPLES, listsEach } from './grouping.js'
 import type { CellRoom, Column } from './layout/columns.js'
 import { nextCommand, programOn } from './program.js'
 
-/** Epochs of one log that a row names, the newest ones. */
+/** The number of a log's newest leader epochs that its row shows. */
 const EPOCHS_SHOWN = 3
 
 const NOT_COMPARED =
@@ -43,7 +43,7 @@ export interface InspectionChecks extends Pick<StartDiagnosis, 'isCompared' | 'i
 
 type Offsets = NonNullable<InspectedLog['offsets']>
 
-/** A cell of a log whose offsets could be read. */
+/** Makes a cell that shows `?` if the log's offsets could not be read. */
 function known(text: (offsets: Offsets, log: InspectedLog) => string): Column<InspectedLog>['cell'] {
   return (log) => (log.offsets === null ? '?' : text(log.offsets, log))
 }
@@ -109,7 +109,7 @@ function faultFacts(fault: StartFault): Document {
   return [{ line: '' }, ...rows]
 }
 
-/** Null: every segment was read whole. */
+/** Says how much was not checked for damage. Null if every segment was read in full. */
 function unreadText(inspection: Inspection): string | null {
   const logs = inspectedLogsOf(inspection).filter(({ unreadBytes = 0 }) => unreadBytes > 0)
   if (logs.length === 0) return null
@@ -119,7 +119,7 @@ function unreadText(inspection: Inspection): string | null {
     : `Only the end of some logs was read. The other ${bytes} were not checked for damage.`
 }
 
-/** What a remedy does, file by file. With `undoWords`, what its undo does. */
+/** Lists a remedy's changes, file by file. Pass `undoWords` to list those of its undo. */
 export function changesTable(changes: readonly Change[], wordsOf = changeWords): Document {
   const columns: Column<Change>[] = [
     { title: 'CHANGE', cell: (change) => wordsOf(change)[0] },
@@ -149,7 +149,7 @@ function fittedPath(path: string, room: CellRoom | null): string {
   return `${cutMiddle(folder, width - displayWidth(name) - 1, glyphs.ellipsis)}/${name}`
 }
 
-/** `file`: where the inspection was written. Null: nowhere. */
+/** `file` is where the inspection was written, or null if it was not. */
 export function inspectionReport(
   inspection: Inspection,
   file: string | null,

@@ -8,14 +8,16 @@ import type { Cell, CellRoom, Column } from './layout/columns.js'
 import type { Glyphs } from './layout/glyphs.js'
 import { plainText, type Span, span, spansOf, type Token, textOf } from './layout/line.js'
 
-/** One replica, drawn for the election of `leader`. Null: of none. */
+/** One replica's bar, showing what electing `leader` would do to it. `leader` is null if no election is shown. */
 export interface BarRow {
   readonly comparison: Comparison
   readonly replica: ComparedReplica
   readonly leader: number | null
 }
 
-/** `wanted`: the replica under the cursor. If that cannot be elected, the bars are those of the chosen leader. */
+/**
+ * `wanted` is the replica under the cursor. If it cannot be elected, the bars show the election of the chosen leader.
+ */
 export function barRows(comparison: Comparison, wanted: number | null = null): BarRow[] {
   const { state, candidates, chosen, replicas } = comparison
   const elected = candidates.some(({ broker }) => broker === wanted) ? wanted : chosen
@@ -24,7 +26,7 @@ export function barRows(comparison: Comparison, wanted: number | null = null): B
   return replicas.map((replica) => ({ comparison, replica, leader }))
 }
 
-/** The gravest last: where two kinds fall into one cell, it shows the later one. */
+/** Ordered by severity, the worst last. A cell into which two kinds fall shows the worse one. */
 const KINDS: Readonly<Record<SegmentKind, { words: string; token: Token; sign(glyphs: Glyphs): string }>> = {
   shared: { words: 'shared', token: 'key', sign: ({ barDone }) => barDone },
   branch: { words: 'shared by some', token: 'ok', sign: ({ barBranch }) => barBranch },
@@ -36,8 +38,8 @@ const KINDS: Readonly<Record<SegmentKind, { words: string; token: Token; sign(gl
 const ORDER = Object.keys(KINDS) as SegmentKind[]
 
 /**
- * The cells of several logs on one scale; null: the log has no record there. The scale is proportional, except that
- * the smallest difference gets a cell. A log that ends before another never reaches the last cell.
+ * Maps several logs to cells on one scale. A cell is null where its log has no record. The scale is proportional,
+ * except that even the smallest difference gets a cell. A log that ends before another never reaches the last cell.
  */
 export function barCells(logs: readonly (readonly Segment[])[], columns: number): (SegmentKind | null)[][] {
   const cuts = [...new Set(logs.flat().flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
@@ -77,7 +79,7 @@ const CAUSES: Readonly<Record<NotReadCause, string>> = {
   error: 'read failed',
 }
 
-/** Why a replica cannot be elected, in a word or two. Null: its log was read from its running broker. */
+/** Why a replica cannot be elected, in a word or two. Null if its log was read from its running broker. */
 export function notReadWords(read: ReplicaRead): string | null {
   return read.kind === 'read' ? null : CAUSES[read.cause]
 }

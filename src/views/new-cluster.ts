@@ -19,7 +19,7 @@ export const NOT_CARRIED_OVER =
 export const NO_TOPICS =
   'This cluster has no topics, or none that this user may see. If its metadata was lost and the old disks are whole, start no broker on them. Save their records with: kafka-recovery salvage take --log-dir DIR --output FOLDER'
 
-/** What was saved of whole disks, and the commands that bring it into a new cluster. */
+/** Reports the records that were saved from whole disks, and the commands that replay them into a new cluster. */
 export function wholeDisksReport(
   taken: SalvageReport,
   { notFound, diverged }: WholeLogs,

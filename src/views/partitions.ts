@@ -14,7 +14,7 @@ import { stepNumbers } from './step-numbers.js'
 
 export type OfflineRow = TopicPartition & Pick<OfflinePartition, 'state'>
 
-/** A partition with a leader is its state alone: a list may have 200,000. */
+/** An online partition's row is just its state, which saves memory in a list of 200,000. */
 export type PartitionRow = OfflineRow | PartitionState
 
 export const isOffline = (row: PartitionRow): row is OfflineRow => 'state' in row
@@ -65,7 +65,7 @@ export function verdictSentences(assessment: Assessment, partition: TopicPartiti
   ].flat()
 }
 
-/** "nothing", "61", "at least 61", "unknown", "ALL records". `loss` null: no step gives the partition a leader. */
+/** Such as "nothing", "at least 61" or "ALL records". `loss` is null if no step gives the partition a leader. */
 export function truncationCell(loss: ShownLoss | null): Span {
   if (loss === null) return span('unknown', 'not known yet')
   if (loss.all === true) return span('danger', 'ALL records')
@@ -74,7 +74,7 @@ export function truncationCell(loss: ShownLoss | null): Span {
   return loss.known === 0 ? span('ok', 'nothing') : span('warning', count(loss.known))
 }
 
-/** "7 down, 2, 4 empty": a replica that was read, or is in sync, stands alone. */
+/** Such as "7 down, 2, 4 empty". A replica that has records and was read, or is in sync, gets no remark. */
 export function replicasText(
   row: PartitionRow,
   { brokers }: Pick<ClusterSnapshot, 'brokers'>,

@@ -36,18 +36,18 @@ type Partitions = readonly PlannedPartition[]
 
 export type ShownTerms = ElectionTerms & { readonly isAccepted: IsAccepted }
 
-/** How an election saves what it truncates, with the words of the front end that asks. */
+/** How an election saves the records that it truncates. The front end supplies the advice, since options differ. */
 export interface ShownSaving {
   readonly expected: ExpectedSalvage
-  /** Null: nothing is saved. */
+  /** The folder for the saved records. Null if nothing is saved. */
   readonly folder: string | null
-  /** What switches saving on. */
+  /** Advice on how to switch saving on. */
   readonly howToSave: string
-  /** What has these brokers read, although a log directory of theirs has failed. */
+  /** Advice on how to have these brokers read, although one of their log directories has failed. */
   howToRead(brokers: readonly number[]): string
 }
 
-/** A whole plan: totals, risks, the partitions with the worst first, and the reason of each warning and omission. */
+/** Shows a whole plan: totals, risks, the partitions with the worst first, and the reason for each warning. */
 export function planView(plan: Plan, terms: ShownTerms | undefined, all: boolean, columns = PLAN_COLUMNS): Document {
   return [
     ...sentences([countsText(plan)], 'title'),
@@ -58,7 +58,7 @@ export function planView(plan: Plan, terms: ShownTerms | undefined, all: boolean
   ]
 }
 
-/** What an election costs, total losses first. Without `saving`, that is not decided yet. */
+/** Shows an election's cost, total losses first. `saving` is absent while it is undecided whether records are saved. */
 export function planTotals(partitions: Partitions, saving?: ShownSaving): Document {
   if (partitions.length === 0) return []
   const isSaving = saving !== undefined && cutsRecords(partitions)
@@ -87,7 +87,7 @@ function truncatedFact(partitions: Partitions): Fact {
 }
 
 function savedFact({ expected: { offsets, brokers, bytes, notSaved }, folder, howToSave }: ShownSaving): Fact {
-  // What Kafka truncates of records without leader epochs cannot be counted.
+  // Without leader epochs, the records that Kafka truncates cannot be counted.
   const what =
     brokers.length === 0 ? 'an unknown number of offsets' : `${offsetsText(offsets)} on ${brokerList(brokers)}`
   if (folder === null) return ['NOT saved', `${what}: ${howToSave}`, 'danger']
@@ -100,7 +100,7 @@ function savedFact({ expected: { offsets, brokers, bytes, notSaved }, folder, ho
   ]
 }
 
-/** Why a loss reads `+ ?`. Null: none does. */
+/** Explains why a loss is shown as `+ ?`. Null if every loss is known. */
 export function unknownFact(partitions: Partitions, verb = 'may lose'): Fact | null {
   const unknown = partitions.filter(({ loss }) => loss.known === null && !(loss.all && loss.atLeast === 0))
   if (unknown.length === 0) return null
@@ -111,12 +111,12 @@ export function unknownFact(partitions: Partitions, verb = 'may lose'): Fact | n
   ]
 }
 
-/** Each risk that electing accepts, in words. */
+/** Describes each risk that the operator accepts by electing. */
 export function risksView({ wanted }: Pick<ElectionTerms, 'wanted'>): Document {
   return riskSentences(wanted.map(({ code, partitions }) => riskText(code, partitions)))
 }
 
-/** What no acknowledgement admits, one sentence for each reason. */
+/** Lists the elections that are refused whatever risks are accepted, with one sentence for each reason. */
 export function refusedView({ refused }: Pick<ElectionTerms, 'refused'>): Document {
   const texts = [...groupBy(refused, ({ reason }) => reason)].map(([reason, some]) => {
     const names = namesText(some.map(({ planned }) => planned))
@@ -125,7 +125,7 @@ export function refusedView({ refused }: Pick<ElectionTerms, 'refused'>): Docume
   return listed(texts, 'danger')
 }
 
-/** What `elect` refuses, the risks, and how a script accepts those that are not accepted yet. */
+/** Shows the risks, how a script accepts the outstanding ones, and the elections that `elect` refuses. */
 export function termsView(terms: ShownTerms): Document {
   const missing = missingAcknowledgements(terms, terms.isAccepted)
   const { size } = new Set(missing.flatMap(({ partitions }) => partitions))
@@ -134,7 +134,7 @@ export function termsView(terms: ShownTerms): Document {
   return [...risksView(terms), ...sentences(size === 0 ? [] : [`${skipped} ${how}`]), ...refusedView(terms)]
 }
 
-/** Scripts read this line, so its form stays. */
+/** Scripts read this line, so its format must not change. */
 function countsText(plan: Plan): string {
   const left = leftOf(plan)
   const waiting = left.filter(({ verdict }) => verdict === 'waiting').length
@@ -147,7 +147,9 @@ function countsText(plan: Plan): string {
   return `plan ${plan.planId} for ${plan.clusterId}: ${counts.join(', ')}`
 }
 
-/** Null: the steps would elect all of these now, or they were not assessed. */
+/**
+ * Warns that the recovery steps would not elect some of these partitions now. Null if they would, or were not assessed.
+ */
 export function notNowText(partitions: Partitions): string | null {
   const later = partitions.filter(({ verdict }) => verdict === 'waiting' || verdict === 'held')
   if (later.length === 0) return null
@@ -158,7 +160,9 @@ export function notNowText(partitions: Partitions): string | null {
   return `The recovery steps would not elect ${which} now. ${why}`
 }
 
-/** The table, and the reason of each warning. Those that `terms` refuses have their reason there. */
+/**
+ * The table of partitions, and the reason for each warning. With `terms`, `refusedView` explains the refusals instead.
+ */
 export function planDetails(
   partitions: Partitions,
   terms: ElectionTerms | undefined,
@@ -193,7 +197,7 @@ export function leftView(plan: Plan, all: boolean): Document {
   return section('Not planned', listed(reasonLines(leftOf(plan).map(skipRemark), all)))
 }
 
-/** Sentences of a list, whose further lines are indented. */
+/** Formats texts as a list, with a hanging indent. */
 export function listed(texts: readonly string[], token: Token = 'plain'): Document {
   return texts.map((sentence) => ({ sentence, token, hanging: '  ' }))
 }
@@ -256,8 +260,8 @@ function committedIn(partitions: Partitions): number {
 }
 
 /**
- * A high watermark lags, so the count is exact only if it covers all that is truncated. A partition that loses all its
- * records loses all committed ones.
+ * The committed offsets that are truncated. A known high watermark may lag, so the count is exact only if it equals the
+ * whole truncation. A partition that loses all its records loses all its committed ones.
  */
 function committedText(partitions: Partitions): string {
   const atLeast = committedIn(partitions)
@@ -274,7 +278,9 @@ const KIP_TITLES: Readonly<Record<string, string>> = {
   "KAFKA'S PICK": 'KAFKA WOULD ELECT',
 }
 
-/** `planView` for KIP-1275's tool. Scripts may read its column titles and its `to elect` line, so those stay. */
+/**
+ * `planView` for KIP-1275's tool. Scripts may read its column titles and its `to elect` line, so they must not change.
+ */
 export function kipPlanView(plan: Plan, all: boolean): Document {
   const { partitions } = plan
   const columns = PLAN_COLUMNS.map((column) => ({ ...column, title: KIP_TITLES[column.title] ?? column.title }))

@@ -10,11 +10,11 @@ import { documentText } from './render.js'
 
 interface RecordRow {
   readonly cells: RecordCells
-  /** The replica that holds it. Absent: all rows are of one log. */
+  /** The broker that holds the record. Absent if all rows come from one log. */
   readonly broker?: number
 }
 
-/** Brokers, headers and notes are columns only where a row has any. */
+/** The columns for broker, headers and notes appear only if some row has a value for them. */
 function recordColumns(rows: readonly RecordRow[]): Column<RecordRow>[] {
   const optional: readonly Column<RecordRow>[] = [
     { title: 'HEADERS', cut: 'end', drop: 3, cell: ({ cells }) => cells.headers },
@@ -55,7 +55,7 @@ function seenHeading({ from, parts, ...partition }: SeenPartition): string {
     : `${name}: no difference between the logs that can be compared, up to their end at offset ${count(from)}`
 }
 
-/** What the rows leave out. */
+/** Explains which replicas and records the table leaves out. */
 function seenNotes({ parts, replicas }: SeenPartition): Document {
   const leftOut = (replica: SeenReplica): string | null => {
     const broker = `Broker ${replica.broker}`

@@ -31,8 +31,8 @@ import { listed, unknownFact } from './plan.js'
 type Run = Pick<KeptRun, 'report' | 'plan' | 'salvage'>
 
 /**
- * What an election lost, total losses first, and what became of each partition.
- * @param failures those whose reasons are shown
+ * Shows an election's losses, total losses first, and the result for each partition.
+ * @param failures the failures whose reasons are shown
  */
 export function reportView(run: Run, all: boolean, failures: readonly Remark[]): Document {
   return [...reportTotals(run), ...outcomesView(run, all, failures), ...sentences([resultText(run.report)], 'title')]
@@ -65,13 +65,13 @@ function truncatedFact(loss: ShownLoss): Fact {
   return ['Truncated', `${lostOffsetsText(loss)}, by the plan`, loss.known === 0 ? 'ok' : 'warning']
 }
 
-/** "37 elected, 2 failed in 0.3 s". Scripts read this line, so its form stays. */
+/** Such as "37 elected, 2 failed in 0.3 s". Scripts read this line, so its format must not change. */
 function resultText({ summary, durationMs }: RecoveryReport): string {
   const took = durationMs < 60_000 ? secondsText(durationMs) : durationText(durationMs)
   return `${countsInWords(summary, count).join(', ') || 'nothing to do'} in ${took}`
 }
 
-/** What went wrong comes first. */
+/** The order of the table's rows, with the failures first. */
 const RESULTS: readonly PartitionOutcome['result'][] = [
   'unknown',
   'failed',
@@ -122,7 +122,7 @@ function outcomesView({ report, plan, salvage }: Run, all: boolean, failures: re
   ]
 }
 
-/** Each partition that was not done, or whose assignment is not as before. */
+/** Lists the partitions that were not finished, or whose assignment was not restored. */
 export function failuresOf({ outcome }: RecoveryReport): Remark[] {
   return outcome
     .filter((partition) => !isDone(partition) || partition.error !== null)
@@ -134,26 +134,26 @@ export function failuresOf({ outcome }: RecoveryReport): Remark[] {
     }))
 }
 
-/** How the commands of a report begin, and how they reach its cluster. */
+/** The program name and the connection options for the commands that a report suggests. */
 interface CommandPlace {
   readonly program: readonly string[]
   readonly connectionOptions: readonly string[]
 }
 
-/** For a reader who may be on another machine, or connected to another cluster. */
+/** Placeholders for a report that may be read on another machine, or while connected to another cluster. */
 const ANYWHERE: CommandPlace = {
   program: ['kafka-recovery'],
   connectionOptions: ['--bootstrap-server', 'SERVERS'],
 }
 
 interface Replayed {
-  /** Whether the saved records have been replayed since. Absent: that is not known. */
+  /** Whether the saved records have been replayed since the election. Absent if that is unknown. */
   readonly isReplayed?: boolean
 }
 
 /**
- * A report with all that was kept: what can still be done, who elected, and on which evidence.
- * @param unread disks that this election left unread, and that are not saved yet
+ * Shows a stored election report in full: what can still be done, who elected, and on which evidence.
+ * @param unread the disks that this election left unread, and that are not saved yet
  */
 export function keptReportView(
   run: KeptRun & Replayed,
@@ -227,7 +227,7 @@ interface ComparedLog {
   readonly decided: DecidedPartition
   readonly state: PartitionState
   readonly replica: ReplicaRead
-  /** The partition had a leader before the election, and lost nothing. */
+  /** Whether the partition already had a leader at the election, and so lost nothing by it. */
   readonly wasLed: boolean
 }
 

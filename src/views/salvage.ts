@@ -21,7 +21,7 @@ function savedAmounts({ files }: SalvageManifest): SavedAmounts {
   }
 }
 
-/** What a folder holds in all, and what is missing from it. */
+/** Sums up a salvage folder, and lists the records that are missing from it. */
 export function folderSummary(manifest: SalvageManifest): Document {
   const { clusterId, planId, takenAt } = manifest
   const { partitions, records, bytes } = savedAmounts(manifest)
@@ -42,7 +42,7 @@ function missingRecords({ missing }: SalvageManifest): Document {
   return sentences(reasonLines(remarks, false), 'warning')
 }
 
-/** Which records a file holds. */
+/** Describes the records in one file of a salvage. */
 export function fileSummary(file: SalvagedFile): Document {
   const { alsoOn, broker, bytes, ranges, reason, records } = file
   const same = alsoOn.length === 0 ? '' : ` (the same on ${brokerList(alsoOn)})`
@@ -53,7 +53,7 @@ export function fileSummary(file: SalvagedFile): Document {
   ]
 }
 
-/** What the limit left out. `begun`: the files of which some records were shown. */
+/** Says what `--limit` left out. `begun` has the files of which some records were shown. */
 export function notShown(
   partitions: readonly SavedPartition[],
   begun: ReadonlySet<SalvagedFile>,

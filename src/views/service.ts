@@ -11,7 +11,7 @@ import { bytesText } from '../lib/text/bytes.js'
 import { capitalized, count, counted } from '../lib/text/wording.js'
 import { failedControllerTexts } from './voters.js'
 
-/** Maximum faults, and notes, that are shown. */
+/** The most faults that are shown, and likewise the most notes. */
 const SHOWN = 3
 
 function first(texts: readonly string[]): string[] {
@@ -67,7 +67,7 @@ export function waitCauseTexts(step: Step | undefined, assessment: Assessment): 
   return step?.kind === 'wait' ? [...serviceFaultTexts(assessment), ...serviceNoteTexts(assessment)] : []
 }
 
-/** The warning about disks that are nearly full. Null: there is none. */
+/** The warning about disks that are nearly full, or null if none is. */
 export function nearlyFullText(snapshot: ClusterSnapshot): string | null {
   const [fullest, ...others] = nearlyFullDirsOf(snapshot)
   if (fullest === undefined) return null

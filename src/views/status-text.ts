@@ -30,15 +30,15 @@ import { allSupervisedSentences } from './supervised-nodes.js'
 import { voterLines } from './voters.js'
 
 export interface StatusTextOptions {
-  /** Of the terminal; null: a pipe. */
+  /** The terminal's width, or null for a pipe. */
   readonly width: number | null
-  /** What is remembered of directories whose broker is down. */
+  /** The remembered failures of log directories whose broker is down. */
   readonly seen: readonly SeenFailure[]
-  /** Assignments that earlier runs have left re-ordered; absent: none. */
+  /** The number of assignments that earlier runs have left reordered. */
   readonly ordersLeft?: number
 }
 
-/** The tables of `status --all`: every alarm, broker, offline partition and failed directory, then their sum. */
+/** The tables of `status --all`: every alarm, broker, offline partition and failed directory, then a summary. */
 export function statusText(
   status: ClusterStatus,
   assessment: Assessment,
@@ -75,10 +75,10 @@ function tableLines<Row>(columns: readonly Column<Row>[], rows: readonly Row[], 
 function brokerLines(snapshot: ClusterSnapshot, width: number | null): TextLine[] {
   const { brokers } = snapshot
   const roles = new Map(brokers.map(({ id }) => [id, controllerRole(id, snapshot)]))
-  // Controllers are mostly nodes of their own.
+  // Most clusters have dedicated controllers, so the column is shown only if a broker has that role.
   const hasRoles = [...roles.values()].some((role) => role !== null)
   const errors = new Map<string, number[]>()
-  // The reason without the address: that stands in the table.
+  // Each error is shown without its address, which is already in the table.
   for (const { id, host, port, error } of brokers) {
     if (error === null) continue
     addTo(errors, error.replace(`${host}:${port}: `, ''), id)
@@ -98,7 +98,7 @@ function brokerLines(snapshot: ClusterSnapshot, width: number | null): TextLine[
   ]
 }
 
-/** The rows of the console's Partitions, with the roles in which the controller looks for a leader. */
+/** The offline partitions as the console's Partitions tab lists them, plus the ISR, the ELR and the last known ELR. */
 function offlineLines({ offline, snapshot }: ClusterStatus, assessment: Assessment, width: number | null): TextLine[] {
   if (offline.length === 0 && isBlackout(snapshot)) return ['offline partitions: all, since no broker runs']
   if (offline.length === 0) return [`offline partitions: none of ${count(snapshot.partitions.length)}`]
@@ -120,7 +120,7 @@ function offlineLines({ offline, snapshot }: ClusterStatus, assessment: Assessme
   ]
 }
 
-/** Partitions that the metadata calls led, and that may not be served, or not to clients of this listener. */
+/** Lists the partitions whose leader does not answer, or has no address on this listener. */
 function unsureLeaderLines({ reachability, snapshot }: ClusterStatus): string[] {
   const { ledByUnreachable, notOnListener } = reachability
   const of = `of ${counted(snapshot.partitions.length, 'partition')}`
@@ -159,7 +159,7 @@ function failedLogDirLines({ failedLogDirs, snapshot }: ClusterStatus, width: nu
   ]
 }
 
-/** What the cluster cannot report any more; one line each. */
+/** Lists the failed or emptied directories that were seen before their broker went down, which it cannot report now. */
 function seenFailureLines(seen: readonly SeenFailure[]): string[] {
   if (seen.length === 0) return []
   return [
@@ -187,7 +187,7 @@ function underReplicatedLines({ underReplicated }: ClusterStatus): string[] {
   ]
 }
 
-/** `seenFailures`: log directories that no broker reports any more, seen failed or empty before. */
+/** `seenFailures` counts the log directories that were seen failed or empty, and that no broker reports now. */
 function summaryLines(
   status: ClusterStatus,
   assessment: Assessment,
@@ -237,12 +237,12 @@ function failedDirsText(failed: number, seen: number): string {
   return failed === 0 ? before : `${now}, ${before}`
 }
 
-/** `3,1,2`; `-` for none, `?` for not reported. */
+/** Formats broker ids as `3,1,2`, with `-` for an empty list and `?` for one that was not reported. */
 function ids(list: readonly number[] | null): string {
   return list === null ? '?' : list.join() || '-'
 }
 
-/** As counted, with `no` for 0. */
+/** Like `counted`, but writes `no` for 0. */
 function times(number: number, one: string, many = `${one}s`): string {
   return number === 0 ? `no ${many}` : counted(number, one, many)
 }

@@ -38,7 +38,7 @@ function comparedNodes(nodes: readonly NodeOnHost[]): NodeOnHost[] {
   )
 }
 
-/** The voters' metadata logs side by side. Empty: their hosts were not read. */
+/** The voters' metadata logs side by side. Empty if their hosts were not read. */
 export function votersTable(nodes: readonly NodeOnHost[] = []): Document {
   return table<NodeOnHost>(
     [
@@ -86,7 +86,7 @@ export function votersView({ nodes, quorum }: Pick<ClusterSnapshot, 'nodes' | 'q
   )
 }
 
-/** The same below an empty line. The only node has no other log to be compared with. */
+/** `votersView` as text, below an empty line. A single node is left out, since it has no other log to compare with. */
 export function voterLines(snapshot: ClusterSnapshot, width: number | null): TextLine[] {
   const view = snapshot.nodes?.length === 1 || snapshot.usesZookeeper ? [] : votersView(snapshot)
   return view.length === 0 ? [] : ['', ...documentText(view, { width, all: true })]

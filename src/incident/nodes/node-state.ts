@@ -18,17 +18,17 @@ import { hasNoQuorum, votersShownBy } from './observe-nodes.js'
 import { lastStopOrStartOf, pendingChangesOf } from './restart-holds.js'
 
 /**
- * What a node does. The first phase that applies counts.
+ * What a node is doing. The first phase that applies counts.
  * - hung: its process runs, and is proven not to serve.
- * - serving: the cluster counts on its broker, which answers.
+ * - serving: the cluster lists its broker as alive, and the broker answers.
  * - looping: its starts keep failing, or its supervisor is about to start it again.
  * - stopping: its process is meant to end, and still runs.
  * - controller: it runs as a controller only.
  * - starting: a new process runs with the broker role. It may not have locked its directories yet.
- * - unreachable: the cluster counts on it, and it does not answer this machine. It may serve its clients.
- * - fenced: it runs, and the cluster does not count on it.
+ * - unreachable: the cluster lists it as alive, but it does not answer this machine. It may still serve its clients.
+ * - fenced: it runs, but the cluster does not list it as alive.
  * - stopped: its host or its supervisor shows no process.
- * - unknown: the cluster does not count on it, and nothing shows its process.
+ * - unknown: the cluster does not list it as alive, and nothing shows its process.
  */
 type NodePhase =
   | 'hung'
@@ -53,17 +53,19 @@ export interface NodeState {
   readonly ranAfter: Date | null
   readonly voter: Voter | null
   readonly hold: Hold | null
-  /** Whether its start as a broker is the step that the operator was last given. */
+  /** Whether the step that the operator was last given is to start this node as a broker. */
   readonly isAskedToStart: boolean
-  /** Whether a step has asked for its present or next start. A start after the broker has run is its supervisor's. */
+  /**
+   * Whether a step asked for the node's current or next start. Once the broker has run, any start is its supervisor's.
+   */
   readonly isStartedByStep: boolean
   readonly isHeld: boolean
-  /** Whether it is known to load its logs, which a restart would begin again. */
+  /** Whether the node is known to be loading its logs, which a restart would begin again. */
   readonly isLoading: boolean
-  /** Whether it is stopped, but may only be in the pause of a supervisor that the program does not know. */
+  /** Whether the node is stopped, but a supervisor that the program does not know may be about to restart it. */
   readonly mayBeRestarted: boolean
   readonly restarts: NodeRestarts | null
-  /** A sentence with the proof of the phase `hung`, and otherwise null. */
+  /** The proof that the node hangs, as a sentence. Null unless the phase is `hung`. */
   readonly hang: string | null
 }
 
@@ -115,7 +117,7 @@ export function nodeStatesOf(evidence: Evidence): NodeState[] {
   return [...new Set(ids)].sort((a, b) => a - b).map((id) => nodeStateOf(evidence, id))
 }
 
-/** The voters of the controller quorum, also while it is lost. Empty: they are unknown, or this is ZooKeeper mode. */
+/** The voters of the controller quorum, even while it is lost. Empty if they are unknown, and in ZooKeeper mode. */
 export function votersOf({ reading, incident }: Evidence): number[] {
   return votersShownBy(reading.snapshot) ?? nodesWith(incident.progress, 'voter')
 }
@@ -164,9 +166,12 @@ export function nodesOnHosts(evidence: Evidence): NodeOnHost[] | undefined {
 }
 
 /**
- * Silence alone proves nothing, because only this machine may be cut off. The proof is on the broker's host, or it is a
- * broker that answers some requests and never those for its logs. That has to last, unless the whole cluster is down.
- * Example: a garbage collection pauses broker 1 for 20 s. It is fenced, and its host gets no answer, but it is left alone.
+ * Returns the proof that a node hangs, or null. Silence alone proves nothing, because only this machine may be cut off.
+ * The proof comes from the broker's host, or from a broker that answers some requests but none for its logs. Unless the
+ * whole cluster is down, the silence must also last for `SILENCE_MS`.
+ *
+ * Example: a garbage collection pauses broker 1 for 20 s. It is fenced, and its host gets no answer, but it is left
+ * alone.
  */
 function hangOf({ snapshot, supervised }: Reading, id: number, silentSince: Date | null): string | null {
   const isListed = isCountedOn(snapshot.brokers.find((broker) => broker.id === id)?.state) && !hasNoQuorum(snapshot)
@@ -223,7 +228,10 @@ function phaseOf(evidence: Evidence, id: number): Exclude<NodePhase, 'hung'> {
   return (phase ?? process) === 'stopped' ? 'stopped' : 'unknown'
 }
 
-/** What a process is about, if its directories do not show that. Null: it is an old process, and no step has touched it. */
+/**
+ * Infers a process's phase from marks and steps, if its directories do not show it. Null for an old process that no
+ * step has touched.
+ */
 function purposeOfProcess(
   { reading, incident: { progress, remembered } }: Evidence,
   id: number,

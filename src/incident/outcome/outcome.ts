@@ -34,7 +34,7 @@ export type OutcomeKind =
   | 'leftOut'
   | 'recovered'
 
-/** The result of one incident. Every command and screen displays it, and looking never changes it. */
+/** The result of one incident. Every command and screen displays it, and displaying it never changes it. */
 export interface Outcome {
   readonly kind: OutcomeKind
   /** Null while steps are left, which makes the outcome provisional. */

@@ -25,7 +25,7 @@ import {
 import { keysOfLosses, type UnknownLossKeys, unseenElectionOf } from '../state/unknown-loss-list.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 
-/** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
+/** An incident's cost. All but `produced` count offsets, of which there may be more than records. */
 interface Totals {
   /**
    * Offsets that were seen on a replica, and that the leader lacks. Unsaved ones whose deletion is proven are left out.
@@ -40,33 +40,35 @@ interface Totals {
 export interface PartitionTotals extends TopicPartition, Totals, UnknownLossKeys {
   /** What has become of the records that the leader lacks. */
   readonly safety: RecordSafety['kind']
-  /** Why it may have lost more than `cut`. */
+  /** Why the partition may have lost more than `cut`. */
   readonly unknownLosses: readonly RecordedLoss[]
-  /** Its leader was out of sync, and an unread replica may have had a later log start. Absent otherwise. */
+  /** Set if the leader was out of sync, and an unread replica may have had a later log start. */
   readonly mayServeDeleted?: true
-  /** Offsets outside `cut` that the leader lacks, as a group's commit shows. A lower bound of the unknown loss. Absent: none. */
+  /**
+   * Offsets outside `cut` that a group's commit shows the leader to lack. This is a lower bound of the unknown loss.
+   */
   readonly shownByCommits?: number
-  /** Offsets of `cut` that are gone, and that no one has given up. Absent: none. */
+  /** Offsets of `cut` that are gone, and that no one has given up. Like the counts below, it is absent instead of 0. */
   readonly lost?: number
-  /** Offsets of `cut` that are not saved, and were given up or lost with their disks. Absent: none. */
+  /** Offsets of `cut` that are not saved, and were given up or lost with their disks. */
   readonly givenUp?: number
-  /** Offsets of `cut` that are neither saved nor given up, and that offline replicas held when last read. Absent: none. */
+  /** Offsets of `cut` that are neither saved nor given up, and that offline replicas held when last read. */
   readonly stillHeld?: { readonly offsets: number; readonly brokers: readonly number[] }
-  /** Offsets of `cut` that were not replayed, and are only in folders that this machine cannot open. Absent: none. */
+  /** Offsets of `cut` that were not replayed, and are only in folders that this machine cannot open. */
   readonly salvageMissing?: { readonly offsets: number; readonly folders: readonly string[] }
-  /** Of `saved`, the offsets that only the topic shows to be replayed, as from another state folder. Absent: none. */
+  /** Offsets of `saved` that only the topic shows to be replayed, as after a run with another state folder. */
   readonly replayedElsewhere?: number
-  /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
+  /** Saved offsets that the topic may need, and that no replay has sent. */
   readonly unreplayed?: number
   /** Why a finished replay has left `unreplayed` out. Absent if none has finished, or an earlier release has run it. */
   readonly withheldFor?: readonly WithheldCause[]
-  /** Saved offsets that were not replayed, because a replica had deleted them. Absent: none. */
+  /** Saved offsets that were not replayed, because a replica had deleted them. */
   readonly deleted?: number
-  /** Saved offsets that were not replayed, because they were older than retention.ms. Absent: none. */
+  /** Saved offsets that were not replayed, because they were older than retention.ms. */
   readonly expired?: number
-  /** The number of the application's records that a replay has overwritten with an older value. Absent: none. */
+  /** The number of the application's records that a replay has overwritten with an older value. */
   readonly overwritten?: number
-  /** The offsets that Kafka cleaned before a replay could check that it had not overwritten them. Absent: none. */
+  /** The offsets that Kafka cleaned before a replay could check that it had not overwritten them. */
   readonly maybeOverwritten?: number
   /** The salvage folders that hold truncated records. */
   readonly folders: readonly string[]
@@ -74,13 +76,13 @@ export interface PartitionTotals extends TopicPartition, Totals, UnknownLossKeys
 
 /** A partition that has lost its whole log, or has no replica left that could bring it back. */
 export interface TotalLoss extends TopicPartition {
-  /** When a reading first showed it. */
+  /** When a reading first showed the loss. */
   readonly at: Date
-  /** The replicas whose disks were declared lost. Empty: the others truncated to an empty leader. */
+  /** The replicas whose disks were declared lost. Empty if the followers instead truncated to an empty leader. */
   readonly brokers: readonly number[]
-  /** It had no leader at the last reading. Otherwise it has begun again at offset 0. */
+  /** Whether the partition had no leader at the last reading. Otherwise its log has begun again at offset 0. */
   readonly isOffline: boolean
-  /** The offsets of it that a salvage has preserved. Absent: none. */
+  /** The number of its offsets that a salvage has preserved. Absent instead of 0. */
   readonly saved?: number
 }
 
@@ -90,24 +92,24 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
    * the same order.
    */
   readonly lostEntirely: readonly TotalLoss[]
-  /** Partitions that lost records, or may have. By topic, then partition. */
+  /** The partitions that lost records, or may have, sorted by topic and partition. */
   readonly partitions: readonly PartitionTotals[]
   /** The number of partitions whose loss is unknown. */
   readonly unknown: number
-  /** Brokers whose disks were never read: what they truncated when they started is in no total. */
+  /** The brokers whose disks were never read. No total includes the records that they truncated when they started. */
   readonly unreadBrokers: readonly number[]
   /**
    * The brokers that have stayed down, and whose unread disks could settle an unknown loss. Lost disks come last.
    * Absent while steps are left.
    */
   readonly disksToRead?: readonly number[]
-  /** Offsets below a new leader's log start that it may never have had, and how many of them are saved. Absent: none. */
+  /** Offsets below a new leader's log start that it may never have had, and how many of them are saved. */
   readonly ofUnknownBranch?: readonly (TopicPartition & {
     readonly offsets: number
     readonly saved: number
     readonly folders: readonly string[]
   })[]
-  /** Absent: no consumer group is affected, and none is unknown. */
+  /** Absent if no consumer group is affected, and none is unknown. */
   readonly consumers?: ConsumerReport
 }
 
@@ -153,7 +155,7 @@ export function isInTotals(watched: WatchedPartition, missingFolders: ReadonlySe
   return mayLackRecords(watched) || watched.producedRecords > 0 || isLostEntirely(watched, missingFolders)
 }
 
-/** `missingFolders`: the salvage folders that this machine cannot open. */
+/** `missingFolders` are the salvage folders that this machine cannot open. */
 export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
   const { partitions: watched } = progress
   const unreadBrokers = nodesWith(progress, 'isUnread')

@@ -39,37 +39,37 @@ export interface ElectionFacts extends TopicPartition {
   readonly mayDiffer: boolean
 }
 
-/** What a mounted disk holds of one partition. `log` null: it is damaged, and what it held is unknown. */
+/** One partition's log on a mounted disk. `log` is null if it is damaged, and its former contents are unknown. */
 export interface DiskLog {
   readonly state: PartitionState
   readonly log: ReplicaLog | null
-  /** False: the leader holds all of it, so there is nothing to keep track of. */
+  /** False if the leader holds the whole log, so that there is nothing to track. */
   readonly matters: boolean
-  /** The leader's log that it was compared with. The incident state keeps none once all replicas are in sync. */
+  /** The leader's log that `log` was compared with. The incident state keeps none once all replicas are in sync. */
   readonly leaderLog?: ReplicaLog
   /** As in `WatchedPartition`. */
   readonly ofUnknownBranch?: readonly LostRange[]
-  /** `log` is what the disk still shows of a damaged log. */
+  /** Set if `log` is only what the disk still shows of a damaged log. */
   readonly isDamaged?: true
-  /** Its broker was killed, and a part of the log was not checked for damage, at which a start would truncate it. */
+  /** As in `SeenLog`. */
   readonly isPartlyChecked?: true
   /** What can be saved from the disk, where the broker would load less. */
   readonly salvageable?: ReplicaLog
   /** As in `SeenLog`. */
   readonly formerEnd?: number
   readonly isEndIntact?: true
-  /** The broker would find nothing to load, and create an empty log. */
+  /** Set if the broker would find nothing to load, and create an empty log. */
   readonly isRecreated?: true
 }
 
 export interface AdvisedNodes {
-  /** The brokers that the path stops, and that must stay down. */
+  /** The brokers that the planned steps stop, and that must stay down. */
   readonly toHold: readonly number[]
   /** The nodes that the next step starts as controllers only. */
   readonly controllerOnly: readonly number[]
 }
 
-/** Emptied logs as one look shows them. */
+/** The empty logs that were seen at one moment, with the metadata and logs that show them. */
 export interface Sighted {
   readonly shown: EmptyLogFindings
   readonly snapshot: Pick<
@@ -79,7 +79,9 @@ export interface Sighted {
   readonly logs: ReplicaLogLookup
 }
 
-/** The events that change the safety facts alone. They are stored even if the rest of the record is damaged. */
+/**
+ * The events that change only the remembered facts. They are stored even if the rest of the incident state is damaged.
+ */
 export type FactEvent =
   | { readonly type: 'detected'; readonly examined: ReadingWithAlarmFindings }
   | ({ readonly type: 'sighted' } & Sighted)
@@ -89,13 +91,16 @@ export type FactEvent =
   | {
       readonly type: 'electionEnded'
       readonly planned: readonly ElectionWithEvidence[]
-      /** Those that got a leader, or may have. */
+      /** The elections that gave their partition a leader, or may have. */
       readonly elected: readonly ElectionWithEvidence[]
-      /** Those whose empty log was elected as planned: the operator has accepted that the others truncate to it. */
+      /**
+       * The elections of an empty log that went as planned. The operator has accepted that the followers truncate to
+       * it.
+       */
       readonly emptied: readonly ElectionWithEvidence[]
       readonly report: string | null
     }
-  /** `path`: of the report that the mounted disk was compared with. */
+  /** `path` is that of the election report that the mounted disk was compared with. */
   | { readonly type: 'logsSaved'; readonly broker: number; readonly path: string; readonly saved: readonly SavedLog[] }
 
 /** The events of an incident's course. */
@@ -106,19 +111,19 @@ export type IncidentEvent = { readonly at: Date } & (
       /** The addresses at which the cluster was reached. */
       readonly servers: readonly string[]
     }
-  /** Another machine's record of the same cluster. */
+  /** Another machine's incident state for the same cluster. */
   | { readonly type: 'imported'; readonly incident: Required<Incident> }
   | ({ readonly type: 'directoriesRead' } & DirectoriesRead)
-  /** `next` null: no step is left. */
+  /** `next` is null if no step is left. */
   | {
       readonly type: 'advised'
       readonly next: StepSummary | null
       readonly nodes?: AdvisedNodes
       readonly missingFolders: Reading['missingFolders']
     }
-  /** A run of `recover` has ended with the losses so far. */
+  /** A run of `recover` has ended, and has reported the losses so far. */
   | { readonly type: 'lossesReported' }
-  /** `isOldDiskBack`: the operator overrules the logs that were seen empty. */
+  /** With `isOldDiskBack`, the operator states that the original disk is back, although its logs were seen empty. */
   | { readonly type: 'declared'; readonly declarations: readonly Declaration[]; readonly isOldDiskBack: boolean }
   | { readonly type: 'step'; readonly step: StepSummary; readonly result: StepResult; readonly text: string }
   | { readonly type: 'damageFound'; readonly replicas: readonly (PartitionRanges & { readonly broker: number })[] }
@@ -139,11 +144,11 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly broker: number
       readonly mounts: readonly string[]
       readonly logs: readonly DiskLog[]
-      /** Some replica of the broker was not found, or could not be compared with the cluster. */
+      /** Whether some replica of the broker was not found, or could not be compared with the cluster. */
       readonly isPartial?: boolean
       /** The broker's metadata.log.dir as `hostPath` gives it, if its settings show that it is none of log.dirs. */
       readonly separateMetadataDir?: string
-      /** How the broker stopped, and what later shows that it has run since. */
+      /** How the broker stopped, and the values by which a later reading can tell that it has run since. */
       readonly marks?: Pick<
         HandledDisk,
         'inspectedAt' | 'brokerEpoch' | 'stop' | 'isFlushed' | 'absent' | 'isProvisional'
@@ -159,7 +164,7 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly reused: readonly TornAt[]
     }
   | ({ readonly type: 'hostRead' } & HostRead)
-  /** The broker's disks were changed, so no look at its host holds. */
+  /** The broker's disks were changed, so the earlier inspections of its host are outdated. */
   | { readonly type: 'hostChanged'; readonly broker: number }
   | { readonly type: 'diskGivenUp'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
   /** Recorded before these nodes are taken out of the voter set, so that later steps add them again. */
@@ -204,14 +209,14 @@ export type IncidentEvent = { readonly at: Date } & (
 export interface ReplayedPartition extends PartitionRanges {
   /** Counts the records that are in the topic, by the offsets from which they were saved. */
   readonly records: {
-    /** Those of every replay so far. */
+    /** Counts the records in these ranges, from every replay so far. */
     within(ranges: readonly LostRange[]): number
-    /** Only those that this replay was asked for. */
+    /** Counts the records outside these ranges, but only those that this replay was asked for. */
     requestedOutside(ranges: readonly LostRange[]): number
   }
-  /** The offsets of `leftWrong.withheld` that lie below some log start. Absent: none. */
+  /** The offsets of `leftWrong.withheld` that lie below some log start. */
   readonly belowLogStart?: readonly LostRange[]
-  /** Nothing was sent, because all records that the topic lacks are older than retention.ms. */
+  /** Whether nothing was sent, because all records that the topic lacks are older than retention.ms. */
   readonly isExpired?: boolean
   readonly leftWrong?: NonNullable<WatchedPartition['leftWrong']>
 }

@@ -1,11 +1,11 @@
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 
-// What the checks after a recovery have found, as the incident state keeps it. The closing steps act on it.
+// The findings of the checks after a recovery, as the incident state stores them. The closing steps act on them.
 
 export interface ServedAgain {
   readonly from: number
-  /** Exclusive. Null: unknown. */
+  /** Exclusive. Null if unknown. */
   readonly end: number | null
   /**
    * The exclusive ends of the leader's records that are `proven` and `likely` deleted (see `DeletionEvidence`). Each is
@@ -15,20 +15,23 @@ export interface ServedAgain {
   readonly likelyEnd?: number
 }
 
-/** Of the offsets that seem deleted, those that are known to be of the deleting replica's branch. */
+/** The seemingly deleted offsets that are known to be on the deleting replica's branch. */
 export interface DeletionEvidence {
-  /** A running broker has reported a log start above them. */
+  /** The offsets below a log start that a running broker has reported. */
   readonly proven: readonly LostRange[]
-  /** The proven ones, and those that only a disk or a shortened epoch history suggests. Lost files look the same. */
+  /**
+   * `proven`, plus the offsets whose deletion only a disk or a shortened epoch history suggests. Lost files look the
+   * same.
+   */
   readonly likely: readonly LostRange[]
 }
 
-/** What the batches of a partition's replicas have shown after a recovery. See replica-checks.ts. */
+/** The result of comparing the batches of a partition's replicas after a recovery. See replica-checks.ts. */
 export interface ReplicaCheck {
   readonly leaderEpoch: number
   /** The replicas that were compared. */
   readonly compared: readonly number[]
-  /** The other replicas, without those whose records are gone. */
+  /** The replicas that are still to be compared. Those whose records are gone are left out. */
   readonly pending: readonly number[]
   readonly differences: readonly ReplicaDifference[]
 }
@@ -38,7 +41,10 @@ export interface ReplicaDifference {
   readonly broker: number
   readonly from: number
   readonly to: number
-  /** It has a damaged batch there instead, which another replica has whole. Comparing epochs does not show that. */
+  /**
+   * Set if the replica instead has a damaged batch there, which is intact on another. Comparing epochs does not show
+   * that.
+   */
   readonly isDamaged?: true
 }
 
@@ -50,7 +56,7 @@ export interface ReplicaRepair extends TopicPartition {
   readonly from: readonly number[]
   readonly kept: readonly number[]
   readonly to: readonly number[]
-  /** The brokers have deleted their logs, so that they may be added again. */
+  /** Set once the brokers have deleted their logs, so that the replicas may be added again. */
   readonly isRemoved?: true
 }
 
@@ -68,6 +74,6 @@ export interface TransactionFinding extends TopicPartition {
   readonly kind: 'open' | 'stuck' | 'merged' | 'maybeMerged' | 'ending' | 'unread' | 'unsupported'
   /** Present if the transaction is stuck. */
   readonly transactionalId?: string
-  /** Its first offset that was read. Null: unknown. */
+  /** The transaction's first offset that was read. Null if unknown. */
   readonly offset: number | null
 }

@@ -3,51 +3,55 @@ import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
 /** What the incident state remembers of one node. `NodeState` joins it with a reading. */
 export interface NodeRecord {
   readonly id: number
-  /** Since when it leaves requests unanswered, although it is counted on or its process runs. */
+  /** Since when the node has left requests unanswered, although the cluster counts it as alive or its process runs. */
   readonly silentSince?: Date
-  /** Since when it is seen to serve with the controllers' former addresses, beside a working quorum. */
+  /** Since when the node has been seen to use the controllers' former addresses, while a quorum works elsewhere. */
   readonly strandedSince?: Date
-  /** It has run again in this incident, so an inspection that was made up to this time is outdated. */
+  /** The node ran again after this time, so any inspection up to this time is outdated. */
   readonly ranAfter?: Date
-  /** It was unavailable and its disks were never read, so what it had not replicated is unknown. */
+  /** Set if the node was unavailable and its disks were never read, so that its unreplicated records are unknown. */
   readonly isUnread?: true
-  /** It has returned unread and followed other leaders. No later reading shows what it truncated. */
+  /**
+   * Set if the node returned with unread disks and followed other leaders. No later reading shows what it truncated.
+   */
   readonly hasTruncated?: true
-  /** It is unread, and down as for a restart: nothing has been offline or in doubt since. */
+  /**
+   * Set if the node is unread, but seems only to be restarting: nothing has been offline or in doubt since it stopped.
+   */
   readonly isRoutineRestart?: true
-  /** Present if it is known as a voter of the controller quorum. */
+  /** Present if the node is known to be a voter of the controller quorum. */
   readonly voter?: Voter
-  /** Present if a step has taken it out of a dynamic quorum, and it is to join again at these listeners. */
+  /** Present if a step has removed the node from a dynamic quorum, which it is to rejoin with these listeners. */
   readonly formerVoter?: Pick<VoterEntry, 'listeners'>
   /** Present if a protective stop was advised. */
   readonly hold?: Hold
 }
 
 export interface Voter {
-  /** A step has asked for it to run as a controller only, and its broker has not been up since. */
+  /** Set if a step has asked for the node to run as a controller only, and its broker has not been up since. */
   readonly isAsked?: true
-  /** Since when it is seen to vote while its broker is down. */
+  /** Since when the node has been seen to vote while its broker is down. */
   readonly aloneSince?: Date
 }
 
 /** A broker has to stay down, because its log would make others truncate theirs, or is being replaced. */
 export interface Hold {
-  /** Its last sign of life after the stop. Null: it is not stopped yet. */
+  /** The broker's last sign of life after the stop. Null if it is not stopped yet. */
   readonly quietSince: Date | null
-  /** The highest metadata offset that it was seen to fetch or register at. Null: none was reported. */
+  /** The highest metadata offset at which the broker was seen to fetch or register. Null if none was reported. */
   readonly offset: number | null
-  /** How often it has come back although no step started it. */
+  /** How often the broker has come back although no step started it. */
   readonly returns: number
 }
 
 export interface NodeRecords {
-  /** By id. A node of which nothing is remembered is absent. */
+  /** Sorted by id. A node about which nothing is remembered has no entry. */
   readonly nodes: readonly NodeRecord[]
 }
 
 type Fact = Exclude<keyof NodeRecord, 'id'>
 
-/** A fact that is false or undefined is removed, and one that is not named stays. */
+/** Changes to a node's record. False or undefined removes a fact, and an omitted fact stays as it is. */
 export type NodeChanges = { readonly [Name in Fact]?: NodeRecord[Name] | false | undefined }
 
 export function nodeRecordOf({ nodes }: NodeRecords, id: number): NodeRecord {

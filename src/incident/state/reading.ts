@@ -12,56 +12,66 @@ import type { Alarm } from '../detectors/alarm.js'
 import type { PossiblyEmptiedLeaders } from '../detectors/led-by-emptied.js'
 import type { DirectoryReading } from './directories.js'
 
-/** What is known of a cluster at one moment. The steps follow from this and the incident record alone. */
+/** What is known of a cluster at one moment. The steps follow from this and the incident state alone. */
 export interface Reading {
   readonly snapshot: ClusterSnapshot
-  /** False: every broker is down and no metadata can be read. The snapshot has only the partitions that the record remembers. */
+  /**
+   * False if every broker is down and no metadata can be read. The snapshot then has only the partitions that the
+   * incident state remembers.
+   */
   readonly isLive: boolean
-  /** By partitionName: the logs of all offline partitions, and of the watched or suspect ones that have a leader. */
+  /** The logs of all offline partitions, and of the watched or suspect online ones, keyed by `partitionName`. */
   readonly logs: ReadonlyMap<string, PartitionEvidence>
   readonly alarms: readonly Alarm[]
-  /** Leaders of which it is unknown whether their logs were emptied. */
+  /** The leaders whose logs may have been emptied. */
   readonly doubts: readonly PossiblyEmptiedLeaders[]
   readonly planning: PlanningContext
   /** When this run last read the cluster, if the incident state has what that showed, or all partitions served. */
   readonly previousAt?: Date
-  /** Brokers that were down when this reading began, and are up. Absent: none. */
+  /** The brokers that were down when this reading began, and are up now. */
   readonly returned?: readonly number[]
-  /** Absent: no partition is offline or can be moved, or the brokers did not report them. */
+  /** Absent if no partition is offline or can be moved, or if the brokers did not report their capabilities. */
   readonly capabilities?: Capabilities
-  /** Absent: the contents of log directories were not asked for. */
+  /** Absent if the contents of the log directories were not asked for. */
   readonly directories?: DirectoryReading
   /** The targets of pending reassignments, by partitionName. */
   readonly moveTargets: ReadonlyMap<string, readonly number[]>
-  /** The replicas that those reassignments add. Absent: none is pending. */
+  /** The replicas that those reassignments add. Absent if none is pending. */
   readonly addedByMoves?: ReadonlyMap<string, readonly number[]>
   /** Set if the request for the pending reassignments has failed, so that `moveTargets` may lack some. */
   readonly areMovesUnknown?: true
   /** The sizes of the partitions that have a replica on a broker that returns without its records, or never. */
   readonly logSizes?: LogSizes
-  /** The replication throttles of all brokers and topics. Absent: they were not asked for. */
+  /** The replication throttles of all brokers and topics. Absent if they were not asked for. */
   readonly throttles?: ThrottlesRead
-  /** Absent: it was not checked, because other steps come first. */
+  /**
+   * Whether the online partitions serve their clients. Absent if that was not checked, because other steps come first.
+   */
   readonly service?: Service
   /** Partitions that an interrupted election left reordered. */
   readonly ordersLeft: readonly TopicPartition[]
-  /** An interrupted election has left a journal, and no other election may begin. */
+  /** Whether an interrupted election has left a journal. No other election may then begin. */
   readonly hasUnfinishedJournal: boolean
-  /** Salvage folders of the record that this machine cannot open: their records count as not saved. */
+  /** The salvage folders in the incident state that this machine cannot open. Their records count as not saved. */
   readonly missingFolders: ReadonlySet<string>
-  /** The snapshot's topic configurations, and those of the healthy topics that a stop affects. Absent: only the former. */
+  /** The snapshot's topic settings, plus those of the healthy topics that a stop affects. Absent if none was added. */
   readonly configsForStops?: ClusterSnapshot['topicConfigs']
-  /** Brokers whose disks the profile's inspect command can read on their hosts. Absent: none. */
+  /** The brokers whose disks the profile's inspect command can read on their hosts. */
   readonly inspectable?: ReadonlySet<number>
-  /** `Hosts.key` of the settings that give a shell on the brokers' hosts. Absent: there are none. */
+  /** The `Hosts.key` of the settings that give a shell on the brokers' hosts. Absent if the hosts cannot be reached. */
   readonly hostsVia?: string
   /** What the operator has to accept for each stop and start by the supervisor. */
   readonly supervisorRisk?: SupervisorRisk
-  /** The hosts of stopped brokers that the cluster reports no address for. Null: the prefix needs one, and none was found. */
+  /**
+   * The hosts of stopped brokers for which the cluster reports no address. A value is null if the host prefix needs a
+   * host, and none was found.
+   */
   readonly foundHosts?: ReadonlyMap<number, string | null>
-  /** The -stray folders of the running KRaft brokers whose hosts were searched. Absent: none was. */
+  /** The -stray folders of the running KRaft brokers whose hosts were searched. Absent if no host was. */
   readonly strayFolders?: StrayLogsByBroker
-  /** The log directories that running brokers have started without, and that hold records which their logs lack. Absent: none was found. */
+  /**
+   * The log directories that running brokers have started without, and that hold records which their current logs lack.
+   */
   readonly leftOutDirs?: ReadonlyMap<
     number,
     readonly { readonly path: string; readonly partitions: readonly TopicPartition[] }[]
@@ -74,6 +84,6 @@ export interface Reading {
   readonly configuredVoters?: readonly VoterEntry[]
   /** How many bytes fit into the folder for saves. Absent if no partition is offline, or the folder cannot be used. */
   readonly bytesForSaves?: number
-  /** How long a protective stop must be seen to hold. Absent: the default. ms */
+  /** How long a broker must stay down after a protective stop, if not the default. */
   readonly holdMs?: number
 }

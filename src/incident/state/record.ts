@@ -23,21 +23,21 @@ export interface Incident {
   /** Emptied logs, unsaved disks and declarations: the facts that decide alarms. */
   readonly remembered: RememberedFacts
   readonly progress: Progress
-  /** The replicas that each log directory held. Absent: this part, which is the largest, was not loaded. */
+  /** The replicas that each log directory held. This is the largest part, and is absent unless it was loaded. */
   readonly directories?: SeenCluster
 }
 
 /** The course of one incident, from its first step to its last. */
 export interface Progress extends NodeRecords {
-  /** The time at which it began, in ISO form. Null: there is no incident. */
+  /** The time at which the incident began, in ISO form. Null if there is no incident. */
   readonly id: string | null
   /** When the last step was done. Null while steps are left. */
   readonly finishedAt: Date | null
-  /** It has ended with a loss that no one gave up, and no run of `recover` has failed for that yet. */
+  /** Set if the incident ended with a loss that no one gave up, and no run of `recover` has failed for that yet. */
   readonly hasUnreportedLoss?: true
-  /** Each election has recorded its cost here. Absent: an earlier release has begun the incident. */
+  /** Set if each election has recorded its cost here. Absent if an earlier release began the incident. */
   readonly recordsElections?: true
-  /** The incidents before this one that are still reported, oldest first. See earlier-incidents.ts. Absent: none. */
+  /** The earlier incidents that are still reported, oldest first. See earlier-incidents.ts. */
   readonly earlier?: readonly EarlierIncident[]
   /** The cluster's `host:port` addresses, sorted. They identify it while no broker answers. */
   readonly servers: readonly string[]
@@ -48,24 +48,26 @@ export interface Progress extends NodeRecords {
   readonly partitions: readonly WatchedPartition[]
   /** What became of the disks of brokers that are still unavailable. */
   readonly disks: readonly HandledDisk[]
-  /** Nothing but routine restarts has happened. Once they end, the incident before them is the current one again. */
+  /** Set if only routine restarts have happened. Once they end, the incident before them is the current one again. */
   readonly isRoutine?: true
-  /** The surviving brokers that were named to take logs from a readable disk. Absent: none. */
+  /** The surviving brokers that were named to receive logs from a readable disk. */
   readonly copies?: readonly CopyTarget[]
-  /** Topics whose unclean.leader.election.enable was switched off. `before` null: the topic had no override. */
+  /** The topics whose unclean.leader.election.enable was switched off. `before` is null if a topic had no override. */
   readonly settings: readonly { readonly topic: string; readonly before: boolean | null }[]
-  /** The repairs of differing replicas that have begun, and are not finished. Absent: none. */
+  /** The repairs of differing replicas that have begun, and are not finished. */
   readonly repairs?: readonly ReplicaRepair[]
-  /** An offline partition had a live replica, which shows that the controllers' own default allows no unclean election. */
+  /**
+   * Set once a partition stayed offline despite a live replica: the controllers' default allows no unclean election.
+   */
   readonly isUncleanOffByDefault?: true
   /**
-   * No broker has answered since the cluster was read on its hosts, so the incident state alone cannot order the
-   * starts.
+   * Set if no broker has answered since the cluster was read on its hosts. The incident state alone cannot then order
+   * the starts.
    */
   readonly isBlackout?: true
   /**
-   * When offline partitions were first seen with a leader again, oldest first. A partition that has lost nothing leaves
-   * `partitions`, and only this then shows that its election was accounted for.
+   * When offline partitions were first seen with a leader again, oldest first. A partition that has lost nothing is
+   * dropped from `partitions`, so only this list shows that its election was accounted for.
    */
   readonly ledAgain?: readonly {
     readonly at: Date
@@ -75,18 +77,18 @@ export interface Progress extends NodeRecords {
     /** The broker that has their only replicas, and whose disk was not read. See unwitnessed-logs.ts. */
     readonly unwitnessedOn?: number
   }[]
-  /** When a reading last found a partition newly offline, other than by a step's stop. Absent: none has. */
+  /** When a reading last found a partition newly offline, unless a step's stop caused that. */
   readonly lastOutageAt?: Date
-  /** When partitions were offline or refused writes. Absent: no reading of this release has shown that. */
+  /** When partitions were offline or refused writes. Absent if no reading has recorded that. */
   readonly service?: readonly ServiceHistory[]
   /** The unclean elections up to this time are covered by this incident or an earlier one. Absent if none is. */
   readonly electionsJudgedUntil?: Date
-  /** What the last check for lost transaction markers has left. Absent: there was none. See transaction-checks.ts. */
+  /** The findings of the last check for lost transaction markers, if there was one. See transaction-checks.ts. */
   readonly transactions?: { readonly checkedAt: Date; readonly findings: readonly TransactionFinding[] }
-  /** The last inspection of each broker's host, and of each failed directory. Absent: none. */
+  /** The last inspection of each broker's host, and of each failed directory. */
   readonly looks?: readonly HostRead[]
   readonly options?: RecoveryOptions
-  /** Why the last reading of the consumer groups has missed some. Absent: they were never read. */
+  /** Why the last reading of the consumer groups missed some. Absent if the groups were never read. */
   readonly groupsNotRead?: readonly string[]
   /** The step that the operator was last asked to do on a broker's host. */
   readonly asked: { readonly step: StepSummary; readonly at: Date } | null
@@ -101,9 +103,9 @@ export type EarlierIncident = Omit<Progress, 'earlier'>
  * line, so the incident state keeps these options: a run without the flag must not replay a topic that was left out.
  */
 export interface RecoveryOptions {
-  /** The folder on this machine below which records are saved. Absent: the state folder. */
+  /** The folder on this machine below which records are saved. The default is the state folder. */
   readonly salvageFolder?: string
-  /** The topics whose saved records no step replays. Absent: none. */
+  /** The topics whose saved records no step replays. */
   readonly topicsNotReplayed?: readonly string[]
 }
 
@@ -121,7 +123,9 @@ export const NO_PROGRESS: Progress = {
   timeline: [],
 }
 
-/** The brokers that have returned unread and followed other leaders. No reading can show what they held before. */
+/**
+ * The brokers that returned with unread disks and followed other leaders. No reading can show what they held before.
+ */
 export function truncatedBrokersOf(progress: Progress): number[] {
   return nodesWith(progress, 'hasTruncated')
 }
@@ -148,7 +152,7 @@ export interface HostRead {
    * an undo.
    */
   readonly via: string | null
-  /** Set if it was made before a quorum had fenced the brokers, so that only its faults count. */
+  /** Set if the inspection was made before a quorum had fenced the brokers, so that only its faults count. */
   readonly isProvisional?: true
   /** The end offset of each log, with its first and last epoch. Present only in ZooKeeper mode while no broker answers. */
   readonly logs?: readonly (TopicPartition & {
@@ -163,7 +167,7 @@ export interface HostRead {
 export interface FailedDir {
   readonly broker: number
   readonly path: string
-  /** partitionName of the broker's offline replicas. With several failed directories, each lists all of them. */
+  /** The names of the broker's offline partitions. If several directories have failed, each lists all of them. */
   readonly partitions: readonly string[]
 }
 
@@ -187,23 +191,25 @@ export interface HandledDisk {
    * that step was not done.
    */
   readonly givenUp?: readonly string[]
-  /** partitionName of the logs that were compared with their leaders. Absent unless the broker is `isUnread`. */
+  /**
+   * The names of the partitions whose logs were compared with their leaders. Absent unless the broker is `isUnread`.
+   */
   readonly compared?: readonly string[]
   /**
    * Set if the disks were read while no broker answered. They are read again once all partitions and leaders are known.
    */
   readonly isProvisional?: true
-  /** When its logs were last read, from a mount or an inspection. Absent: never, or the broker has run since. */
+  /** When the broker's logs were last read, from a mount or an inspection. Absent if never, or if it has run since. */
   readonly readAt?: Date
   /** When the inspection that was imported last was made, by the clock of the host that made it. */
   readonly inspectedAt?: Date
-  /** The broker's epoch when its logs were read. Absent: the controllers were not read. */
+  /** The broker's epoch when its logs were read. Absent if the controllers were not read. */
   readonly brokerEpoch?: number
   /** If a directory is emptied, the names of the partitions that none of the broker's other directories holds. */
   readonly absent?: readonly string[]
-  /** The kind of stop that the controller will count at its next start. Absent: unknown. */
+  /** The kind of stop that the controller will assume at the broker's next start. Absent if unknown. */
   readonly stop?: StopKind
-  /** Set if the broker's last shutdown was orderly, and flushed all records. Absent: unknown. */
+  /** Set if the broker's last shutdown is known to have been orderly, and to have flushed all records. */
   readonly isFlushed?: true
 }
 
@@ -211,7 +217,7 @@ export function hasGivenUpLogs({ isGivenUp, givenUp }: HandledDisk): boolean {
   return isGivenUp || givenUp !== undefined
 }
 
-/** Whether its logs were read, from a mount or an inspection. */
+/** Whether the broker's logs were read, from a mount or an inspection. */
 export function wasRead({ readAt, read }: HandledDisk): boolean {
   return readAt !== undefined || read.length > 0
 }
@@ -219,9 +225,9 @@ export function wasRead({ readAt, read }: HandledDisk): boolean {
 /** A broker whose logs are replaced by those of a readable disk. */
 export interface CopyTarget {
   readonly broker: number
-  /** Its log directories, as this machine writes them. */
+  /** The broker's log directories, as this machine addresses them. */
   readonly dirs: readonly string[]
-  /** partitionName of the logs. */
+  /** The names of the partitions whose logs are replaced. */
   readonly partitions: readonly string[]
   /** The folder with the copy's journal and the logs that it displaced. Absent until a copy has begun. */
   readonly folder?: string
@@ -237,15 +243,17 @@ export interface SeenLog {
   readonly log: ReplicaLog
   /** The partition's leader epoch at that time. */
   readonly leaderEpoch: number
-  /** A log from a running `broker` may have changed before that stopped. `disk` is the stopped broker's disk. */
+  /** Where the log was read. `disk` is a stopped broker's disk. A running `broker` may have changed the log since. */
   readonly source: 'broker' | 'disk'
-  /** A later reading or a save has shown that producers were writing to it. */
+  /** Set if a later reading or a save has shown that producers were writing to the log. */
   readonly isGrowing?: true
-  /** It lacks committed records that it held earlier. */
+  /** Set if the log lacks committed records that it held earlier. */
   readonly hasShrunk?: true
-  /** Its disk shows damage: the log may have held more, and a broker that loads it may keep less. */
+  /** Set if the disk shows damage. The log may have held more, and a broker that loads it may keep less. */
   readonly isDamaged?: true
-  /** Its broker was killed, and a part of the log was not checked for damage, at which a start would truncate it. */
+  /**
+   * Set if the broker was killed, and part of the log was not checked for damage. A start would truncate at any damage.
+   */
   readonly isPartlyChecked?: true
   /**
    * What can be saved from the disk, if that is more than a starting broker loads: a stray log, or batches after
@@ -254,7 +262,7 @@ export interface SeenLog {
   readonly salvageable?: ReplicaLog
   /** The end offset that a torn log had at least reached, as its indexes and checkpoints show. */
   readonly formerEnd?: number
-  /** Its damage lies before its last batch, and nothing else suggests that it has held more. */
+  /** Set if the damage lies before the log's last batch, and nothing else suggests that the log has held more. */
   readonly isEndIntact?: true
 }
 
@@ -280,7 +288,7 @@ export function isAheadOfMetadata({ log }: SeenLog, state: PartitionState): bool
   return isUnreachedEpoch(log.epochs.at(-1)?.epoch ?? 0, state)
 }
 
-/** All that each replica was seen to hold, with the records that its broker would not load. */
+/** The log that each replica was seen with, including the records that its broker would not load. */
 export function logsSeenIn({ logs }: WatchedPartition): ReplicaLog[] {
   return logs.map(({ log, salvageable }) => salvageable ?? log)
 }
@@ -300,7 +308,7 @@ export interface SavedRanges extends SalvageMaker {
 
 /** A partition whose records may be truncated in this incident. */
 export interface WatchedPartition extends TopicPartition {
-  /** Its state as it was last seen. Null if only a salvage has named the partition so far. */
+  /** The partition's state as it was last seen. Null if only a salvage has named the partition so far. */
   readonly state: PartitionState | null
   /** The replicas' logs as they were last read. Empty once every replica is in sync. */
   readonly logs: readonly SeenLog[]
@@ -308,18 +316,18 @@ export interface WatchedPartition extends TopicPartition {
   readonly held: readonly LostRange[]
   /** The truncated offsets: the part of `held` that the leader's log lacked when it was last read. */
   readonly cut: readonly LostRange[]
-  /** One entry for each salvage that holds records of it. */
+  /** One entry for each salvage that holds records of the partition. */
   readonly saved: readonly SavedRanges[]
   /**
    * The offsets that an earlier incident has truncated, and which of them it has replayed or only saved. A disk that is
-   * still unavailable may hold them, and they must not be counted or saved a second time. Absent: none.
+   * still unavailable may hold them, and they must not be counted or saved a second time.
    */
   readonly earlier?: {
     readonly cut: readonly LostRange[]
     readonly replayed: readonly LostRange[]
     readonly saved: readonly SavedRanges[]
   }
-  /** Offsets that a save has found damaged on a replica, so that no retry brings them. Absent: none. */
+  /** Offsets that a save found damaged on a replica, so that retrying is pointless. */
   readonly damaged?: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
   /** Offsets that could not be saved, and that the operator has given up. */
   readonly givenUp: readonly LostRange[]
@@ -328,40 +336,43 @@ export interface WatchedPartition extends TopicPartition {
    * Other replicas' copies are still saved.
    */
   readonly writtenOff?: readonly LostRange[]
-  /** Offsets that one replica had deleted while another log still held them. See deletions.ts. Absent: none. */
+  /** Offsets that one replica had deleted while another log still held them. See deletions.ts. */
   readonly deleted?: readonly LostRange[]
-  /** The part of `deleted` that is known to be on the deleting replica's branch. Absent: none. */
+  /** The part of `deleted` that is known to be on the deleting replica's branch. */
   readonly deletionEvidence?: DeletionEvidence
-  /** Offsets that the leader has either deleted or never had (`rangesOfUnknownBranch`). Absent: none. */
+  /** Offsets that the leader has either deleted or never had (`rangesOfUnknownBranch`). */
   readonly ofUnknownBranch?: readonly LostRange[]
   /**
    * Offsets whose epochs the leader has dropped from its history, with the epochs that their batches show. `held` has
    * the same offsets as the leader reports them.
    */
   readonly ofDroppedEpochs?: readonly LostRange[]
-  /** The deleted offsets that the leader serves again. Absent: none. */
+  /** The deleted offsets that the leader serves again. */
   readonly servedAgain?: ServedAgain
   /** Saved offsets that a finished replay has sent or skipped. */
   readonly produced: readonly LostRange[]
-  /** The part of `produced` that the replay has skipped as deleted or expired. Absent: none. */
+  /** The part of `produced` that the replay has skipped as deleted or expired. */
   readonly leftOut?: { readonly deleted: readonly LostRange[]; readonly expired: readonly LostRange[] }
-  /** Offsets that no salvage at hand holds, and whose copies the leader has. Absent: none. */
+  /** Offsets that no salvage on this machine holds, but whose replayed copies are in the leader's log. */
   readonly replayedElsewhere?: readonly LostRange[]
   /** The number of records that were replayed. */
   readonly producedRecords: number
   /**
-   * The faults that the last replay has left, in offsets. `withheld` counts saved records that it skipped although the
-   * topic may need them. `overwritten` counts the application's records that now have an older value on top.
-   * `maybeOverwritten` counts offsets that Kafka cleaned before the replay could check them. Absent: none.
+   * The faults that the last replay has left, in offsets.
+   * - withheld: saved records that the replay skipped although the topic may need them.
+   * - overwritten: the application's records that now have an older value on top.
+   * - maybeOverwritten: offsets that Kafka cleaned before the replay could check them.
    */
   readonly leftWrong?: {
     readonly withheld: number
-    /** Why it has left them out. Absent: none is withheld, or an earlier release has replayed. */
+    /** Why the records were withheld. Absent if none was, or if an earlier release ran the replay. */
     readonly causes?: readonly WithheldCause[]
     readonly overwritten: number
     readonly maybeOverwritten?: number
   }
-  /** Why it may have lost more than `cut`, with at most one entry for each broker. See unknown-loss-list.ts. */
+  /**
+   * Why the partition may have lost more than `cut`, with at most one entry for each broker. See unknown-loss-list.ts.
+   */
   readonly unknownLosses: readonly RecordedLoss[]
   /** The result of `offsetsShownOnlyByCommits`, stored only for an earlier incident, which keeps no truncations. */
   readonly shownByCommits?: number
@@ -370,25 +381,31 @@ export interface WatchedPartition extends TopicPartition {
    * when that was first seen, and `brokers` are those that had lost their data.
    */
   readonly lost?: { readonly at: Date; readonly leaderEpoch: number; readonly brokers: readonly number[] }
-  /** Its logs may have diverged below an epoch history, where Kafka truncates nothing. The replicas still look in sync. */
+  /**
+   * Set if the replicas may have diverged below the start of an epoch history. Kafka truncates nothing there, so they
+   * still look in sync.
+   */
   readonly mayDiffer?: true
-  /** The last comparison of its replicas' batches, if there was one. */
+  /** The last comparison of the replicas' batches, if there was one. */
   readonly check?: ReplicaCheck
   /** Only in files of earlier releases. Nothing reads it, since it rested on a clean stop, which proves too little. */
   readonly wasAcknowledgedRead?: true
-  /** In `state`, the original disk of its leader or last leader showed that nothing was ever written to it. */
+  /** Set if, as of `state`, the original disk of the leader or last leader showed that nothing was ever written. */
   readonly isUnwritten?: true
-  /** The commits of groups as they were read while it was offline. Absent: none. */
+  /** The groups' committed offsets, as they were read while the partition was offline. */
   readonly commits?: readonly Commit[]
-  /** Its truncations, and what they mean for each group. Absent: none. */
+  /** The partition's truncations, and what they mean for each group. */
   readonly truncations?: readonly Truncation[]
 }
 
-/** The findings of a replay for which it leaves out records that the topic may need. */
+/** The reasons for which a replay leaves out records that the topic may need. */
 export const WITHHELD_CAUSES = ['unknownOutcome', 'keyMaybeDeleted', 'belowLogStart'] as const
 export type WithheldCause = (typeof WITHHELD_CAUSES)[number]
 
-/** An unclean election whose cost no reading has seen, so that it is unknown whose log lost records. See unseen-elections.ts. */
+/**
+ * An unclean election that the program saw only afterwards, so it is unknown which replica lost records. See
+ * unseen-elections.ts.
+ */
 export interface UnseenElection {
   readonly cause: 'unseenElection'
   readonly broker: null
@@ -398,7 +415,7 @@ export interface UnseenElection {
 
 export type RecordedLoss = UnknownLoss | UnseenElection
 
-/** What identifies and describes a step, also after it is done. */
+/** The id and description of a step, which are kept after the step is done. */
 export interface StepSummary {
   readonly id: string
   readonly kind: string

@@ -3,19 +3,21 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
 /** A group's committed position in one partition. */
 export interface Commit extends Omit<CommittedOffset, 'topic' | 'partition'> {
-  /** The group had members. */
+  /** Whether the group had members. */
   readonly isActive: boolean
-  /** The start offset of a share group, above which no reset may put it. Absent: it is a consumer group. */
+  /** The start offset of a share group, which no reset may exceed. Absent for a consumer group. */
   readonly shareStart?: number
 }
 
 /**
  * What a truncation means for a group.
- * - unaffected: it had not committed beyond the truncation.
- * - skips: it has stopped beyond it without a leader epoch, so its client cannot detect the truncation.
- * - maySkip: it has no leader epoch, and has run since or was first read when the log had grown past its offset.
+ * - unaffected: the group had not committed beyond the truncation.
+ * - skips: it has stopped beyond the truncation, which its client cannot detect because the commit has no leader epoch.
+ * - maySkip: its commit has no leader epoch, and it has run since or was first read when the log had grown past it.
  * - goesBack: its commit has a leader epoch of the old log, from which Kafka's client detects the truncation.
- * - wentBack: it reads the new log. moved: this program has moved it back. noOffset: its commit has disappeared.
+ * - wentBack: it reads the new log.
+ * - moved: this program has moved it back.
+ * - noOffset: its commit has disappeared.
  */
 export const GROUP_OUTCOMES = ['unaffected', 'skips', 'maySkip', 'goesBack', 'wentBack', 'moved', 'noOffset'] as const
 export type GroupOutcome = (typeof GROUP_OUTCOMES)[number]
@@ -23,7 +25,7 @@ export type GroupOutcome = (typeof GROUP_OUTCOMES)[number]
 /** A group that reads a truncated partition. Its commit is the last one that was read until the outcome was final. */
 export interface FollowedGroup extends Commit {
   readonly outcome: GroupOutcome
-  /** Its offset in the old log. Null: it was first read too late to know that. */
+  /** The group's offset in the old log. Null if the group was first read too late to know that. */
   readonly committed: number | null
   /** The commit that a move replaces. It is stored before the move is sent. */
   readonly movedFrom?: Commit
@@ -33,15 +35,15 @@ export interface FollowedGroup extends Commit {
 export interface Truncation {
   /** The last leader epoch of the old log. */
   readonly leaderEpoch: number
-  /** The first offset at which the logs differ. Null: the new leader's log has not been read. */
+  /** The first offset at which the old and the new log differ. Null if the new leader's log has not been read. */
   readonly offset: number | null
   /** Whether the new leader may lack committed records, which are the only ones that consumers can have read. */
   readonly isUnclean: boolean
-  /** All groups have been read since, so a group that appears later has only read the new log. */
+  /** Whether all groups have been read since the truncation. A group that appears later has only read the new log. */
   readonly isChecked: boolean
-  /** An earlier incident has counted it, and has passed it on because a group is still beyond it. */
+  /** Set if an earlier incident counted the truncation, and passed it on because a group is still beyond it. */
   readonly isOfEarlierIncident?: true
-  /** The start of the leader's log, where retention has passed `offset`. */
+  /** The leader's log start offset, if retention has passed `offset`. */
   readonly logStartOffset?: number
   readonly groups: readonly FollowedGroup[]
   /** For a partition of __consumer_offsets: the groups whose commits it stores. */

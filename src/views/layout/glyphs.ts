@@ -1,23 +1,27 @@
-/** Signs that stand beside or instead of words. Each has an ASCII form that means the same; none is an emoji or wider than one column. */
+/**
+ * Symbols that are used beside or instead of words. Each has an ASCII form, and none is an emoji or a wide character.
+ */
 export interface Glyphs {
-  /** Before the row that keys act on. */
+  /** Marks the row that keys act on. */
   readonly cursor: string
   readonly mark: string
   readonly ellipsis: string
   readonly rule: string
-  /** Of a box: top left, top right, bottom left, bottom right. */
+  /** A box's corners: top left, top right, bottom left, bottom right. */
   readonly corners: readonly [string, string, string, string]
-  /** It and `barLeft` are lower than their cells, so that bars in neighbouring rows stay apart. */
+  /**
+   * The filled part of a bar. Like `barLeft`, it is lower than its cell, so that bars in neighbouring rows stay apart.
+   */
   readonly barDone: string
-  /** A second part of a bar, less grave than the first. */
+  /** A second filled part of a bar, drawn lighter than `barDone`. */
   readonly barSome: string
   /** The part of a log from which another log has diverged. */
   readonly barBranch: string
   readonly barLeft: string
-  /** More rows above, below. */
+  /** `above` and `below` show that more rows can be scrolled to. */
   readonly above: string
   readonly below: string
-  /** Before the phase that is under way. */
+  /** Marks the phase that is under way. */
   readonly current: string
   readonly ok: string
   readonly unknown: string

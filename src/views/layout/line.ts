@@ -3,21 +3,20 @@ import { displayWidth } from '../../lib/text/display-width.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { cutEnd } from './cut.js'
 
-/** A piece of a line: plain text, or text with a meaning that the theme gives a look to. */
+/** A piece of a line: plain text, or text with a token that the theme styles. */
 export type Span = string | { readonly text: string; readonly token: Token }
 
 /**
- * One line of a screen, before it is styled. Screens make these, never escape sequences: those come from the theme alone, and whatever is in
- * the text is escaped when the line is drawn.
+ * One line of a screen, before it is styled. Screens produce lines, never escape sequences, which come from the theme
+ * alone. Control characters in the text are escaped when the line is drawn.
  */
 export type Line = string | readonly Span[]
 
-/** A span with a meaning. */
 export function span(token: Token, text: string): Span {
   return { text, token }
 }
 
-/** Columns that the line takes. */
+/** The line's width in terminal columns. */
 export function lineWidth(line: Line): number {
   return spansOf(line).reduce((sum, part) => sum + displayWidth(terminalText(textOf(part))), 0)
 }
@@ -27,7 +26,7 @@ export function plainText(line: Line): string {
   return spansOf(line).map(textOf).join('')
 }
 
-/** Two lines as one: `right` ends at `width`, `left` is cut where there is no room for both. */
+/** Joins two lines into one, with `right` ending at `width`. If both do not fit, `left` is shortened. */
 export function withRight(left: Line, right: Line, width: number, ellipsis: string): Line {
   const rightWidth = lineWidth(right)
   if (rightWidth >= width) return cutLine(right, width, ellipsis)
@@ -36,7 +35,7 @@ export function withRight(left: Line, right: Line, width: number, ellipsis: stri
   return [...spansOf(kept), blanks, ...spansOf(right)]
 }
 
-/** The line's start that fits into `width` columns, marked as cut if it was. */
+/** Shortens a line to `width` columns, ending it with the ellipsis if anything was removed. */
 export function cutLine(line: Line, width: number, ellipsis: string): Line {
   const room = Math.max(0, width)
   let left = room
@@ -49,10 +48,10 @@ export function cutLine(line: Line, width: number, ellipsis: string): Line {
     if (cut !== text) return [...kept, withText(part, cut)]
     left -= displayWidth(text)
     if (left === 0 && lineWidth(rest) > 0) {
-      // It fits to the last column, but more follows: the mark takes the place of its end.
+      // This span fills the last column and more follows, so the ellipsis replaces its end.
       return [...kept, withText(part, headMarked(text, ellipsis))]
     }
-    // As it was measured: what stands at its start is escaped as such, though a piece comes before it.
+    // The escaped text is kept, so that the span is drawn exactly as it was measured.
     kept.push(withText(part, text))
   }
   return kept
@@ -80,7 +79,7 @@ function withText(part: Span, text: string): Span {
   return typeof part === 'string' ? text : { ...part, text }
 }
 
-/** What a text means. How that looks is decided here alone; a word or a glyph must carry the meaning as well. */
+/** The meaning of a text, which the theme turns into a style. A word or a glyph must carry that meaning as well. */
 export type Token =
   | 'plain'
   | 'title'
@@ -97,5 +96,7 @@ export type Token =
   | 'key'
   | LabelToken
 
-/** The name of a saved cluster in the colour that its owner gave it: a help to the eye, the name itself says which it is. */
+/**
+ * The colour that a profile gives its cluster's name. The colour is only a visual aid, since the name is always shown.
+ */
 type LabelToken = `label.${ProfileColour}`
