@@ -12,7 +12,7 @@ export function isRisky({ step, totals, risks }: ForecastStep): boolean {
   return isRiskyAsProposed(step) || risks.length + totals.truncated + totals.lostEntirely.length > 0
 }
 
-/** The changes that a step makes, each as one key. A step is within another if that has all of its keys. */
+/** Lists a step's changes as keys. An approved step covers a fresh one if it has all of the fresh step's keys. */
 function scopeOf({ action, partitions, broker }: Step): string[] {
   switch (action.kind) {
     case 'start':
@@ -72,32 +72,40 @@ function scopeOfMove(move: PlannedMove): string[] {
   return [`${partitionName(move)} ${move.to.length}`, ...move.copies.map(({ broker }) => `to broker ${broker}`)]
 }
 
-/** The most that the approved path does to a partition, over all of its steps. */
+/** The most that the approved steps together do to one partition. */
 interface Allowance {
   truncated: number
   lost: number
   replayed: number
-  /** It had no leader at the approval, so producers cannot explain a larger amount. */
+  /** Whether the partition had no leader at the approval, so that producers cannot explain a larger amount. */
   wasOffline: boolean
   isUnknown: boolean
   isLostEntirely: boolean
-  /** The leaders that it was shown to get, and the unread replicas that may turn out better. Null: the best, once it is read. */
+  /**
+   * The leaders that the dry run showed, and the unread replicas that may turn out better. Null stands for whichever
+   * replica is best once the logs are read.
+   */
   readonly leaders: Set<number | null>
-  /** Those of them that Kafka elects by itself at a start. */
+  /** The members of `leaders` that Kafka elects by itself when a broker starts. */
   readonly unaided: Set<number | null>
 }
 
 /** The steps that the operator has confirmed: one, or a whole dry run. Each fresh step is checked against them. */
 export class Approval {
-  /** A stop or a start is approved once: a broker that fails again is news. */
+  /** A stop or a start is removed once it is done, so that a broker that fails again needs a new approval. */
   #steps: readonly ForecastStep[]
-  /** By broker: its last stop or start. Both outcomes may list the same one, and it is still approved once. */
+  /**
+   * Each broker's last stop or start. Both outcomes of a dry run may list the same one, but it is approved only once.
+   */
   readonly #lastDone = new Map<number | null, Step['kind']>()
   readonly #hasCommittedLoss: boolean
   readonly #cutShort: ForecastCut | undefined
   readonly #allowances = new PartitionMap<Allowance>()
 
-  /** `ifKilled`: the other outcome that the dry run showed. Each partition may lose as much as in either. */
+  /**
+   * `ifKilled` is the dry run's other outcome, in which brokers turn out to have been killed. Each partition may lose
+   * as much as in the worse of the two.
+   */
   constructor(steps: readonly ForecastStep[], ifKilled: readonly ForecastStep[] = [], cutShort?: ForecastCut) {
     this.#steps = [...steps, ...ifKilled]
     this.#hasCommittedLoss = this.#steps.some(({ risks }) => risks.includes('committedLoss'))
@@ -126,7 +134,7 @@ export class Approval {
     }
   }
 
-  /** In what the step goes beyond the dry run, as a clause. Null: it does not. */
+  /** Says in a clause how the step goes beyond the approved dry run. Null if it does not. */
   exceededBy(fresh: ForecastStep): string | null {
     const { step, risks, effects } = fresh
     const { action } = step
@@ -166,7 +174,10 @@ export class Approval {
     return null
   }
 
-  /** Whether a replay may send so many records to the partition. Only its preview knows them: a forecast counts offsets. */
+  /**
+   * Whether a replay may send this many records to the partition. It is checked apart from the step, because a forecast
+   * counts offsets, and only the replay's preview knows the number of records.
+   */
   allowsReplay(partition: TopicPartition, records: number): boolean {
     const allowance = this.#allowanceOf(partition)
     return records <= allowance.replayed || mayGrow(allowance)
@@ -182,7 +193,7 @@ export class Approval {
 
   #covers(alike: readonly ForecastStep[], step: Step): boolean {
     const { action } = step
-    // What a replay sends is known only once all logs are read and have leaders, and `allowsReplay` limits it.
+    // A replay's records are known only once all logs are read and have leaders, so `allowsReplay` limits it instead.
     if (action.kind === 'produce') return true
     if (action.kind === 'elect')
       return action.leaders.every((at) => [at.leader, null].some((one) => this.#allowanceOf(at).leaders.has(one)))
@@ -219,7 +230,7 @@ function mayGrow({ isUnknown, wasOffline }: Allowance): boolean {
   return isUnknown || !wasOffline
 }
 
-/** The partitions to which a stop does at least this. An offline partition is unwritable, too. */
+/** The partitions that a stop leaves offline, or unwritable. An offline partition counts as unwritable too. */
 function outageNames({ action }: Step, cost: 'offline' | 'unwritable'): string[] {
   if (action.kind !== 'stop') return []
   const { offline, unwritable } = action.outage

@@ -10,13 +10,13 @@ import type { RecoveryAdvice, Step } from './steps/step.js'
 import { Verdicts } from './steps/verdicts.js'
 import { lazyWorldOf } from './steps/world.js'
 
-/** The steps, what they follow from, and what they mean for each offline partition. */
+/** The recovery steps, the inputs that they were derived from, and their verdict on each offline partition. */
 export interface Assessment extends RecoveryAdvice {
   readonly reading: Reading
   readonly incident: Incident
   readonly choices: OperatorChoices
   readonly verdicts: Verdicts
-  /** The operator has asked for steps of this kind by name, which overrides the age of the incident. */
+  /** The kind of step that the operator asked for by name. It is then proposed however old the incident is. */
   readonly request?: { readonly kind: string } | undefined
   /** Optional steps that run only on request, and that no recovery waits for. Absent while other steps are left. */
   readonly offers?: readonly Step[]
@@ -28,8 +28,8 @@ export function stepsAndOffersOf({ steps, offers = [] }: Assessment): readonly S
 }
 
 /**
- * Pure. `incident`: the record after this reading was observed.
- * @internal The commands and the console pause between slices, and call `assessing`.
+ * Derives the steps from a reading, without side effects. `incident` must already have observed this reading.
+ * @internal The commands and the console call `assessing` instead, so that they can pause.
  */
 export function assess(reading: Reading, incident: Incident, choices: OperatorChoices = NO_CHOICES): Assessment {
   return runAtOnce(assessing(reading, incident, choices))
@@ -43,17 +43,17 @@ export function* assessing(
 ): Generator<void, Assessment> {
   const advise = (made: OperatorChoices) => adviseSteps(lazyWorldOf(reading, incident, made))
   const advice = yield* adviseSelectedSteps(advise, reading.snapshot, choices)
-  // A scene of their own, so that the findings of the forecast are not kept.
+  // The verdicts build a world of their own, so that they do not keep the forecast's findings in memory.
   const verdicts = new Verdicts(() => lazyWorldOf(reading, incident, choices), advice.steps)
   return { ...advice, reading, incident, choices, verdicts }
 }
 
-/** False: the steps come from the controllers or from the incident state, since no broker answers. */
+/** Whether a broker answered. Otherwise the steps rest on the controllers or on the incident state. */
 export function hasBroker({ reading }: Assessment): boolean {
   return reading.isLive && fromControllersText(reading.snapshot) === null
 }
 
-/** The logs of a partition, to be ranked or planned with. Undefined: they were not read. */
+/** A partition's logs, for ranking or planning. Undefined if they were not read. */
 export function rankedEvidenceOf(
   { reading, verdicts }: Assessment,
   partition: TopicPartition,

@@ -18,26 +18,26 @@ import { type Assessment, assessing } from './assessment.js'
 import { offsetRangesToSave } from './steps/save-rules.js'
 import { STEP_RISK_CODES, type Step, type StepEffect, type StepRiskCode } from './steps/step.js'
 
-/** Offsets that leave the log. Unread replicas may add to each. */
+/** Counts of the offsets that are removed from a log. Unread replicas may add to each count. */
 interface Amounts extends LedgerDifference {
-  /** Of `truncated`. */
+  /** The committed part of `truncated`. */
   readonly committed: number
   /** Whether every log was read, so that the figures are more than lower bounds. */
   readonly isExact: boolean
 }
 
-/** A step's effect on one partition, set against what is saved. */
+/** A step's effect on one partition, taking into account which records are saved. */
 export interface PartitionEffect extends TopicPartition, StepEffect, Amounts {
   readonly step: Step
-  /** Whether it truncates committed offsets, or offsets of a log whose high watermark is unknown. */
+  /** Whether the step truncates committed offsets, or offsets of a log whose high watermark is unknown. */
   readonly risksCommitted: boolean
-  /** Of `committed`: the offsets that no log was seen with, and that a group has consumed. */
+  /** The part of `committed` that was seen in no log, but that a consumer group has read. */
   readonly shownByCommits: number
-  /** Whether it has no leader in the reading, before any step. */
+  /** Whether the partition has no leader in the reading, before any step. */
   readonly isOfflineNow: boolean
-  /** It begins again without its records, and they are not all saved. */
+  /** Whether the partition begins again with an empty log, and its records are not all saved. */
   readonly isLostEntirely: boolean
-  /** Its new leader has records that another replica has deleted. */
+  /** Whether the new leader has records that another replica has deleted. */
   readonly servesDeleted: boolean
 }
 
@@ -48,22 +48,28 @@ export interface Totals extends Amounts {
   readonly shownByCommits: readonly Pick<PartitionEffect, keyof TopicPartition | 'shownByCommits'>[]
   readonly servesDeleted: readonly TopicPartition[]
   readonly unknown: readonly TopicPartition[]
-  /** Of `unknown`, those with a lost, torn or incomparable log, and those with a log that a reading can still settle. */
+  /**
+   * The partitions of `unknown` that have a lost, torn or incomparable log. `unsettled` lists those with a log that a
+   * reading can still settle. A partition may be in both.
+   */
   readonly unknowable: readonly TopicPartition[]
   readonly unsettled: readonly TopicPartition[]
   /** The causes of `unknown`, each once. */
   readonly unknownOn: readonly UnknownLoss[]
-  /** Further partitions that a start can truncate unread, although nothing shows that it will, and the brokers of those logs. */
+  /**
+   * Further partitions whose unread logs a start could truncate, although nothing shows that it will. `unreadOn` lists
+   * the brokers of those logs.
+   */
   readonly unread: readonly TopicPartition[]
   readonly unreadOn: readonly number[]
 }
 
 export interface ForecastStep {
   readonly step: Step
-  /** The worst first. */
+  /** Sorted with the worst first. */
   readonly effects: readonly PartitionEffect[]
   readonly totals: Totals
-  /** The step's codes, and those that its effects will need once the logs can be planned with. */
+  /** The step's risk codes, plus those that its effects will require once the logs are known. */
   readonly risks: readonly StepRiskCode[]
   /** The offsets that a `produce` step replays. Empty for other steps. */
   readonly replays: readonly (TopicPartition & { readonly offsets: number })[]
@@ -72,13 +78,13 @@ export interface ForecastStep {
 /** A topic that has, or may get, saved records that its leaders lack. */
 export interface TopicToReplay {
   readonly topic: string
-  /** Null: the logs that were read show none, and others are still unread. */
+  /** The offsets to replay. Null if the logs that were read show none, and others are still unread. */
   readonly offsets: number | null
   /** False if the operator has left it out of the replay. */
   readonly isSelected: boolean
 }
 
-/** The whole path, with what each step truncates, saves and loses. */
+/** All the steps of a recovery, with what each one truncates, saves and loses. */
 export interface DryRun {
   readonly assessment: Assessment
   readonly steps: readonly ForecastStep[]
@@ -87,7 +93,10 @@ export interface DryRun {
   readonly topicsToReplay: readonly TopicToReplay[]
 }
 
-/** Pure. Enters the effects of the steps into a copy of the ledger, and yields after each. `last`: the later ones are left out. */
+/**
+ * Works out a dry run by entering each step's effects into a copy of the ledger. It has no side effects, and yields
+ * after each step. The steps after `last` are left out.
+ */
 export function* dryRunning(assessment: Assessment, last?: Step): Generator<void, DryRun> {
   const { reading, incident } = assessment
   const ledgers = new LedgerForecast(incident.progress, reading.missingFolders, assessment.steps.flatMap(plannedSaves))
@@ -120,8 +129,8 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
 }
 
 /**
- * What all steps truncate of one partition. It costs little, however large the outage is, so a list can ask for each row.
- * A step has its effects in the order of the partitions' names.
+ * The loss of one partition over all steps, or null if no step affects it. Each step's effects are sorted by partition,
+ * so this is a binary search, and cheap enough for a list to call for each row.
  */
 export function truncationOf(assessment: Assessment, partition: TopicPartition): ShownLoss | null {
   const { progress } = assessment.incident
@@ -175,8 +184,8 @@ function topicsToReplayOf(
 }
 
 /**
- * The path if the brokers whose kind of stop is unknown were killed. Kafka trusts no such log, so other replicas can
- * lead, and partitions can need an election. Null: no start of the assessment depends on that.
+ * The dry run for the case that the brokers whose kind of stop is unknown were killed. Kafka trusts no such log, so
+ * other replicas may lead, and partitions may need an election. Null if no start depends on the kind of stop.
  */
 export function* dryRunningIfKilled({ reading, incident, choices, steps }: Assessment): Generator<void, DryRun | null> {
   if (!steps.some(({ action }) => action.kind === 'start' && action.recoversIfKilled !== undefined)) return null

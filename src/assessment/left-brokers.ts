@@ -7,7 +7,9 @@ import type { PlannedMove } from './steps/step.js'
 import { partitionsText } from './steps/words.js'
 import { lazyWorldOf, runsWithoutGoneDirs, skippedStepBaseIds } from './steps/world.js'
 
-/** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
+/**
+ * The stopped brokers that can start at any time: they hold no replica, have no step, and have no disk declared lost.
+ */
 function idleBrokers({ reading, incident, steps }: Assessment): number[] {
   const { brokers } = reading.snapshot
   if (!reading.isLive || mayHideTopics(reading.snapshot)) return []
@@ -32,7 +34,7 @@ export function brokersKeptStopped(assessment: Assessment): number[] {
   )
 }
 
-/** What to do about the brokers that are still down after the last step. Null: nothing is known to do. */
+/** Advice about the brokers that are still down after the last step. Null if there is none. */
 export function leftBrokersText(assessment: Assessment): string | null {
   const { brokers } = assessment.reading.snapshot
   const disks = brokerDisksLookup(assessment.incident)

@@ -29,7 +29,7 @@ export function neededPermissions(steps: readonly Step[], replayed: readonly str
   ]
 }
 
-/** Those of the needed permissions that the brokers deny. One that they did not report is not among them. */
+/** The needed permissions that the brokers deny. A permission that they did not report does not count as denied. */
 export function deniedPermissions(needed: readonly NeededPermission[], reported: Permissions): NeededPermission[] {
   return needed.flatMap((need) => {
     const { resource, operation } = need
@@ -40,8 +40,8 @@ export function deniedPermissions(needed: readonly NeededPermission[], reported:
 }
 
 /**
- * The missing Read on the topics of offline partitions whose brokers denied it. The steps have no save of such a log,
- * since no one knows what it holds. Where it could be truncated, a chooseLeader step holds the recovery up instead.
+ * The Read permissions that brokers have denied on the topics of offline partitions. No step saves such a log, since
+ * its contents are unknown. If it could be truncated, a `chooseLeader` step holds up the recovery instead.
  */
 export function deniedReads({ reading, steps }: Assessment): NeededPermission[] {
   const denied = [...reading.logs.values()].flatMap(({ state, replicas }) =>
@@ -56,7 +56,10 @@ function topicsOf(named: readonly Pick<TopicPartition, 'topic'>[]): string[] {
   return named.map(({ topic }) => topic)
 }
 
-/** What `NEEDS` lists for this work on these topics. Work that names no topic is due if it has any `uses`. */
+/**
+ * The permissions that `NEEDS` lists for a purpose on these topics. For work that names no topic, pass its steps as
+ * `uses`. No permission is needed if `uses` is empty.
+ */
 function permissionsFor(
   purpose: NeededPermission['purpose'],
   topics: readonly string[],

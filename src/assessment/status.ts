@@ -17,21 +17,21 @@ import { NEARLY_FULL } from './steps/disk-space.js'
 export interface ClusterStatus {
   readonly snapshot: ClusterSnapshot
   readonly state: ClusterState
-  /** By topic, then partition. */
+  /** Sorted by topic, then partition. */
   readonly offline: readonly PartitionState[]
-  /** Fewer in-sync replicas than min.insync.replicas, as far as the topic's configuration could be read; offline ones too. */
+  /** The partitions below min.insync.replicas, including offline ones. Topics with unread settings are left out. */
   readonly underMinIsr: readonly PartitionState[]
   readonly failedLogDirs: readonly LogDir[]
   readonly alarms: readonly Alarm[]
   readonly reachability: Reachability
   readonly doubts: Reading['doubts']
-  /** Nothing of the above, every broker up, every voter caught up, and all of it could be read. */
+  /** Whether all partitions serve, every broker and voter is up, nothing is alarming, and everything could be read. */
   readonly healthy: boolean
   /** Partitions with a leader and a replica out of sync. They still serve, so `healthy` and exit codes ignore them. */
   readonly underReplicated: readonly PartitionState[]
 }
 
-/** What is wrong with a cluster. */
+/** Sums up what is wrong with a cluster. */
 export function statusOf(reading: Reading): ClusterStatus {
   const { snapshot, alarms, doubts, ordersLeft, service, leftOutDirs } = reading
   const underReplicated = snapshot.partitions.filter((state) => state.leader !== null && isUnderReplicated(state))
@@ -62,9 +62,12 @@ export function statusOf(reading: Reading): ClusterStatus {
 }
 
 /**
- * How far a cluster has recovered. offline: a partition has no leader, or none that serves. underReplicated: all
- * partitions are online, but one has a replica that is not in sync. whole: every replica is in sync.
- * unknown: the metadata says so, but names a broker that does not answer, or no controller keeps it current.
+ * How far a cluster has recovered.
+ * - offline: a partition has no leader, or its leader does not serve.
+ * - underReplicated: all partitions are online, but one has a replica that is not in sync.
+ * - whole: every replica is in sync.
+ * - unknown: the metadata shows every replica in sync, but an ISR names a broker that does not answer, or no controller
+ *   keeps the metadata current.
  */
 export type ClusterState = 'offline' | 'underReplicated' | 'whole' | 'unknown'
 

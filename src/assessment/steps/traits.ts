@@ -7,8 +7,10 @@ export type StepPhase = 'contain' | 'ask' | 'save' | 'restore' | 'replay' | 'rep
 interface Traits {
   readonly phase: StepPhase
   /**
-   * What the step needs. operator: a person or a command of the profile does it, or it is a wait. cluster: the program
-   * does it through a running broker. disks: the program needs only disks and the incident state.
+   * Who performs the step, and with what.
+   * - operator: a person or a command of the profile does it, or it is a wait.
+   * - cluster: the program does it through a running broker.
+   * - disks: the program needs only disks and the incident state.
    */
   readonly needs: 'operator' | 'cluster' | 'disks'
   /**

@@ -30,13 +30,13 @@ interface ConsoleOptions extends ConnectionOptions, ScreenOptions {
   readonly replayRate?: number
 }
 
-/** Where a console keeps what outlives it. */
+/** The folders in which a console stores its files. */
 export interface ConsoleFolders {
   readonly drafts: string
   readonly reports: string
-  /** What elections cut. */
+  /** The records that are saved before elections truncate them. */
   readonly salvages: string
-  /** What was seen of clusters before. */
+  /** The incident state of each cluster. */
   readonly seen: string
 }
 
@@ -45,14 +45,14 @@ const REFRESH_MS = 2_000
 declare const WebAssembly: { readonly Memory: new (limits: { readonly initial: number }) => object }
 
 /**
- * Fails before Ink is loaded if WebAssembly gets no address space. Its layout library also loads Node's HTTP client,
- * whose own failure no one can catch and would end the program with a stack trace.
+ * Fails before Ink is loaded if WebAssembly cannot reserve its address space. Ink's layout library also loads Node's
+ * HTTP client, whose own failure cannot be caught, and would end the program with a stack trace.
  */
 function requireWebAssembly(): void {
   void new WebAssembly.Memory({ initial: 1 })
 }
 
-/** The console, on a terminal. Without a cluster it offers the saved ones. */
+/** Opens the console on the terminal. If the options name no cluster, it offers the saved profiles. */
 export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context, options) => {
   if (!namesCluster(options)) return pick(context, options)
   const deployment = await deploymentOf(context, options)
@@ -72,7 +72,7 @@ export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context
   )
 }
 
-/** Opens it on a cluster that is connected already. */
+/** Opens the console on a cluster that is already connected. */
 export async function consoleOn(
   { output, interruption }: CommandContext,
   connected: Connected,
@@ -83,7 +83,7 @@ export async function consoleOn(
 ): Promise<number> {
   requireTerminal()
   const { openConsole } = await import('../../console/open-console.js')
-  // From here on signals are the console's: it gives the terminal back first.
+  // From here on the console handles signals, because it must restore the terminal before it exits.
   interruption.dispose()
   const end = await openConsole(place, servicesOf(connected, options, folders, demo), options.ascii === true)
   output.text(documentText(end.farewell, { width: null, all: true }))
@@ -91,7 +91,7 @@ export async function consoleOn(
   throw end.error
 }
 
-/** What the console needs of the cluster and of this machine. */
+/** Builds the services through which the console reaches the cluster and this machine. */
 export function servicesOf(
   connected: Connected,
   options: ScreenOptions & Pick<ConsoleOptions, 'electionMethod' | 'replayRate'>,
@@ -122,7 +122,7 @@ export function servicesOf(
   }
 }
 
-/** How this program was started and connected, for lines that can be copied. */
+/** The program name and connection options for the commands that the console offers to copy. */
 export function linesToCopy(connection: ConnectionOptions): Pick<Place, 'program' | 'connectionOptions'> {
   return { program: startedAs('kafka-recovery'), connectionOptions: connectionWords(connection) }
 }
@@ -151,7 +151,7 @@ function ownFolders(): ConsoleFolders {
   return { drafts: inStateFolder('drafts'), reports, salvages: inStateFolder('salvages'), seen: seenFolder() }
 }
 
-/** Fails before Ink is loaded if it could not run. */
+/** Fails before Ink is loaded if the console could not run on this terminal. */
 function requireTerminal(): void {
   requireWebAssembly()
   const stream = process.stdin.isTTY !== true ? 'stdin' : process.stdout.isTTY !== true ? 'stdout' : null
@@ -160,7 +160,9 @@ function requireTerminal(): void {
     throw new CliError(EXIT.usage, 'TERM is dumb, and the console has to move the cursor: use status and recover')
 }
 
-/** The saved clusters on the screen; one that cannot be reached leads back to them, with the reason. */
+/**
+ * Lets the operator pick a saved profile. If its cluster cannot be reached, the list is shown again with the reason.
+ */
 async function pick(context: CommandContext, options: ConsoleOptions): Promise<number> {
   const profiles = await new Profiles(stateFolders().profiles).list()
   if (profiles.length === 0) {
@@ -185,9 +187,9 @@ async function pick(context: CommandContext, options: ConsoleOptions): Promise<n
   return ended
 }
 
-/** A console that opens in two steps: first it is connected, then, when the screen is free, shown. */
+/** A console that opens in two steps. It connects first, and is shown once the list of profiles has left the screen. */
 interface Opening {
-  /** Null: connected. Else why not, one line. */
+  /** Resolves to null once connected, or to one line that says why connecting failed. */
   readonly reached: Promise<string | null>
   open(): void
   /** The console's exit code. */
@@ -208,7 +210,7 @@ function startOpening(context: CommandContext, options: ConsoleOptions, profile:
     await screenIsFree
     return consoleOn(context, connected, options, placeOf(connected, options, profile))
   })
-  // Shown on the screen; after that only those who wait for `ended` hear of it.
+  // A failure to connect is shown in the list of profiles. A later failure reaches the caller through `ended`.
   ended.catch((error: unknown) => tell(messageOf(error)))
   return { reached, open, ended }
 }

@@ -20,7 +20,11 @@ import {
 import { voterLagOf, voterStateOf } from '../../kafka/cluster/voters.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 
-/** docs/reference/json.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */
+/**
+ * The output of `status --json`, as docs/reference/json.md describes it.
+ * @param name the name of the saved profile, or null if none is used
+ * @param seen the remembered directory failures of brokers that are down
+ */
 export function statusToJson(assessment: Assessment, name: string | null, seen: readonly SeenFailure[]) {
   const { reading, incident } = assessment
   const { snapshot } = reading
@@ -118,7 +122,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
   }
 }
 
-/** One entry for each partition that it is about; one without partition where it is about the cluster. */
+/** Gives one entry for each of the alarm's partitions, or one without a partition if the alarm names none. */
 export function alarmToJson({ code, text, broker, partitions, alsoStop, commands }: Alarm) {
   const places: readonly (TopicPartition | null)[] = partitions.length === 0 ? [null] : partitions
   return places.map((at) => ({
@@ -132,7 +136,7 @@ export function alarmToJson({ code, text, broker, partitions, alsoStop, commands
   }))
 }
 
-/** Null: no quorum has reported them. */
+/** Null if no running quorum has reported its voters. */
 export function votersToJson({ quorum, nodes }: ClusterSnapshot) {
   if (quorum === null || nodes !== undefined) return null
   return quorum.voters.map((voter) => ({
@@ -144,7 +148,7 @@ export function votersToJson({ quorum, nodes }: ClusterSnapshot) {
   }))
 }
 
-/** Null: no controller was named, or none answered. */
+/** Null if no controller was named, or none answered. */
 function controllersToJson(snapshot: ClusterSnapshot) {
   if (snapshot.controllers === undefined) return null
   const { uncleanLeaderElection, history } = snapshot.controllers

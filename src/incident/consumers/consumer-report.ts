@@ -14,20 +14,21 @@ export interface AffectedGroup extends TopicPartition {
   readonly truncatedTo: number
   /** The group's committed offset in the log before the truncation. Null if it is unknown. */
   readonly committed: number | null
-  /** Its offset when it was last read or moved. */
+  /** The group's offset when it was last read or moved. */
   readonly offset: number
   readonly outcome: Exclude<GroupOutcome, 'unaffected'>
   /** An upper bound of the offsets of the new log that the group has skipped. */
   readonly skips: number
   /**
-   * An upper bound of the offsets that it reads twice, after a replay or a move. Null if that depends on an unread log.
+   * An upper bound of the offsets that the group reads twice, after a replay or a move. Null if that depends on an
+   * unread log.
    */
   readonly repeats: number | null
   /** Whether the group had members when it was last read. */
   readonly active: boolean
-  /** Its offset before this program moved it. Null: it was not moved. */
+  /** The group's offset before this program moved it. Null if it was not moved. */
   readonly movedFrom: number | null
-  /** Only for a share group, which this program does not move: the offset to reset it to. */
+  /** The offset to reset a share group to. It is set only for share groups, which this program does not move. */
   readonly resetTo?: number
 }
 
@@ -40,7 +41,10 @@ export interface ConsumerReport {
   readonly notRead: readonly string[]
 }
 
-/** `replayed`: the offsets of the partition that a replay has sent, or can send. Empty if the group is unaffected. */
+/**
+ * Works out what a truncation means for a group. The result is empty if the group is unaffected.
+ * @param replayed the number of the partition's offsets that a replay has sent, or can send
+ */
 export function affectedGroup(
   { topic, partition }: TopicPartition,
   { group, committed, offset, outcome, isActive, movedFrom, shareStart }: FollowedGroup,
@@ -77,12 +81,17 @@ function replayable(progress: Progress, watched: WatchedPartition, missingFolder
   return offsetsIn(preservedIn(ledgerOf(watched, missingFolders)))
 }
 
-/** What an earlier incident has replayed of a truncation that has passed to this one, because a group is still beyond it. */
+/**
+ * The offsets of an inherited truncation that an earlier incident has replayed. A truncation is inherited while a group
+ * is still beyond it.
+ */
 function replayedEarlier({ earlier }: WatchedPartition, offset: number, leaderEpoch: number): number {
   return offsetsIn(earlier?.replayed.filter(({ from, epoch }) => from >= offset && (epoch ?? 0) <= leaderEpoch) ?? [])
 }
 
-/** What the incident's truncations so far mean for consumers. `toReplay`: the offsets that later steps replay. */
+/**
+ * Reports what the incident's truncations mean for consumers. `toReplay` counts the offsets that later steps replay.
+ */
 export function consumerReportOf(
   progress: Progress,
   missingFolders: ReadonlySet<string>,

@@ -1,8 +1,8 @@
 import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 
 /**
- * Why a log may hold more than is known of it.
- * - mayHoldMore: there is a sign of that. For example, it led last, or an unclean election has passed it over.
+ * Why a log may hold more records than are known.
+ * - mayHoldMore: there is a sign of that. For example, its replica led last, or an unclean election has passed it over.
  * - notCompared: there is no such sign, and no proof of the opposite. An election before the incident leaves no sign.
  */
 export type UnreadCause = 'mayHoldMore' | 'notCompared'
@@ -11,7 +11,7 @@ export type UnreadCause = 'mayHoldMore' | 'notCompared'
 export interface RecordsAtStake {
   /** The offsets that were read, and that the leader lacks. */
   readonly known: readonly LostRange[]
-  /** Null only if `known` is proven to be all. */
+  /** Null only if `known` is proven to be complete. */
   readonly unread: UnreadCause | null
   readonly saved: readonly LostRange[]
   /** 'all' includes the records that were never read. */

@@ -39,10 +39,10 @@ type DirectoryStanding =
 
 export interface ListedDirectory {
   readonly broker: number
-  /** Null: the broker's directories are neither reported nor recorded. */
+  /** Null if the broker's directories are neither reported nor recorded. */
   readonly path: string | null
   readonly standing: DirectoryStanding
-  /** Null: it was not reported. */
+  /** The broker's report of the directory, or null if it reported none. */
   readonly dir: LogDir | null
   /** The directory as the incident state had it before this reading. */
   readonly recorded: SeenDirectory | null
@@ -50,7 +50,7 @@ export interface ListedDirectory {
 
 export interface Directory extends ListedDirectory {
   readonly held: HeldPartitions
-  /** When it was last seen online. Null if it never was, or is online now. */
+  /** When the directory was last seen online. Null if it never was, or is online now. */
   readonly seenGoodAt: Date | null
   /** Partitions that the broker still leads from a failed directory, although the metadata shows no error. */
   readonly ledFromFailed: readonly TopicPartition[]
@@ -65,7 +65,7 @@ interface HeldPartitions {
    * failed or disappeared, and `seen` if they were recorded while it was online.
    */
   readonly source: 'told' | 'derived' | 'noted' | 'seen' | 'unknown'
-  /** False: several directories of the broker failed, and some of these may have been in another one. */
+  /** False if several directories of the broker failed, so that some of these partitions may have been in another. */
   readonly exact: boolean
   /** Their current states, sorted by topic and partition. */
   readonly partitions: readonly PartitionState[]
@@ -189,7 +189,7 @@ export interface SeenFailure {
   readonly path: string
   readonly kind: 'failed' | 'emptied'
   readonly since: Date
-  /** How many partitions it held, as far as that was seen. Null: not known. */
+  /** The number of partitions that the directory was seen to hold. Null if unknown. */
   readonly partitions: number | null
 }
 

@@ -12,7 +12,7 @@ export type AllowedOperations = ReadonlyMap<AclOperation, boolean>
 
 /** What the brokers' authorizer reports that this user may do. Without one, all is allowed. No write is attempted. */
 export interface Permissions {
-  /** It includes IDEMPOTENT_WRITE only if the broker demands that of a producer. */
+  /** Includes IDEMPOTENT_WRITE only if the broker demands that of a producer. */
   readonly cluster: AllowedOperations
   /** The operations on each topic that was asked about. */
   readonly topics: ReadonlyMap<string, AllowedOperations>
@@ -28,7 +28,7 @@ export interface BrokerConfig {
   readonly logDirs: readonly string[]
   /** metadata.log.dir, which defaults to the first of log.dirs. Null in ZooKeeper mode. */
   readonly metadataLogDir: string | null
-  /** `broker`, `controller`; empty in ZooKeeper mode. */
+  /** The entries of process.roles: `broker`, `controller` or both. Empty in ZooKeeper mode. */
   readonly processRoles: readonly string[]
 }
 
@@ -43,11 +43,11 @@ export type BrokerConfigRead =
       /** Set during a migration from ZooKeeper to KRaft. */
       readonly isMigrating?: true
       /**
-       * Its default of min.insync.replicas, if it enforces that even on partitions with fewer replicas, as before Kafka
-       * 3.7.
+       * The broker's default of min.insync.replicas. Set only if it enforces that even on partitions with fewer
+       * replicas, as before Kafka 3.7.
        */
       readonly strictMinIsr?: number
-      /** Its offsets.topic.replication.factor. */
+      /** The broker's offsets.topic.replication.factor. */
       readonly offsetsReplicas?: number
     }
   /** `text` says in one line what is unknown, and what would help. */

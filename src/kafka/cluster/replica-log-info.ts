@@ -37,20 +37,24 @@ export class ReplicaLogInfo {
   readonly #known = new Map<number, KnownBroker>()
 
   /**
-   * @param apiKey the configured key; null: none, it is never used
-   * @param open a connection to this broker, for this purpose alone; null: its address is unknown
+   * @param apiKey the configured API key. If it is null, the request is never sent.
+   * @param open opens a separate connection to a broker, or returns null if its address is unknown
    */
   constructor(apiKey: number | null, open: (broker: number) => BrokerLink | null) {
     this.#rpc = apiKey === null ? null : { ...GetReplicaLogInfo, apiKey }
     this.#open = open
   }
 
-  /** The configured key; null: none. */
+  /** The configured API key, or null if there is none. */
   get apiKey(): number | null {
     return this.#rpc?.apiKey ?? null
   }
 
-  /** What is known without asking. `link`: the broker's ordinary connection, for what it advertises. @throws TransportError */
+  /**
+   * Whether the broker supports the request, as far as that is known without sending it.
+   * @param link the broker's ordinary connection, which shows the APIs that it advertises
+   * @throws TransportError
+   */
   async state(broker: number, link: BrokerLink, timeoutMs: number): Promise<ReplicaLogInfoState> {
     if (this.#rpc === null) return 'notConfigured'
     const designated = await link.versionFor(ElectLeaders, timeoutMs)
@@ -118,7 +122,10 @@ export class ReplicaLogInfo {
     return added
   }
 
-  /** Every partition that the answer names, with its last written epoch, -1 where it has none or gave an error. Null: no answer. */
+  /**
+   * Sends one request, and returns the last written epoch of each partition in the answer. The epoch is -1 if there is
+   * none, or if the partition has an error. Returns null if the broker does not answer.
+   */
   async #askFor(
     known: KnownBroker,
     partitions: readonly IdentifiedPartition[],

@@ -45,18 +45,18 @@ export interface ReplicaLog {
    * empty or has no epochs.
    */
   readonly epochs: readonly EpochStart[]
-  /** It is valid even if only the end of the history was read. */
+  /** Valid even if only the end of the epoch history was read. */
   readonly epochCoverage: EpochCoverage
   /**
-   * Where the broker's own epoch history starts, if the log has records below it. Their epochs were read from the
+   * Where the broker's own epoch history starts, if the log has records below that. Their epochs were read from the
    * batches. DeleteRecords and retention leave such a log if the broker is killed before it has checkpointed the new
-   * log start. Null: it starts somewhere in epoch 0, which no request shows. Absent: no such records were seen.
+   * log start. Null if the history starts somewhere in epoch 0, which no request shows. Absent if no such records were
+   * seen.
    */
   readonly historyStart?: number | null
   /**
-   * The broker's epoch history begins below the log start. DeleteRecords and retention shorten both together, so
+   * Set if the broker's epoch history begins below the log start. DeleteRecords and retention shorten both together, so
    * something other than Kafka has removed the oldest segments, such as an operator who had to free a full disk.
-   * Absent: nothing shows that.
    */
   readonly hasMissingSegments?: true
   /** Null if it was not reported. After a crash it comes from the last checkpoint. */
@@ -94,7 +94,7 @@ export function isReadDenied(replica: ReplicaLog | ReplicaNotRead): boolean {
 /** A replica's log as it lies on the disk of a stopped broker. No broker serves its records. */
 export interface LogOnDisk {
   readonly log: ReplicaLog
-  /** False: it is damaged, or may have been emptied, so the replica may have held more. */
+  /** False if the log is damaged or may have been emptied, so that the replica may have held more. */
   readonly isWhole: boolean
   /** How many offsets after the end of `log` are left out, because an earlier incident saved them or gave them up. */
   readonly settledOffsets?: number

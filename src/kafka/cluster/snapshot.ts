@@ -5,8 +5,9 @@ import { awaitsFencing, type NodeOnHost } from './nodes.js'
 import type { VoterEntry } from './voter-set.js'
 
 /**
- * What a cluster looks like at one moment, as this program read it. Immutable. Offsets and sizes are numbers here: a reader
- * turns an offset above 2^53-1 into an error of that replica, it never rounds. What is not known is a value of its own.
+ * The state of a cluster at one moment, as this program read it. All types here are immutable. Offsets and sizes are
+ * numbers: an offset above 2^53-1 is reported as an error of its replica, and never rounded. An unknown value is null
+ * or absent, never 0 or -1.
  */
 
 /**
@@ -23,12 +24,12 @@ export function isCountedOn(state: BrokerState | null | undefined): boolean {
 }
 
 /**
- * The broker that leads a partition. null: none, the partition is offline. notOnListener: a broker leads it that has no address on the
- * listener through which the cluster was asked (Metadata error 72, LISTENER_NOT_FOUND): the partition is not offline.
+ * The broker that leads a partition, or null if the partition is offline. `notOnListener` means that the partition is
+ * online, but its leader has no address on the listener that was asked (Metadata error 72, LISTENER_NOT_FOUND).
  */
 export type PartitionLeader = number | 'notOnListener' | null
 
-/** The leader's id where it is known; null also where a broker leads it that has no address on this listener. For JSON and files. */
+/** The leader's id for JSON and files. Null if there is no leader, and also if it has no address on this listener. */
 export function knownLeader(leader: PartitionLeader): number | null {
   return typeof leader === 'number' ? leader : null
 }
@@ -40,18 +41,18 @@ export function leaderText(leader: Exclude<PartitionLeader, null>): string {
 
 export interface Broker {
   readonly id: number
-  /** Null: not reported (a broker that is down and in no list). */
+  /** Null if it was not reported, as for a broker that is down. */
   readonly host: string | null
   readonly port: number | null
   readonly rack: string | null
   readonly state: BrokerState
-  /** Why it did not answer, or answered in part; one line. */
+  /** One line that says why the broker did not answer, or answered only in part. */
   readonly error: string | null
 }
 
 export interface PartitionState {
   readonly topic: string
-  /** Kafka's text form (22 characters); null where the brokers report none. */
+  /** The topic id in Kafka's text form of 22 characters. Null if the brokers report none. */
   readonly topicId: string | null
   readonly partition: number
   readonly leader: PartitionLeader
@@ -65,7 +66,9 @@ export interface PartitionState {
    */
   readonly elr: readonly number[] | null
   readonly lastKnownElr: readonly number[] | null
-  /** Replicas that the metadata calls offline: broker gone, or its log directory failed. */
+  /**
+   * The replicas that the metadata lists as offline, because their broker is down or their log directory has failed.
+   */
   readonly offlineReplicas: readonly number[]
 }
 
@@ -78,31 +81,31 @@ export interface ReplicaPlacement {
 
 /** The logs on a running broker that are not assigned to it. */
 export interface StrayLogs {
-  /** The number of all of them. */
+  /** The number of all the broker's stray logs. */
   readonly count: number
-  /** Those of offline partitions. */
+  /** The stray logs of offline partitions. */
   readonly logs: readonly (TopicPartition & { readonly sizeBytes: number })[]
 }
 
-/** Null: the broker may have stray logs, and the attempt to list them has failed. */
+/** A value is null if the broker may have stray logs, but listing them has failed. */
 export type StrayLogsByBroker = ReadonlyMap<number, StrayLogs | null>
 
 export interface LogDir {
   readonly broker: number
   readonly path: string
   readonly state: 'online' | 'offline' | 'unknown'
-  /** Takes no new replicas (4.4): not a failure. */
+  /** Whether the directory takes no new replicas (Kafka 4.4). That is not a failure. */
   readonly cordoned: boolean
   readonly error: string | null
   readonly totalBytes: number | null
   readonly usableBytes: number | null
-  /** Null: not reported (failed directory, broker down). */
+  /** Null if it was not reported, as for a failed directory or a broker that is down. */
   readonly replicaCount: number | null
-  /** Null: not reported, or not asked for (SnapshotOptions.placements). */
+  /** Null if they were not reported, or not asked for with `SnapshotOptions.placements`. */
   readonly replicas: readonly ReplicaPlacement[] | null
 }
 
-/** The configuration that decides what electing means. Null: not readable. */
+/** The topic settings that affect an election. A setting is null if it could not be read. */
 export interface TopicConfig {
   readonly minInsyncReplicas: number | null
   readonly uncleanLeaderElection: boolean | null
@@ -116,12 +119,12 @@ export interface TopicConfig {
   readonly remoteStorage: boolean | null
 }
 
-/** True also if the topic's setting is unknown. */
+/** Whether the topic may allow unclean election. An unknown setting counts as allowing it. */
 export function mayElectUncleanly(config: TopicConfig | undefined): boolean {
   return config?.uncleanLeaderElection !== false
 }
 
-/** False also if the topic's settings are unknown. */
+/** Whether the topic is known to be compacted. */
 export function isCompacted(config: TopicConfig | undefined): boolean {
   return config?.cleanupPolicy?.includes('compact') === true
 }
@@ -134,23 +137,25 @@ export interface QuorumVoter extends Partial<VoterEntry> {
    * if it is not reported.
    */
   readonly caughtUp?: boolean
-  /** Set if it has not caught up, but has fetched within the last seconds. */
+  /** Set if the voter has not caught up, but has fetched within the last seconds. */
   readonly isFetching?: true
 }
 export interface Quorum {
-  /** Null: no controller leads. Unknown: a majority of the voters runs, but only their disks were read. */
+  /** Null if no controller leads. `unknown` if a majority of the voters runs, but only their disks were read. */
   readonly leader: number | 'unknown' | null
   /** Absent if only the disks were read. */
   readonly leaderEpoch?: number
   readonly highWatermark: number
   readonly voters: readonly QuorumVoter[]
-  /** Broker id to the metadata offset that it has applied: how stale its view is. */
+  /** The metadata offset that each broker has reached, keyed by broker id. It shows how stale a broker's view is. */
   readonly observers: ReadonlyMap<number, number>
   /** The directory ids of the observers that have caught up, by node. Present only in a dynamic quorum, which can add them. */
   readonly joinable?: ReadonlyMap<number, string>
 }
 
-/** Whether a broker is the active controller, or a voter that may become it. Null: neither, or unknown. */
+/**
+ * Whether a broker is the active controller, or a voter that may become it. Null if it is neither, or that is unknown.
+ */
 export function controllerRole(
   broker: number,
   { controller, quorum }: Pick<ClusterSnapshot, 'controller' | 'quorum'>,
@@ -192,7 +197,7 @@ export interface ReadProblem {
     | 'fromControllers'
     | 'noMetadata'
   readonly broker: number | null
-  /** One line: what, where, what to do. */
+  /** One line that says what failed, where, and what to do. */
   readonly text: string
 }
 
@@ -230,25 +235,32 @@ export interface ClusterSnapshot {
   readonly partitions: readonly PartitionState[]
   /** Names of topics that Kafka calls internal. */
   readonly internalTopics: ReadonlySet<string>
-  /** Null: log directories were not asked for. */
+  /** Null if the log directories were not asked for. */
   readonly logDirs: readonly LogDir[] | null
-  /** The log directories, each listing only its replicas of offline partitions. Absent: not asked for. */
+  /** The log directories, each listing only its replicas of offline partitions. Absent if they were not asked for. */
   readonly offlinePlacements?: readonly LogDir[]
-  /** The stray logs that brokers have loaded. They are read with the log directories. Absent: no broker has or may have any. */
+  /**
+   * The stray logs that brokers have loaded, read with the log directories. Absent if no broker has or may have any.
+   */
   readonly strayLogs?: StrayLogsByBroker
-  /** Partitions that their leaders refused. They are asked with the log directories. Absent: none did. */
+  /**
+   * The partitions that their leaders refused to serve, if any. The leaders are asked when log directories are read.
+   */
   readonly refused?: readonly UnservedPartition[]
-  /** The brokers that have reported their directories, and then left the request about their logs unanswered. Absent: none. */
+  /** The brokers that reported their directories, but then left the request about their logs unanswered. */
   readonly stalledLeaders?: readonly number[]
-  /** Only topics whose configuration was asked for. */
+  /** Has only the topics whose settings were asked for. */
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
-  /** Null: not asked or not allowed. */
+  /** Null if the quorum was not asked for, or this user may not describe it. */
   readonly quorum: Quorum | null
-  /** When a controller was last heard in this session; null: never. Absent: not asked. */
+  /** When a controller was last heard in this session. Null if never, and absent if none was asked. */
   readonly controllerHeardAt?: Date | null
-  /** Absent: no controller was named, or none answered. */
+  /** Absent if no controller was named, or none answered. */
   readonly controllers?: ControllerFacts
-  /** From the end of the metadata log, in no order. Absent: neither the controllers nor a host gave it. */
+  /**
+   * The unclean elections near the end of the metadata log, in no order. Absent if neither the controllers nor a host
+   * provided that log.
+   */
   readonly uncleanElections?: readonly UncleanElection[]
   /** What the hosts show of the brokers and voters. They are read only while no broker answers, or there is no quorum. */
   readonly nodes?: readonly NodeOnHost[]
@@ -286,7 +298,7 @@ export function isZookeeperBlackout({
   return usesZookeeper === true && nodes !== undefined
 }
 
-/** Whether the roles of the replicas are unknown or about to change, so that a look at a host can only find faults. */
+/** Whether the replicas' roles are unknown or about to change, so that inspecting a host can only find faults. */
 export function areRolesOpen(snapshot: Pick<ClusterSnapshot, 'nodes' | 'usesZookeeper'>): boolean {
   return awaitsFencing(snapshot.nodes) || isZookeeperBlackout(snapshot)
 }
@@ -358,7 +370,10 @@ export function hasRole(
   return isr.includes(broker) || elr?.includes(broker) === true || lastKnownElr?.includes(broker) === true
 }
 
-/** The offline replicas that an unclean election has passed over, as the controllers show. `leaderEpoch`: the one before it. */
+/**
+ * The offline replicas that the controllers show to have been passed over by an unclean election. `leaderEpoch` is the
+ * epoch before that election.
+ */
 export function passedOverIn(
   { controllers }: Pick<ClusterSnapshot, 'controllers'>,
   state: PartitionState,
@@ -369,12 +384,12 @@ export function passedOverIn(
   )
 }
 
-/** In sync under another leader: the broker has copied that leader's log. Nothing else proves it. */
+/** Whether the broker is in sync under another leader. Nothing else proves that it has copied that leader's log. */
 export function isInSyncFollower(broker: number, { leader, isr }: Pick<PartitionState, 'leader' | 'isr'>): boolean {
   return leader !== null && leader !== broker && isr.includes(broker)
 }
 
-/** The form of most requests: each topic once, with its partitions. Keeps the order of first mention. */
+/** Groups partitions by topic, as most requests need them. Topics keep the order of their first mention. */
 export function partitionsByTopic(partitions: readonly TopicPartition[]): { topic: string; partitions: number[] }[] {
   return [...groupByTopic(partitions)].map(([topic, group]) => ({ topic, partitions: group.map((p) => p.partition) }))
 }
@@ -393,7 +408,7 @@ export function lastLeader(state: Pick<PartitionState, 'isr' | 'lastKnownElr'>):
 /** Maximum partition names in one line. The rest are only counted. */
 export const NAMES = 8
 
-/** "p-0 p-2 q-3", "p-0 p-1 ... and 12 more". */
+/** Lists the first names and counts the rest, such as "p-0 p-1 ... p-7 and 12 more". */
 export function someNames(partitions: readonly TopicPartition[]): string {
   const names = partitions.slice(0, NAMES).map(partitionName)
   const more = partitions.length - names.length
@@ -401,8 +416,9 @@ export function someNames(partitions: readonly TopicPartition[]): string {
 }
 
 /**
- * A partition once all of its brokers are down. Any replica that was in sync or eligible may lead when it returns, since the order of the stops is unknown. The ELR is
- * not read while there is a leader: a broker that a step has stopped may have entered it.
+ * Predicts a partition's state once all of its brokers are down. The order of the stops is unknown, so any replica that
+ * was in the ISR or the ELR may lead when it returns. The ELR is not read while a partition has a leader, so the
+ * brokers that steps have `stopped` are assumed to be in it.
  */
 export function withoutLeader(state: PartitionState, stopped: ReadonlySet<number>): PartitionState {
   const offline = { ...state, offlineReplicas: state.replicas }

@@ -2,7 +2,7 @@ import { countUp } from '../../lib/groups.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig } from '../cluster/snapshot.js'
 import type { CopyingReplica } from '../cluster/throttles.js'
 
-/** Fewer in-sync replicas than min.insync.replicas, as far as the topic's configuration was read. */
+/** Whether the ISR is smaller than min.insync.replicas. False if the topic's settings were not read. */
 export function isUnderMinIsr(
   state: Pick<PartitionState, 'topic' | 'isr' | 'replicas'>,
   { topicConfigs }: Pick<ClusterSnapshot, 'topicConfigs'>,
@@ -11,12 +11,11 @@ export function isUnderMinIsr(
   return needed !== null && state.isr.length < needed
 }
 
-/** Fewer in-sync replicas than assigned ones. */
 export function isUnderReplicated({ isr, replicas }: Pick<PartitionState, 'isr' | 'replicas'>): boolean {
   return isr.length < replicas.length
 }
 
-/** Each of these followers that is out of sync, with each in-sync replica, since any of those may come to lead. */
+/** Pairs each of these followers that is out of sync with each in-sync replica, since any of those may come to lead. */
 export function copyingReplicasOf(
   { topic, partition, isr }: PartitionState,
   followers: readonly number[],
@@ -40,10 +39,10 @@ export function replicasAwaitedByWrites(
     )
 }
 
-/** How a partition that has a leader is replicated. `underMinIsr`: its leader refuses writes with acks=all. */
+/** How well an online partition is replicated. With `underMinIsr`, its leader refuses writes with acks=all. */
 export type LedStanding = 'underMinIsr' | 'outOfSync' | 'inSync'
 
-/** Null: it has no leader. */
+/** Null if the partition has no leader. */
 export function ledStanding(
   state: PartitionState,
   snapshot: Pick<ClusterSnapshot, 'topicConfigs'>,
@@ -58,16 +57,16 @@ export interface ReplicationCounts {
   readonly partitions: number
   /** Partitions that have a leader. */
   readonly led: number
-  /** Fewer replicas in sync than assigned. */
+  /** Partitions with fewer in-sync replicas than assigned ones. */
   readonly outOfSync: number
   readonly underMinIsr: number
-  /** Of these, partitions that have a leader: they refuse writes with acks=all. */
+  /** The part of `underMinIsr` that has a leader, which refuses writes with acks=all. */
   readonly ledUnderMinIsr: number
-  /** Partitions by their leader. */
+  /** The number of partitions that each broker leads. */
   readonly ledBy: ReadonlyMap<number, number>
 }
 
-/** Counted in one pass: a cluster may have 200,000 partitions. */
+/** Counts in one pass, since a cluster may have 200,000 partitions. */
 export function replicationCounts(snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs'>): ReplicationCounts {
   const ledBy = new Map<number, number>()
   let led = 0
@@ -86,8 +85,8 @@ export function replicationCounts(snapshot: Pick<ClusterSnapshot, 'partitions' |
 }
 
 /**
- * How many replicas have to be in sync for writes with acks=all. Null: the topic's configuration was not read. Brokers count no more than there are
- * replicas, since 3.7 (Partition.effectiveMinIsr).
+ * The number of in-sync replicas that writes with acks=all need, or null if the topic's settings were not read. Since
+ * Kafka 3.7, brokers cap it at the replication factor (Partition.effectiveMinIsr).
  */
 export function neededInSync(
   { topic, replicas }: Pick<PartitionState, 'topic' | 'replicas'>,

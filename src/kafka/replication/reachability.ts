@@ -11,11 +11,11 @@ interface LedByUnreachable extends TopicPartition {
  * Partitions that have a leader in the metadata, but may not be served. The lists are sorted by topic and partition.
  */
 export interface Reachability {
-  /** Their leader refuses requests, or the metadata lists the leader's replica as offline. */
+  /** Partitions whose leader refuses requests, or whose leader's replica the metadata lists as offline. */
   readonly unserved: readonly UnservedPartition[]
-  /** Their leader is in the metadata but does not answer this program, so it may or may not serve clients. */
+  /** Partitions whose leader does not answer this program, and so may or may not serve clients. */
   readonly ledByUnreachable: readonly LedByUnreachable[]
-  /** Their leader has no address on the listener that this program uses. They are not offline. */
+  /** Partitions whose leader has no address on the listener that this program uses. They are not offline. */
   readonly notOnListener: readonly TopicPartition[]
   /** Why the metadata may be stale, in one line, or null. */
   readonly viewIsOld: string | null

@@ -15,15 +15,15 @@ import { nullIfUnanswered } from '../../kafka/protocol/transport/transport-error
 import { ledStanding } from '../../kafka/replication/in-sync.js'
 
 export interface PermissionCheck {
-  /** `Alter on Cluster` */
+  /** Such as `Alter on Cluster`. */
   readonly name: string
-  /** What it is needed for. */
+  /** What the permission is needed for. */
   readonly needed: string
-  /** Null: the broker did not report it. */
+  /** Null if the broker did not report the permission. */
   readonly granted: boolean | null
-  /** Only steps that can be skipped need it, so the check passes without it. */
+  /** Whether only steps that can be skipped need the permission, so that the check passes without it. */
   readonly optional: boolean
-  /** The kafka-acls line that adds it, for the administrator. */
+  /** The kafka-acls command with which an administrator grants the permission. */
   readonly fix: string
 }
 
@@ -39,7 +39,7 @@ export interface ClusterCheck {
   readonly problems: readonly ReadProblem[]
 }
 
-/** Only where brokers speak KIP-1275. */
+/** Needed only if a broker supports KIP-1275. */
 const REPLICA_LOG_INFO: Need = {
   resource: 'Cluster',
   operation: 'CLUSTER_ACTION',
@@ -54,7 +54,7 @@ const CONTROLLER_NEEDS: readonly Omit<Need, 'resource'>[] = [
   { operation: 'ALTER', needed: 'to read the cluster id and their addresses (DescribeCluster)' },
 ]
 
-/** What this cluster offers and allows. Writes nothing. */
+/** Finds out which features the cluster offers, and what this user may do. Writes nothing. */
 export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
   const [snapshot, capabilities] = await Promise.all([
     cluster.snapshot({ logDirs: true, placements: true, elr: true, configs: true, quorum: true }),
@@ -83,7 +83,10 @@ export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
   }
 }
 
-/** A snapshot has only the ELR of offline partitions. That of the others decides which replica leads after a failure. */
+/**
+ * Adds the ELR of the online partitions below min.insync.replicas, which decides who leads after a failure. A snapshot
+ * has only the ELR of offline partitions.
+ */
 async function withElrUnderMinIsr(cluster: Cluster, snapshot: ClusterSnapshot): Promise<readonly PartitionState[]> {
   const wanted = snapshot.partitions.filter(
     (state) => state.elr === null && ledStanding(state, snapshot) === 'underMinIsr',
@@ -137,8 +140,8 @@ function permissionCheck(
 }
 
 /**
- * Granted if it is on all topics that were seen; refused if it is missing on one. Topics without DESCRIBE are not seen at all: whether
- * there may be such ones, only what is allowed on every topic shows. The same where none was seen.
+ * Whether an operation is allowed on all the topics that are visible. Topics without Describe are invisible, so
+ * Describe is also checked against the permission for every topic. The same is done if no topic is visible.
  */
 function grantedOnTopics({ topics, everyTopic }: Permissions, operation: AclOperation): boolean | null {
   // Kafka's internal topics are never replayed, so they need no Write.
@@ -148,7 +151,7 @@ function grantedOnTopics({ topics, everyTopic }: Permissions, operation: AclOper
   return grantedBy(operation === 'DESCRIBE' || seen.length === 0 ? [...seen, everyTopic] : seen, operation)
 }
 
-/** One that was not reported: not known, unless another one is missing. */
+/** False if any resource denies the operation. Otherwise null if any did not report it. */
 function grantedBy(reported: readonly AllowedOperations[], operation: AclOperation): boolean | null {
   const granted = reported.map((operations) => operations.get(operation) ?? null)
   if (granted.includes(false)) return false

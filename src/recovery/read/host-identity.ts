@@ -7,11 +7,11 @@ import { UNNAMED_NODE } from '../../hosts/hosts.js'
 import { errorText } from '../../lib/text/error-text.js'
 
 /**
- * What a host shows of the broker that is expected there. `problem` is a sentence.
+ * Whether a host has the broker that is expected there. `problem` is a sentence.
  * - own: a disk names this broker and cluster.
- * - blank: its settings are there, but no disk names a cluster.
- * - other: it has another node, or a node of another cluster.
- * - unknown: it cannot be read.
+ * - blank: the broker's settings are there, but no disk names a cluster.
+ * - other: the host has another node, or a node of another cluster.
+ * - unknown: the host cannot be read.
  */
 export type HostIdentity =
   { readonly kind: 'own' } | { readonly kind: 'blank' | 'other' | 'unknown'; readonly problem: string }

@@ -31,46 +31,48 @@ export interface ServiceChecks {
   read(cluster: ClusterToRead, snapshot: ClusterSnapshot, progress: Progress, mayWait: boolean): Promise<Service>
 }
 
-/** What the nodes' supervisors and hosts show, from reading to reading. */
+/** Follows the nodes' supervisors and hosts from one reading to the next. */
 export interface Supervision {
   /** Calls `assess` with `Reading.supervised` added, once or twice. */
   assess(reading: Reading, progress: Progress, assess: (reading: Reading) => Promise<Assessment>): Promise<Assessment>
-  /** Whether the hosts have shown something new since this assessment. Call it regularly: it also asks them again. */
+  /**
+   * Whether the hosts have shown something new since this assessment. Each call also polls them, so call it regularly.
+   */
   hasNewsFor(assessment: Assessment): boolean
 }
 
-/** What a reading needs of this machine. */
+/** The local stores and helpers that a reading needs besides the cluster. */
 export interface RecordPorts extends IncidentStores {
   /** The addresses at which the cluster is reached. */
   readonly servers: readonly string[]
-  /** What interrupted elections have left on a cluster. Never rejects. */
+  /** Finds the reordered assignments and unfinished journals of interrupted elections. Never rejects. */
   leftByElections(clusterId: string): Promise<Pick<Reading, 'ordersLeft' | 'hasUnfinishedJournal'>>
   hasSalvage(folder: string): Promise<boolean>
   /** How many bytes fit into the incident's folder for saves. Null if it cannot be used. Never rejects. */
   readonly bytesForSaves?: (progress: Progress) => Promise<number | null>
-  /** What the operator has chosen by hand. Never rejects. Absent: nothing. */
+  /** Loads the choices that the operator has made by hand. Never rejects. */
   readonly choices?: (clusterId: string) => Promise<OperatorChoices>
-  /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
+  /** Whether the profile has a command that inspects this broker's disks on its host. */
   readonly canInspect?: (broker: Broker) => boolean
-  /** Absent: each reading reads the groups by itself. */
+  /** Carries the consumer groups over between readings. Without it, each reading reads them itself. */
   readonly groups?: GroupFollower
   readonly request?: Assessment['request']
-  /** What the command line has chosen for this run. */
+  /** The choices that the command line has made for this run. */
   readonly runChoices?: Pick<OperatorChoices, 'isFirst' | 'moveRate'>
-  /** Absent: no host is reached. */
+  /** Absent if the brokers' hosts cannot be reached. */
   readonly hosts?: Hosts
   /** Adds `foundHosts` to a reading, and remembers the addresses in it. */
   readonly findHosts?: (reading: Reading, progress: Progress) => Promise<Reading>
-  /** Absent: no host is searched for the stray logs of KRaft brokers. */
+  /** Without it, no host is searched for the stray logs of KRaft brokers. */
   readonly strayFolders?: StrayFolderReader
   readonly historyStarts?: HistoryStartReader
   readonly leftOutDirs?: LeftOutDirSearch
-  /** Absent: each reading asks the leaders by itself. */
+  /** Without it, each reading asks the leaders for their log starts itself. */
   readonly leaderStarts?: LeaderStarts
-  /** Absent where no node is stopped, started or shown, so that no host is waited for. */
+  /** Absent in commands that stop, start or show no node, so that they wait for no host. */
   readonly supervision?: Supervision
   /** Absent in commands that do not say whether the cluster is well. */
   readonly service?: ServiceChecks
-  /** How long a protective stop must be seen to hold. Absent: the default. ms */
+  /** How long a broker must stay down after a protective stop, if not the default. */
   readonly holdMs?: number
 }

@@ -14,14 +14,14 @@ import { NOT_READ_YET, type SalvagedFile, type SalvageManifest } from '../manife
 import type { OpenedSalvage } from './open-salvage.js'
 import { Transactions } from './transactions.js'
 
-/** What was saved of one partition. */
+/** The files that a salvage holds of one partition. */
 export interface SavedPartition extends TopicPartition {
   readonly topicId: string | null
-  /** By broker, then offset. */
+  /** Sorted by broker, then offset. */
   readonly files: readonly SalvagedFile[]
 }
 
-/** Which partitions of a salvage; what is absent chooses all. */
+/** Selects partitions of a salvage. An absent field selects all. */
 export interface SavedSelection {
   readonly topic?: readonly string[]
   readonly partition?: readonly number[]
@@ -39,7 +39,7 @@ export function nothingSaved({ folder, manifest }: OpenedSalvage, selection: Sav
   return `${folder}: nothing was saved of what was asked for${reason === undefined ? '' : `: ${reason}`}`
 }
 
-/** By topic, then partition. */
+/** The selected partitions of a salvage, sorted by topic and partition. */
 export function savedPartitions({ files }: SalvageManifest, selection: SavedSelection): SavedPartition[] {
   const found = new Map<string, SalvagedFile[]>()
   for (const file of files) {
@@ -59,7 +59,10 @@ export function savedPartitions({ files }: SalvageManifest, selection: SavedSele
     .sort(byTopicPartition)
 }
 
-/** Whether the files of these partitions are there, in the sizes that the manifest names. Reads none of them. @throws InputFileError in one line */
+/**
+ * Checks that the partitions' files exist, with the sizes in the manifest. It reads none of them.
+ * @throws InputFileError with a one-line message
+ */
 export async function checkFiles(salvage: OpenedSalvage, partitions: readonly SavedPartition[]): Promise<void> {
   for (const partition of partitions) {
     const fault = await firstSizeFault(salvage.folder, partition)
@@ -67,7 +70,10 @@ export async function checkFiles(salvage: OpenedSalvage, partitions: readonly Sa
   }
 }
 
-/** Why the files of a partition cannot be produced, one line; null: they are as they were saved. Reads all of them, and never rejects. */
+/**
+ * Says in one line why a partition's files cannot be replayed, or returns null if they are as they were saved. It reads
+ * all of them, and never rejects.
+ */
 export async function damageOf(folder: string, partition: SavedPartition): Promise<string | null> {
   return (await firstSizeFault(folder, partition)) ?? survey(folder, partition).then(() => null, errorText)
 }
@@ -85,13 +91,13 @@ async function sizeFault(path: string, { bytes, complete }: SalvagedFile): Promi
   const found = await stat(path).catch((error: NodeJS.ErrnoException) => error.code ?? 'unknown error')
   if (typeof found === 'string') return found === 'ENOENT' ? 'is missing' : `cannot be read (${found})`
   if (!found.isFile()) return 'is no regular file, one is expected'
-  // A take that was interrupted may have written more than it noted.
+  // An interrupted save may have written more than its manifest records.
   if (found.size === bytes || (!complete && found.size > bytes)) return null
   const how = found.size < bytes ? 'shorter' : 'longer'
   return `is ${how} than its manifest says: ${found.size} bytes instead of ${bytes}`
 }
 
-/** One damaged partition, and how to get at the others. */
+/** The error for a damaged partition, with advice on how to select the others. */
 function damaged({ manifest }: OpenedSalvage, partition: TopicPartition, message: string): InputFileError {
   const name = partitionName(partition)
   const isAlone = manifest.files.every((file) => partitionName(file) === name)
@@ -103,8 +109,8 @@ function damaged({ manifest }: OpenedSalvage, partition: TopicPartition, message
 }
 
 /**
- * Reads all files of a partition once: their contents have to be what was saved, and the markers in them tell how transactions ended.
- * @throws InputFileError in one line: the first file that was changed or cannot be read
+ * Reads all files of a partition once, to verify their checksums and to learn from the markers how transactions ended.
+ * @throws InputFileError for the first file that was changed or cannot be read
  */
 export async function surveyPartition(salvage: OpenedSalvage, partition: SavedPartition): Promise<Transactions> {
   return survey(salvage.folder, partition).catch((error: unknown) => {
@@ -127,12 +133,12 @@ async function survey(folder: string, { files }: SavedPartition): Promise<Transa
   return transactions
 }
 
-/** Base offsets in them have the same number of digits. */
+/** Sorting by path sorts by offset, because the base offsets in the file names have the same number of digits. */
 function byPath(a: SalvagedFile, b: SalvagedFile): number {
   return a.path < b.path ? -1 : a.path > b.path ? 1 : 0
 }
 
-/** Read at once; more only for a batch that is larger. Bytes. */
+/** The size of one read. It grows only for a batch that is larger. */
 const PIECE_BYTES = 1024 * 1024
 const readInPool = promisify(read)
 
@@ -143,11 +149,11 @@ async function readPiece(file: number, into: Buffer, at: number): Promise<number
 }
 
 /**
- * The record batches of one saved file in their order, some at a time: memory does not grow with the file. They are views on memory that is not used
- * again.
+ * Streams the record batches of one saved file in order, so that memory use does not grow with the file. The batches
+ * are views on buffers that are never reused, so callers may keep them.
  *
- * @param onBytes gets the file's bytes in their order
- * @throws InputFileError in one line
+ * @param onBytes receives the file's bytes in order
+ * @throws InputFileError with a one-line message
  */
 export async function* savedBatches(
   folder: string,
@@ -156,12 +162,13 @@ export async function* savedBatches(
 ): AsyncGenerator<readonly RecordBatch[], void, undefined> {
   const whole = join(folder, path)
   try {
-    // A replay opens each file many times, and the thread pool costs more than that. A named pipe must not block it.
+    // A replay opens each file many times, and a synchronous open is cheaper than the thread pool. O_NONBLOCK keeps a
+    // named pipe from blocking it.
     const file = openSync(whole, constants.O_RDONLY | constants.O_NONBLOCK)
     try {
       let rest: Buffer = Buffer.alloc(0)
       let pieceBytes = PIECE_BYTES
-      // What is behind the manifest's size was not saved for good (an interrupted take).
+      // Bytes beyond the manifest's size are ignored, because an interrupted save may have left them incomplete.
       for (let at = 0; at < bytes; ) {
         const buffer = Buffer.allocUnsafe(rest.length + Math.min(pieceBytes, bytes - at))
         rest.copy(buffer)
@@ -172,7 +179,7 @@ export async function* savedBatches(
         at += bytesRead
         const batches = [...batchesIn(read)]
         rest = read.subarray(batches.reduce((sum, batch) => sum + batch.bytes.length, 0))
-        // A batch larger than a piece is not copied for each further one.
+        // Doubling the size avoids copying a large batch again for each further piece of it.
         pieceBytes = batches.length === 0 ? pieceBytes * 2 : PIECE_BYTES
         if (batches.length > 0) yield batches
       }
