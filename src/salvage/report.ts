@@ -8,7 +8,7 @@ export interface SalvageTotals
   extends Pick<SalvagedPartition, 'lost' | 'saved' | 'records' | 'bytes' | 'firstTimestamp' | 'lastTimestamp'> {
   /** Whether some replica was not read for the plan, which makes `lost` a lower bound. */
   readonly someNotRead: boolean
-  /** Partitions that lose all their records. Absent: none. */
+  /** The number of partitions that lose all their records. Absent instead of 0. */
   readonly allIn?: number
 }
 
@@ -29,7 +29,10 @@ export function salvageTotals({ partitions }: Pick<SalvageReport, 'partitions'>)
   }
 }
 
-/** "the plan truncates 4,461 offsets, saved 4,461 (3,912 records, 1.2 MiB, 02:11:07 to 02:14:55 UTC)". Fewer records than offsets: the rest are markers, or compacted. */
+/**
+ * Such as "the plan truncates 4,461 offsets, saved 4,461 (3,912 records, 1.2 MiB, 02:11:07 to 02:14:55 UTC)". There are
+ * fewer records than offsets if some offsets are transaction markers, or were compacted away.
+ */
 export function savedText(totals: SalvageTotals): string {
   const { lost, saved, records, bytes, someNotRead } = totals
   const what = [counted(records, 'record'), bytesText(bytes), ...timesText(totals)]
@@ -41,7 +44,9 @@ export function savedText(totals: SalvageTotals): string {
   return `the plan truncates ${cut}, saved ${count(saved)}${saved === 0 ? '' : ` (${what.join(', ')})`}`
 }
 
-/** "02:11:07 to 02:14:55 UTC", with the day where they are of two; none where the records have no times. */
+/**
+ * Such as "02:11:07 to 02:14:55 UTC", with dates if the times are on different days. Empty if the records have none.
+ */
 export function timesText({
   firstTimestamp,
   lastTimestamp,

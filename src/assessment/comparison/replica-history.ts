@@ -16,7 +16,7 @@ export function historyOn(broker: number, history: PartitionHistory | undefined)
   return history?.replicas.find((replica) => replica.broker === broker)
 }
 
-/** "broker 3 started without the disk that held its log at 2026-12-01 02:40:12 UTC". Null: it did not. */
+/** Such as "broker 3 started at 2026-12-01 02:40:12 UTC without the disk that held its log". Null if it did not. */
 export function replacedDiskText({ broker, emptied }: ReplicaHistory): string | null {
   if (emptied === null) return null
   const when = emptied.at === null ? '' : ` at ${utcText(emptied.at)}`

@@ -119,11 +119,11 @@ export interface ShareGroupImpact extends ShareOffset {
    * unacknowledged. Null if the start offset is unknown.
    */
   readonly resetTo: number | null
-  /** New offsets that the group skips unless it is reset; null: its offset is unknown. */
+  /** The number of new offsets that the group skips unless it is reset. Null if its offset is unknown. */
   readonly skips: number | null
 }
 
-/** Null: the group is not past the end of the elected log. */
+/** Null if the group is known not to be past the end of the elected log. */
 function shareGroupImpact(position: ShareOffset, logEndOffset: number): ShareGroupImpact | null {
   const { offset, startOffset } = position
   const skips = offset === null ? null : offset - logEndOffset
@@ -160,7 +160,10 @@ function shareGroupsCommand(group: string, action: readonly string[], tools: Too
   return commandText(['kafka-share-groups.sh', ...connectingWords(tools), '--group', group, ...action])
 }
 
-/** A transaction that is open in the designated leader's log. Until it ends, consumers with isolation.level=read_committed stop at its first record. */
+/**
+ * A transaction that is open in the designated leader's log. Until it ends, consumers with
+ * isolation.level=read_committed stop at its first record.
+ */
 export interface TransactionImpact extends Omit<OpenInLog, 'producerEpoch' | 'coordinatorEpoch'> {
   /** The transaction as its coordinator reports it. Null if no coordinator does. */
   readonly coordinated: Pick<CoordinatedTransaction, 'transactionalId' | 'state'> | null

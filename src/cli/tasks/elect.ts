@@ -34,13 +34,13 @@ export interface ElectionExtras extends Pick<ElectionJob, 'terms'> {
   readonly opening?: readonly string[]
   /** Extra keys for the JSON document. */
   readonly beside?: object
-  /** What was read of the partitions' consumers before the election. */
+  /** The consumer groups of the partitions, as they were read before the election. */
   readonly consumers?: ConsumersRead | undefined
 }
 
 /**
- * Where the records that a plan truncates are saved. Null: the operator has opted out. The default folder depends only
- * on the plan, so that a second run of a plan file continues an interrupted save.
+ * Where the records that a plan truncates are saved, or null if the operator has opted out. The default folder depends
+ * only on the plan, so that a second run of a plan file continues an interrupted save.
  */
 function savingFor(
   { plan, assessment }: Pick<Planned, 'plan' | 'assessment'>,
@@ -96,7 +96,7 @@ export async function electPlan(
       ...(impact && { consumers: withResetCommands(impact, connected.tools) }),
     })
   } else {
-    // A script gets the reasons on stderr alone. What was saved follows with its commands.
+    // A script gets the failure reasons on stderr alone. The saved records are described below, with their commands.
     const view = reportView({ report, plan, salvage: null }, all, output.columns === null ? [] : failures)
     output.text([
       ...documentText(view, { width: output.columns, all }),

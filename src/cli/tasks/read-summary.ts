@@ -14,7 +14,10 @@ const SALVAGES_ON_DISK = {
   filesIn: async (folder: string) => (await readManifest(folder)).files,
 }
 
-/** The summary of an incident, with the reports and repair runs in these folders. `problems`: reports and manifests that cannot be read. */
+/**
+ * Builds an incident's summary, with the reports and repair runs in these folders. `problems` names the reports and
+ * manifests that cannot be read.
+ */
 export async function summaryIn(
   folders: { readonly reports: string; readonly seen: string },
   clusterId: string,

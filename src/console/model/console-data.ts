@@ -12,7 +12,7 @@ import type { Document } from '../../views/document.js'
 export interface Place {
   /** The profile's label, or else the first bootstrap server. */
   readonly name: string
-  /** The name of the profile, which confirmation phrases include. Null: there is none. */
+  /** The name of the profile, which confirmation phrases include. Null without a profile. */
   readonly savedAs: string | null
   readonly readOnly: boolean
   readonly colour: ProfileColour | null
@@ -24,7 +24,7 @@ export interface Place {
   readonly connectionOptions: readonly string[]
   /** False in a demo, whose files are deleted at its end. */
   readonly filesKept: boolean
-  /** What a demo teaches. Null: this is no demo. */
+  /** The lesson that a demo teaches. Null outside a demo. */
   readonly lesson: string | null
   readonly repairCommands: RepairCommands | null
   readonly supervisor?: Supervisor
@@ -37,13 +37,13 @@ export function commandOn({ program, connectionOptions }: Place, ...words: reado
 
 /** What the driver is doing. */
 export interface Work {
-  /** Null: the work belongs to no step, as the first reading does. */
+  /** Null if the work belongs to no step, like the first reading. */
   readonly step: Step | null
   /** What the driver is reading or waiting for. */
   readonly text: string
   /** Whether the driver waits for the operator to do the step on a host. */
   readonly isByHand: boolean
-  /** The finished share from 0 to 1, with the amount and the time left. Null: nothing is measured. */
+  /** The finished share from 0 to 1, with the amount and the time left. Null if the work is not measured. */
   readonly progress: { readonly share: number | null; readonly text: string } | null
   /** Notes about the step, and the last lines that its command has printed. */
   readonly notes: readonly string[]

@@ -23,7 +23,7 @@ import type { ConsoleServices } from './services.js'
 /** The whole cluster and all logs are read again after this time. */
 const FULL_READ_MS = 30_000
 
-/** The pause between two looks for changes that nothing announces, such as another program's steps. */
+/** The interval of polling for changes that nothing announces, such as another program's steps. */
 const LOOK_MS = 1_000
 
 /** Watches the cluster, keeps the operator's choices, and runs one recovery at a time. It knows nothing of the screen. */
@@ -36,10 +36,12 @@ export class ConsoleModel {
   readonly #directories: DirectoryWatch
   readonly #timer: NodeJS.Timeout
   #run: RecoveryRun | null = null
-  /** Loads the saved choices once, and then saves each change in turn. Null: the cluster's id is not known yet. */
+  /**
+   * A queue that loads the saved choices once, and then saves each change in turn. Null until the cluster id is known.
+   */
   #draftWork: Promise<void> | null = null
 
-  /** @param quietMs what changes by itself is reported at most once in this time */
+  /** @param quietMs changes that the operator did not cause are reported at most once in this time */
   constructor(
     place: Place,
     readonly services: ConsoleServices,
@@ -104,7 +106,7 @@ export class ConsoleModel {
       )
   }
 
-  /** The steps with what each truncates. `isChecked`: with the room for saves and the permissions, which takes requests. */
+  /** Builds the dry run. `isChecked` also checks the room for saves and the permissions, which takes requests. */
   async dryRun(whole: Assessment, selection: Selection | null, isChecked = false): Promise<DryRunPreview> {
     const assessment = await narrowed(whole, choicesOfMarks(selection, whole))
     const [session, isDemo] = [this.#session({}), this.services.demo !== null]
@@ -113,7 +115,7 @@ export class ConsoleModel {
       : runInSlices(buildDryRunPreviewInSlices(assessment, session, isDemo), sharedSlices)
   }
 
-  /** Hands the steps to the driver. Resolves to whether none of them is left. `selection` null: all of them. */
+  /** Hands the steps for `selection`, or all steps if it is null, to the driver. Resolves to whether none is left. */
   recover(selection: Selection | null): Promise<boolean> {
     const marked = choicesOfMarks(selection, this.#data.steps.assessment)
     return this.#drive(marked, (run) => run.recover(marked.selection ?? null))
@@ -123,7 +125,7 @@ export class ConsoleModel {
     return this.#drive({}, (run) => run.skip(step, assessment))
   }
 
-  /** A reading ends at once, and a write ends cleanly. */
+  /** Stops the running recovery. A reading ends at once, and a write ends cleanly. */
   stopRun(): void {
     this.#run?.stop()
   }

@@ -33,7 +33,7 @@ interface Store {
 
 const IDLE: Work = { step: null, text: '', isByHand: false, progress: null, notes: [], commands: [] }
 
-/** Notes and lines of a command's output that stay on the screen, and results that are kept for the timeline. */
+/** The number of notes and output lines that stay on the screen, and of results that are kept for the timeline. */
 const [SHOWN_NOTES, KEPT_RESULTS] = [4, 2_000]
 
 const ENDS: Readonly<Record<Exclude<StepAttemptResult, 'next'>, readonly [RunEnd['kind'], string]>> = {
@@ -55,9 +55,9 @@ export class RecoveryRun {
   #questions = 0
   /** Why the last step was not done, which is the reason for the next question. */
   #setback: readonly string[] = []
-  /** What the driver has said of the step, for its confirmation. */
+  /** The driver's notes about the current step, which its confirmation shows. */
   #notes: string[] = []
-  /** Each call ends the watch's allowance for an election of this run. */
+  /** One callback for each election of this run. Calling it tells the watch to stop expecting that election. */
   readonly #elections: (() => void)[] = []
 
   constructor(
@@ -93,7 +93,9 @@ export class RecoveryRun {
     })
   }
 
-  /** Skips the step, or takes the skipped ones up again, as the operator answers. Null: no step can be skipped now. */
+  /**
+   * Skips the step, or takes the skipped ones up again, as the operator answers. `step` is null if none can be skipped.
+   */
   skip(step: Step | null, assessment: Assessment): Promise<boolean> {
     return this.#run(async () => {
       const answer = await this.#ask(skipQuestion(step, skippedStepsOf(assessment.incident)))
@@ -230,7 +232,7 @@ export class RecoveryRun {
     }
   }
 
-  /** `elected`: the leaders that the watch sees for these partitions did not come by themselves. */
+  /** Begins measuring a step. The watch is told that new leaders of the `elected` partitions are this run's doing. */
   #begin(elected: readonly TopicPartition[]): void {
     if (elected.length > 0) this.#elections.push(this.watch.electing(elected))
     this.#meter = new StepProgressMeter()
@@ -260,7 +262,9 @@ export class RecoveryRun {
   }
 }
 
-/** No step is left either if a marked partition was left offline by hand, or its step was skipped. */
+/**
+ * Reports how a run for marked partitions ended. One may still be offline, by the operator's choice or a skipped step.
+ */
 function endOfMarked(selection: Selection, { assessment }: AssessedCluster): RunEnd {
   const offline = selectPartitions(selection, assessment.reading.snapshot).found.filter(({ leader }) => leader === null)
   return offline.length === 0

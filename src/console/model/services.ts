@@ -33,7 +33,7 @@ export interface ConsoleServices
 
 /** In a demo the simulator stands in for the person at the brokers' hosts. */
 export interface DemoHands {
-  /** The true state of the disk that is asked about. Null: only paths are asked for. */
+  /** The true state of the disk that is asked about. Null if the question asks only for paths. */
   stateOf(question: StepQuestion): DiskAnswer | null
   /** Mounts whatever can be read of a disk in this state, and resolves to its paths. */
   pathsOf(question: StepQuestion, disks: DiskAnswer | null): Promise<readonly string[]>

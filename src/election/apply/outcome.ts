@@ -7,7 +7,7 @@ const id = z.int().min(0).max(2_147_483_647)
 const whole = z.int().min(0)
 const named = { topic: z.string(), partition: id }
 
-/** What became of one partition of the input. Each ends in exactly one. */
+/** The result for one partition of the input. Each partition gets exactly one. */
 const result = z.enum([
   'elected',
   'alreadyHasLeader',
@@ -56,7 +56,7 @@ const partitionOutcome = z.object({
     /** Set if the plan says that the partition loses all its records under the designated leader. */
     all: z.literal(true).exactOptional(),
   }),
-  /** Absent: no leader was elected, or its log was not read. */
+  /** Absent if no leader was elected, or if its log was not read. */
   leaderLog: leaderLog.exactOptional(),
 })
 export type PartitionOutcome = ReadonlyDeep<z.output<typeof partitionOutcome>>
@@ -99,9 +99,9 @@ export type RecoveryPhase = PhaseBegun['phase']
 
 /** Parses the output of reportToJson. Unknown keys are ignored, and keys that older versions lacked are optional. */
 export const reportFromJson = z.object({
-  /** Absent: nothing was to be elected. */
+  /** Absent if nothing was to be elected. */
   clusterId: z.string().min(1).exactOptional(),
-  /** Oldest first. Absent: nothing was to be elected, or the report is of an earlier version. */
+  /** Oldest first. Absent if nothing was to be elected, or if an earlier version wrote the report. */
   phases: z.array(phaseBegun).exactOptional(),
   outcome: z.array(partitionOutcome),
   summary: z.partialRecord(result, whole),
@@ -119,7 +119,7 @@ type WritePurpose = 're-order' | 'elect' | 'restore'
 
 /** What apply() reports while it runs; front ends only render it. */
 export type RecoveryEvent =
-  /** `batchSize`: partitions in each batch but the last. */
+  /** `batchSize` is the number of partitions in each batch but the last. */
   | { readonly type: 'started'; readonly total: number; readonly batches: number; readonly batchSize: number }
   | { readonly type: 'phase'; readonly phase: RecoveryPhase; readonly batch: number; readonly batches: number }
   /** Progress of the current phase, counted in brokers that were read or in partitions that have a verdict. */

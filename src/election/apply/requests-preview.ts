@@ -21,9 +21,12 @@ interface PreviewedAlter {
   readonly to: string
   readonly batch: number
   readonly timeoutMs: number
-  /** Null: version 0 has no such field. */
+  /** Null in version 0, which has no such field. */
   readonly allowReplicationFactorChange: boolean | null
-  /** `lessRemoved`: sent without the replicas that its reassignment removes, which are read right before. */
+  /**
+   * With `lessRemoved`, an order is sent without the replicas that its reassignment removes. Those are read just
+   * before.
+   */
   readonly orders: readonly (AssignmentOrder & { readonly lessRemoved?: true })[]
 }
 
@@ -34,7 +37,7 @@ interface PreviewedElection {
   readonly to: string
   readonly batch: number
   readonly timeoutMs: number
-  /** 1 unclean, 2 designated (KIP-1275's draft). */
+  /** 1 is an unclean election, and 2 a designated one (KIP-1275's draft). */
   readonly electionType: 1 | 2
   readonly partitions: readonly (TopicPartition & { readonly designatedLeader: number | null })[]
 }

@@ -32,7 +32,7 @@ export function evidenceToJson(
     elr: state.elr,
     lastKnownElr: state.lastKnownElr,
     offlineReplicas: state.offlineReplicas,
-    // In assignment order, every member of the assignment.
+    // Every assigned replica, in the order of the assignment.
     replicas: evidence.replicas.map((replica) => replicaToJson(replica, ranked.get(replica.broker), evidence)),
     ...(evidence.elsewhere && { elsewhere: evidence.elsewhere }),
     ...(evidence.committedEarlier && { committedEarlier: evidence.committedEarlier }),
@@ -81,9 +81,9 @@ function logToJson(log: ReplicaLog | undefined) {
     logEndOffset: log?.logEndOffset ?? null,
     lastEpoch: log?.lastWrittenEpoch.kind === 'epoch' ? log.lastWrittenEpoch.epoch : null,
     epochs: log?.epochs.map(({ epoch, startOffset }) => [epoch, startOffset] as const) ?? null,
-    // `partial`: the oldest records have no known epoch.
+    // `partial` means that the oldest records have no known epoch.
     epochCoverage: log?.epochCoverage ?? null,
-    // Where the broker's own epoch history starts, if records lie below it. Null: at an unknown offset.
+    // Where the broker's own epoch history starts, if records lie below it. Null if that offset is unknown.
     ...(log?.historyStart !== undefined && { historyStart: log.historyStart }),
     highWatermark: log?.highWatermark ?? null,
     sizeBytes: log?.sizeBytes ?? null,

@@ -10,23 +10,23 @@ const DOCUMENT_FIELDS: ReadonlySet<string> = new Set(['partitions'])
 const ENTRY_FIELDS: ReadonlySet<string> = new Set(['topic', 'partition', 'partitions', 'designatedLeader'])
 
 export interface NamedPartition extends TopicPartition {
-  /** Null: the file names none. */
+  /** Null if the file names no leader for the partition. */
   readonly designatedLeader: number | null
 }
 
 export interface PartitionFile {
-  /** In the file's order; no partition twice, at least one. */
+  /** In the file's order. The list is never empty, and has no duplicates. */
   readonly partitions: readonly NamedPartition[]
   /** The names of the unexpected fields, which were ignored. */
   readonly extraFields: readonly string[]
 }
 
 /**
- * Reads a list of partitions in any of the forms that operators have at hand: KIP-1275's (`"partitions": [0, 3]` in each
- * entry), kafka-leader-election's (`"partition": 0`), kafka-reassign-partitions', and KIP-1275's output with
- * `designatedLeader`. Everything that is malformed is an InputFileError that names the place; nothing is guessed.
+ * Reads a list of partitions in any of the forms that operators have at hand: KIP-1275's (`"partitions": [0, 3]` in
+ * each entry), kafka-leader-election's (`"partition": 0`), kafka-reassign-partitions', and KIP-1275's output with
+ * `designatedLeader`. Malformed input is never guessed at: it throws an InputFileError that names the place.
  *
- * @param unquotedNames as in KIP-1275's own example: `topic: "foo"`
+ * @param unquotedNames accepts keys without quotes, as in KIP-1275's own example: `topic: "foo"`
  */
 export function parsePartitionFile(bytes: Uint8Array, file: string, unquotedNames = false): PartitionFile {
   return partitionsOf(readStrictJson(bytes, file, { unquotedNames, listsPartitions: true }))

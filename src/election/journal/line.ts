@@ -18,7 +18,7 @@ export interface JournalLine {
   readonly entry: JournalEntry
 }
 
-/** One line with its newline at the end. JSON escapes every control character, so that it is one line whatever a topic is called. */
+/** Encodes one line, with its newline. JSON escapes every control character, so no topic name can break the line. */
 export function encodeLine(line: JournalLine): Uint8Array {
   return checkedLine(line)
 }
@@ -29,7 +29,7 @@ export function checkedLine(value: object): Uint8Array {
   return new TextEncoder().encode(`{"crc":"${checksum(new TextEncoder().encode(checked))}",${checked}\n`)
 }
 
-/** The text of a line that checkedLine made, without its newline; null: it was cut off, or changed. */
+/** The text of a line that `checkedLine` made, given without its newline. Null if it was cut off or changed. */
 export function intactText(bytes: Uint8Array): string | null {
   const text = new TextDecoder().decode(bytes)
   const crc = PREFIX.exec(text)?.[1]

@@ -22,7 +22,7 @@ export function lossListOf(losses: readonly RecordedLoss[]): readonly RecordedLo
   return sorted.length > 0 && sorted.every(isOfLog) ? lists.of(sorted) : orNone(sorted)
 }
 
-/** Why the loss in this broker's log is unknown. Undefined: it is known. */
+/** Why the loss in this broker's log is unknown. Undefined if the loss is known. */
 export function causeOn({ unknownLosses }: WithLosses, broker: number): UnknownLossCause | undefined {
   return unknownLosses.find((loss): loss is UnknownLoss => loss.broker === broker)?.cause
 }
@@ -67,7 +67,7 @@ export function lossesLeftBy(
 export interface UnknownLossKeys {
   /** Brokers that may have held more than is known. */
   readonly unknownOn: readonly number[]
-  /** Of those, the brokers that lost their disk. Absent: none. */
+  /** The members of `unknownOn` that lost their disk. Absent if none did. */
   readonly lostOn?: readonly number[]
 }
 

@@ -35,15 +35,17 @@ import {
   type TimelineEntry,
 } from '../state/record.js'
 
-/** A broker that stops within this time after a step asked for it was stopped for that step. ms */
+/** A broker that stops within this time after a step asked for its stop is taken to have been stopped for that step. */
 const ASKED_FOR_MS = 3_600_000
 
-/** A broker that has led unseen has raised the epoch twice. A controller failover under ZooKeeper raises it once. */
+/**
+ * A broker that led between two readings has raised the epoch twice. A ZooKeeper controller failover raises it once.
+ */
 export const EPOCHS_OF_A_LEADERSHIP = 2
 
 const EMPTY_LOG_ALARMS: ReadonlySet<AlarmCode> = new Set(['emptyLogMayLead', 'emptyLogLeads', 'allLogsEmpty'])
 
-/** Brings what the record says about brokers and directories up to date with a view. */
+/** Updates the brokers, log directories and declarations in the incident state from a reading. */
 export function observeBrokers({ remembered, progress }: Incident, reading: Reading, at: Date): Incident {
   const { snapshot } = reading
   const states = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
@@ -152,12 +154,12 @@ function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {
 }
 
 /**
- * The offline partitions that the broker led last; null while the metadata does not show them.
+ * The offline partitions that the broker led last, or null while the metadata does not show them.
  *
- * The metadata has a killed broker as their leader until it is fenced. If its list counted as empty before that, the
- * partitions that then go offline would pass for a sign of a run. Example: broker 3 dies with the quorum, and is declared
- * gone. The rebuilt quorum lists it as unreachable for one more session, and only then takes its partitions offline. An
- * only node is not fenced until its own next start.
+ * The metadata lists a killed broker as their leader until it is fenced. If the list counted as empty before that, the
+ * partitions that then go offline would be mistaken for a sign that the broker has run. Example: broker 3 dies with the
+ * quorum, and is declared gone. The rebuilt quorum lists it as unreachable for one more session, and only then takes
+ * its partitions offline. The node of a single-node cluster is not fenced until its own next start.
  */
 export function ledLastBy(broker: number, { snapshot, isLive }: Reading): Declaration['lastLed'] {
   const isStillUnfenced =
@@ -324,7 +326,7 @@ function brokersStillAssigningReplicas(
     .filter((id) => partitions.some(({ offlineReplicas }) => offlineReplicas.includes(id)))
 }
 
-/** What a snapshot has changed in the record. */
+/** The failed directories, declarations and unseen runs, as updated by the current reading. */
 interface Observed {
   readonly failedDirs: readonly FailedDir[]
   readonly declarations: readonly Declaration[]
@@ -332,7 +334,7 @@ interface Observed {
   readonly ranUnseen: readonly number[]
 }
 
-/** Whether no partition lacks a leader beside other replicas, no directory has failed, and no alarm is raised. */
+/** Whether no replicated partition is offline, no directory has failed, and no alarm is raised. */
 function isCalm({ snapshot, alarms, isLive }: Reading, failedDirs: readonly FailedDir[]): boolean {
   const isContested = ({ leader, replicas }: PartitionState): boolean => leader === null && replicas.length > 1
   return isLive && alarms.length + failedDirs.length === 0 && !snapshot.partitions.some(isContested)
@@ -353,8 +355,8 @@ export function isUneventful({ remembered, progress }: Incident, reading: Readin
 }
 
 /**
- * Marks the brokers that may have lost records that no one saw. A broker that leaves and returns while all is calm, and that
- * the operator says nothing about, is not among them: every rolling restart looks like that.
+ * Marks the brokers that may have lost records unseen. A broker is not marked if it leaves and returns while the
+ * cluster is calm and nothing is declared about it, because every rolling restart looks like that.
  */
 function unreadBrokerRule(
   progress: Progress,
@@ -403,7 +405,10 @@ function unreadBrokerRule(
   }
 }
 
-/** Each of its partitions is offline, has no other replica, or has had no leader but this broker since it was. */
+/**
+ * Whether the broker cannot have truncated a log to follow another leader. Each of its partitions must be offline, have
+ * no other replica, or have had only this broker as its leader since it was offline.
+ */
 function hasFollowedNoOne(broker: number, snapshot: ClusterSnapshot, progress: Progress): boolean {
   const { partitions, brokers } = snapshot
   const isFirstUp = brokers.every(({ id, state }) => id === broker || state === 'down')

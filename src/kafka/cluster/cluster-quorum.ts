@@ -11,17 +11,17 @@ const QUORUM_FRESH_MS = 2_000
 const QUORUM_TIMEOUT_MS = 3_000
 /** If the first broker has not described the quorum within this time, other brokers are asked too. */
 export const ASK_OTHERS_AFTER_MS = 500
-/** A quorum that was lost at the last read is taken to be still lost after this time, in which the others are asked too. */
+/** If the quorum was lost at the last read, it is reported as still lost after this wait for the brokers' answers. */
 const STILL_LOST_MS = 2 * ASK_OTHERS_AFTER_MS
 
-/** Brokers that may know the quorum where the one at `link` does not. */
+/** Finds other brokers to ask for the quorum, in case the one at `link` does not know it. */
 type OthersToAsk = (link: BrokerLink) => Promise<readonly BrokerLink[]>
 
 interface CachedRead {
   read: Promise<QuorumRead>
-  /** The monotonic time in milliseconds at which it expires. */
+  /** When the cached read expires, on the clock of `performance.now()`. */
   until: number
-  /** Its result, once that is known to be no quorum. */
+  /** The result of the read, once that is known to be `noQuorum`. */
   lost?: QuorumRead
 }
 
@@ -34,7 +34,7 @@ export class ClusterQuorum {
 
   constructor(private readonly connections: Pick<BrokerConnections, 'apart' | 'bootstrap'>) {}
 
-  /** When a controller was last heard; null: never. */
+  /** When a controller was last heard, or null if never. */
   get heardAt(): Date | null {
     return this.#heardAt
   }

@@ -72,13 +72,15 @@ export interface Cluster {
     replicas: readonly (TopicPartition & { readonly broker: number })[],
     durationMs: number,
   ): Promise<TransactionsRead>
-  /** Reassignments in progress among these partitions, by partitionName, with what each adds and removes, as the controller reports them. */
+  /** The reassignments in progress among these partitions, as the controller reports them. Keyed by `partitionName`. */
   pendingMoves(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, PendingMove>>
   /** Asks every broker for its API versions and features. */
   capabilities(): Promise<Capabilities>
-  /** What this user may do on the cluster and on these topics (KIP-430). Writes nothing, tries nothing out. */
+  /** Asks what this user may do on the cluster and on these topics (KIP-430), without attempting any write. */
   permissions(topics: readonly string[]): Promise<Permissions>
-  /** The log directories of one broker, with which replicas lie in each: a cheap part of a snapshot. @throws TransportError */
+  /**
+   * Reads one broker's log directories with their replicas, which is cheaper than a snapshot. @throws TransportError
+   */
   directories(broker: number): Promise<LogDirsRead>
   /** log.dirs, metadata.log.dir and process.roles of one broker, as that broker reports them. Never fails. */
   brokerConfig(broker: number): Promise<BrokerConfigRead>
@@ -88,7 +90,7 @@ export interface Cluster {
   throttles(brokers: readonly number[], topics: readonly string[]): Promise<ThrottlesRead>
   /** IncrementalAlterConfigs of replication throttles, in the given order. @throws RequestFailedError */
   alterThrottles(changes: readonly ThrottleChange[], timeoutMs: number): Promise<void>
-  /** The configuration of these topics, healthy ones too; those that could not be read are missing. @throws TransportError */
+  /** Reads these topics' settings. A topic that could not be read is missing from the result. @throws TransportError */
   topicConfigs(topics: readonly string[]): Promise<ReadonlyMap<string, TopicConfig>>
   /** Each topic's own unclean.leader.election.enable. Every topic is in the result. @throws TransportError */
   uncleanOverrides(topics: readonly string[]): Promise<ReadonlyMap<string, OverrideRead>>
@@ -121,7 +123,7 @@ export interface SnapshotOptions {
    * With `logDirs`, lists the replicas of each directory, not just their count. Each takes about 100 bytes of memory.
    */
   readonly placements?: boolean
-  /** With logDirs: keep `offlinePlacements`, for logs that are read right afterwards. */
+  /** With `logDirs`, keeps `offlinePlacements`, for reading the logs right afterwards. */
   readonly offlinePlacements?: boolean
   /** Reads the ELR of unhealthy topics (DescribeTopicPartitions), if the brokers support it. */
   readonly elr: boolean
@@ -138,7 +140,7 @@ export interface ReplicaLogOptions {
   readonly durationMs: number
   /** Reads the whole leader epoch history, not just the last epochs. Computing a loss needs it. */
   readonly history: boolean
-  /** Log directory and size of each replica, too (DescribeLogDirs). Default: with the history. */
+  /** Also reads each replica's log directory and size (DescribeLogDirs). It defaults to `history`. */
   readonly placements?: boolean
   /** The log directories from the partitions' snapshot, which then need not be requested again. */
   readonly offlinePlacements?: ClusterSnapshot['offlinePlacements']
@@ -153,7 +155,7 @@ export interface ReplicaLogOptions {
 /** Counts of brokers. Those that are known to be down are neither asked nor counted. */
 export interface LogReadProgress {
   readonly answered: number
-  /** Timed out, refused, or lost. */
+  /** The brokers that timed out, refused the connection, or lost it. */
   readonly failed: number
   readonly asked: number
 }
@@ -166,7 +168,7 @@ export type LastRecordTime =
 
 export interface PartitionsRead {
   readonly found: readonly PartitionState[]
-  /** Named partitions that the cluster does not have, or does not show us. */
+  /** The named partitions that the cluster does not have, or does not show to this user. */
   readonly missing: readonly (TopicPartition & {
     readonly code: 'unknownTopic' | 'unknownPartition' | 'permission' | 'error'
     readonly text: string
@@ -195,7 +197,7 @@ export interface PendingMove {
   readonly removing: readonly number[]
 }
 
-/** A topic's own value of a setting (null: it has none), or Kafka's name of the error that it was answered with. */
+/** A topic's override of a setting, which is null if it has none, or the name of the error that Kafka answered with. */
 export type OverrideRead = { readonly value: boolean | null } | { readonly error: string }
 
 export type TopicAnswer = Omit<PartitionAnswer, 'partition'>
@@ -212,21 +214,21 @@ export interface PreferredElection {
 
 /** Which broker a writing request goes to. */
 export interface WritingTarget {
-  /** Null: the bootstrap connection, whose broker is not known. */
+  /** Null for the bootstrap connection, whose broker is unknown. */
   readonly broker: number | null
   /** `host:port` of the connection. */
   readonly address: string
   /** True in KRaft mode, where the broker forwards the request. In ZooKeeper mode it is the controller itself. */
   readonly forwards: boolean
-  /** Versions that would be used. */
+  /** The API versions that would be used. */
   readonly alterVersion: number
   readonly electVersion: number
 }
 
-/** What the cluster answered for one partition; code 0 is no proof that anything was done (measured). */
+/** The cluster's answer for one partition. Measurements show that code 0 does not prove that anything was done. */
 export interface PartitionAnswer extends TopicPartition {
   readonly code: number
-  /** Kafka's name of the code, ELECTION_NOT_NEEDED for 84. */
+  /** Kafka's name of the code, such as ELECTION_NOT_NEEDED for 84. */
   readonly name: string
   readonly message: string | null
   readonly retriable: boolean
@@ -259,12 +261,12 @@ export class RequestFailedError extends Error {
 
 export interface BrokerCapabilities {
   readonly id: number
-  /** ElectLeaders 3 is advertised. */
+  /** Whether the broker advertises ElectLeaders version 3. */
   readonly designatedElection: boolean
-  /** It answered GetReplicaLogInfo about a known partition. */
+  /** Whether the broker has answered GetReplicaLogInfo for a known partition. */
   readonly replicaLogInfo: boolean
   readonly replicaLogInfoState: ReplicaLogInfoState
-  /** Api name to version range. */
+  /** The supported versions of each API, keyed by its name. */
   readonly apis: ReadonlyMap<string, readonly [min: number, max: number]>
 }
 
@@ -272,7 +274,7 @@ export interface Capabilities {
   /** Derived from the APIs that the brokers advertise. It is `unknown` if they prove neither mode. */
   readonly mode: 'kraft' | 'zookeeper' | 'unknown'
   readonly brokers: readonly BrokerCapabilities[]
-  /** The key that GetReplicaLogInfo was configured with; null: none, it is not used. */
+  /** The API key that was configured for GetReplicaLogInfo. Null if there is none, so that the request is not used. */
   readonly replicaLogInfoApiKey: number | null
   /**
    * `designated` if every reachable broker supports it and has answered GetReplicaLogInfo, and `reorder` on stock
@@ -281,7 +283,7 @@ export interface Capabilities {
   readonly method: 'designated' | 'reorder' | null
   /** Whether this user has ALTER and DESCRIBE on the cluster, which an election needs. Null if it is not reported. */
   readonly mayElect: boolean | null
-  /** The finalized feature eligible.leader.replicas.version is above 0. */
+  /** Whether the finalized feature eligible.leader.replicas.version is above 0. */
   readonly elr: boolean
 }
 

@@ -123,7 +123,7 @@ export class EpochSearch {
     this.#phase = logStartOffset === logEndOffset || leaderEpoch < 0 ? 'done' : 'find last'
   }
 
-  /** The E to ask next; null: nothing more to ask. */
+  /** The epoch E to send in the next fetch, or null if the search is over. */
   probe(): number | null {
     return this.#phase === 'done' || this.#phase === 'moved' ? null : this.#probe
   }
@@ -284,7 +284,7 @@ export class EpochSearch {
     this.#oldestStart = lowest.endOffset
   }
 
-  /** Index in #ends of the newest epoch that is certain to hold records; null: not known yet. */
+  /** The index in `#ends` of the newest epoch that is certain to hold records. Null if that is not known yet. */
   #lastWrittenIndex(): number | null {
     for (let i = 0; i < this.#ends.length; i++) {
       const older = this.#ends[i + 1]

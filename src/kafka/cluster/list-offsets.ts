@@ -9,7 +9,7 @@ import { groupByTopic } from './snapshot.js'
 const VERSION = 7
 const VERSION_WITH_LOCAL_START = 8
 
-/** One partition of an answer to ListOffsets, as it came. */
+/** One partition of a ListOffsets response, with its values as they were on the wire. */
 export interface ListedOffset {
   readonly partition: TopicPartition
   readonly errorCode: number
@@ -21,8 +21,9 @@ export interface ListedOffset {
 }
 
 /**
- * Asks one broker for the start or the end of its logs (EARLIEST_TIMESTAMP, LATEST_TIMESTAMP), of followers too; at most 2,000 in one request.
- * `onAnswer` is called for each partition that was answered. With CONSUMER_REPLICA_ID, a broker refuses those that it does not lead.
+ * Asks one broker for the start or the end of its logs (EARLIEST_TIMESTAMP, LATEST_TIMESTAMP), with at most 2,000
+ * partitions in one request. `onAnswer` is called for each partition that was answered. By default, followers answer
+ * too. With CONSUMER_REPLICA_ID, a broker refuses the partitions that it does not lead.
  * @throws TransportError
  */
 export async function listOffsets(

@@ -18,7 +18,9 @@ export type QuorumRead =
   /** ZooKeeper mode. */
   | { readonly kind: 'notOffered' }
 
-/** A broker fetches metadata all the time (a no-op record every 500 ms): one that did not for so long has a stale view. ms */
+/**
+ * Brokers fetch metadata all the time, with a no-op record every 500 ms. One that lags by this long has a stale view.
+ */
 const STALE_AFTER_MS = 3_000
 
 /** @throws TransportError */
@@ -74,8 +76,8 @@ export async function readQuorum(link: BrokerLink, timeoutMs: number): Promise<Q
 }
 
 /**
- * One entry for each id: a broker whose metadata directory was formatted again is listed with the old directory's id as well, for some
- * minutes (measured on 4.4.0). Its newest entry is the one that fetches.
+ * Keeps the entry with the highest offset for each id, which is the one that still fetches. A broker whose metadata
+ * directory was formatted again is also listed with its old directory id for some minutes (measured on 4.4.0).
  */
 function newestOfEach<Entry extends { readonly replicaId: number; readonly logEndOffset: bigint }>(
   entries: readonly Entry[],

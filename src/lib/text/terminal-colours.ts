@@ -1,13 +1,15 @@
-/** SGR parameters that set, SGR parameter that takes back (ECMA-48; 38;5;N and 48;5;N: colour N of 256). */
+/** The SGR parameters (ECMA-48) that set a style, and the one that resets it. 38;5;N and 48;5;N set colour N of 256. */
 export type Sgr = readonly [set: string, reset: number]
 
 /**
- * Numbers of xterm's 256 colours. `paper` null: the terminal's own background. The first sixteen are not used: schemes choose them freely, and none of them can be read
- * on white and on black in xterm, PuTTY, GNOME, macOS and Solarized alike (yellow on white: 1.7). Of the others, which no scheme changes, seven have a contrast of 4.5 on both;
- * what must have another hue brings its own background.
+ * The colours, as numbers of xterm's 256-colour palette. A null `paper` keeps the terminal's own background.
  *
- * For a terminal with 16 colours, tmux makes red of each colour that has more red than green and blue, such as amber, and
- * does not let the program know. So only danger has such a colour, although yellow then has a contrast of only 3.8 on white.
+ * The first sixteen are not used. Colour schemes redefine them, and none is readable on both white and black in all of
+ * xterm, PuTTY, GNOME, macOS and Solarized (yellow on white has a contrast of 1.7). No scheme changes the others, and
+ * seven of them have a contrast of 4.5 on both. Any other hue needs its own background.
+ *
+ * For a terminal with 16 colours, tmux silently shows as red any colour with more red than green and blue, such as
+ * amber. So only danger has such a colour, although yellow then has a contrast of only 3.8 on white.
  */
 export const COLOURS = {
   red: { text: 131, paper: null },
@@ -33,9 +35,11 @@ export function colourSequences(name: Colour): readonly Sgr[] {
 }
 
 /**
- * Whether text on a terminal may be coloured: FORCE_COLOR (`0` and `false` forbid, everything else wants) stands above NO_COLOR
- * (https://no-color.org: set and not empty), that above TERM, which has to name a terminal with 256 colours: others (Linux console, vt220)
- * have attributes alone, since none of their sixteen colours can be read on every background.
+ * Whether text on a terminal may be coloured. The first of these that applies decides:
+ * - FORCE_COLOR: `0` and `false` forbid colour, and any other value forces it.
+ * - NO_COLOR: any value that is not empty forbids colour (https://no-color.org).
+ * - TERM or COLORTERM must show 256 colours. Other terminals, such as the Linux console, get only attributes, since
+ *   none of their sixteen colours is readable on every background.
  */
 export function wantsColour(env: Readonly<Record<string, string | undefined>>): boolean {
   const forced = env.FORCE_COLOR
@@ -44,7 +48,10 @@ export function wantsColour(env: Readonly<Record<string, string | undefined>>): 
   return known && (env.NO_COLOR ?? '') === ''
 }
 
-/** By the name. `xterm`, `screen` and `tmux` alone count: whatever calls itself so today has 256 colours, or brings them down to what it has. */
+/**
+ * Judges by the name in TERM. A plain `xterm`, `screen` or `tmux` counts, because today such a terminal has 256
+ * colours, or maps them to those that it has.
+ */
 function has256Colours(term: string): boolean {
   return (
     /256color|direct/.test(term) ||

@@ -25,7 +25,7 @@ import { nodePlaceOf } from './node-place.js'
 export interface HostCheck {
   readonly broker: number
   readonly name: 'shell' | 'settings' | 'directories' | 'lock' | 'log' | 'start' | 'stop'
-  /** Null: it is not set, or cannot be tested now. */
+  /** Null if the thing to check is not configured, or cannot be tested now. */
   readonly works: boolean | null
   readonly detail: string
   /** As in `CheckedNode`. */
@@ -35,7 +35,10 @@ export interface HostCheck {
 type Result = readonly [works: HostCheck['works'], detail: string]
 
 interface CheckedNode extends Pick<Broker, 'id' | 'state'> {
-  /** A controller that only the quorum names. The prefix may be meant for brokers alone, so the check passes without it. */
+  /**
+   * Set for a controller that only the quorum names. The host prefix may be meant for brokers alone, so the check
+   * passes without this node.
+   */
   readonly optional?: true
 }
 

@@ -70,11 +70,11 @@ const SHARED: readonly Api[] = [
   unregisterBroker,
 ]
 
-/** What a personality's brokers serve and advertise. */
+/** The APIs that the brokers of one `Personality` serve and advertise. */
 export interface ApiTable {
   readonly served: ReadonlyMap<number, Api>
   readonly advertised: readonly AdvertisedVersion[]
-  /** Names of what is advertised but not served. */
+  /** The names of the APIs that are advertised but not served. */
   readonly unserved: ReadonlyMap<number, string>
 }
 
@@ -89,7 +89,7 @@ function tableOf(apis: readonly Api[], unserved: ReadonlyMap<number, string>): A
 
 const STOCK: readonly Api[] = [...SHARED, { ...electLeaders, versions: [0, FIRST_KIP_1275_VERSION - 1] }]
 
-/** What 3.9 has in ZooKeeper mode: no quorum, no ELR, no fenced brokers, no share groups. */
+/** The APIs of Kafka 3.9 in ZooKeeper mode, which has no quorum, ELR, fenced brokers or share groups. */
 function inZookeeperMode(apis: readonly Api[]): Api[] {
   const newest = new Map([
     [metadata, 12],
@@ -113,7 +113,7 @@ const TABLES: Readonly<Record<Personality, ApiTable>> = {
   ),
 }
 
-/** What a controller's listener serves. */
+/** The APIs that a controller's listener serves. */
 export const CONTROLLER_APIS: ApiTable = tableOf(
   [
     apiVersions(() => CONTROLLER_APIS.advertised),
@@ -131,7 +131,7 @@ export function apisOf(personality: Personality): ApiTable {
   return TABLES[personality]
 }
 
-/** The key at which these brokers serve GetReplicaLogInfo; null: they do not. */
+/** The API key at which these brokers serve GetReplicaLogInfo, or null if they do not serve it. */
 export function replicaLogInfoKey(personality: Personality): number | null {
   const { served } = apisOf(personality)
   return [...served].find(([, { rpc }]) => rpc.name === getReplicaLogInfo.rpc.name)?.[0] ?? null

@@ -27,7 +27,7 @@ const codecOf = memoize((type: RecordType) =>
 )
 
 /**
- * Decodes a record's value. Null: its type is one of SKIPPED_RECORDS, in whatever version.
+ * Decodes a record's value. Returns null for a type in SKIPPED_RECORDS, whatever its version.
  * @throws UnknownRecordError, MalformedMessageError
  */
 export function decodeMetadataRecord(value: Buffer): MetadataRecord | null {
@@ -69,7 +69,7 @@ interface ControlRecord {
   readonly value: Buffer | null
 }
 
-/** When the last record in a snapshot was written, ms since 1970. Null: this control record is not its header. */
+/** The time of a snapshot's last record, in ms since 1970. Null if this control record is not a snapshot header. */
 export function snapshotTime({ key, value }: ControlRecord): number | null {
   if (key === null || value === null || key.length < 4 || value.length < 10) return null
   return key.readInt16BE(2) === SNAPSHOT_HEADER ? Number(value.readBigInt64BE(2)) : null
