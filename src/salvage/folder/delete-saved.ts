@@ -1,9 +1,12 @@
-import { rmSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { eachInSlices, sharedSlices } from '../../lib/slices.js'
+import { chunks } from '../../lib/groups.js'
 import type { SalvageManifest } from '../manifest.js'
 import { writeManifest } from '../manifest-file.js'
+
+/** Each removal can wait for the disk, and a salvage can have thousands of folders. */
+const REMOVED_AT_ONCE = 64
 
 /**
  * Deletes what a salvage holds of these partitions, and its folder if nothing else is saved there. The caller has
@@ -19,7 +22,7 @@ export async function deleteSaved(
   const stays = (entry: TopicPartition): boolean => !names.has(partitionName(entry))
   const [files, missing] = [manifest.files.filter(stays), manifest.missing.filter(stays)]
   await writeManifest(folder, { ...manifest, files, missing })
-  // Removing a small folder through the thread pool takes a dozen of its turns, and there can be thousands.
-  const paths = [...names].map((name) => join(folder, name)).concat(files.length === 0 ? folder : [])
-  await eachInSlices(paths, sharedSlices, 1, (path) => rmSync(path, { recursive: true, force: true }))
+  const remove = (path: string): Promise<void> => rm(path, { recursive: true, force: true })
+  for (const some of chunks([...names], REMOVED_AT_ONCE)) await Promise.all(some.map((name) => remove(join(folder, name))))
+  if (files.length === 0) await remove(folder)
 }
