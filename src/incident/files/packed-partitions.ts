@@ -9,17 +9,27 @@ export const MAX_PLAIN_PARTITIONS = 10_000
 /** A damaged string must not fill the memory. */
 const MAX_UNPACKED_BYTES = 256 * 1024 * 1024
 
-/** The last list that began with each partition. Most writes change few partitions, and a step's beginning changes none. */
-const lastPacked = new WeakMap<object, { readonly partitions: readonly object[]; readonly text: string }>()
+type Encoding = (partitions: readonly object[]) => string
 
-export function packed(partitions: readonly object[]): string {
-  const [first = partitions] = partitions
-  const last = lastPacked.get(first)
-  if (last !== undefined && sameList(last.partitions, partitions)) return last.text
-  const text = deflateSync(JSON.stringify(partitions), { level: constants.Z_BEST_SPEED }).toString('base64')
-  lastPacked.set(first, { partitions, text })
-  return text
+/** Keeps the text of the last list that began with each partition. Most writes change few partitions, and a step's beginning changes none. */
+function reusingTexts(encode: Encoding): Encoding {
+  const lists = new WeakMap<object, { readonly partitions: readonly object[]; readonly text: string }>()
+  return (partitions) => {
+    const [first = partitions] = partitions
+    const last = lists.get(first)
+    if (last !== undefined && sameList(last.partitions, partitions)) return last.text
+    const text = encode(partitions)
+    lists.set(first, { partitions, text })
+    return text
+  }
 }
+
+/** The partitions as a JSON list. */
+export const plain: Encoding = reusingTexts((partitions) => JSON.stringify(partitions))
+
+export const packed: Encoding = reusingTexts((partitions) =>
+  deflateSync(JSON.stringify(partitions), { level: constants.Z_BEST_SPEED }).toString('base64'),
+)
 
 /** A parsed list, with each packed string replaced by its partitions. Null if it is no list, or a string is damaged. */
 export function unpacked(list: unknown): unknown[] | null {

@@ -23,7 +23,7 @@ import {
 import { SERVICE_STATES, type ServiceHistory } from '../state/service-history.js'
 import { startFaultSchema } from '../state/start-faults.js'
 import { type NodeLists, withNodeLists, withNodeRecords } from './node-lists.js'
-import { MAX_PLAIN_PARTITIONS, packed, unpacked } from './packed-partitions.js'
+import { MAX_PLAIN_PARTITIONS, packed, plain, unpacked } from './packed-partitions.js'
 import { check, date, type Fields, flag, ids, topicPartition, watched, watchedOf } from './stored-partition.js'
 
 /** From format 2 on, partitions may be packed. From format 3 on, a partition has `unknownLosses` without `unknownOn` and `lostOn`. */
@@ -226,7 +226,7 @@ export function* progressLines(
   yield head.slice(0, -LAST_LINE.length)
   let separator = '\n'
   for (const some of chunks(partitions, PARTITIONS_IN_A_LINE)) {
-    yield separator + JSON.stringify(isPacked ? [packed(some)] : some).slice(1, -1)
+    yield separator + (isPacked ? JSON.stringify(packed(some)) : plain(some).slice(1, -1))
     separator = ',\n'
   }
   yield `\n${LAST_LINE}\n`
