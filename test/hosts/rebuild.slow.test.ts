@@ -390,6 +390,37 @@ test("with every broker down, a broker's copy that is ahead of the named control
   })
 })
 
+test.each([
+  ['down', [101]],
+  ['down', [101, 102, 103]],
+  ['up', [101]],
+])('with the brokers %s and the hosts of controllers %j lost, the steps lead to a rebuild', async (state, voters) => {
+  const { simulator, dirOf, writeSettings, append, onHosts } = await dedicatedNodes({
+    brokers: [{ id: 1, logDirs: ['/a'], ...(state === 'down' && { state, stopped: 'kill' }) }],
+    quorum: { voters, leader: -1, requestTimeoutMs: 50 },
+  })
+  writeSettings(1, 'process.roles=broker')
+  await simulator.writeDisk(1, '/a', dirOf(1))
+  await simulator.writeMetadataLog(dirOf(1))
+  await append(1, (offset) => votersBatch(offset, voters))
+  const next = async () => {
+    const { steps } = JSON.parse((await onHosts('recover', '--yes', '--json')).stdout)
+    return steps.find(({ state }: { state: string }) => state === 'ready')
+  }
+  const status = unwrapped((await onHosts('status')).stdout)
+  expect(status).toContain('If the controllers run, name them with --bootstrap-controller')
+  if (state === 'down') expect(status).toContain('This state comes from the metadata log of node 1.')
+  for (const id of voters) {
+    expect(await next()).toMatchObject({ kind: 'declare', broker: id })
+    await onHosts('declare', '--broker', String(id), '--disks', 'gone')
+  }
+  expect((await next()).reason).toContain('Set up a controller in the place of each lost one')
+  writeSettings(101, 'process.roles=controller', 'listeners=CONTROLLER://ctl-1:9093')
+  mkdirSync(dirOf(101))
+  await onHosts('declare', '--broker', '101', '--disks', 'emptied')
+  expect(await next()).toMatchObject({ kind: 'rebuildQuorum', broker: 101 })
+})
+
 test('beside a working quorum, a controller whose host is lost is asked about, and not started', async () => {
   const { simulator, folder, run } = await played({
     clusterId: 'SIMULATED-controllers',

@@ -74,13 +74,12 @@ export function readOnDisks({
       ],
     }
   const voters = nodes.filter(({ isVoter }) => isVoter)
-  const unread = voters.filter(({ process }) => process === null)
-  const name = 'if the controllers run, name them with --bootstrap-controller'
-  if (unread.length === voters.length && nodes.every(({ controller }) => controller === undefined))
-    return `the host of controller ${unread[0]?.id} cannot be read (${unread[0]?.problem}); ${name}`
   const hasMajority = hasMajorityRunning(nodes)
-  if (image === null && hasMajority && nodes.length > 1) return `the metadata log on the disks cannot be read; ${name}`
-  const text = `the controller quorum is down: ${voters.filter(isRunning).length} of its ${voters.length} voters run`
+  if (image === null && hasMajority && nodes.length > 1)
+    return 'the metadata log on the disks cannot be read; if the controllers run, name them with --bootstrap-controller'
+  const text = hasUnreadControllers(nodes)
+    ? `no controller quorum answers, and the host of ${brokerList(unreadAmong(voters), 'controller')} cannot be read`
+    : `the controller quorum is down: ${voters.filter(isRunning).length} of its ${voters.length} voters run`
   // A single node forms its own quorum when it starts.
   const problems: ReadProblem[] = hasMajority || nodes.length === 1 ? [] : [{ code: 'noQuorum', broker: null, text }]
   const votes = voters.map(({ id, log, process }) => ({
@@ -141,11 +140,15 @@ function withEachBroker(image: MetadataImage, nodes: readonly NodeOnHost[]): Met
   return { ...image, brokers }
 }
 
-/** Whether most voters are dedicated controllers whose hosts cannot be read, so that they may well run. */
+/** Whether the quorum may run unseen: the hosts of all voters cannot be read, or those of most dedicated controllers. */
 export function hasUnreadControllers(nodes: readonly NodeOnHost[]): boolean {
   const voters = nodes.filter(({ isVoter }) => isVoter)
-  const unread = voters.filter(({ process }) => process === null)
-  return unread.length >= majorityOf(nodes) && voters.every(({ isBroker }) => !isBroker)
+  const needed = voters.some(({ isBroker }) => isBroker) ? voters.length : majorityOf(nodes)
+  return unreadAmong(voters).length >= needed
+}
+
+function unreadAmong(nodes: readonly NodeOnHost[]): number[] {
+  return nodes.flatMap(({ id, process }) => (process === null ? id : []))
 }
 
 /** The quorum as the disks show it, if a majority of the voters appends to the metadata log. Otherwise null. */
@@ -159,8 +162,8 @@ export async function workingQuorumOnDisks({ nodes, quorum, appendingVoters }: R
 export function fromDisksText(nodes: readonly NodeOnHost[]): string {
   const serving = nodes.flatMap(({ id, process }) => (process === 'serving' ? id : []))
   const cutOff = ` The port of ${brokerList(serving)} is open on its host, so check the addresses and the firewall, unless it hangs.`
-  const [voter, ...others] = nodes.filter(({ isVoter }) => isVoter)
-  const logs = others.length === 0 ? `the metadata log of node ${voter?.id}` : "the voters' metadata logs"
-  const source = voter === undefined ? "the brokers' hosts" : logs
+  const [copy, ...others] = nodes.filter(({ log }) => log !== null)
+  const logs = others.length === 0 ? `the metadata log of node ${copy?.id}` : "the nodes' metadata logs"
+  const source = copy === undefined ? "the nodes' hosts" : logs
   return `No broker answers. This state comes from ${source}.${serving.length === 0 ? '' : cutOff}`
 }
