@@ -6,8 +6,7 @@ import type { VoterEntry } from './voter-set.js'
 
 /**
  * The state of a cluster at one moment, as this program read it. All types here are immutable. Offsets and sizes are
- * numbers: an offset above 2^53-1 is reported as an error of its replica, and never rounded. An unknown value is null
- * or absent, never 0 or -1.
+ * numbers: an offset above 2^53-1 is reported as an error of its replica, and never rounded.
  */
 
 /**
