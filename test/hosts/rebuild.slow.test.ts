@@ -208,6 +208,14 @@ test('a static quorum is rebuilt on the one host that is reached, and the step o
   expect((await logOf(1)).end!.offset).toBe(end!.offset + 1)
 })
 
+test('--metadata-copy takes a comma list', async () => {
+  const { run, dirOf, settingsOf } = await blackout('static')
+  for (const node of [2, 3]) rmSync(settingsOf(node))
+  const stepsWith = async (...lists: string[]) =>
+    JSON.parse((await run('status', '--json', ...lists.flatMap((list) => ['--metadata-copy', list]))).stdout).steps
+  expect(await stepsWith(`${dirOf(2)},${dirOf(3)}`)).toEqual([...(await stepsWith(dirOf(2), dirOf(3)))])
+})
+
 test('no voter starts, and nothing is rebuilt, while a damaged copy goes beyond the best whole one', async () => {
   const { next, append, fileOf, metadataOf, logOf, disks } = await blackout('static')
   await append(1, 1)

@@ -1,5 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { partitionsText } from '../../assessment/steps/words.js'
+import { splitLocalLists } from '../../disks/log-dir/mounted-log-dir.js'
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import { surelyEmptiedLogsOfBroker } from '../../incident/detectors/seen-empty.js'
 import { recordDiskDeclaration } from '../../recovery/drive/declarations/declare.js'
@@ -19,10 +20,10 @@ export interface DeclareOptions extends ConnectionOptions, JsonOption {
   readonly oldDiskBack?: boolean
 }
 
-export const declareCommand: CommandHandler<DeclareOptions> = (context, options) => {
-  const { broker, disks, logDir: logDirs = [], oldDiskBack: isOldDiskBack = false } = options
+export const declareCommand: CommandHandler<DeclareOptions> = async (context, options) => {
+  const { broker, disks, logDir = [], oldDiskBack: isOldDiskBack = false } = options
   if (isOldDiskBack && disks !== 'intact') throw new CliError(EXIT.usage, '--old-disk-back goes with --disks intact')
-  const statement = { broker, disks, logDirs, isOldDiskBack }
+  const statement = { broker, disks, logDirs: await splitLocalLists(logDir), isOldDiskBack }
   return withSession(context, options, async (session) => {
     const { output } = context
     const { declarations: declared, text } = await recordDiskDeclaration(

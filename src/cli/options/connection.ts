@@ -87,7 +87,7 @@ export function withConnection(command: Command): Command {
   withHosts(command).addOption(
     option(
       '--metadata-copy <dir>',
-      'without a quorum, read this copy of the metadata directory of a node whose host cannot be reached; repeatable',
+      'without a quorum, read this copy of the metadata directory of a node whose host cannot be reached; repeatable, or a comma list',
     ).argParser(repeatable),
   )
   withNodeCommands(command).addOption(

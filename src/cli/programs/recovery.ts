@@ -149,7 +149,7 @@ export function guideCommands(program: Command, run: Run): void {
       .addOption(
         option(
           '--log-dir <path>',
-          'name the directory that failed or was emptied, or the path at which this machine has the disk; repeatable',
+          'name the directory that failed or was emptied, or the path at which this machine has the disk; repeatable, or a comma list',
         ).argParser(repeatable),
       )
       .addOption(

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { splitLocalLists } from '../../disks/log-dir/mounted-log-dir.js'
 import { Hosts } from '../../hosts/hosts.js'
 import type { Deployment } from '../../hosts/supervisors/deployment.js'
 import { openHosts } from '../../hosts/supervisors/open.js'
@@ -265,6 +266,7 @@ async function connect(
   local: Omit<Target, 'connect'>,
 ): Promise<Connected> {
   const verbose = options.verbose === true
+  const copies = await splitLocalLists(options.metadataCopy ?? [])
   const opening = [settings, settings.controllers].map(
     (one) => one?.tunnel && openTunnels(one.tunnel, one.bootstrapServers),
   )
@@ -283,7 +285,7 @@ async function connect(
         : {}),
     },
     local,
-    (options.metadataCopy ?? []).map((dir) => resolve(dir)),
+    copies.map((dir) => resolve(dir)),
   )
   const cluster = await interruption.whileReading(connecting)
   const wholeReadMs = WHOLE_READ_TIMEOUTS * settings.requestTimeoutMs

@@ -95,6 +95,12 @@ export async function pathsOf(disks: Disks, lists: readonly string[]): Promise<s
   return paths
 }
 
+/** Like `pathsOf`, but contacts no host: an entry that names one stays as it is. @throws InputFileError in one line */
+export async function splitLocalLists(lists: readonly string[]): Promise<string[]> {
+  const split = lists.map((list) => (parseHostPath(list) === null ? pathsOf(localDisks, [list]) : [list]))
+  return (await Promise.all(split)).flat()
+}
+
 /** A log directory that cannot be listed, with the system's code. */
 export interface UnusableDir {
   readonly path: string

@@ -196,11 +196,13 @@ function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot):
   const reported = (logDirs ?? [])
     .filter((dir) => dir.broker === broker && dir.state !== 'unknown')
     .map((dir) => dir.path)
-  if (reported.length > 0 ? reported.includes(spelled) : posix.isAbsolute(path)) return spelled
+  // Kafka splits log.dirs at each comma, so no directory of a broker has one.
+  const isPossible = posix.isAbsolute(path) && !path.includes(',')
+  if (reported.length > 0 ? reported.includes(spelled) : isPossible) return spelled
   const how =
     reported.length > 0
       ? `it has ${reported.join(', ')}; for one that was removed, leave the option out`
-      : 'give the absolute path from its log.dirs'
+      : 'give one absolute path from its log.dirs'
   throw new InputFileError(`--log-dir ${path}: is no log directory of broker ${broker}; ${how}`)
 }
 
