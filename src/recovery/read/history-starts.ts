@@ -31,7 +31,8 @@ export class HistoryStartReader {
     const disks = disksOnHosts(this.hosts, reading, progress)
     const logs = new Map(reading.logs)
     const byBroker = [...groupBy(hidden, ({ log }) => log.broker)].map(async ([broker, own]) => {
-      const starts = await this.#listings.of(broker, () => historyStartsOnHost(disks, own))
+      const question = own.map(({ name, log }) => [name, log.logDir, log.logStartOffset, log.logEndOffset]).join()
+      const starts = await this.#listings.of(broker, question, () => historyStartsOnHost(disks, own))
       for (const { name, log } of own) {
         const [historyStart = -1, evidence] = [starts?.get(name), logs.get(name)]
         if (evidence === undefined || historyStart <= log.logStartOffset || historyStart > log.logEndOffset) continue

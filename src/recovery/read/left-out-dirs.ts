@@ -80,7 +80,9 @@ export class LeftOutDirSearch {
     const found = searched.map(async ({ id, host }): Promise<[number, LeftOutLogDir[]]> => {
       const own = logs.filter(({ brokers }) => brokers.includes(id))
       const disks = own.length === 0 ? undefined : hosts?.disks(() => host, snapshot.clusterId)
-      const onHost = disks && (await this.#listings.of(id, () => dirsOnHost(disks, id, snapshot.clusterId, own)))
+      const question = `${search} ${own.map((log) => [partitionName(log), log.topicId, log.firstEpoch])}`
+      const onHost =
+        disks && (await this.#listings.of(id, question, () => dirsOnHost(disks, id, snapshot.clusterId, own)))
       const remembered = onHost?.length ? [] : missing.filter(({ broker }) => broker === id)
       const shrunk = await Promise.all(remembered.map((dir) => withShrunkLogs(cluster, dir, own)))
       if (onHost === null || shrunk.includes(null)) hasEveryAnswer = false

@@ -16,6 +16,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { HostListings } from './host-listings.js'
+import { sumOfLeaderEpochs } from './leader-epochs.js'
 
 /**
  * Finds the stray logs on the hosts of running brokers. When a KRaft broker starts, it renames each log that is not
@@ -31,11 +32,19 @@ export class StrayFolderReader {
     const { snapshot } = reading
     if (this.hosts.key === null || snapshot.quorum === null) return reading
     const offline = snapshot.partitions.filter(({ leader }) => leader === null)
-    const listings = brokersToSearch(snapshot, offline, declarations).map(async ({ id, host }) => {
+    const searched = brokersToSearch(snapshot, offline, declarations)
+    if (searched.length === 0) return reading
+    // Folders become strays when a broker starts, which changes the brokers' states or a leader epoch.
+    const question = JSON.stringify([
+      snapshot.brokers.map(({ id, host, state }) => [id, host, state]),
+      sumOfLeaderEpochs(snapshot.partitions),
+      offline.map(({ topic, partition, topicId }) => [topicId ?? topic, partition]),
+    ])
+    const listings = searched.map(async ({ id, host }) => {
       const disks = () => this.hosts.disks(() => host, snapshot.clusterId)
-      return [id, await this.#listings.of(id, () => readStrayFolders(disks(), id, offline))] as const
+      return [id, await this.#listings.of(id, question, () => readStrayFolders(disks(), id, offline))] as const
     })
-    return listings.length === 0 ? reading : { ...reading, strayFolders: new Map(await Promise.all(listings)) }
+    return { ...reading, strayFolders: new Map(await Promise.all(listings)) }
   }
 }
 
