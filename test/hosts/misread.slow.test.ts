@@ -437,3 +437,89 @@ describe('a directory that is declared lost leaves its broker unread, unless it 
     expect(host.recorded()).toMatchObject({ brokers: [{ state: 'up' }, { state: 'up' }], unreadBrokers: [] })
   })
 })
+
+describe('without host access, a lost directory held no log only if it is known to be none of log.dirs', () => {
+  /** Broker 1 is killed, after this machine has seen it run or not. Then the operator declares `lost` emptied. */
+  async function afterLossOf(lost: (metadataDir: string) => string, wasSeen: boolean) {
+    const roles = { leader: 1, isr: [1, 2] }
+    const brokers = [
+      { id: 1, logDirs: ['/a', '/b'] },
+      { id: 2, logDirs: ['/a'] },
+    ]
+    const night = await played({ ...outage({ roles, ends: [1_000, 1_000] }), brokers })
+    if (wasSeen) await night.run('log-dirs')
+    for (const id of [2, 1]) await night.simulator.apply({ brokerDown: id })
+    await night.simulator.apply({ brokerUp: 2 })
+    const host = { ...hostOf(night), a: join(night.folder, 'a'), b: join(night.folder, 'b') }
+    await night.simulator.writeDisk(1, '/a', host.a)
+    await night.simulator.writeDisk(1, '/b', host.b)
+    const metadataDir = addMetadataDir(host)
+    rmSync(join(metadataDir, '__cluster_metadata-0'), { recursive: true })
+    await night.run('status')
+    await night.run('declare', '--broker', '1', '--disks', 'emptied', '--log-dir', lost(metadataDir))
+    return host
+  }
+  const imported = async ({ night }: Host, ...options: string[]) => {
+    const file = join(night.folder, 'inspection.json')
+    await runInProcess(['kafka-recovery', 'inspect', ...options, '--output', file])
+    return night.run('incident', 'import', file)
+  }
+  const ROUTES = {
+    mounted: async ({ night, a, b }: Host) => {
+      await night.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', `${a},${b}`)
+      return night.run('recover', '--step', 'inspect-1', '--yes')
+    },
+    imported: (host: Host) => imported(host, '--log-dir', host.a, host.b),
+    'imported with the settings': (host: Host) => {
+      const settings = join(host.night.folder, 'server-1.properties')
+      return imported(host, '--broker', '1', '--host-prefix', 'env', '--server-properties', settings)
+    },
+  }
+  test.each<[keyof typeof ROUTES, string, boolean, number[]]>([
+    ['mounted', 'metadata', true, []],
+    ['mounted', 'metadata', false, [1]],
+    ['mounted', '/a', true, [1]],
+    ['imported', 'metadata', true, []],
+    ['imported', 'metadata', false, [1]],
+    ['imported', '/a', true, [1]],
+    ['imported with the settings', 'metadata', false, []],
+    ['imported with the settings', '/a', false, [1]],
+  ])('%s, %s lost, seen running: %s', async (route, lost, wasSeen, unread) => {
+    const host = await afterLossOf((dir) => (lost === 'metadata' ? dir : lost), wasSeen)
+    expect(textOf(await ROUTES[route](host))).toMatch(/Read 2 logs/)
+    expect(host.recorded().unreadBrokers).toEqual(unread)
+  })
+})
+
+describe('a comma list of directories means what it does in log.dirs', () => {
+  const declared = async ({ night }: Host, disks: string, list: string) => {
+    const { stdout } = await night.run('declare', '--broker', '1', '--disks', disks, '--log-dir', list, '--json')
+    return JSON.parse(stdout).declarations
+  }
+
+  test.each(['/a,/b', '/a/, /b,'])('declare takes "%s" as two lost directories', async (list) => {
+    expect(await declared(await onHost(outage()), 'emptied', list)).toMatchObject([{ logDir: '/a' }, { logDir: '/b' }])
+  })
+
+  test('declare takes each mount, also one with a comma in its name', async () => {
+    const host = await onHost(outage())
+    const b = `${host.b},copy`
+    cpSync(host.b, b, { recursive: true })
+    expect(await declared(host, 'readable', `${host.a},${b}`)).toMatchObject([{ mounts: [host.a, b] }])
+  })
+
+  test('a list is refused whole if it is empty, or if one entry is wrong', async () => {
+    const host = await onHost(outage())
+    const other = join(host.night.folder, 'other')
+    await host.night.simulator.writeDisk(2, '/a', other)
+    await expect(declared(host, 'emptied', ',')).rejects.toThrow('names no log directory')
+    await expect(declared(host, 'emptied', '/a,b')).rejects.toThrow('b: is no log directory of broker 1')
+    await expect(declared(host, 'readable', `${host.a},${other}`)).rejects.toThrow('belongs to broker 2')
+  })
+
+  test('repair, which takes one directory, refuses a list', async () => {
+    const { night } = await onHost(outage())
+    const ran = night.run('repair', '--broker', '1', '--log-dir', '/a,/b', '--method', 'replace')
+    await expect(ran).rejects.toThrow('is no log directory of broker 1')
+  })
+})

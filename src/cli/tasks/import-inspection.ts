@@ -15,9 +15,8 @@ import { type Session, type SessionRead, withSession } from './session.js'
 
 /** The ports for importing an inspection. They include this reading's cluster if a broker answers. */
 export function joinPortsOf({ ports }: Session, { connected }: SessionRead): InspectionImportPorts {
-  const { memory, progress } = ports
   const requestTimeoutMs = connected?.requestTimeoutMs ?? 0
-  return { memory, progress, cluster: connected?.cluster ?? null, clock: systemClock, requestTimeoutMs }
+  return { ...ports, cluster: connected?.cluster ?? null, clock: systemClock, requestTimeoutMs }
 }
 
 /** `incident import` of a file from `inspect`. */

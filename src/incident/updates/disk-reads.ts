@@ -101,13 +101,13 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
     },
   )
   const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
+  const hasLostData = isAnyLogDirDeclaredLost(incident, event)
   const remembered = {
     ...withLogsMarkedRead(incident, broker, whole),
     seenEmpty: seenEmptyAfter(incident, event),
-    ...declarationsAfter(incident, event),
+    ...(hasLostData && declarationsAfter(incident, event)),
   }
   const found = new Set(whole.map(partitionName))
-  const hasLostData = isAnyLogDirDeclaredLost(incident, event)
   const isAllRead =
     !isPartial &&
     // A damaged log still counts as read. The incident summary reports the unknown loss for that partition alone.

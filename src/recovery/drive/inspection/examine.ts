@@ -57,7 +57,8 @@ export interface DiskExamination extends Pick<StartDiagnosis, 'writable'> {
   readonly isComplete: boolean
 }
 
-export type DiskExaminationPorts = DiskReadingPorts & Pick<StepPortsWithOptionalCluster, 'cluster' | 'requestTimeoutMs'>
+export type DiskExaminationPorts = DiskReadingPorts &
+  Pick<StepPortsWithOptionalCluster, 'cluster' | 'requestTimeoutMs' | 'directories'>
 
 /** False only if the log was read and ends at offset 0. An unreadable log may have records. */
 export function mayHaveRecords({ offsets }: InspectedLog): boolean {

@@ -15,11 +15,12 @@ import type { Cluster } from '../../../kafka/cluster/cluster.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { rangesLackedBy, rangesOfReusedEpochs } from '../../../kafka/replication/log-ranges.js'
 import type { Clock } from '../../../lib/clock.js'
-import { parseHostPath } from '../../../lib/files/host-path.js'
+import { hostPath, parseHostPath, pathOnHost } from '../../../lib/files/host-path.js'
 import { RefusedError } from '../../../lib/refused.js'
 import { NONE } from '../../../lib/shared-lists.js'
 import { counted } from '../../../lib/text/wording.js'
 import { endsThatNoLogContinues } from '../../read/logged-tears.js'
+import { loadOrNothing } from '../../read/read-directories.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
 import { hasAnyFolder, logsLoadedAtStart, type ReplicaFolders, replicaFoldersIn } from './loaded-logs.js'
 import { whyInspectionIsOutdated } from './outdated-inspection.js'
@@ -172,7 +173,7 @@ export async function compareDiskWithLeaders(
   assessment: Assessment,
   inspection: Inspection,
   mounts: readonly string[],
-  ports: Omit<InspectionImportPorts, keyof IncidentStores>,
+  ports: Omit<InspectionImportPorts, 'memory' | 'progress'>,
 ): Promise<DiskReadResult> {
   const { broker, directories } = inspection
   const { snapshot, planning, isLive } = assessment.reading
@@ -265,10 +266,38 @@ export async function compareDiskWithLeaders(
     )
   }
   const where = mounts.length === 0 ? `from the inspection of broker ${broker}` : `on the disk of broker ${broker}`
+  const hasEveryLog = !isPartial && recreated.length === 0 && own.every(hasAnyFolder)
+  const separateMetadataDir = hasEveryLog ? await lostMetadataDirOf(assessment, inspection, ports) : undefined
+  const found = { broker, mounts, logs, isPartial, marks, ...(separateMetadataDir && { separateMetadataDir }) }
   return {
-    event: { type: 'diskRead', broker, mounts, logs, isPartial, marks, at: ports.clock.now() },
+    event: { type: 'diskRead', ...found, at: ports.clock.now() },
     logs: taken,
     text: `Read ${counted(taken, 'log')} ${where}.${verdict}`,
     notes,
   }
+}
+
+/**
+ * The directory that is declared lost, if it is known to be a metadata.log.dir outside log.dirs. An inspection that had
+ * the broker's settings says so. Otherwise the broker must have reported log.dirs without it, and all of those were read
+ * and lack the metadata log. Finding every log is not enough, because the broker may have refilled a new disk.
+ */
+async function lostMetadataDirOf(
+  { reading: { snapshot }, incident }: Assessment,
+  inspection: Inspection,
+  stores: Pick<IncidentStores, 'directories'>,
+): Promise<string | undefined> {
+  const { broker, directories } = inspection
+  const { pending } = brokerDisksLookup(incident)(broker)
+  const [lost, ...others] = pending.flatMap(({ logDir, disks }) => (disks === 'intact' ? [] : (logDir ?? [])))
+  if (lost === undefined || others.length > 0 || snapshot.usesZookeeper) return undefined
+  if (directories.some(({ path, isMetadataOnly }) => isMetadataOnly && pathOnHost(path) === lost))
+    return hostPath(broker, lost)
+  const reported = (await loadOrNothing(stores, snapshot, [])).directories.filter((dir) => dir.broker === broker)
+  const isApart =
+    reported.length > 0 &&
+    directories.length >= reported.length &&
+    directories.every(({ metadataEndOffset }) => metadataEndOffset === null) &&
+    [...reported, ...directories].every(({ path }) => pathOnHost(path) !== lost)
+  return isApart ? hostPath(broker, lost) : undefined
 }
