@@ -48,6 +48,8 @@ test.each(['KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR', 'NOT_LEADER_OR_FOLLOWE
     const screen = await shownConsole(await played(scenario), { columns: 160, rows: 40 })
     expect(unwrapped(screen.text())).toContain(sentence)
     expect(screen.text()).toMatch(/tolls-0 +not served .* check broker 1/)
+    expect(screen.text()).toMatch(new RegExp(`Not served +its leader cannot serve it \\(${reason}\\)`))
+    expect(screen.text()).not.toContain('In sync')
     expect(screen.lines()[0]).toMatch(/1 not served .*Online .* 1\/2/)
     expect(farewellOf(screen.model.current())[0]).toMatchObject({
       sentence: expect.stringMatching(/: 1 of 2 partitions not served$/),

@@ -2,12 +2,16 @@ import { useContext, useMemo } from 'react'
 import { type Assessment, rankedEvidenceOf } from '../../assessment/assessment.js'
 import { type Comparison, comparisonIn } from '../../assessment/comparison/comparison.js'
 import { checkStarts } from '../../assessment/comparison/starts.js'
-import { type ClusterSnapshot, leaderText, partitionName } from '../../kafka/cluster/snapshot.js'
+import type { Reading } from '../../incident/state/reading.js'
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { faultyPartitionsOf } from '../../kafka/cluster/service.js'
+import { type ClusterSnapshot, leaderText, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
+import { reachabilityOf } from '../../kafka/replication/reachability.js'
 import { counted } from '../../lib/text/wording.js'
 import { assessedLogsOf } from '../../recovery/watch/outage.js'
 import { comparisonNotes, replicaFacts } from '../../views/comparison.js'
-import { type Document, facts, sentences, table } from '../../views/document.js'
+import { type Document, type Fact, facts, sentences, table } from '../../views/document.js'
 import { BAR_COLUMNS, type BarRow, barLegend, barRows, spokenRow } from '../../views/log-bars.js'
 import { isOffline, type PartitionRow, replicasText, stateOf } from '../../views/partitions.js'
 import { Lines, linesOf } from '../components/line.js'
@@ -32,7 +36,7 @@ export function Replicas({ row, height }: { readonly row: PartitionRow; readonly
   const rows = comparison === null ? [] : barRows(comparison)
   const document =
     comparison === null || assessment === null
-      ? withoutLogs(row, watched.snapshot)
+      ? withoutLogs(row, watched.snapshot, assessment)
       : [...barsOf(rows, look), ...remark(comparison, assessment)]
   const lines = linesOf(document, width, look)
   return (
@@ -62,18 +66,38 @@ function remark({ state, kafkaTakes, chosen }: Comparison, { verdicts }: Assessm
 }
 
 /** The panel's text for a partition without a comparison, because it has a leader or its logs are not read yet. */
-function withoutLogs(row: PartitionRow, snapshot: ClusterSnapshot | null): Document {
+function withoutLogs(row: PartitionRow, snapshot: ClusterSnapshot | null, assessment: Assessment | null): Document {
   const state = stateOf(row)
   if (state.leader === null || snapshot === null) return sentences(['Its logs are being read.'], 'muted')
   const needed = neededInSync(state, snapshot.topicConfigs)
   const inSync = `${state.isr.length} of ${counted(state.replicas.length, 'replica')}`
+  const unserved = assessment === null ? undefined : whyUnserved(state, assessment.reading)
+  const health: Fact = isUnderMinIsr(state, snapshot)
+    ? ['In sync', `${inSync}; writes with acks=all fail until ${needed} are`, 'offline']
+    : ['In sync', inSync]
   return facts(
     ['Leader', `${leaderText(state.leader)}, epoch ${state.leaderEpoch}`],
     ['Replicas', replicasText(state, snapshot, null)],
-    isUnderMinIsr(state, snapshot)
-      ? ['In sync', `${inSync}; writes with acks=all fail until ${needed} are`, 'offline']
-      : ['In sync', inSync],
+    // A leader that does not serve may not update its ISR either, so the count would only reassure.
+    unserved === undefined ? health : ['Not served', unserved, 'danger'],
   )
+}
+
+/** Caches the causes for each reading, because finding them looks at every partition, and the panel is drawn for each key. */
+const unservedCauses = new WeakMap<Reading, PartitionMap<string>>()
+
+/** Why a partition with a leader is not served, or undefined if nothing shows that. */
+function whyUnserved(partition: TopicPartition, reading: Reading): string | undefined {
+  let causes = unservedCauses.get(reading)
+  if (causes === undefined) {
+    causes = new PartitionMap<string>()
+    const { unserved, ledByUnreachable } = reachabilityOf(reading.snapshot)
+    for (const one of faultyPartitionsOf(reading.service)) causes.set(one, 'a fault makes its clients fail')
+    for (const one of ledByUnreachable) causes.set(one, 'its leader does not answer')
+    for (const one of unserved) causes.set(one, `its leader cannot serve it (${one.reason})`)
+    unservedCauses.set(reading, causes)
+  }
+  return causes.get(partition)
 }
 
 /** All that is known of a partition, as `replicas` prints it. */
@@ -85,7 +109,7 @@ export function partitionDetails(row: PartitionRow, { outage, watched, place }: 
     { sentence: 'To see the records in which the logs differ, run:', token: 'muted' },
     { command: commandOn(place, 'replicas', `${row.topic}:${row.partition}`, '--records', '5') },
   ]
-  if (comparison === null || assessment === null) return [...withoutLogs(row, watched.snapshot), ...records]
+  if (comparison === null || assessment === null) return [...withoutLogs(row, watched.snapshot, assessment), ...records]
   const notes = comparisonNotes(comparison, assessment, { starts: checkStarts(assessment, row) })
   const rows = barRows(comparison)
   const legend = look.isSpoken ? '' : barLegend(rows, look.glyphs)
