@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { assess } from '../../../src/assessment/assessment.js'
 import { stepAfter } from '../../../src/assessment/steps/advise.js'
 import { worldAfter } from '../../../src/assessment/steps/forecast.js'
 import { stepsBesideFirst, withIndependentStepsReady } from '../../../src/assessment/steps/independence.js'
@@ -66,6 +67,47 @@ test('a move of leadership waits for a decision about the same partition, and fo
     return withIndependentStepsReady([steps[0]!, move], worldOf(reading, incident), ready)[1]!.state
   })
   expect(states).toEqual(['blocked', 'ready'])
+})
+
+describe('a new vote beside the decision about a partition', () => {
+  const NO_START: Outage = {
+    partitions: [[1, 2], [3]],
+    history: [write(5), write(5, 1), stop(2), kill(1), replace(2), start(2)],
+    declared: { 1: 'gone', 2: 'emptied' },
+  }
+
+  /** The voters 7 and 8 are a quorum. It knows the others by a former directory, and lists the `joinable` ones as observers. */
+  async function withVoters(replaced: number[], joinable = replaced, outage: Outage = NO_START) {
+    const { reading, incident } = await assessed(outage)
+    const listeners = [{ name: 'CONTROLLER', host: 'ctl', port: 9093 }]
+    const voters = [7, 8, ...replaced].map((id) => ({ id, directoryId: 'old', listeners, caughtUp: id < 9 }))
+    const ids = new Map(joinable.map((id) => [id, 'new']))
+    const quorum = { leader: 7, highWatermark: 9, voters, observers: new Map(), joinable: ids } as never
+    return assess({ ...reading, snapshot: { ...reading.snapshot, quorum } }, incident)
+  }
+
+  test('is ready, with the change that the present quorum needs, and for one voter at a time', async () => {
+    const assessment = await withVoters([9, 10])
+    expect(pathOf(assessment)).toMatch(/^elect\(empty\) .*addVoter-9 addVoter-10/)
+    expect(stepsBesideFirst(assessment.steps).map(({ action }) => action)).toMatchObject([
+      { kind: 'addVoter', change: { id: 9, directoryId: 'new', replaces: 'old' } },
+    ])
+  })
+
+  test('waits for an earlier step that changes a node', async () => {
+    const assessment = await withVoters([9], [9], undecided([1, 2]))
+    expect([pathOf(assessment), stepsBesideFirst(assessment.steps).map(({ id }) => id)]).toEqual([
+      expect.stringMatching(/start-3 .*addVoter-9/),
+      ['start-3'],
+    ])
+  })
+
+  test('is not ready while only the forecast expects the node to have copied the metadata', async () => {
+    const { reading, incident, steps } = await withVoters([9], [])
+    const action = { kind: 'addVoter', broker: 9, change: null } as const
+    const expected = stepAfter([], steps, { action, partitions: [] })
+    expect([expected.id, stepOutOfTurn(worldOf(reading, incident), expected.id)]).toEqual(['addVoter-9', []])
+  })
 })
 
 test.each(
