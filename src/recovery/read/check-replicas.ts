@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
-import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { type IncidentStores, recordApplied } from '../../incident/incident-stores.js'
 import { isSettled } from '../../incident/outcome/lifecycle.js'
 import {
   logsToCompare,
@@ -42,9 +42,10 @@ export async function withCheckedReplicas(
   ].map((check) => check(cluster, assessment, durationMs))
   const events = (await Promise.all(checks)).flat()
   if (events.length === 0) return assessment
+  const after = events.reduce(update, incident)
   // If this cannot be stored, the next reading checks again.
-  await record(stores, reading.snapshot.clusterId, ...events).catch(() => {})
-  return { ...assessment, incident: events.reduce(update, incident) }
+  await recordApplied(stores, reading.snapshot.clusterId, events, { before: incident, after }).catch(() => {})
+  return { ...assessment, incident: after }
 }
 
 async function findRepeatedDeletions(

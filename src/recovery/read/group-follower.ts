@@ -2,11 +2,12 @@ import { type Assessment, assessing, hasBroker } from '../../assessment/assessme
 import { isOffered } from '../../assessment/closing/closing-steps.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { observeGroups, partitionsToFollow } from '../../incident/consumers/observe-groups.js'
-import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { type IncidentStores, recordApplied } from '../../incident/incident-stores.js'
 import { rangesShownOnlyByCommits } from '../../incident/losses/unknown-losses.js'
 import { isRecent } from '../../incident/outcome/lifecycle.js'
 import type { GroupsReading } from '../../incident/state/group-events.js'
 import type { Progress } from '../../incident/state/record.js'
+import { update } from '../../incident/update.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
@@ -59,9 +60,10 @@ export class GroupFollower {
     const readings = [...this.#arrived.splice(0), ...(fresh === null ? [] : [fresh[0]])]
     if (wanted.length === 0 || readings.length === 0) return assessment
     const events = readings.map((reading) => ({ type: 'groupsRead', reading, at: snapshot.readAt }) as const)
+    const incident = events.reduce(update, assessment.incident)
+    const applied = { before: assessment.incident, after: incident }
     // A failed write is ignored: it raises its own alarm, and no offset is moved without a journal entry.
-    await record(stores, snapshot.clusterId, ...events).catch(() => {})
-    const incident = { ...assessment.incident, progress: readings.reduce(observeGroups, progress) }
+    await recordApplied(stores, snapshot.clusterId, events, applied).catch(() => {})
     if (offsetsShownIn(incident.progress) === offsetsShownIn(progress)) return { ...assessment, incident }
     const again = await runInSlices(assessing(assessment.reading, incident, assessment.choices), sharedSlices)
     return { ...assessment, ...again }
