@@ -126,7 +126,7 @@ function leftOutFacts(totals: IncidentTotals): Fact[] {
   return [
     ...offsetsFact(totals.partitions, ({ deleted = 0 }) => deleted, [
       'Left out',
-      ', saved and not replayed, because they seem to have been deleted. If they were not, run "salvage produce FOLDER --include-deleted"',
+      ', saved and not replayed, because they seem to have been deleted. If they were not, replay them with --include-deleted',
     ]),
     ...offsetsFact(totals.partitions, ({ expired = 0 }) => expired, [
       'Expired',
@@ -161,7 +161,7 @@ function unknownBranchFacts({ ofUnknownBranch }: IncidentTotals): Fact[] {
   const saved =
     sum('saved') === 0
       ? 'They are not saved'
-      : `${sum('saved') === sum('offsets') ? 'They' : `${count(sum('saved'))} of them`} are saved, and "salvage produce FOLDER --include-deleted" replays those`
+      : `${sum('saved') === sum('offsets') ? 'They' : `${count(sum('saved'))} of them`} are saved, and a replay with --include-deleted sends those`
   return [
     [
       'Left behind',
@@ -230,9 +230,9 @@ function replayedText({ produced, partitions }: IncidentTotals): string {
 
 const OVERWRITTEN = {
   overwritten: (keys: number, names: string) =>
-    `the replay has left an older value on ${counted(keys, 'key')} of ${names}; run "salvage produce FOLDER", which writes the newest values again`,
+    `the replay has left an older value on ${counted(keys, 'key')} of ${names}; another replay writes the newest values again`,
   maybeOverwritten: (keys: number, names: string) =>
-    `the replay may have replaced the newer values of up to ${counted(keys, 'key')} of ${names}, and Kafka cleaned the log before that could be checked; "salvage produce FOLDER --dry-run" lists the offsets`,
+    `the replay may have replaced the newer values of up to ${counted(keys, 'key')} of ${names}, and Kafka cleaned the log before that could be checked; the dry run of a replay lists the offsets`,
 }
 
 function overwrittenTexts({ partitions }: IncidentTotals): string[] {
@@ -245,18 +245,13 @@ function overwrittenTexts({ partitions }: IncidentTotals): string[] {
 
 const WITHHELD: Readonly<Record<WithheldCause, string>> = {
   unknownOutcome:
-    'no saved log shows whether their transaction was committed; if it was, run "salvage produce FOLDER --include-uncommitted"',
-  keyMaybeDeleted:
-    'their keys may have been deleted since; if they were not, run "salvage produce FOLDER --include-deleted"',
-  belowLogStart:
-    'they lie below the log start; if no one has deleted them, run "salvage produce FOLDER --include-deleted"',
+    'no saved log shows whether their transaction was committed; if it was, replay them with --include-uncommitted',
+  keyMaybeDeleted: 'their keys may have been deleted since; if they were not, replay them with --include-deleted',
+  belowLogStart: 'they lie below the log start; if no one has deleted them, replay them with --include-deleted',
 }
 
 function whyUnreplayed({ withheldFor }: PartitionTotals): string {
-  return (
-    withheldFor?.map((cause) => WITHHELD[cause]).join('; or ') ??
-    'no replay has sent them; run "salvage produce FOLDER"'
-  )
+  return withheldFor?.map((cause) => WITHHELD[cause]).join('; or ') ?? 'no replay has sent them'
 }
 
 /** Describes the saved offsets that have not been replayed, or returns null if there are none. */

@@ -2,7 +2,9 @@ import type { Assessment } from '../assessment/assessment.js'
 import { type ClusterState, nearlyFullDirsOf } from '../assessment/status.js'
 import { rangesShownOnlyByCommits } from '../incident/losses/unknown-losses.js'
 import { isRecent } from '../incident/outcome/lifecycle.js'
-import { type OutcomeKind, shownOutcomes } from '../incident/outcome/outcome.js'
+import { type Outcome, type OutcomeKind, shownOutcomes } from '../incident/outcome/outcome.js'
+import type { PartitionTotals } from '../incident/outcome/totals.js'
+import { INTERNAL_TOPICS } from '../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../kafka/replication/ranges.js'
 import { counted } from '../lib/text/wording.js'
 import { skippingGroupsText } from './consumers.js'
@@ -27,8 +29,53 @@ export function currentOutcomeLines(assessment: Assessment): string[] {
   return [...outcomeLines(shownOutcomes(assessment).current), ...comingLossLines(assessment)]
 }
 
+/** Something that the operator may do, and the words of its command, to which a front end adds the connection. */
+interface Offer {
+  readonly title: string
+  readonly words: readonly string[]
+}
+
+/** The commands for what the outcomes say about saved records and unread disks. */
+export function outcomeOffers(assessment: Assessment): Offer[] {
+  const { current, earlier } = shownOutcomes(assessment)
+  return replayOffers([...earlier, current]).concat(diskReadOffer(assessment) ?? [])
+}
+
+/** Each replay that a summary can suggest: what it is for, its options, and whether a partition needs it. */
+const REPLAYS: readonly (readonly [string, string[], (entry: Partial<PartitionTotals>) => unknown])[] = [
+  ['Replay the saved records.', [], (one) => one.overwritten || (one.unreplayed && !one.withheldFor)],
+  ['List the offsets that a replay may have overwritten.', ['--dry-run'], (one) => one.maybeOverwritten],
+  [
+    'If their transaction was committed, replay the saved records.',
+    ['--include-uncommitted'],
+    (one) => one.unreplayed && one.withheldFor?.includes('unknownOutcome'),
+  ],
+  [
+    'If no one has deleted them, replay the saved records.',
+    ['--include-deleted'],
+    (one) => one.deleted || (one.unreplayed && one.withheldFor?.some((cause) => cause !== 'unknownOutcome')),
+  ],
+]
+
+/** The replays that finished incidents leave to the operator. Each names its topics, since a folder may hold others. */
+export function replayOffers(outcomes: readonly Outcome[]): Offer[] {
+  const entries = outcomes
+    .filter(({ finishedAt }) => finishedAt !== null)
+    .flatMap(({ totals: { partitions, ofUnknownBranch = [] } }) => [
+      ...partitions,
+      ...ofUnknownBranch.map((entry) => ({ ...entry, deleted: entry.saved })),
+    ])
+    .filter(({ topic, folders }) => folders.length > 0 && !INTERNAL_TOPICS.has(topic))
+  return REPLAYS.flatMap(([title, options, isNeeded]) => {
+    const some = entries.filter(isNeeded)
+    const folders = new Set(some.flatMap((entry) => entry.folders))
+    const topics = [...new Set(some.map(({ topic }) => topic))].flatMap((topic) => ['--topic', topic])
+    return some.length === 0 ? [] : { title, words: ['salvage', 'produce', ...folders, ...topics, ...options] }
+  })
+}
+
 /** The command that has an unread disk compared, which the summary suggests for its doubts. Null if no disk can settle one. */
-export function diskReadOffer(assessment: Assessment): { readonly title: string; readonly words: string[] } | null {
+function diskReadOffer(assessment: Assessment): Offer | null {
   const { disksToRead: [broker] = [], unknown, unreadBrokers } = shownOutcomes(assessment).current.totals
   const isDoubted = unknown + unreadBrokers.length > 0
   if (broker === undefined || !isDoubted || !isRecent(assessment.incident.progress, assessment.reading.snapshot.readAt))

@@ -17,7 +17,7 @@ import type { ConnectionOptions } from './command-line.js'
 import { formatCommand } from './command-line.js'
 import type { TextLine } from './lines.js'
 import { wrapLine } from './lines.js'
-import { diskReadOffer } from './outcome.js'
+import { outcomeOffers } from './outcome.js'
 import { stepNumbers } from './step-numbers.js'
 
 /** The steps are laid out for a terminal of this size, also in a pipe. */
@@ -184,12 +184,10 @@ export function nodeAdvice(
 /** The optional steps that run only on request, each with its command. */
 export function offerLines(assessment: Assessment, connection: ConnectionOptions, width: number): string[] {
   const steps = (assessment.offers ?? []).map(({ id, title }) => ({ title, words: ['recover', '--step', id] }))
-  return steps
-    .concat(diskReadOffer(assessment) ?? [])
-    .flatMap(({ title, words }) => [
-      ...labelled('', `Optional: ${title}`, 0, width),
-      ...formatCommand(connection, words, width),
-    ])
+  return [...steps, ...outcomeOffers(assessment)].flatMap(({ title, words }) => [
+    ...labelled('', `Optional: ${title}`, 0, width),
+    ...formatCommand(connection, words, width),
+  ])
 }
 
 /**

@@ -47,7 +47,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'To resend  payments-0: records written at an unknown time (UTC)',
     'Replayed: 8 records.',
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
-    'Not replayed: 4 saved offsets of orders-0 payments-0 (no replay has sent them; run "salvage produce FOLDER").',
+    'Not replayed: 4 saved offsets of orders-0 payments-0 (no replay has sent them).',
     'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read; any other logs on broker 3 were not compared with the leaders.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
@@ -138,7 +138,7 @@ test('saved offsets that were not replayed are named, with the command where the
     watchedPartition(topic, { producedRecords: 0, produced: [] }),
   )
   expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }, new Set()))).toContain(
-    'Not replayed: 6 saved offsets of orders-0 (no replay has sent them; run "salvage produce FOLDER"); 6 offsets of internal topics, so consumers may read records again.',
+    'Not replayed: 6 saved offsets of orders-0 (no replay has sent them); 6 offsets of internal topics, so consumers may read records again.',
   )
 })
 

@@ -1,8 +1,12 @@
 import { stateFolders } from '../../kafka/config/state-folder.js'
+import { section } from '../../views/document.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
 import { summaryDocument } from '../../views/incident-summary-parts.js'
+import { replayOffers } from '../../views/outcome.js'
+import { programOn } from '../../views/program.js'
 import { documentMarkdown, documentText } from '../../views/render.js'
 import { outcomeToJson, timesToJson } from '../json/outcome-json.js'
+import { namesCluster } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
@@ -33,7 +37,17 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
     output.document(summaryToJson(clusterId, summary))
   } else {
     output.note('This summary is from the last reading. If the cluster has changed since, run "status" first.')
-    const document = summaryDocument(clusterId, summary, options.markdown === true)
+    const program = programOn(
+      namesCluster(options) ? options : { ...options, bootstrapServer: progress.servers.join() || 'HOST:PORT' },
+    )
+    const replays = replayOffers([...summary.earlier, summary]).flatMap(({ title, words }) => [
+      { sentence: title },
+      { command: program(words) },
+    ])
+    const document = [
+      ...summaryDocument(clusterId, summary, options.markdown === true),
+      ...section('Optional', replays),
+    ]
     const page = { width: output.columns, all: true }
     output.text(options.markdown === true ? documentMarkdown(document) : documentText(document, page))
   }

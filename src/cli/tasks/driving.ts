@@ -7,7 +7,7 @@ import type { SavePorts } from '../../recovery/drive/perform/election.js'
 import type { DrivePorts } from '../../recovery/drive/ports/performing.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import type { PlanToSave } from '../../salvage/take/take.js'
-import { connectionWords, startedAs } from '../../views/command-line.js'
+import { programOn } from '../../views/program.js'
 import type { SalvageOptions } from '../options/salvage.js'
 import type { CommandContext } from '../process/context.js'
 import type { Connected } from './connected.js'
@@ -42,7 +42,7 @@ export function driveSession(session: Session, options: DriveOptions): DriveSess
     read: () => session.read(),
     portsAt: ({ connected, connection }) => ({
       ...local,
-      commandOf: (...words) => [...startedAs('kafka-recovery'), ...words, ...connectionWords(connection)],
+      commandOf: (...words) => programOn(connection)(words),
       cluster: connected?.cluster ?? null,
       clusterName: connected?.reportName ?? null,
       requestTimeoutMs: connected?.requestTimeoutMs ?? 0,

@@ -23,8 +23,9 @@ import { type CheckedReplica, checkReplicas } from '../../salvage/from-disk/save
 import type { MissingRecords } from '../../salvage/manifest.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report.js'
-import { type ConnectionOptions, connectionWords, startedAs } from '../../views/command-line.js'
+import type { ConnectionOptions } from '../../views/command-line.js'
 import { EXAMPLES, listsEach, namesText, type Remark } from '../../views/grouping.js'
+import { programOn } from '../../views/program.js'
 import { documentText } from '../../views/render.js'
 import { incompleteIn, takenReport } from '../../views/taken-text.js'
 import { type AllOption, namesCluster } from '../options/connection.js'
@@ -177,7 +178,7 @@ function damageRemark(
 
 function acknowledgeCommand(broker: number, connection: ConnectionOptions): string {
   const words = ['status', '--acknowledge-unsaved', String(broker)]
-  return commandText([...startedAs('kafka-recovery'), ...words, ...connectionWords(withServers(connection))])
+  return commandText(programOn(withServers(connection))(words))
 }
 
 /** A replica that was not read may have become leader, and may lack more. */

@@ -11,7 +11,7 @@ import { dryRunView } from '../../views/dry-run.js'
 import { endingView } from '../../views/ending.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
 import { span, type Token } from '../../views/layout/line.js'
-import { diskReadOffer, STATE_WORDS } from '../../views/outcome.js'
+import { outcomeOffers, STATE_WORDS } from '../../views/outcome.js'
 import { waitCauseTexts } from '../../views/service.js'
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice } from '../../views/steps-text.js'
@@ -222,14 +222,16 @@ function endingOf(assessment: Assessment, place: Place): Now {
   const { state, document } = endingView(assessment, summary)
   const reached = state !== 'whole' ? capitalized(STATE_WORDS[state]) : wasIncident ? 'Recovered' : 'Nothing to recover'
   const finished = [state === 'whole' ? 'label.green' : 'label.yellow', ' FINISHED '] as const
-  const diskRead = diskReadOffer(assessment)
   const offers = (assessment.offers ?? []).map(({ title }) => title).join(' ')
   return {
     ...(wasIncident && { turn: shortfall === null ? finished : FAILED }),
     heading: shortfall === null ? reached : SHORTFALLS[shortfall],
     body: [
       ...document,
-      ...(diskRead === null ? [] : [{ sentence: diskRead.title }, { command: commandOn(place, ...diskRead.words) }]),
+      ...outcomeOffers(assessment).flatMap(({ title, words }) => [
+        { sentence: title },
+        { command: commandOn(place, ...words) },
+      ]),
       ...sentences([offers === '' ? null : `Press r for these optional steps. ${offers}`]),
     ],
   }
