@@ -37,7 +37,10 @@ export async function readQuorum(link: BrokerLink, timeoutMs: number): Promise<Q
   if (errorCode !== 0 || partition === undefined || partition.leaderId < 0) {
     return { kind: 'noQuorum', text: `the controller quorum has no leader (DescribeQuorum answered ${errorCode})` }
   }
-  const highWatermark = offsetFromWire(partition.highWatermark)
+  // A new leader knows its high watermark only once a majority has fetched from it.
+  const highWatermark = knownOffsetFromWire(partition.highWatermark)
+  if (highWatermark === null)
+    return { kind: 'noQuorum', text: `no majority of the voters follows their leader, node ${partition.leaderId}` }
   const leaderTime = partition.currentVoters.find(
     (voter) => voter.replicaId === partition.leaderId,
   )?.lastCaughtUpTimestamp

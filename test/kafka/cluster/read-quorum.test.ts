@@ -15,6 +15,18 @@ function replica(replicaId: number, replicaDirectoryId: string, caughtUpAt: bigi
   }
 }
 
+function answered(partition: object) {
+  const body = { errorCode: 0, topics: [{ partitions: [partition] }], nodes: [] }
+  return readQuorum({ versionFor: async () => 2, request: async () => ({ body }) } as never, 1_000)
+}
+
+test('a leader without a high watermark is no quorum, and its silent voters are not caught up', async () => {
+  const silent = [2, 3].map((id) => ({ ...replica(id, 'b', -1n), logEndOffset: -1n }))
+  const currentVoters = [replica(1, 'a', NOW), ...silent]
+  const read = await answered({ errorCode: 0, leaderId: 1, highWatermark: -1n, currentVoters, observers: [] })
+  expect(read.kind).toBe('noQuorum')
+})
+
 test('each voter is judged by its own entry, and not by an observer with its id', async () => {
   const currentVoters = [
     replica(1, 'a', NOW),
@@ -31,8 +43,7 @@ test('each voter is judged by its own entry, and not by an observer with its id'
     currentVoters,
     observers: [replica(5, 'new', NOW)],
   }
-  const body = { errorCode: 0, topics: [{ partitions: [partition] }], nodes: [] }
-  const read = await readQuorum({ versionFor: async () => 2, request: async () => ({ body }) } as never, 1_000)
+  const read = await answered(partition)
   if (read.kind !== 'read') throw new Error(read.kind)
   const states = read.quorum.voters.map((voter) => voterStateOf(voter, read.quorum))
   expect(states).toEqual(['leader', 'follower', 'down', 'behind', 'replaced', 'down'])
