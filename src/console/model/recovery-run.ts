@@ -232,7 +232,7 @@ export class RecoveryRun {
     }
   }
 
-  /** Begins measuring a step. The watch is told that new leaders of the `elected` partitions are this run's doing. */
+  /** Begins measuring a step. The watcher learns that new leaders of the `elected` partitions are this run's doing. */
   #begin(elected: readonly TopicPartition[]): void {
     if (elected.length > 0) this.#elections.push(this.watch.electing(elected))
     this.#meter = new StepProgressMeter()

@@ -146,7 +146,7 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly logs: readonly DiskLog[]
       /** Whether some replica of the broker was not found, or could not be compared with the cluster. */
       readonly isPartial?: boolean
-      /** The broker's metadata.log.dir as `hostPath` gives it, if its settings show that it is none of log.dirs. */
+      /** The broker's metadata.log.dir as `hostPath` gives it, if it is known to be none of log.dirs. */
       readonly separateMetadataDir?: string
       /** How the broker stopped, and the values by which a later reading can tell that it has run since. */
       readonly marks?: Pick<

@@ -54,7 +54,7 @@ const CONTROLLER_NEEDS: readonly Omit<Need, 'resource'>[] = [
   { operation: 'ALTER', needed: 'to read the cluster id and their addresses (DescribeCluster)' },
 ]
 
-/** Finds out which features the cluster offers, and what this user may do. Writes nothing. */
+/** Checks which features the cluster offers, and what this user may do. Writes nothing. */
 export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
   const [snapshot, capabilities] = await Promise.all([
     cluster.snapshot({ logDirs: true, placements: true, elr: true, configs: true, quorum: true }),
