@@ -1,6 +1,6 @@
 import type { Assessment } from '../assessment/assessment.js'
 import type { ForecastStep } from '../assessment/dry-run.js'
-import { formerVotersText } from '../assessment/steps/quorum-text.js'
+import { damagedCopiesText, formerVotersText } from '../assessment/steps/quorum-text.js'
 import { unsavedText } from '../assessment/steps/start-text.js'
 import type { StepRiskCode } from '../assessment/steps/step.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
@@ -81,6 +81,7 @@ export function stepRiskText(
   if (code === 'staleMetadata')
     return [
       RISKS.staleMetadata,
+      ...[damagedCopiesText(reading.snapshot.nodes) ?? []].flat(),
       ...steps.flatMap(({ action }) => (action.kind === 'rebuildQuorum' && formerVotersText(action)) || []),
     ].join(' ')
   const isMeant = ({ topic }: TopicPartition) =>

@@ -112,6 +112,13 @@ export function formerVotersText({ unreached }: QuorumRebuild): string | null {
   return `Changes that only ${brokerList(unreached, 'node')} had are lost. If such a disk returns, move its __cluster_metadata-0 out before Kafka starts on it, because former voters can form a second quorum.`
 }
 
+/** What the damaged copies of the metadata log may cost. Null if there is none. */
+export function damagedCopiesText(nodes: readonly NodeOnHost[] = []): string | null {
+  const damaged = nodes.flatMap(({ id, log }) => (log?.isDamaged ? id : []))
+  if (damaged.length === 0) return null
+  return `The copy of ${brokerList(damaged, 'node')} is damaged, and the newest changes may lie behind the damage.`
+}
+
 export function addVoterWords(id: number, change: VoterChange | null): Words {
   const title = `Add node ${id} to the voters.`
   if (change === null) return { title, reason: 'It can vote again once it has copied the metadata.' }
@@ -227,8 +234,9 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
       }
     case 'forked': {
       const best = nodes.filter(({ standing }) => standing === 'best')
-      const parted = nodes.flatMap(({ id, partsAt, standing }) => {
-        const how = partsAt === undefined ? 'has other voters' : `parts from it at offset ${count(partsAt)}`
+      const parted = nodes.flatMap(({ id, partsAt, standing, log }) => {
+        const unparted = log?.isDamaged ? 'cannot be compared with it' : 'has other voters'
+        const how = partsAt === undefined ? unparted : `parts from it at offset ${count(partsAt)}`
         if (standing === 'fork') return `The copy of node ${id} ${how}, and may have topics that it lacks.`
         return partsAt === undefined ? [] : `The copy of node ${id} ${how}.`
       })

@@ -80,6 +80,14 @@ export function isWhole({ damage, end }: Pick<MetadataLog, 'damage' | 'end'>): b
   return end !== null && (damage === null || damage.of === 'end')
 }
 
+/**
+ * Where the intact part of a log ends, or null if the log is empty. A log that is damaged in its first batch is not empty,
+ * since any record may lie behind the damage. Its intact part ends where every log begins.
+ */
+export function intactEndOf({ damage, end }: Pick<MetadataLog, 'damage' | 'end'>): LogEnd | null {
+  return end ?? (damage === null ? null : { epoch: 0, offset: 0 })
+}
+
 export function segmentNameAt(offset: number): string {
   return `${String(offset).padStart(20, '0')}.log`
 }

@@ -33,6 +33,8 @@ export interface MetadataCopy {
   /** Of the directory that holds the copy. Null if it is unknown. */
   readonly directoryId: string | null
   readonly isWhole: boolean
+  /** Set if it is damaged in its first batch, so that nothing shows which history it has. */
+  readonly isIllegible?: true
   readonly log: MetadataLineage
 }
 
@@ -64,6 +66,11 @@ function partingOf(a: MetadataLineage, b: MetadataLineage): Parting | null {
 /** Whether the first copy has a topic of which the second has never heard. */
 export function hasTopicsBeyond({ topics }: MetadataLineage, other: MetadataLineage): boolean {
   return other.topics !== null && [...(topics ?? [])].some(([id, fate]) => fate === 'exists' && !other.topics?.has(id))
+}
+
+/** Whether a log has a topic that Kafka does not create by itself. */
+export function hasUserTopics({ topics }: MetadataLineage): boolean {
+  return [...(topics?.values() ?? [])].includes('exists')
 }
 
 /**
@@ -125,7 +132,8 @@ function isCoveredBy({ isWhole, log }: MetadataCopy, other: MetadataLineage): bo
  *
  * The steps move a rival's copy out, so it must be proven to have no topic of its own. Example: two voters were formatted
  * again and have elected each other, and the third has a damaged batch. The empty history is then the only whole one, and
- * so the best. The third voter's copy is a fork, even if the damage comes before its first topic.
+ * so the best. The third voter's copy is a fork, even if the damage comes before its first topic. If it is
+ * in the first batch, the histories cannot be compared, and only the lack of topics gives the empty one away.
  */
 export function standingOf(
   copy: MetadataCopy,
@@ -133,6 +141,7 @@ export function standingOf(
   voters: readonly VoterEntry[],
 ): Pick<NodeOnHost, 'standing' | 'partsAt'> {
   if (copy.id === best.id) return { standing: 'best' }
+  if (copy.isIllegible && !hasUserTopics(best.log)) return { standing: 'fork' }
   const parting = partingOf(copy.log, best.log)
   const where = parting === null ? {} : { partsAt: parting.offset }
   const isLonger = byLogEnd(copy.log.end, best.log.end) > 0

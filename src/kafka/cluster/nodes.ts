@@ -34,7 +34,7 @@ export interface NodeOnHost {
   readonly isFencedSoon: boolean
   /** Null: its host cannot be read. */
   readonly process: NodeProcess | null
-  /** Its metadata log, up to any damage. Null: it has no record, or was not read. */
+  /** Its metadata log, up to any damage. Null: it is empty, or was not read. */
   readonly log: (LogEnd & { readonly isDamaged: boolean }) | null
   /** Whether that log has all that the best one of the voters has. */
   readonly isCurrent: boolean

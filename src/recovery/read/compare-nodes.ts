@@ -1,5 +1,5 @@
 import { lostIdentityAdvice } from '../../disks/inspection/lost-identity.js'
-import { isWhole, type MetadataLog } from '../../disks/inspection/metadata-log.js'
+import { intactEndOf, isWhole, type MetadataLog } from '../../disks/inspection/metadata-log.js'
 import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
 import { canSetRoles } from '../../hosts/controller-only.js'
 import {
@@ -12,7 +12,13 @@ import {
 import { boundHostOf, controllerAddressesIn, isLoopback, parseListener, protocolOf } from '../../hosts/listeners.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
-import { bestCopyOf, hasTopicsBeyond, type MetadataCopy, standingOf } from '../../kafka/cluster/metadata-copies.js'
+import {
+  bestCopyOf,
+  hasTopicsBeyond,
+  hasUserTopics,
+  type MetadataCopy,
+  standingOf,
+} from '../../kafka/cluster/metadata-copies.js'
 import {
   areVotersProven,
   byLogEnd,
@@ -31,7 +37,8 @@ import { bestOf, type Found, leadsOf, votersOf } from './found-node.js'
 
 function copyOf(node: Found): Found & MetadataCopy {
   const [isController, directoryId] = [hasControllerRole(node.settings.values), node.meta?.directoryId ?? null]
-  return { ...node, isController, directoryId, isWhole: isWhole(node.log) }
+  const isIllegible = node.log.end === null && node.log.damage !== null
+  return { ...node, isController, directoryId, isWhole: isWhole(node.log), ...(isIllegible && { isIllegible }) }
 }
 
 /**
@@ -40,11 +47,10 @@ function copyOf(node: Found): Found & MetadataCopy {
  */
 function witnessOf(found: readonly Found[]): Found | undefined {
   const named = found.filter(({ meta }) => meta?.clusterId != null)
-  const hasTopics = ({ log }: Found): boolean => [...(log.topics?.values() ?? [])].includes('exists')
   const [first] = [...groupBy(named, ({ meta }) => meta?.clusterId).values()]
     .flatMap((nodes) => {
       const best = bestCopyOf(nodes.map(copyOf))
-      return best === undefined ? [] : { best, weight: nodes.filter(hasTopics).length }
+      return best === undefined ? [] : { best, weight: nodes.filter(({ log }) => hasUserTopics(log)).length }
     })
     .sort((a, b) => b.weight - a.weight || byLogEnd(b.best.log.end, a.best.log.end))
   return first?.best ?? named.find((node) => votersOf(node).length > 0)
@@ -76,6 +82,7 @@ export function clusterOf(found: readonly Found[], problems: ReadonlyMap<number,
     const own = node.meta?.clusterId ?? null
     if (own !== null && own !== clusterId) return `its disk is of cluster ${own}`
     const { standing = 'best', partsAt } = standings.get(node.id) ?? {}
+    if (standing === 'fork' && copyOf(node).isIllegible) return 'its metadata log is damaged from its first batch on'
     if (standing !== 'best' && partsAt === undefined) return "its metadata log has another voter set than the cluster's"
     if (standing !== 'best') return `its metadata log parts from that of node ${witness.id} at offset ${partsAt}`
     return isReplaced(node, voters) ? 'its disk was replaced, and a dynamic quorum counts no vote of the new one' : null
@@ -89,7 +96,7 @@ export function clusterOf(found: readonly Found[], problems: ReadonlyMap<number,
     return {
       isVoter: isVoter(id),
       process: node?.process ?? null,
-      log: node?.log.end == null ? null : { ...node.log.end, isDamaged: !isWhole(node.log) },
+      log: node === undefined ? null : logOf(node),
       problem: node === undefined ? unreadText(id) : problemOf(node),
       ...standings.get(id),
       ...(hasNewerTopics && { hasNewerTopics }),
@@ -145,9 +152,14 @@ export function clusterOf(found: readonly Found[], problems: ReadonlyMap<number,
   }
 }
 
+function logOf({ log }: Found): NodeOnHost['log'] {
+  const end = intactEndOf(log)
+  return end && { ...end, isDamaged: !isWhole(log) }
+}
+
 function isReplaced({ id, log, meta }: Found, voters: readonly VoterEntry[]): boolean {
   const expected = voters.find((voter) => voter.id === id)?.directoryId ?? null
-  return expected !== null && (log.end === null || (meta?.directoryId ?? expected) !== expected)
+  return expected !== null && (intactEndOf(log) === null || (meta?.directoryId ?? expected) !== expected)
 }
 
 function diskOf({ meta, isBlank }: Found, clusterId: string): Pick<NodeOnHost, 'disk'> {

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { placeOfLog } from '../../disks/copy/held-dirs.js'
-import { isWhole, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
+import { intactEndOf, isWhole, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
 import { METADATA_FOLDER } from '../../disks/log-dir/folder-names.js'
 import { type Identity, isBlankDir, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../hosts/disks.js'
@@ -50,7 +50,7 @@ export async function readNode(disks: Disks, id: number, host: string | null): P
     process,
     log,
     hasOneDir: dirs.length === 1,
-    isBlank: log.end === null && contents?.every(isBlankDir) === true,
+    isBlank: intactEndOf(log) === null && contents?.every(isBlankDir) === true,
     meta,
   }
 }
@@ -74,7 +74,7 @@ async function refuseUnreadLog(disks: Disks, dir: string, { end, damage }: Metad
 export async function readCopy(dir: string): Promise<Found> {
   const place = { disks: localDisks, metadataDir: dir }
   const [meta, log] = [await metaIn(localDisks, dir).catch(unusable), await readRecent(place)]
-  if (meta === null || log.end === null)
+  if (meta === null || intactEndOf(log) === null)
     throw new InputFileError(
       `--metadata-copy ${dir}: needs both the meta.properties and the ${METADATA_FOLDER} of a node`,
     )

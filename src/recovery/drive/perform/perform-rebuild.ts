@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { bootstrapAdvice } from '../../../assessment/steps/quorum-text.js'
 import { eventsOfRebuild } from '../../../assessment/steps/rebuild-effects.js'
-import { isWhole, type MetadataLog } from '../../../disks/inspection/metadata-log.js'
+import { intactEndOf, isWhole, type MetadataLog } from '../../../disks/inspection/metadata-log.js'
 import { METADATA_FOLDER } from '../../../disks/log-dir/folder-names.js'
 import { buildMetadataLog, EPOCH_JUMP, saveMetadataLog } from '../../../disks/rebuild/metadata-folder.js'
 import {
@@ -42,7 +42,10 @@ export async function performRebuild(
   const rebuild = { disks, clusterId, folder }
   const saved = await saveCopies(rebuild, nodes, performer)
   const [source, target] = [saved.get(action.source.id), nodes.find(({ id }) => id === action.broker)]
-  const grown = nodes.find(({ id, log }) => byLogEnd(saved.get(id)?.end ?? null, log) !== 0)
+  const grown = nodes.find(({ id, log }) => {
+    const copy = saved.get(id)
+    return byLogEnd(copy === undefined ? null : intactEndOf(copy), log) !== 0
+  })
   if (grown !== undefined || source === undefined || !isWhole(source) || target?.metadataDir == null)
     throw new RefusedError(
       'step',

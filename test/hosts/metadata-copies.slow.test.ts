@@ -1,0 +1,68 @@
+import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { played, unwrapped } from '../cli/played.js'
+import { batchAt } from './metadata-log.js'
+import { contentsOf } from './on-hosts.js'
+
+const NODES = [1, 2, 3]
+const METADATA = '__cluster_metadata-0'
+const FIRST_SEGMENT = `${'0'.repeat(20)}.log`
+const NO_OP = Buffer.from([1, 20, 0, 0])
+const RECORDS = Buffer.concat([0, 1, 2].map((offset) => batchAt(offset, NO_OP)))
+
+/** Three combined nodes of a static quorum have lost power. */
+async function blackout() {
+  const night = await played(loadNamedScenario('blackout'))
+  const dirOf = (node: number) => join(night.folder, String(node), 'a')
+  const metadataOf = (node: number) => join(dirOf(node), METADATA)
+  for (const node of NODES)
+    appendFileSync(
+      join(night.folder, `server-${node}.properties`),
+      `controller.listener.names=CONTROLLER\nlisteners=CONTROLLER://ctl-${node}:9093\n`,
+    )
+  /** Replaces a node's metadata log by one segment. */
+  const setLog = (node: number, bytes: Buffer, name = FIRST_SEGMENT) => {
+    for (const file of readdirSync(metadataOf(node))) rmSync(join(metadataOf(node), file))
+    writeFileSync(join(metadataOf(node), name), bytes)
+  }
+  const recover = async (...options: string[]) => unwrapped((await night.run('recover', ...options)).stdout)
+  return { ...night, dirOf, metadataOf, setLog, recover, disks: () => NODES.map((node) => contentsOf(dirOf(node))) }
+}
+
+describe.each([
+  ['a wrong checksum in its first batch', Buffer.from(RECORDS).fill(255, 30, 40), FIRST_SEGMENT],
+  ['a wrong length in its first batch', Buffer.from(RECORDS).fill(1, 10, 11), FIRST_SEGMENT],
+  ['only zeros', Buffer.alloc(5000), FIRST_SEGMENT],
+  ['no first segment', batchAt(500, NO_OP), `${'500'.padStart(20, '0')}.log`],
+])('a metadata log with %s', (_, bytes, name) => {
+  test('is damaged, is named as a risk of the rebuild, and is saved before it is moved out', async () => {
+    const { setLog, run, recover, disks, metadataOf } = await blackout()
+    for (const node of [1, 2]) setLog(node, bytes, name)
+    const before = disks()
+    expect((await run('status')).stdout).toMatch(/1 .*DAMAGED/)
+    await recover('--yes')
+    expect(await recover('--dry-run')).toContain('The copy of nodes 1, 2 is damaged, and the newest changes may')
+    expect(disks()).toEqual(before)
+
+    const [, folder] = /Saved 3 copies of the metadata log in (\S+),/.exec(
+      await recover('--yes', '--accept', 'staleMetadata'),
+    )!
+    for (const node of [1, 2]) {
+      expect(readFileSync(join(folder!, `copy-${node}`, METADATA, name))).toEqual(bytes)
+      expect(existsSync(metadataOf(node))).toBe(false)
+    }
+  })
+
+  test('is not outvoted by a history without topics', async () => {
+    const { setLog, recover, disks } = await blackout()
+    setLog(1, bytes, name)
+    for (const node of [2, 3]) setLog(node, RECORDS)
+    const before = disks()
+    expect(await recover('--yes', '--accept', 'staleMetadata,unprovenRemedy')).toMatch(
+      /Choose which history.+node 1 cannot be compared with it, and may have topics/,
+    )
+    expect(disks()).toEqual(before)
+  })
+})
