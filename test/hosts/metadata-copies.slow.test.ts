@@ -1,9 +1,11 @@
-import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
+import { localDisks } from '../../src/hosts/hosts.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { played, unwrapped } from '../cli/played.js'
-import { batchAt } from './metadata-log.js'
+import { batchAt, votersBatch } from './metadata-log.js'
 import { contentsOf } from './on-hosts.js'
 
 const NODES = [1, 2, 3]
@@ -27,8 +29,25 @@ async function blackout() {
     for (const file of readdirSync(metadataOf(node))) rmSync(join(metadataOf(node), file))
     writeFileSync(join(metadataOf(node), name), bytes)
   }
+  const directoryOf = (node: number) =>
+    /directory\.id=(.*)/.exec(readFileSync(join(dirOf(node), 'meta.properties'), 'utf8'))![1]!
+  const makeDynamic = async () => {
+    for (const node of NODES) {
+      const { end, basis } = await readMetadataLog(localDisks, dirOf(node), 'whole')
+      appendFileSync(join(metadataOf(node), basis.segments.at(-1)!), votersBatch(end!.offset, NODES, directoryOf))
+    }
+  }
   const recover = async (...options: string[]) => unwrapped((await night.run('recover', ...options)).stdout)
-  return { ...night, dirOf, metadataOf, setLog, recover, disks: () => NODES.map((node) => contentsOf(dirOf(node))) }
+  return {
+    ...night,
+    dirOf,
+    metadataOf,
+    directoryOf,
+    setLog,
+    makeDynamic,
+    recover,
+    disks: () => NODES.map((node) => contentsOf(dirOf(node))),
+  }
 }
 
 describe.each([
@@ -65,4 +84,17 @@ describe.each([
     )
     expect(disks()).toEqual(before)
   })
+})
+
+test('the dry run asks for a missing directory, and offers the rebuild only once it exists', async () => {
+  const { run, recover, dirOf, setLog, makeDynamic } = await blackout()
+  await makeDynamic()
+  setLog(1, Buffer.alloc(5000))
+  rmSync(dirOf(2), { recursive: true })
+  await run('declare', '--broker', '2', '--disks', 'emptied')
+  const lacking = await recover('--dry-run')
+  expect(lacking).toContain(`${dirOf(2)} on node 2 does not exist. Mount its volume`)
+  expect(lacking).not.toContain('Rebuild the quorum')
+  mkdirSync(dirOf(2))
+  expect(await recover('--dry-run')).toContain('Rebuild the quorum on node 3')
 })

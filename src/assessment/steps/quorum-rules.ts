@@ -82,7 +82,7 @@ export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: 
   const { running, needed } = countVoters(voters)
   const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
   const nodes = startable(world, voters)
-  const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
+  const survivors = runningBrokersOf(world)
   const disks = brokerDisksLookup(world.incident)
   const lost = [...voters.keys()].filter((id) => !running.includes(id) && !disks(id).returns)
   return {
@@ -98,6 +98,22 @@ export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: 
     },
     partitions: [],
   }
+}
+
+/** The step that says what the operator has to put right on the hosts before any step can restore the quorum. */
+export function heldQuorumStep(
+  world: World,
+  held: NonNullable<(Action & { readonly kind: 'restoreQuorum' })['held']>,
+): ProposedStep {
+  const survivors = runningBrokersOf(world)
+  return {
+    action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors, held },
+    partitions: [],
+  }
+}
+
+function runningBrokersOf({ hosts }: World): number[] {
+  return [...hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
 }
 
 /**

@@ -222,6 +222,15 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
         title: `Make the disk of ${names(unread.filter(({ isVoter }) => isVoter))} readable.`,
         reason: `It may have the only copy of the latest metadata, because the voters with an intact log are not a majority. ${problems.join(' ')} If the disk of such a node is lost, run "declare --broker ID --disks gone". If you have a copy of its metadata directory, add "--metadata-copy FOLDER", and declare it readable. If the controllers run, name them with --bootstrap-controller.`,
       }
+    case 'missingDirectory': {
+      const missing = nodes.flatMap(({ id, missingDirs = [] }) =>
+        missingDirs.map((dir) => `${pathOnHost(dir)} on node ${id} does not exist.`),
+      )
+      return {
+        title: `Provide the directories of ${names(nodes)}, so that the quorum can be rebuilt.`,
+        reason: `${missing.join(' ')} Mount its volume, or create it with Kafka's user as its owner.`,
+      }
+    }
     case 'staleMajority':
       return {
         title: `Stop ${names(voters.filter(isRunning))} now.`,

@@ -125,7 +125,14 @@ export interface StopOutage {
  * - tooFewVoters: not enough voters can start to form a majority with the best log.
  */
 export type QuorumRestoreBlocker =
-  'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'forked' | 'noElection' | 'tooFewVoters'
+  | 'metadataLost'
+  | 'betterCopy'
+  | 'unreadVoter'
+  | 'staleMajority'
+  | 'forked'
+  | 'noElection'
+  | 'tooFewVoters'
+  | 'missingDirectory'
 
 /** How one controller gets the best copy of the metadata log, so that the quorum goes on from it. */
 export interface QuorumRebuild {

@@ -27,6 +27,7 @@ import {
   questionAbout,
   stoppedControllerOf,
 } from './host-rules.js'
+import { heldQuorumStep } from './quorum-rules.js'
 import { stallText } from './quorum-text.js'
 import { rebuildSteps } from './rebuild-rules.js'
 import { stopNodesForQuorum } from './restart-rules.js'
@@ -265,11 +266,6 @@ function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly
 
 function blockedQuorumStep(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumRestoreBlocker): ProposedStep {
   const faults = nodes.flatMap((node) => (node.isVoter ? obstaclesOf(world, node) : []))
-  const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
   const isAnswered = (node: NodeOnHost): boolean => obstacle === 'unreadVoter' && isAccountedFor(world, node)
-  const held = { obstacle, nodes: nodes.filter((node) => !isAnswered(node)), faults }
-  return {
-    action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors, held },
-    partitions: [],
-  }
+  return heldQuorumStep(world, { obstacle, nodes: nodes.filter((node) => !isAnswered(node)), faults })
 }

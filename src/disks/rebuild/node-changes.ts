@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { basename, join } from 'node:path'
 import type { Disks } from '../../hosts/disks.js'
-import { errorCode, type Ownership, unusable } from '../../hosts/files.js'
+import { type Ownership, unusable } from '../../hosts/files.js'
 import { byLogEnd, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
@@ -20,23 +20,6 @@ export interface Rebuild {
   readonly disks: Disks
   readonly clusterId: string
   readonly folder: string
-}
-
-/**
- * Refuses a rebuild that would format a directory that does not exist, as on a replaced machine. It is not created here,
- * because its volume may not be mounted yet, and a later mount would hide the rebuilt log.
- */
-export async function refuseMissingDirs(disks: Disks, nodes: readonly number[]): Promise<void> {
-  const missing: string[] = []
-  for (const node of nodes)
-    for (const dir of (await disks.layoutOf(node)).logDirs)
-      if ((await disks.stat(dir).catch(errorCode)) === 'ENOENT')
-        missing.push(`${pathOnHost(dir)} on node ${node} does not exist.`)
-  if (missing.length === 0) return
-  throw new RefusedError(
-    'step',
-    `${missing.join(' ')} Mount its volume, or create it with Kafka's user as its owner, and run recover again. The rebuild has changed nothing.`,
-  )
 }
 
 /**

@@ -51,6 +51,8 @@ export interface NodeOnHost {
   readonly hasNewerTopics?: true
   /** Set if its disk is not formatted and has no metadata log, or is of another cluster. A wrong mount looks the same. */
   readonly disk?: 'blank' | 'foreign'
+  /** The directories of a blank disk that do not exist, as `hostPath` gives them. Absent if there is none. */
+  readonly missingDirs?: readonly string[]
   /** Set if its copy names the voters of a dynamic quorum, and no controller on the hosts has one of their addresses. */
   readonly hasOnlyFormerAddresses?: true
   /** Set if a dynamic quorum knows this voter by a directory that it no longer has, so that its vote does not count. */

@@ -162,8 +162,8 @@ function isReplaced({ id, log, meta }: Found, voters: readonly VoterEntry[]): bo
   return expected !== null && (intactEndOf(log) === null || (meta?.directoryId ?? expected) !== expected)
 }
 
-function diskOf({ meta, isBlank }: Found, clusterId: string): Pick<NodeOnHost, 'disk'> {
-  if (meta === null) return isBlank ? { disk: 'blank' } : {}
+function diskOf({ meta, isBlank, missingDirs }: Found, clusterId: string): Pick<NodeOnHost, 'disk' | 'missingDirs'> {
+  if (meta === null) return isBlank ? { disk: 'blank', ...(missingDirs && { missingDirs }) } : {}
   return (meta.clusterId ?? clusterId) === clusterId ? {} : { disk: 'foreign' }
 }
 

@@ -9,7 +9,7 @@ import type { Lead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 const VOTERS_SETTING = 'controller.quorum.voters'
 
 /** What one host shows of its node. Without a `process`, it is what a copy of the node's metadata directory shows. */
-export interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir' | 'process'> {
+export interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir' | 'missingDirs' | 'process'> {
   readonly disks: Disks
   readonly settings: NodeSettings
   readonly config: NodeConfig | null

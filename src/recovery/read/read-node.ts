@@ -40,6 +40,7 @@ export async function readNode(disks: Disks, id: number, host: string | null): P
   await refuseUnreadLog(disks, dirs[0] ?? '', log)
   const meta = metas.find((one) => one !== null) ?? deployedIdentity(id, settings, log)
   const contents = meta === null ? await Promise.all(dirs.map((dir) => namesIn(disks, dir))) : null
+  const missingDirs = dirs.filter((_, index) => contents?.[index] === null)
   return {
     id,
     host,
@@ -50,15 +51,16 @@ export async function readNode(disks: Disks, id: number, host: string | null): P
     process,
     log,
     hasOneDir: dirs.length === 1,
-    isBlank: intactEndOf(log) === null && contents?.every(isBlankDir) === true,
+    isBlank: intactEndOf(log) === null && contents?.every((names) => isBlankDir(names ?? [])) === true,
+    ...(missingDirs.length > 0 && { missingDirs }),
     meta,
   }
 }
 
-/** Only a folder that does not exist is empty. @throws InputFileError */
-function namesIn(disks: Disks, folder: string): Promise<readonly string[]> {
+/** Null if the folder does not exist. @throws InputFileError if it cannot be listed */
+function namesIn(disks: Disks, folder: string): Promise<readonly string[] | null> {
   return disks.list(folder).catch((error: unknown) => {
-    if (errorCode(error) === 'ENOENT') return []
+    if (errorCode(error) === 'ENOENT') return null
     throw unreadable(folder, errorCode(error))
   })
 }

@@ -4,13 +4,7 @@ import { eventsOfRebuild } from '../../../assessment/steps/rebuild-effects.js'
 import { intactEndOf, isWhole, type MetadataLog } from '../../../disks/inspection/metadata-log.js'
 import { METADATA_FOLDER } from '../../../disks/log-dir/folder-names.js'
 import { buildMetadataLog, EPOCH_JUMP, saveMetadataLog } from '../../../disks/rebuild/metadata-folder.js'
-import {
-  changeMetadata,
-  ensureDirectoryId,
-  format,
-  type Rebuild,
-  refuseMissingDirs,
-} from '../../../disks/rebuild/node-changes.js'
+import { changeMetadata, ensureDirectoryId, format, type Rebuild } from '../../../disks/rebuild/node-changes.js'
 import { record } from '../../../incident/incident-stores.js'
 import { byLogEnd, type NodeOnHost } from '../../../kafka/cluster/nodes.js'
 import { RefusedError } from '../../../lib/refused.js'
@@ -37,7 +31,6 @@ export async function performRebuild(
   const { clusterId, nodes = [] } = assessment.reading.snapshot
   const { clock, stop } = performer
   const disks = brokerDiskAccess(performer.hosts, assessment)
-  await refuseMissingDirs(disks, action.formatted)
   const folder = timestampedFolderPath(performer.folders.salvages, 'remedy', clock.now())
   const rebuild = { disks, clusterId, folder }
   const saved = await saveCopies(rebuild, nodes, performer)
