@@ -48,6 +48,8 @@ export interface IncidentSummary extends Outcome {
   readonly earlier: readonly Outcome[]
   /** The salvage folders in ascending order, including those that are missing. */
   readonly folders: readonly string[]
+  /** Whether a rebuild of the quorum has begun, which first saves the copies of the metadata log on this machine. */
+  readonly hasSavedMetadata: boolean
 }
 
 /** Election reports and repair runs of the same cluster, for the timeline. Those outside the incident are ignored. */
@@ -87,6 +89,7 @@ export function incidentSummaryOf(
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
     earlier: earlierOutcomesOf(progress, missingFolders, now),
     folders: salvageFoldersIn(progress),
+    hasSavedMetadata: progress.timeline.some(({ step }) => step?.kind === 'rebuildQuorum' && step.result !== 'skipped'),
   }
 }
 

@@ -5,7 +5,7 @@ import { EPOCH_JUMP } from '../../src/disks/rebuild/metadata-folder.js'
 import { localDisks } from '../../src/hosts/hosts.js'
 import type { ConfirmationRequest } from '../../src/recovery/drive/ports/operator.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
-import { played } from '../cli/played.js'
+import { played, unwrapped } from '../cli/played.js'
 import { contentsOf } from './on-hosts.js'
 
 test("the demo rebuilds the quorum from a broker's copy with one approval, and leaves the brokers alone", async () => {
@@ -28,4 +28,8 @@ test("the demo rebuilds the quorum from a broker's copy with one approval, and l
   expect(simulator.inspect().runningVoters).toEqual(new Set([101, 102, 103]))
   expect(brokers()).toEqual(before)
   expect((await run('status', '--exit-code')).exit).toBe(0)
+  const reminder = 'The saved copies of the metadata log hold SCRAM credentials, delegation tokens'
+  expect(unwrapped((await run('recover', '--yes')).stdout)).toContain(reminder)
+  const shown = unwrapped((await run('incident', 'show')).stdout)
+  expect([shown.includes(reminder), shown.includes(join(folder, 'saved', 'remedy-'))]).toEqual([true, true])
 })

@@ -87,8 +87,9 @@ export interface CopyResult<Done extends string = 'copied'> {
   readonly partitions: readonly PartitionResult<Done>[]
 }
 
-export function runningRefusal(broker: number, dir: string): RefusedError {
-  return new RefusedError('running', `Broker ${broker} is running, or another copy uses ${dir}. Stop it first.`)
+/** It says "node", because remedies and their undo also work on dedicated controllers. */
+export function runningRefusal(node: number, dir: string): RefusedError {
+  return new RefusedError('running', `Node ${node} is running, or another copy uses ${dir}. Stop it first.`)
 }
 
 /** Refuses one partition, while the others are still copied. The message is one line. */

@@ -387,8 +387,8 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
 
   const given = (change: (disks: Disks) => Partial<CopyRequest>) => async (disks: Disks) => change(disks)
   it.each<[string, (disks: Disks) => Promise<unknown>, RegExp]>([
-    ['a running target', ({ target }) => lock(target), /^Broker 2 is running/],
-    ['a running source', ({ source }) => lock(source), /^Broker 1 is running/],
+    ['a running target', ({ target }) => lock(target), /^Node 2 is running/],
+    ['a running source', ({ source }) => lock(source), /^Node 1 is running/],
     ['another cluster', given(() => ({ clusterId: 'other' })), /belongs to cluster SIMULATED-test/],
     ['another broker', given(({ target }) => ({ target: { broker: 3, dirs: [target] } })), /broker 2, not to broker 3/],
     ['one broker on both sides', given(({ request }) => ({ target: request.source })), /both source and target/],

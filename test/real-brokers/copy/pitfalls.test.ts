@@ -165,7 +165,7 @@ afterAll(async () => {
 
 describe('before the election', () => {
   it('a running source is refused', async () => {
-    await expect(copyLogs(request(COPIED, kept('copy')))).rejects.toThrow(/Broker 3 is running/)
+    await expect(copyLogs(request(COPIED, kept('copy')))).rejects.toThrow(/Node 3 is running/)
     await kafka.broker(SOURCE).kill()
     // While the source still counts as the leader, a starting follower cuts a log without epochs to its high watermark.
     await kafka.untilFenced(SOURCE)
@@ -223,7 +223,7 @@ describe('before the election', () => {
   })
 
   it('the running broker can be previewed; an undo refuses it, and then restores its logs', async () => {
-    await expect(undoCopy(kept('undo'))).rejects.toThrow(/Broker 2 is running/)
+    await expect(undoCopy(kept('undo'))).rejects.toThrow(/Node 2 is running/)
     const preview = await checkCopy(request(['whole'], kept('preview')))
     expect(preview.partitions).toMatchObject([{ refusal: null }])
     await stopTarget()

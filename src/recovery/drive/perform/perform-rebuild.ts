@@ -68,7 +68,7 @@ export async function performRebuild(
     text: `Saved ${counted(saved.size, 'copy', 'copies')} of the metadata log in ${folder}, and rebuilt the quorum on node ${target.id} from ${copy}. Until node ${target.id} starts, undo-remedy can reverse all of it.`,
     notes: [
       ...bootstrapAdvice(action),
-      'The saved copies hold ACLs, SCRAM credentials and settings.',
+      'The saved copies hold SCRAM credentials, delegation tokens and secret settings.',
       'Delete them once the quorum works.',
     ],
     undo: suggestedCommandLine(performer, 'undo-remedy', folder),
