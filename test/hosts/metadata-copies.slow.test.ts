@@ -62,7 +62,7 @@ describe.each([
     const before = disks()
     expect((await run('status')).stdout).toMatch(/1 .*DAMAGED/)
     await recover('--yes')
-    expect(await recover('--dry-run')).toContain('The copy of nodes 1, 2 is damaged, and the newest changes may')
+    expect(await recover('--dry-run')).toContain('The copy of nodes 1 and 2 is damaged, and the newest changes may')
     expect(disks()).toEqual(before)
 
     const [, folder] = /Saved 3 copies of the metadata log in (\S+),/.exec(
@@ -92,7 +92,7 @@ test('the dry run asks for a missing directory, and offers the rebuild only once
   setLog(1, Buffer.alloc(5000))
   rmSync(dirOf(2), { recursive: true })
   await run('declare', '--broker', '2', '--disks', 'emptied')
-  const lacking = await recover('--dry-run')
+  const lacking = await recover('--dry-run', '--all')
   expect(lacking).toContain(`${dirOf(2)} on node 2 does not exist. Mount its volume`)
   expect(lacking).not.toContain('Rebuild the quorum')
   mkdirSync(dirOf(2))

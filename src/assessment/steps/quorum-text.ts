@@ -227,8 +227,8 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
         missingDirs.map((dir) => `${pathOnHost(dir)} on node ${id} does not exist.`),
       )
       return {
-        title: `Provide the directories of ${names(nodes)}, so that the quorum can be rebuilt.`,
-        reason: `${missing.join(' ')} Mount its volume, or create it with Kafka's user as its owner.`,
+        title: `Provide the missing directories of ${names(nodes)}.`,
+        reason: `The quorum has to be rebuilt. ${missing.join(' ')} Mount its volume, or create it with Kafka's user as its owner.`,
       }
     }
     case 'staleMajority':
