@@ -1,8 +1,13 @@
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { demoHands } from '../../src/cli/tasks/demo-operator.js'
+import { systemCalls } from '../../src/disks/copy/system-calls.js'
 import { readMetadataLog } from '../../src/disks/inspection/metadata-log.js'
 import { localDisks } from '../../src/hosts/hosts.js'
+import type { Operator } from '../../src/recovery/drive/ports/operator.js'
+import { checkScenario } from '../../src/simulator/scenario.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { played, unwrapped } from '../cli/played.js'
 import { batchAt, votersBatch } from './metadata-log.js'
@@ -16,7 +21,8 @@ const RECORDS = Buffer.concat([0, 1, 2].map((offset) => batchAt(offset, NO_OP)))
 
 /** Three combined nodes of a static quorum have lost power. */
 async function blackout() {
-  const night = await played(loadNamedScenario('blackout'))
+  const scenario = checkScenario(loadNamedScenario('blackout'), 'test')
+  const night = await played(scenario)
   const dirOf = (node: number) => join(night.folder, String(node), 'a')
   const metadataOf = (node: number) => join(dirOf(node), METADATA)
   for (const node of NODES)
@@ -40,6 +46,7 @@ async function blackout() {
   const recover = async (...options: string[]) => unwrapped((await night.run('recover', ...options)).stdout)
   return {
     ...night,
+    scenario,
     dirOf,
     metadataOf,
     directoryOf,
@@ -97,4 +104,27 @@ test('the dry run asks for a missing directory, and offers the rebuild only once
   expect(lacking).not.toContain('Rebuild the quorum')
   mkdirSync(dirOf(2))
   expect(await recover('--dry-run')).toContain('Rebuild the quorum on node 3')
+})
+
+test('one approval covers the stop of a running node with another history, its remedy, and the new quorum', async () => {
+  const { auto, setLog, directoryOf, dirOf, simulator, scenario, folder } = await blackout()
+  setLog(1, votersBatch(0, [1], directoryOf))
+  const lock = await open(join(dirOf(1), '.lock'), 'a')
+  onTestFinished(() => lock.close())
+  systemCalls().tryLock(lock.fd)
+  const dryRuns: string[][] = []
+  const confirm: Operator['confirm'] = async (request) => {
+    if (request.kind !== 'dryRun') return request.phrase === null ? 'yes' : 'no'
+    dryRuns.push(request.dryRun.steps.flatMap(({ step }) => (step.kind === 'inspect' ? [] : step.kind)))
+    return dryRuns.length === 1 ? 'yes' : 'no'
+  }
+  const hands = demoHands({ simulator, scenario, folder })
+  await auto({
+    takesTimeToAnswer: true,
+    confirm,
+    onHost: (step) => (step.kind === 'stop' ? lock.close() : hands.onHost(step)),
+  })
+  expect(dryRuns[0]).toEqual(['stop', 'remedy', 'restoreQuorum', 'restoreQuorum', 'restoreQuorum', 'wait'])
+  expect(simulator.inspect().runningVoters).toEqual(new Set(NODES))
+  expect(dryRuns[1]).toContain('start')
 })

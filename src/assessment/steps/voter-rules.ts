@@ -24,6 +24,7 @@ import {
   knownStartFaults,
   manualFixBeforeStart,
   nextRemedyOf,
+  nodeOf,
   questionAbout,
   stoppedControllerOf,
 } from './host-rules.js'
@@ -105,7 +106,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     obstaclesOf(world, node).some((fault) => fault.code === 'held' || (fault.code === 'noMeta' && rebuild.length > 0))
   const remedies = nodes
     .filter((node) => (rivals.includes(node) && !isRebuildDue) || (node.isVoter && needsRemedyFirst(node)))
-    .flatMap((node) => remedyOf(world, node) ?? fixOfObstacles(world, node) ?? [])
+    .flatMap((node) => remedyOf(world, node) ?? fixOfObstacles(world, node) ?? expectedRemedyOf(world, node) ?? [])
   if (remedies.length > 0) return remedies
   if (typeof rebuild === 'string') return [blockedQuorumStep(world, nodes, rebuild)]
   // The fault of an only voter is its own copy, which the rebuild replaces.
@@ -158,6 +159,28 @@ function remedyOf(world: World, node: NodeOnHost): ProposedStep | null {
   const host = disksOf(world, node)
   const next = host === undefined ? null : nextRemedyOf(world, host)
   return next?.action.kind === 'remedy' ? next : null
+}
+
+/**
+ * The remedy that an inspection in the forecast is known to call for. The comparison of the copies has shown the rival
+ * already, but the disks of a running one can be inspected only after its stop. One approval then covers both steps.
+ */
+function expectedRemedyOf(world: World, node: NodeOnHost): ProposedStep | null {
+  const { id, metadataDir, problem } = node
+  const look = stepKey({ kind: 'inspect', broker: id, mounts: [], look: { logDir: null } })
+  if (!world.isForecast || !world.settled.has(look) || !isRivalController(node) || metadataDir === null) return null
+  const fault: StartFault = {
+    code: 'rivalMetadata',
+    reaction: 'destroys',
+    directory: metadataDir,
+    cause: `Node ${id} can take the other nodes with it, because ${problem}.`,
+    remedy: 'Move __cluster_metadata-0 out; the node fetches it from the quorum again.',
+    cost: 'Whatever only this copy of the metadata has is given up.',
+    isAutomatic: false,
+    accept: 'unprovenRemedy',
+  }
+  const action = { kind: 'remedy', ...nodeOf(world, id), faults: [fault] } as const
+  return world.settled.has(stepKey(action)) ? null : { action, partitions: [], accept: ['unprovenRemedy'] }
 }
 
 /**

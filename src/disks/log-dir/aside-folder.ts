@@ -27,6 +27,15 @@ export function asideFolderOf(realDir: string, parent: ParentState, taken: Reado
   return parent === 'usable' ? `${realDir}.aside` : join(realDir, asideName(realDir, taken))
 }
 
+/** The `asideFolderOf` each of a node's directories, for changes that no inspection has planned. */
+export async function asideFoldersOf(files: Files, dirs: readonly string[]): Promise<Map<string, string>> {
+  const asides = dirs.map(async (dir) => {
+    const real = await files.realPath(dir)
+    return [dir, asideFolderOf(real, await parentStateOf(files, real), new Set())] as const
+  })
+  return new Map(await Promise.all(asides))
+}
+
 /** Whether a result of `asideFolderOf` lies inside its log directory. */
 export function isInsideLogDir(asideFolder: string): boolean {
   return basename(asideFolder).startsWith(`${METADATA_TOPIC}-`)

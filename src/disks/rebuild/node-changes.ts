@@ -8,7 +8,7 @@ import { RefusedError } from '../../lib/refused.js'
 import { throughHold, withHold } from '../copy/held-dirs.js'
 import { replaceFileChanges } from '../inspection/check.js'
 import { type MetadataLog, readMetadataLog } from '../inspection/metadata-log.js'
-import { asideFolderOf, parentStateOf } from '../log-dir/aside-folder.js'
+import { asideFoldersOf } from '../log-dir/aside-folder.js'
 import { ownershipIn } from '../log-dir/entries.js'
 import { METADATA_FOLDER } from '../log-dir/folder-names.js'
 import { isBlankDir, META_PROPERTIES, metaIn, metaPropertiesText } from '../log-dir/mounted-log-dir.js'
@@ -99,11 +99,7 @@ async function remedy(
   dirs: readonly string[],
   plan: () => Promise<Change[]>,
 ): Promise<void> {
-  const asides = dirs.map(async (dir) => {
-    const real = await disks.realPath(dir)
-    return [dir, asideFolderOf(real, await parentStateOf(disks, real), new Set())] as const
-  })
-  const places = { clusterId, broker, name: basename(folder), dirs: new Map(await Promise.all(asides)), faults: [] }
+  const places = { clusterId, broker, name: basename(folder), dirs: await asideFoldersOf(disks, dirs), faults: [] }
   const journal = join(folder, part)
   const problem = await withHold(disks, { broker, dirs }, async (held) =>
     applyRemedy(held, { ...places, changes: await plan() }, journal, () => {}),

@@ -91,7 +91,7 @@ export function testRebuilds(version: string): void {
     await expectNoFailedWrite()
   })
 
-  test('combined nodes of a dynamic quorum: two are replaced; one gets a new disk; then all move', async () => {
+  test('combined nodes of a dynamic quorum: two are replaced; one gets a new disk, then a quorum of its own; all move', async () => {
     const site = await quorumSite({ version, combined: true, dynamic: true })
     await site.replace(2, 3)
     await site.untilQuorumIsLost()
@@ -103,6 +103,14 @@ export function testRebuilds(version: string): void {
     await site.kafka.broker(3).start({ format: true, formatArguments })
     await site.untilStatusSays(/node 3 CANNOT VOTE/)
     expect(await site.recover('new disk')).toContain('Node 3 is a voter')
+    await site.expectWhole()
+
+    await site.kill(1, 2)
+    await site.replace(3)
+    const standalone = ['--cluster-id', site.kafka.clusterId!, '--standalone']
+    await site.kafka.broker(3).start({ format: true, formatArguments: standalone })
+    await site.untilStatusSays(/the quorum lacks topics of the cluster/i)
+    expect(await site.recover('running minority')).not.toContain('Rebuild the quorum')
     await site.expectWhole()
 
     await site.moveVoters()

@@ -3,12 +3,17 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../../assessment/assessment.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import { releaseHold, throughHold, withHold } from '../../../disks/copy/held-dirs.js'
+import { moveAsideChange } from '../../../disks/inspection/check.js'
 import { orderedRemedyChanges, toStartFault } from '../../../disks/inspection/diagnose.js'
+import { asideFoldersOf } from '../../../disks/log-dir/aside-folder.js'
+import { METADATA_FOLDER } from '../../../disks/log-dir/folder-names.js'
+import { pathsOf } from '../../../disks/log-dir/mounted-log-dir.js'
 import { applyRemedy } from '../../../disks/remedy/remedy.js'
 import { nullIfUnreadable } from '../../../hosts/files.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { nodeNameOf } from '../../../incident/nodes/node-state.js'
-import { faultCausesText, isRemediable } from '../../../incident/state/start-faults.js'
+import { faultCausesText, isRemediable, type StartFault } from '../../../incident/state/start-faults.js'
+import { isRunning } from '../../../kafka/cluster/nodes.js'
 import { INTERNAL_TOPICS, partitionName, someNames } from '../../../kafka/cluster/snapshot.js'
 import { parseHostPath, pathOnHost } from '../../../lib/files/host-path.js'
 import { counted } from '../../../lib/text/wording.js'
@@ -54,15 +59,30 @@ export async function planRemedy(
 ): Promise<RemedyPlan | undefined> {
   if (action.kind !== 'remedy') return undefined
   const place = await findLogDirsOnHost(assessment, action.broker, brokerDiskAccess(ports.hosts, assessment))
-  return remedyPlanOf(await examineBrokerDisks(assessment, place, ports), action)
+  const node = assessment.reading.snapshot.nodes?.find(({ id }) => id === action.broker)
+  const rival = action.faults.find(({ code }) => code === 'rivalMetadata')
+  const isRunningRival = rival !== undefined && node !== undefined && isRunning(node)
+  const examined = isRunningRival ? expectedOfRival(place, rival) : examineBrokerDisks(assessment, place, ports)
+  return remedyPlanOf(await examined, action)
 }
+
+/** What the disks of a running rival will show after its stop. Its remedy moves one folder, whatever that holds. */
+async function expectedOfRival({ disks, mounts }: DiskExaminationRequest, fault: StartFault): Promise<Diagnosed> {
+  const path = join(fault.directory, METADATA_FOLDER)
+  return {
+    findings: [{ ...fault, code: 'rivalMetadata', paths: [path], changes: [moveAsideChange(path)] }],
+    writable: await asideFoldersOf(disks, await pathsOf(disks, mounts)),
+  }
+}
+
+type Diagnosed = Pick<DiskExamination, 'findings' | 'writable'>
 
 /**
  * Plans a remedy step: all automatic remedies, or, if the step's first fault has a risk to accept, only the remedy for
  * that kind of fault.
  */
 function remedyPlanOf(
-  { findings: all, writable }: DiskExamination,
+  { findings: all, writable }: Diagnosed,
   { faults: [first] }: StepJob<'remedy'>['action'],
 ): RemedyPlan {
   const findings = all.filter(({ isAutomatic, accept, code }) =>
