@@ -1,5 +1,6 @@
 import { faultText } from '../../incident/state/start-faults.js'
 import {
+  addressesOf,
   isQuorumInSettings,
   isRunning,
   isStalled,
@@ -152,13 +153,14 @@ export function stallText(nodes: readonly NodeOnHost[] = []): string {
 
 function strandedText(nodes: readonly NodeOnHost[]): string[] {
   const brokers = strandedBesideQuorum(nodes).map(({ id }) => id)
-  const addresses = runningControllersOf(nodes).flatMap(({ listener }) => (listener ? formatAddress(listener) : []))
+  const addresses = runningControllersOf(nodes).flatMap((controller) => addressesOf(controller).slice(0, 1))
   if (brokers.length === 0 || addresses.length === 0) return []
+  const advice = isDynamic(nodes.flatMap(({ entry }) => entry ?? []))
+    ? `Add ${addresses.join(', ')} to controller.quorum.bootstrap.servers`
+    : `Put the new addresses, such as ${addresses[0]}, into controller.quorum.voters`
   return [
-    `The metadata log of ${brokerList(brokers)} has only former addresses of the controllers.`,
-    ...(isQuorumInSettings(nodes)
-      ? []
-      : [`Add ${addresses.join(', ')} to controller.quorum.bootstrap.servers in the settings of each node.`]),
+    `${capitalized(brokerList(brokers))} ${brokers.length === 1 ? 'knows' : 'know'} only former addresses of the controllers.`,
+    ...(isQuorumInSettings(nodes) ? [] : [`${advice} in the settings of each node.`]),
   ]
 }
 

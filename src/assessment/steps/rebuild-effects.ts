@@ -28,8 +28,8 @@ export function nodeAfterRebuild(
 ): NodeOnHost {
   if (node.id === target) {
     const log = { epoch: source.end.epoch + 1, offset: source.end.offset + 1, isDamaged: false }
-    const { listener = null, isBootstrap } = node.controller ?? {}
-    const controller = { listener, ...(isBootstrap && { isBootstrap }) }
+    const { listener = null, listedAs, isBootstrap } = node.controller ?? {}
+    const controller = { listener, ...(listedAs && { listedAs }), ...(isBootstrap && { isBootstrap }) }
     return { ...node, isVoter: true, log, isCurrent: true, problem: null, standing: 'best', controller }
   }
   const left = cleared.includes(node.id) ? withoutMetadata(node) : node

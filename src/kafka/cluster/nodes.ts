@@ -1,3 +1,4 @@
+import { formatAddress } from '../protocol/transport/address.js'
 import { majorityAmong, type VoterEntry, type VoterListener } from './voter-set.js'
 
 /** The end of a metadata log. `epoch`: of the controller that wrote its last batch. */
@@ -12,7 +13,9 @@ export type NodeProcess = 'stopped' | 'controller' | 'starting' | 'serving'
 export interface ControllerOnHost {
   /** The address that it advertises. Null if its settings do not show it. */
   readonly listener: VoterListener | null
-  /** Set if the settings of the other nodes name that address, so that they would find it as the only voter. */
+  /** Its address in its own controller.quorum.voters, which may be another name for the listener. */
+  readonly listedAs?: VoterListener
+  /** Set if the settings of the other nodes name one of those addresses, so that they would find it as the only voter. */
   readonly isBootstrap?: true
   /** The address at which a dynamic quorum looks for it, if that is another. */
   readonly movedFrom?: VoterListener
@@ -53,7 +56,10 @@ export interface NodeOnHost {
   readonly disk?: 'blank' | 'foreign'
   /** The directories of a blank disk that do not exist, as `hostPath` gives them. Absent if there is none. */
   readonly missingDirs?: readonly string[]
-  /** Set if its copy names the voters of a dynamic quorum, and no controller on the hosts has one of their addresses. */
+  /**
+   * Set if no controller on the hosts has an address at which it looks for the voters. Those of a dynamic quorum are in its
+   * copy of the metadata log, and those of a static one in the settings with which it started.
+   */
   readonly hasOnlyFormerAddresses?: true
   /** Set if a dynamic quorum knows this voter by a directory that it no longer has, so that its vote does not count. */
   readonly isReplaced?: true
@@ -95,9 +101,26 @@ export function isRivalController({ standing, controller }: NodeOnHost): boolean
   return standing === 'rival' && controller !== undefined
 }
 
+export function isServingDedicatedBroker({ process, controller }: NodeOnHost): boolean {
+  return process === 'serving' && controller === undefined
+}
+
 /** Whether it is a dedicated broker that serves, and has not found the controllers at their new addresses. */
-export function isStranded({ process, controller, hasOnlyFormerAddresses }: NodeOnHost): boolean {
-  return process === 'serving' && controller === undefined && hasOnlyFormerAddresses === true
+export function isStranded(node: NodeOnHost): boolean {
+  return isServingDedicatedBroker(node) && node.hasOnlyFormerAddresses === true
+}
+
+/** Each `host:port` under which a controller is known to be reached. */
+export function addressesOf({ listener, listedAs }: ControllerOnHost): string[] {
+  return [listedAs ?? [], listener ?? []].flat().map(formatAddress)
+}
+
+/** Whether all of the controllers are known to listen at other addresses than these voters have. */
+export function listensElsewhere(controllers: readonly ControllerOnHost[], voters: readonly VoterEntry[]): boolean {
+  const known = voters.flatMap(({ listeners }) => listeners.map(formatAddress))
+  const isElsewhere = (controller: ControllerOnHost): boolean =>
+    controller.listener !== null && !addressesOf(controller).some((address) => known.includes(address))
+  return known.length > 0 && controllers.length > 0 && controllers.every(isElsewhere)
 }
 
 /** The stranded brokers, while there is a working quorum that they could find. */

@@ -1,5 +1,5 @@
 import { lostIdentityAdvice } from '../../disks/inspection/lost-identity.js'
-import { intactEndOf, isWhole, type MetadataLog } from '../../disks/inspection/metadata-log.js'
+import { intactEndOf, isWhole } from '../../disks/inspection/metadata-log.js'
 import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
 import { canSetRoles } from '../../hosts/controller-only.js'
 import {
@@ -20,11 +20,13 @@ import {
   standingOf,
 } from '../../kafka/cluster/metadata-copies.js'
 import {
+  addressesOf,
   areVotersProven,
   byLogEnd,
   type ComparedNode,
   type ControllerOnHost,
   hasWholeLog,
+  listensElsewhere,
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
 import { UNCLEAN_SETTING } from '../../kafka/cluster/override-requests.js'
@@ -33,7 +35,7 @@ import type { ControllerListener, NodesRead } from '../../kafka/cluster/with-con
 import { parseEndpoint } from '../../kafka/config/endpoint.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { groupBy } from '../../lib/groups.js'
-import { bestOf, type Found, leadsOf, votersOf } from './found-node.js'
+import { bestOf, configuredVotersOf, type Found, leadsOf, votersOf } from './found-node.js'
 
 function copyOf(node: Found): Found & MetadataCopy {
   const [isController, directoryId] = [hasControllerRole(node.settings.values), node.meta?.directoryId ?? null]
@@ -120,6 +122,7 @@ export function clusterOf(found: readonly Found[], problems: ReadonlyMap<number,
     const node = found.find((one) => one.id === id)
     const registered = image?.brokers.find((broker) => broker.id === id)
     const [entry, controller] = [voters.find((voter) => voter.id === id), controllers.get(id)]
+    const recorded = node?.log.voters ?? []
     const isOwn = node !== undefined && hasBrokerRole(node.settings.values) && canSetRoles(node.settings)
     const seen = {
       id,
@@ -133,9 +136,10 @@ export function clusterOf(found: readonly Found[], problems: ReadonlyMap<number,
       ...(node?.process != null && isReplaced(node, voters) && { isReplaced: true as const }),
       ...(entry && { entry }),
       ...(controller && { controller }),
-      ...(namesNoneOf([...controllers.values()], node?.log.voters ?? null) && {
-        hasOnlyFormerAddresses: true as const,
-      }),
+      ...(isDynamic(recorded) &&
+        listensElsewhere([...controllers.values()], recorded) && {
+          hasOnlyFormerAddresses: true as const,
+        }),
       metadataDir: node?.metadataDir ?? null,
       rolesFile: isOwn && node.metadataDir !== null ? node.settings.file : null,
       ...(image?.configs.uncleanOf([id], staticOf) === false && { hasUncleanOff: true as const }),
@@ -169,10 +173,11 @@ function diskOf({ meta, isBlank, missingDirs }: Found, clusterId: string): Pick<
 
 /** A listener that is bound to every address advertises the machine's own name, which the voter set or the lead has. */
 function controllerOf(
-  { id, host, settings: { values } }: Found,
+  { id, host, settings }: Found,
   voters: readonly VoterEntry[],
   found: readonly Found[],
 ): ControllerOnHost {
+  const { values } = settings
   const [name] = controllerListenerNamesIn(values)
   const own = ['advertised.listeners', 'listeners']
     .flatMap((key) => listenersIn(values, key, true).map(parseListener))
@@ -182,21 +187,18 @@ function controllerOf(
   const at = named ?? listed?.host ?? host
   const listener = own === undefined || at === null ? null : { ...own, host: at }
   const hasMoved = listener !== null && listed !== undefined && formatAddress(listed) !== formatAddress(listener)
-  const isBootstrap =
-    listener !== null &&
-    found.every(
-      ({ process, settings }) =>
-        process === null || controllerAddressesIn(settings.values).includes(formatAddress(listener)),
-    )
-  return { listener, ...(isBootstrap && { isBootstrap }), ...(hasMoved && isDynamic(voters) && { movedFrom: listed }) }
-}
-
-/** Whether these are the voters of a dynamic quorum, and all of the controllers are known to listen elsewhere. */
-function namesNoneOf(controllers: readonly ControllerOnHost[], voters: MetadataLog['voters']): boolean {
-  const addresses = (voters ?? []).flatMap(({ listeners }) => listeners.map(formatAddress))
-  const isElsewhere = ({ listener }: ControllerOnHost): boolean =>
-    listener !== null && !addresses.includes(formatAddress(listener))
-  return isDynamic(voters) && addresses.length > 0 && controllers.length > 0 && controllers.every(isElsewhere)
+  const [listedAs] = isDynamic(voters)
+    ? []
+    : (configuredVotersOf({ settings }).find((one) => one.id === id)?.listeners ?? [])
+  const reached = { listener, ...(listedAs && { listedAs }) }
+  const isNamedBy = (node: Found): boolean =>
+    controllerAddressesIn(node.settings.values).some((address) => addressesOf(reached).includes(address))
+  const isBootstrap = listener !== null && found.every((node) => node.process === null || isNamedBy(node))
+  return {
+    ...reached,
+    ...(isBootstrap && { isBootstrap }),
+    ...(hasMoved && isDynamic(voters) && { movedFrom: listed }),
+  }
 }
 
 /** A loopback address in the settings of another machine is left out, because it would lead to this one. */

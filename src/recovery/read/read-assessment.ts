@@ -15,7 +15,7 @@ import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { withCheckedReplicas } from './check-replicas.js'
-import { configuredVoters } from './configured-voters.js'
+import { configuredVoters, withStrandedBrokers } from './configured-voters.js'
 import { GroupFollower } from './group-follower.js'
 import { LeaderStarts } from './leader-starts.js'
 import { ledToRead } from './led-logs.js'
@@ -83,7 +83,8 @@ export async function readAssessment(
     ],
   })
   const { offline } = examined
-  const snapshot = (await ports.service?.withZookeeper(cluster, examined.snapshot)) ?? examined.snapshot
+  const checked = (await ports.service?.withZookeeper(cluster, examined.snapshot)) ?? examined.snapshot
+  const snapshot = await withStrandedBrokers(cluster, checked)
   const {
     capabilities,
     moves: listed,

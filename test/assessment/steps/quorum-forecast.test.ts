@@ -82,3 +82,17 @@ test('beside a working quorum, the dry run that formats a voter also shows its n
   const { steps } = assess({ ...reading, hostsVia: 'ssh' }, incident)
   expect(steps.map(({ kind }) => kind)).toEqual(['remedy', 'restoreQuorum', 'addVoter'])
 })
+
+test('the dry run that starts a static quorum at new addresses also stops the brokers that have the former ones', () => {
+  const { controller: _, ...broker } = controller(1, { isVoter: false, isBroker: true, process: 'serving' })
+  const voters = [101, 102, 103].map((id) => controller(id, { entry: { id, directoryId: null, listeners: [] } }))
+  const problems = [{ code: 'noQuorum', broker: null, text: 'no quorum' }] as const
+  const nodes = [{ ...broker, hasOnlyFormerAddresses: true as const }, ...voters]
+  const { reading } = observedNight({ ...snapshotOf({ brokers: [[1, 'up']] }), nodes, problems }, [])
+  const alarms = problems.map((problem) => ({ ...problem, partitions: [] }))
+  const { steps } = assess({ ...reading, alarms }, { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS })
+  expect(steps.slice(0, 4).map(({ kind, broker }) => `${kind} ${broker}`)).toEqual([
+    ...voters.map(({ id }) => `restoreQuorum ${id}`),
+    'stop 1',
+  ])
+})

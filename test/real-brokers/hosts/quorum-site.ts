@@ -152,10 +152,11 @@ export async function quorumSite({ hasTls = false, ...options }: ClusterOptions 
     settingsOf,
     editSettings,
 
-    /** Kills the voters of a dynamic quorum, and gives them new ports in the settings of all nodes. */
+    /** Kills the voters, and gives them new ports in the settings of all nodes. */
     async moveVoters() {
       await kill(...voters)
-      const former = /quorum\.bootstrap\.servers=(.*)/.exec(readFileSync(settingsOf(1), 'utf8'))![1]!.split(',')
+      const [, listed] = /quorum\.(?:bootstrap\.servers|voters)=(.+)/.exec(readFileSync(settingsOf(1), 'utf8'))!
+      const former = listed!.split(',').map((voter) => voter.replace(/^\d+@/, ''))
       const ports = await freePorts(former.length)
       editSettings((text) => former.reduce((all, at, index) => all.replaceAll(at, `127.0.0.1:${ports[index]}`), text))
       for (const id of brokers) restartable.add(id)
