@@ -128,3 +128,21 @@ test('one approval covers the stop of a running node with another history, its r
   expect(simulator.inspect().runningVoters).toEqual(new Set(NODES))
   expect(dryRuns[1]).toContain('start')
 })
+
+test.each([
+  ['is empty, as after a start that the quorum refused', Buffer.alloc(0), true],
+  ['has no topic', RECORDS, true],
+  ['is damaged in its first batch', Buffer.from(RECORDS).fill(255, 30, 40), false],
+  ['is damaged before any topic', Buffer.from(RECORDS).fill(255, 100, 110), false],
+  ['has only zeros', Buffer.alloc(5000), false],
+])('the advice to format a disk of another cluster is right if its metadata log %s', async (_, bytes, isAdvised) => {
+  const { run, dirOf, metadataOf, setLog } = await blackout()
+  const meta = readFileSync(join(dirOf(3), 'meta.properties'), 'utf8').replace('SIMULATED-blackout', 'SIMULATED-other')
+  rmSync(dirOf(3), { recursive: true })
+  mkdirSync(metadataOf(3), { recursive: true })
+  writeFileSync(join(dirOf(3), 'meta.properties'), meta)
+  setLog(3, bytes)
+  const advice = unwrapped((await run('inspect', '--broker', '3')).stdout)
+  expect(advice.includes('kafka-storage format')).toBe(isAdvised)
+  expect(advice.includes('Do not edit the id or format')).toBe(!isAdvised)
+})

@@ -169,8 +169,12 @@ function isHeld({ metaText, entries }: LogDirFacts): boolean {
 }
 
 /** A copy of the metadata log counts too, since it may be the last one of the other cluster. */
+/** Any topic may lie behind the damage of a metadata log, so only an undamaged one is known to have none. */
 function hasNothingToLose({ dirs }: BrokerFacts): boolean {
-  return dirs.every(({ logs, metadata }) => logs.length === 0 && (metadata === null || metadata.topics?.size === 0))
+  return dirs.every(
+    ({ logs, metadata }) =>
+      logs.length === 0 && (metadata === null || (metadata.damage === null && metadata.topics?.size === 0)),
+  )
 }
 
 function isBlank({ entries }: LogDirFacts): boolean {

@@ -9,8 +9,11 @@ import { KafkaProcess } from './kafka-process.js'
 import { controllerProperties, properties } from './server-properties.js'
 import { until } from './until.js'
 
-/** Migrates a cluster of Kafka 3.9 up to the dual-write phase: a KRaft controller leads brokers in ZooKeeper mode. */
-export async function beginMigration(kafka: TestCluster): Promise<void> {
+/**
+ * Migrates a cluster of Kafka 3.9 up to the dual-write phase: a KRaft controller leads brokers in ZooKeeper mode.
+ * @returns that controller
+ */
+export async function beginMigration(kafka: TestCluster): Promise<KafkaProcess> {
   const { clusterId } = await kafka.anyBroker().ask(Metadata, { topics: [], allowAutoTopicCreation: false })
   const [port = 0] = await freePorts(1)
   const at = { id: 100, host: '127.0.0.1', port }
@@ -48,4 +51,5 @@ export async function beginMigration(kafka: TestCluster): Promise<void> {
     const log = await controller.log()
     return log.includes('to DUAL_WRITE') ? { done: undefined } : { seen: log.slice(-1_000) }
   })
+  return controller
 }

@@ -76,3 +76,13 @@ test('a last leader that dies during the migration to KRaft is started, although
   expect(await robot.succeed('recover', '--yes').finally(supervisor.end)).toContain('Start broker 1')
   expect(await load.finish()).toMatchObject({ missing: 0, moved: 0 })
 })
+
+test('no controller is active once that of a migration has stopped, although ZooKeeper still names it', async () => {
+  const { kafka, robot } = await operated('3.9.2', 1, 1)
+  const controller = await beginMigration(kafka)
+  await expect.poll(async () => (await robot.run('status')).stdout, { timeout: 60_000 }).toContain('all is well')
+  await controller.end('SIGTERM')
+  const { exit, stdout } = await robot.run('status', '--exit-code')
+  expect(unwrapped(stdout)).toMatch(/no controller is active/i)
+  expect([exit, stdout.includes('all is well')]).toEqual([1, false])
+})
