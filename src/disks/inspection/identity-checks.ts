@@ -168,8 +168,7 @@ function isHeld({ metaText, entries }: LogDirFacts): boolean {
   return metaText === null ? entries.some(({ name }) => name === HELD_META) : metaText.startsWith(HOLDING_LINE)
 }
 
-/** A copy of the metadata log counts too, since it may be the last one of the other cluster. */
-/** Any topic may lie behind the damage of a metadata log, so only an undamaged one is known to have none. */
+/** A copy of the metadata log counts too, since it may be the other cluster's last. Any topic may lie behind damage in it. */
 function hasNothingToLose({ dirs }: BrokerFacts): boolean {
   return dirs.every(
     ({ logs, metadata }) =>

@@ -89,7 +89,7 @@ export async function readAssessment(
     capabilities,
     moves: listed,
     logSizes,
-  } = snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
+  } = checked === first ? early : await readMoves(cluster, snapshot, remembered, options)
   const moves = listed ?? NO_MOVES
   const [left, missingFolders, voters] = await Promise.all([
     ports.leftByElections(snapshot.clusterId),
