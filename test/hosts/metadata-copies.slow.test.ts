@@ -114,7 +114,7 @@ test('one approval covers the stop of a running node with another history, its r
   systemCalls().tryLock(lock.fd)
   const dryRuns: string[][] = []
   const confirm: Operator['confirm'] = async (request) => {
-    if (request.kind !== 'dryRun') return request.phrase === null ? 'yes' : 'no'
+    if (request.kind !== 'dryRun') return request.kind === 'step' && request.phrase === null ? 'yes' : 'no'
     dryRuns.push(request.dryRun.steps.flatMap(({ step }) => (step.kind === 'inspect' ? [] : step.kind)))
     return dryRuns.length === 1 ? 'yes' : 'no'
   }

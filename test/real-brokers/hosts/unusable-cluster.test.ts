@@ -5,7 +5,12 @@ import { Operated } from '../guided/stage.js'
 import { startCluster } from '../harness/cluster.js'
 
 test('one broker that can never create __consumer_offsets is not well, and the setting is named', async () => {
-  const kafka = await startCluster({ brokers: 1, combined: true, config: { 'offsets.topic.replication.factor': '3' } })
+  const kafka = await startCluster({
+    version: '4.4.0',
+    brokers: 1,
+    combined: true,
+    config: { 'offsets.topic.replication.factor': '3' },
+  })
   onTestFinished(() => kafka.dispose())
   await kafka.createTopic('orders', [[1]])
   const robot = await new Operated(new Site(kafka)).robot(['--bootstrap-server', kafka.bootstrapServers])
