@@ -6,7 +6,7 @@ import { replayOffers } from '../../views/outcome.js'
 import { programOn } from '../../views/program.js'
 import { documentMarkdown, documentText } from '../../views/render.js'
 import { outcomeToJson, timesToJson } from '../json/outcome-json.js'
-import { namesCluster } from '../options/connection.js'
+import { withServers } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
@@ -37,9 +37,7 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
     output.document(summaryToJson(clusterId, summary))
   } else {
     output.note('This summary is from the last reading. If the cluster has changed since, run "status" first.')
-    const program = programOn(
-      namesCluster(options) ? options : { ...options, bootstrapServer: progress.servers.join() || 'HOST:PORT' },
-    )
+    const program = programOn(withServers(options, progress.servers))
     const replays = replayOffers([...summary.earlier, summary]).flatMap(({ title, words }) => [
       { sentence: title },
       { command: program(words) },

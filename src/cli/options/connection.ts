@@ -2,6 +2,11 @@ import type { Command, Option } from 'commander'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { integer, option, repeatable } from './values.js'
 
+/** Adds the known servers, or a placeholder, if the options name no cluster, because a printed command needs one. */
+export function withServers(options: ConnectionOptions, known: readonly string[] = []): ConnectionOptions {
+  return namesCluster(options) ? options : { ...options, bootstrapServer: known.join() || 'HOST:PORT' }
+}
+
 /** Whether the options identify a cluster. */
 export function namesCluster(options: ConnectionOptions): boolean {
   const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile } = options

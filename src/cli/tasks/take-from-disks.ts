@@ -28,7 +28,7 @@ import { EXAMPLES, listsEach, namesText, type Remark } from '../../views/groupin
 import { programOn } from '../../views/program.js'
 import { documentText } from '../../views/render.js'
 import { incompleteIn, takenReport } from '../../views/taken-text.js'
-import { type AllOption, namesCluster } from '../options/connection.js'
+import { type AllOption, withServers } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { noteReported } from '../process/notes.js'
@@ -273,9 +273,4 @@ function stillUnsavedText({ broker, report, partitions }: UnreadDisk): string {
   const how =
     report === null ? 'copy its log directories' : `save each of its log directories with --report ${shellWord(report)}`
   return `broker ${broker} may hold unsaved records of ${someNames(partitions)}. Before it starts, ${how}`
-}
-
-/** Adds a placeholder server if the options name no cluster, because the printed next command needs one. */
-export function withServers(options: ConnectionOptions): ConnectionOptions {
-  return namesCluster(options) ? options : { ...options, bootstrapServer: 'HOST:PORT' }
 }

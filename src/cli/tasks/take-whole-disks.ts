@@ -12,13 +12,14 @@ import type { Remark } from '../../views/grouping.js'
 import { wholeDisksReport } from '../../views/new-cluster.js'
 import { documentText } from '../../views/render.js'
 import { incompleteIn } from '../../views/taken-text.js'
+import { withServers } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { noteReported } from '../process/notes.js'
 import { takeStep } from './driving.js'
 import { localStores } from './journals.js'
 import { noteSalvage } from './known-salvages.js'
-import { type DiskOptions, notCompared, noteWarnings, withServers } from './take-from-disks.js'
+import { type DiskOptions, notCompared, noteWarnings } from './take-from-disks.js'
 
 type WholeDiskOptions = DiskOptions & { readonly topic?: readonly string[] }
 
