@@ -422,7 +422,7 @@ test.each([
     expect(await next()).toMatchObject({ kind: 'declare', broker: id })
     await onHosts('declare', '--broker', String(id), '--disks', 'gone')
   }
-  expect((await next()).reason).toContain('Set up a controller in the place of each lost one')
+  expect((await next()).reason).toMatch(/^Set up a machine .* run "declare --broker 101 --disks emptied"/)
   writeSettings(101, 'process.roles=controller', 'listeners=CONTROLLER://ctl-1:9093')
   mkdirSync(dirOf(101))
   await onHosts('declare', '--broker', '101', '--disks', 'emptied')

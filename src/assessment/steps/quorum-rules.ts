@@ -1,6 +1,7 @@
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { type Evidence, nodeStateOf, votersOf } from '../../incident/nodes/node-state.js'
 import { brokerAskedToStart } from '../../incident/state/record.js'
+import { isRunning } from '../../kafka/cluster/nodes.js'
 import { majorityAmong } from '../../kafka/cluster/voter-set.js'
 import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep } from './step.js'
 import { stepKey } from './step-key.js'
@@ -83,12 +84,10 @@ export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: 
   const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
   const nodes = startable(world, voters)
   const survivors = runningBrokersOf(world)
-  const disks = brokerDisksLookup(world.incident)
-  const lost = [...voters.keys()].filter((id) => !running.includes(id) && !disks(id).returns)
   return {
     action: {
       kind: 'restoreQuorum',
-      ...(lost.length > 0 && voters.size - lost.length < needed && { lost }),
+      ...lostMajorityOf(world, [...voters.keys()], running),
       problem,
       controllerOnly: nodes.slice(0, lacking),
       // An emptied voter would vote for any metadata log, so it is not offered as a substitute.
@@ -106,10 +105,25 @@ export function heldQuorumStep(
   held: NonNullable<(Action & { readonly kind: 'restoreQuorum' })['held']>,
 ): ProposedStep {
   const survivors = runningBrokersOf(world)
+  const voters = held.nodes.filter(({ isVoter }) => isVoter)
+  const idsOf = (nodes: typeof voters): number[] => nodes.map(({ id }) => id)
+  const lacksVoters = held.obstacle === 'betterCopy' || held.obstacle === 'tooFewVoters'
+  const cause = (lacksVoters && lostMajorityOf(world, idsOf(voters), idsOf(voters.filter(isRunning)))) || { held }
   return {
-    action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors, held },
+    action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors, ...cause },
     partitions: [],
   }
+}
+
+/** The voters that are declared gone, if the others are no majority. No step uses such a node until it is declared again. */
+function lostMajorityOf(
+  { incident }: World,
+  voters: readonly number[],
+  running: readonly number[],
+): { readonly lost: readonly number[] } | null {
+  const disks = brokerDisksLookup(incident)
+  const lost = voters.filter((id) => !running.includes(id) && !disks(id).returns)
+  return lost.length > 0 && voters.length - lost.length < majorityAmong(voters.length) ? { lost } : null
 }
 
 function runningBrokersOf({ hosts }: World): number[] {
