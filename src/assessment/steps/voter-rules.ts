@@ -1,6 +1,6 @@
 import { nodeStateOf } from '../../incident/nodes/node-state.js'
 import type { StepResult } from '../../incident/state/record.js'
-import { isRemediable, type StartFault } from '../../incident/state/start-faults.js'
+import { isRemediable, RIVAL_METADATA, type StartFault } from '../../incident/state/start-faults.js'
 import {
   areVotersProven,
   awaitsFencing,
@@ -174,8 +174,8 @@ function expectedRemedyOf(world: World, node: NodeOnHost): ProposedStep | null {
     reaction: 'destroys',
     directory: metadataDir,
     cause: `Node ${id} can take the other nodes with it, because ${problem}.`,
-    remedy: 'Move __cluster_metadata-0 out; the node fetches it from the quorum again.',
-    cost: 'Whatever only this copy of the metadata has is given up.',
+    remedy: RIVAL_METADATA.remedy,
+    cost: RIVAL_METADATA.risk,
     isAutomatic: false,
     accept: 'unprovenRemedy',
   }

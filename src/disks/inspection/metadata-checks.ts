@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { RIVAL_METADATA } from '../../incident/state/start-faults.js'
 import { isOfOtherHistory } from '../../kafka/cluster/controllers/quorum-epochs.js'
 import { hasRivalVoters } from '../../kafka/cluster/metadata-copies.js'
 import { isUnreachedEpoch } from '../../kafka/cluster/snapshot.js'
@@ -77,8 +78,7 @@ export const METADATA_CHECKS = {
   rivalMetadata: {
     reactions: reactionOnlyInKraft('destroys'),
     is: 'has another history or voter set than the quorum, and can take the other nodes with it',
-    remedy: `Move ${METADATA_FOLDER} out; the node fetches it from the quorum again.`,
-    risk: "Whatever only this copy of the metadata has is given up. If it is the cluster's real history, stop the other controllers instead.",
+    ...RIVAL_METADATA,
     find: inMetadata((metadata, facts) => {
       if (!isRival(metadata, facts)) return []
       const topics = [...(metadata.topics ?? [])].filter(([, fate]) => fate === 'exists')

@@ -84,3 +84,9 @@ export function faultCausesText(faults: readonly StartFault[]): string {
 export function faultText({ cause, remedy, cost }: StartFault): string {
   return [cause, remedy, cost].filter((part) => part !== null).join(' ')
 }
+
+/** What is done about a metadata log with another history than the quorum's. The inspection and the dry run both say so. */
+export const RIVAL_METADATA = {
+  remedy: 'Move __cluster_metadata-0 out; the node fetches it from the quorum again.',
+  risk: "Whatever only this copy of the metadata has is given up. If it is the cluster's real history, stop the other controllers instead.",
+} as const
