@@ -15,7 +15,7 @@ import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { withCheckedReplicas } from './check-replicas.js'
-import { configuredVoters, withStrandedBrokers } from './configured-voters.js'
+import { configuredVoters } from './configured-voters.js'
 import { GroupFollower } from './group-follower.js'
 import { LeaderStarts } from './leader-starts.js'
 import { ledToRead } from './led-logs.js'
@@ -83,13 +83,12 @@ export async function readAssessment(
     ],
   })
   const { offline } = examined
-  const checked = (await ports.service?.withZookeeper(cluster, examined.snapshot)) ?? examined.snapshot
-  const snapshot = await withStrandedBrokers(cluster, checked)
+  const snapshot = (await ports.service?.withZookeeper(cluster, examined.snapshot)) ?? examined.snapshot
   const {
     capabilities,
     moves: listed,
     logSizes,
-  } = checked === first ? early : await readMoves(cluster, snapshot, remembered, options)
+  } = snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
   const moves = listed ?? NO_MOVES
   const [left, missingFolders, voters] = await Promise.all([
     ports.leftByElections(snapshot.clusterId),

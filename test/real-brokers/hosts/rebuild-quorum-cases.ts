@@ -91,6 +91,14 @@ export function testRebuilds(version: string): void {
     await expectNoFailedWrite()
   })
 
+  test('dedicated voters of a static quorum move, and the brokers are restarted with the new addresses', async () => {
+    const site = await quorumSite({ version, controllers: 3 })
+    await site.moveVoters()
+    await site.untilQuorumIsLost()
+    expect(await site.recover('new addresses')).toMatch(/Start controller 10\d.+Stop node 1\..+Stop node 2\./)
+    await site.expectWhole()
+  })
+
   test('combined nodes of a dynamic quorum: two are replaced; one gets a new disk, then a quorum of its own; all move', async () => {
     const site = await quorumSite({ version, combined: true, dynamic: true })
     await site.replace(2, 3)

@@ -1,10 +1,12 @@
 import { type BrokerAddress, formatAddress } from '../../protocol/transport/address.js'
 import type { TransportSettings } from '../../protocol/transport/settings.js'
 import { TransportError } from '../../protocol/transport/transport-error.js'
+import { withAddressesInUse } from '../addresses-in-use.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../connections.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage, RegisteredBroker } from '../controllers/replay/image.js'
 import { isRivalController, isStranded, type NodeOnHost } from '../nodes.js'
+import { readBrokerConfig } from '../read-broker-config.js'
 import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
 import { MixedClustersError } from '../servers-by-cluster.js'
 import type { ClusterSession, Silence } from '../session.js'
@@ -108,8 +110,9 @@ export class Sources {
     if (named?.quorum?.leader != null && hearsBrokers(named)) return withQuorum(named.quorum)
     const read = await this.#hosts(session)
     if (read === null || typeof read === 'string' || read.clusterId !== this.#brokersId) return snapshot
-    const quorum = hearsBrokers(read) && !read.nodes.some(isStranded) ? await workingQuorumOnDisks(read) : null
-    return quorum === null ? { ...snapshot, nodes: read.nodes } : withQuorum(quorum)
+    const nodes = await withAddressesInUse(read.nodes, (broker) => readBrokerConfig(session, broker))
+    const quorum = hearsBrokers(read) && !nodes.some(isStranded) ? await workingQuorumOnDisks(read) : null
+    return quorum === null ? { ...snapshot, nodes } : withQuorum(quorum)
   }
 
   /**
