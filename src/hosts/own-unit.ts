@@ -10,7 +10,9 @@ export interface OwnUnit {
   readonly neighbours: readonly Pick<KnownNode, 'id' | 'unit'>[]
 }
 
-/** The nodes of one host, grouped by how they were found. */
+/**
+ * The nodes of one host: its `running` processes, those `known` from earlier runs, and those in systemd's `services`.
+ */
 type Sightings = Readonly<Record<'running' | 'known' | 'services', readonly KnownNode[]>>
 
 /**
@@ -18,7 +20,7 @@ type Sightings = Readonly<Record<'running' | 'known' | 'services', readonly Know
  *
  * Being in a unit proves nothing. Example: a node that cron has started is in cron.service. Stopping that unit would
  * stop all jobs, and starting it would not start the node. So the unit's ExecStart must name Kafka, or the node must
- * have been seen as the unit's main process.
+ * have been seen as the unit's main process. Either sets `isMain`.
  */
 export function ownUnitOf(node: KnownNode, { running, known, services }: Sightings): OwnUnit | string | null {
   const { unit: name, id } = node
@@ -37,6 +39,6 @@ export function ownUnitOf(node: KnownNode, { running, known, services }: Sightin
     if (!isDeepStrictEqual(proof.overrides, node.overrides))
       return `Node ${id} last ran outside ${name}, with other --override options`
   }
-  // The schema drops the values of the properties file, which hold passwords.
+  // Parsing with the `launch` schema drops the values of the properties file, which hold passwords.
   return { name, launch: launch.parse({ ...node, isMain: true }), neighbours }
 }

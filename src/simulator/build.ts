@@ -18,6 +18,7 @@ const NONE: readonly number[] = Object.freeze([])
 
 /** Builds the cluster exactly as the scenario describes it, without electing or repairing anything. */
 export function buildCluster(scenario: Scenario, clock: Timers): SimulatedCluster {
+  // The kind of Kafka that is simulated. 'stock' is an unpatched release in KRaft mode.
   const personality = scenario.personality ?? 'stock'
   const elrEnabled = personality !== 'zookeeper' && (scenario.elr ?? true)
   const voters = scenario.quorum?.voters ?? [DEFAULT_CONTROLLER]

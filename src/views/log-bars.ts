@@ -44,6 +44,8 @@ const ORDER = Object.keys(KINDS) as SegmentKind[]
 export function barCells(logs: readonly (readonly Segment[])[], columns: number): (SegmentKind | null)[][] {
   const cuts = [...new Set(logs.flat().flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
   const [first = 0, last = 0] = [cuts[0], cuts.at(-1)]
+  // Each offset at which a segment begins or ends gets a column. That is at `least` one past the column `before` it, if
+  // all fit, and at most `room`, which leaves a column for each later offset.
   const least = cuts.length - 1 <= columns ? 1 : 0
   const columnOf = new Map<number, number>()
   let before = -1
@@ -123,6 +125,7 @@ function ifElectedCell({ comparison: { state, candidates, replicas, seemsUnwritt
     return replica.isAwaited ? span('warning', 'cannot; may hold more') : span('muted', 'cannot be elected')
   const { known, atLeast, all } = candidate.loss
   const offsets = lossText({ known, atLeast })
+  // No replica was seen with a record, so the partition may never have been written to.
   if (all === true && atLeast === 0 && seemsUnwritten)
     return replicas.some(({ log }) => log === null)
       ? span('danger', 'may wipe all')

@@ -52,10 +52,12 @@ export function replicasText(
   const notes = (): Document => [
     ...sentences([
       first.isByHand ? `Chosen by hand: broker ${first.chosen}.` : null,
+      // The operator has excluded the partition from elections.
       assessment.verdicts.of(first.state)?.choice?.kind === 'takenOut'
         ? 'Taken out: no plan includes this partition.'
         : null,
     ]),
+    // The notes also say what the start of each stopped broker would do.
     ...comparisonNotes(first, assessment, { starts: checkStarts(assessment, first.state) }),
   ]
   const document =

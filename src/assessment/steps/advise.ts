@@ -45,7 +45,11 @@ const STEPS_PER_BROKER = 10
 const OTHER_STEPS = 30
 const FORECAST_CAP = 'The forecast of further steps has reached its limit here.'
 
-/** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
+/**
+ * The steps from the present state to a healthy cluster. The rules propose the next steps for a `World`, which is the
+ * cluster as they see it. The forecast predicts the world after those steps, and the rules are asked again. Only the
+ * first steps are 'ready', and those that do not depend on them. Yields where a caller can pause.
+ */
 export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvice> {
   const { incident, reading } = lazyWorld.world
   const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])

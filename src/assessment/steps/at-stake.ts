@@ -16,7 +16,15 @@ import { electionCandidateOf } from './outlook.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
 import type { World } from './world.js'
 
-/** What an unavailable replica loses by following the present leader, or the best running replica of an offline partition. */
+/**
+ * What an unavailable replica loses by following the present leader, or the best running replica of an offline
+ * partition. `known` are the offsets that it was last seen with (`held`), and that this leader lacks. `unread` says why
+ * it may lose more. A replica whose disk is lost has nothing left to lose.
+ *
+ * Example: broker 1 was seen with offsets 0-14, and broker 2 leads with 0-12, so 13-14 are known. If broker 2 was
+ * elected while broker 1 was unread and may have been ahead (`isOwed`), it is 'mayHoldMore'. An unread replica without
+ * such a sign is only 'notCompared', which blocks no start.
+ */
 export function recordsAtStakeOn(world: World, partition: Partition, replica: Replica): RecordsAtStake {
   const { state } = partition
   const { broker, held, fate, isOwed } = replica
@@ -60,6 +68,7 @@ function stakeOf(
   unread: UnreadCause | null,
 ): RecordsAtStake {
   const { secured, givenUp } = partition
+  // `secured` has the offsets that are either saved or given up by the operator.
   const saved = withoutRanges(secured, givenUp)
   return { known, unread, saved, givenUp: isLogGivenUp(world, partition, broker) ? 'all' : givenUp }
 }

@@ -24,6 +24,10 @@ import { outageOfStop, waitForFollowers } from './stop-outage.js'
 import type { ActionOf } from './words.js'
 import type { BrokerWithDisks, World } from './world.js'
 
+// The rules that stop and start brokers. A replica is 'away' if its broker or log directory is down, and its `log` is
+// null if it is unread. Its `fate` says whether its records return with the broker. `isRefilled` means that its log
+// began again at offset 0 on a new disk. `secured` offsets are saved, or given up by the operator.
+
 /** Stops a broker that leads, or may be elected, with an emptied or shorter log. Its own records are saved first. */
 export function stopBrokerThatEndangersRecords(world: World): ProposedStep | null {
   const [first] = brokersToStop(world)
@@ -71,8 +75,9 @@ function codesOfStop(cause: StopCause): StepRiskCode[] {
 }
 
 /**
- * Proposes to start the next broker of the cheapest order, or a later one whose start costs no more. If all these
- * brokers first need a save, a mounted disk or a manual fix, it returns that preparation for the first of them.
+ * Proposes to start the next broker of the cheapest order, which is the one that loses the fewest records, or a later
+ * one whose start costs no more. If all these brokers first need a save, a mounted disk or a manual fix, it returns
+ * that preparation for the first of them.
  */
 export function startBroker(world: World): ProposedStep | readonly ProposedStep[] | null {
   const path = cheapestRecoveryOf(world)

@@ -30,6 +30,11 @@ import {
 import { cheapestRecoveryOf, downBrokersToAskAbout } from './path.js'
 import type { BrokerWithDisks, World } from './world.js'
 
+// Decides which brokers must not start, and which running ones must stop. A holder is a replica that has, or may have,
+// records that are at risk. A replica is 'live' if its broker reports its log, 'silent' if that broker runs and does
+// not, and 'away' if its broker or directory is down. It is suspect if its log was emptied or has shrunk. A role is a
+// place in the ISR, ELR or last known ELR.
+
 /** Why a broker must not start yet. */
 export interface Blocker {
   /**

@@ -25,9 +25,10 @@ import { stepKey } from './step-key.js'
 import { skippedStepBaseIds, type World } from './world.js'
 
 /**
- * Brings a working quorum back to its full strength. A dedicated controller that does not follow it gets a hold, a look
- * at its disks, the remedies and a start. Such a start is safe, because the running majority has all committed metadata.
- * A node whose vote does not count is added to the voter set. Combined nodes start by the rules for brokers.
+ * Brings a working quorum back to its full strength. A dedicated controller that does not follow it is kept from
+ * restarting (a hold), has its disks inspected and their faults remedied, and is started. Such a start is safe, because
+ * the running majority has all committed metadata. A node whose vote does not count is added to the voter set. Combined
+ * nodes start by the rules for brokers.
  */
 export function restoreFailedControllers(world: World): ProposedStep[] {
   const isOpen = (step: ProposedStep | null): step is ProposedStep =>

@@ -84,8 +84,9 @@ function offersIn(world: World): LogCopyOffer[] {
 }
 
 /**
- * Returns the replica to copy from, or null. Its log must be on a mounted old disk, be undamaged and rank first. It
- * must also hold records that are missing from each known log whose broker runs or will return.
+ * Returns the replica to copy from, or null. Its log must be on a mounted old disk ('readable'), be undamaged
+ * (`isExact`) and rank first. It must also hold records that are missing from each known log whose broker runs or will
+ * return.
  */
 function bestOnReadableDisk(state: PartitionState, replicas: readonly Replica[]): Replica | null {
   const [best] = replicasAndOldDisksBestFirst({ state, replicas }, ({ source }) => source === 'disk')

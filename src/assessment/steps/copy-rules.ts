@@ -10,7 +10,11 @@ import { saveRangesFromDisk } from './save-rules.js'
 import type { CopiedLog, ProposedStep } from './step.js'
 import type { World } from './world.js'
 
-/** The next step of a log copy: ask for a surviving replica's directories, stop its broker, and copy the best logs there. */
+/**
+ * The next step of a log copy, which replaces a surviving replica's log with a better one from a dead broker's disk. It
+ * asks for the survivor's directories, stops that broker, saves what only it holds, and copies the logs. Every question
+ * to the operator is a step of the kind 'declare'.
+ */
 export function copyLogs(world: World): ProposedStep | null {
   const open = pendingLogCopy(world)
   if (open === null) return askForTarget(world, logCopyOffers(world))
@@ -39,7 +43,11 @@ function askForTarget({ hosts }: World, offers: readonly LogCopyOffer[]): Propos
   }
 }
 
-/** Saves the target's records that the copied log lacks. They stay on disk, but only saved records can be replayed. */
+/**
+ * Saves the target's records that the copied log lacks, unless they are saved or given up already (`secured`). They
+ * stay on disk, but only saved records can be replayed. `held` is the log that a replica was last seen with. The target
+ * is stopped, so the save needs access to its disk, which a forecast assumes.
+ */
 function saveDisplaced(world: World, broker: number, offers: readonly LogCopyOffer[]): ProposedStep | null {
   const wanted = offers.flatMap(({ partition, source: { held }, targets: [target] }) => {
     if (held === null || target?.held == null || (target.source !== 'disk' && !world.isForecast)) return []

@@ -15,6 +15,11 @@ import {
   replicasBestFirst,
 } from './partition.js'
 
+// Prices an election by the records that it truncates. A replica's `held` is the log that it was last seen with, and
+// `log` the one that it would lead with, or null if that is unknown. It is refilled if its log began again on a new
+// disk, and suspect if it is refilled or has shrunk. It is trusted if it is in the ISR, ELR or last known ELR, and not
+// suspect.
+
 /**
  * The kinds of harm that a recovery can do, the worst first. Costs are compared in this order, and a later harm only
  * breaks a tie. Example: truncating 1,000 committed offsets that are saved ('moved') is cheaper than truncating one
@@ -160,8 +165,8 @@ export function heldLogsOf(replicas: readonly Replica[]): ReplicaLog[] {
 
 /**
  * The offsets that may have been acknowledged. A killed broker's high watermark is that of its last checkpoint, also
- * after a restart, so it proves nothing about the records above it. Only a witness does: a member of the ISR or ELR
- * that was not killed. It has every committed record, and if it led last, its high watermark is exact.
+ * after a restart, so it proves nothing about the records above it. Only a member of the ISR or ELR that was not killed
+ * gives proof. It has every committed record, and if it led last, its high watermark is exact.
  *
  * Example: the killed broker 1 holds 0-423 with checkpoint 300, and broker 2 of the ELR holds 0-299. If broker 2
  * stopped cleanly, 300-423 are uncommitted. If it lost power too, it may have acknowledged them and then lost them.

@@ -39,8 +39,10 @@ export function askForDiskOrGiveUp(world: World, broker: number, blocking: reado
 
 /**
  * Asks where disks are mounted, before any step depends on them. It asks about a disk that was declared readable and
- * still has to be read. It also asks about the disks of a partition's unavailable replicas, if that partition costs
- * 'passedOver' or a worse harm (see `HARMS`) even in the cheapest order of starts.
+ * still has to be read. It also asks about the disks of a partition's unavailable replicas, if even the best order of
+ * starts may truncate committed records that are not saved ('passedOver' or worse in `HARMS`). Example: the last
+ * leader's disk is unread, and every order elects another replica. Once the disk is mounted here, its records can be
+ * saved.
  */
 export function askWhereDisksAreMounted(world: World): ProposedStep[] {
   const { hosts, incident } = world

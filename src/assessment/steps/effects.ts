@@ -15,7 +15,12 @@ import { brokersWithUnknownLoss, unknownLossOn } from './unknown-loss.js'
 import type { World } from './world.js'
 
 /**
- * What a step does to each partition that it affects. `world` is the state before the step, and `next` that after it.
+ * What a step does to each partition that it affects: the leader that it gets, the offsets that other logs were seen
+ * with (`held`) and that this leader lacks, and the brokers whose loss is unknown. The dry run adds these effects up.
+ * `world` is the state before the step, and `next` that after it.
+ *
+ * Example: broker 2 is elected with offsets 0-12. Broker 3 has 0-14, and the last leader, broker 1, is unread. Then
+ * `lacked` is 13-14, and `unknownOn` names broker 1.
  */
 export function effectsOf(
   { action, partitions }: ProposedStep,
@@ -97,7 +102,10 @@ function effectOfNewLeader(world: World, before: Partition, leader: Replica | nu
   return log !== null && isEmptyLog(log) && hadRecords ? beginningEmpty(world, before, effect) : effect
 }
 
-/** A leader that restarts with the empty log of an earlier total loss does not lose those records a second time. */
+/**
+ * Marks a partition that begins again with an empty log. If it has lost its whole log earlier in the incident, and its
+ * leader merely restarts with the same disk ('kept'), those records are not lost a second time.
+ */
 function beginningEmpty({ incident }: World, { state, replicas }: Partition, effect: StepEffect): StepEffect {
   const { leader, unknownOn } = effect
   const watched = findPartition(incident.progress.partitions, state)

@@ -34,7 +34,11 @@ export interface PartitionElection {
   readonly risks: readonly StepRiskCode[] | null
 }
 
-/** Plans the election of `broker`, or else of the replica from `electionCandidateOf`. */
+/**
+ * Plans the election of `broker`, or else of the best running replica, and lists its risks. 'empty' means that the new
+ * leader has no records, and 'unread' that a running broker has not reported its log ('silent'). 'betterMissing' means
+ * that an unavailable ('away') replica may hold more, and has a role: a place in the ISR, ELR or last known ELR.
+ */
 export function electionOf(world: World, partition: Partition, broker: number | null = null): PartitionElection {
   const { state, replicas, evidence } = partition
   const leader = replicaOnBroker(replicas, broker) ?? electionCandidateOf(world, partition)

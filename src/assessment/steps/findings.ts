@@ -31,6 +31,12 @@ import {
 import { nextOfUnknownBranch } from './precaution.js'
 import { PARTITIONS_BETWEEN_YIELDS, type World } from './world.js'
 
+// Finds what can go wrong in one partition: which replica Kafka may elect, and which records the others then truncate.
+// A replica is 'live' if its broker reports its log, 'silent' if that broker runs and does not, and 'away' if its
+// broker or directory is down. `held` is the log that it was last seen with, and `log` the one that it would lead with.
+// It is refilled if its log began again on a new disk, and suspect if it is refilled or has shrunk. A role is a place
+// in the ISR, ELR or last known ELR. `secured` offsets are saved, or given up by the operator.
+
 /** The risks of one partition. Most are computed once for its whole `PartitionClass`, but not the unsaved offsets. */
 export function risksOfPartition(partition: Partition): PartitionRisks {
   if (partition.findings !== null) return partition.findings

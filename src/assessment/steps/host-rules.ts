@@ -19,6 +19,11 @@ import type { ProposedStep } from './step.js'
 import { stepKey } from './step-key.js'
 import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
 
+// The rules for stopped brokers whose hosts the program can reach (`hostsVia`). An inspection, or look, reads a
+// broker's disks there, and finds the faults that would make its start fail or destroy records. A remedy is the
+// program's own fix of a fault. `disks.pending` are the declarations of what became of the disks, which hold until the
+// broker has run.
+
 /** Inspects stopped brokers and failed directories on their hosts, if those can be reached, before the operator is asked. */
 export function inspectDisksOnHosts(world: World): ProposedStep[] {
   if (world.reading.hostsVia === undefined) return []

@@ -93,7 +93,7 @@ export function awaitPendingMoves(world: World): ProposedStep | null {
   return partitions.length === 0 ? null : { action: { kind: 'wait', until: 'moves', broker: null }, partitions }
 }
 
-/** Waits for running followers. */
+/** Waits for the running followers of partitions that refuse writes until those have joined the ISR. */
 export function awaitMinIsr(world: World): ProposedStep | null {
   const partitions = catchingUpToMinIsr(world)
   return partitions.length === 0 ? null : { action: { kind: 'wait', until: 'minIsr', broker: null }, partitions }

@@ -27,8 +27,10 @@ const ONE_REMOTE_RISK = costFromHarms({ remote: 1 })
 
 /**
  * Prices one offline partition under any order in which its brokers may start, and compares electing now with waiting.
- * Partitions with equal costs share one instance. Example: broker 2 runs with offsets 0-9, and broker 1 is in the ELR,
- * down, with 0-14. Electing broker 2 truncates five offsets, while starting broker 1 loses nothing, so it waits.
+ * A cost counts the records that are truncated, the worst harm first (see cost.ts). A replica is live if its broker
+ * runs and reports its log, and suspect if that log was emptied or has shrunk. Partitions with equal costs share one
+ * instance. Example: broker 2 runs with offsets 0-9, and broker 1 is in the ELR, down, with 0-14. Electing broker 2
+ * truncates five offsets, while starting broker 1 loses nothing, so it waits.
  */
 export class ElectOrWaitCosts {
   /** The ids of the brokers whose start brings back a replica of this partition, in ascending order. */

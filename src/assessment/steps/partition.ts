@@ -11,7 +11,11 @@ import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
 import type { PartitionChoice } from './choices.js'
 
-/** One replica of a partition, with everything that the reading and the incident state show about it. */
+/**
+ * One replica of a partition, with everything that the reading and the incident state show about it. It is refilled if
+ * its log began again at offset 0 on a new disk, and suspect if it is refilled or has shrunk. It has a role if it is in
+ * the ISR, ELR or last known ELR.
+ */
 export interface Replica extends ReplicaOrigin {
   readonly broker: number
   /**
@@ -21,6 +25,9 @@ export interface Replica extends ReplicaOrigin {
   readonly access: 'live' | 'silent' | 'away'
   /** Whether the replica is available now, or its broker is able to start again. */
   readonly returns: boolean
+  /**
+   * Whether its records return with the broker ('kept'), are 'lost', are only 'readable' on an old disk, or 'unsure'.
+   */
   readonly fate: ReplicaDataFate
   /** The log that this replica would serve if it became leader. Null if that is unknown. */
   readonly log: ReplicaLog | null

@@ -5,8 +5,10 @@ import { canLead, type Partition, standingOf } from './partition.js'
 import type { World } from './world.js'
 
 /**
- * The logs of an offline partition, with what else ranks them in the steps. Every command and screen ranks
- * this evidence, so they all name the same leader. It is the given object if there is nothing to add.
+ * The logs of an offline partition, with their standing: what the steps rank by before the epoch and the end offset.
+ * Logs that were `emptied` rank lower, and the `leastHarmful` ones, whose election loses the least, rank first. Every
+ * command and screen ranks this evidence, so they all name the same leader. It is the given object if there is nothing
+ * to add.
  *
  * Example: broker 1 has 1,200 records of epoch 0, and the emptied broker 2 has 4 of epoch 5. The KIP prefers the newer
  * epoch, which would truncate all 1,200. The steps prefer broker 1.

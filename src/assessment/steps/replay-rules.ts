@@ -10,7 +10,11 @@ import { type Partition, replicaOnBroker, standingOf } from './partition.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
 
-/** Replays the saved records that the leaders lack, except in the topics that the operator has left out. */
+/**
+ * Replays the saved records that the leaders lack, except in the topics that the operator has left out. A salvage is a
+ * folder of saved records. The step names the partitions that have a leader and are `due`. It is also proposed, without
+ * offsets, if a forecast expects that an earlier election or start truncates saved records (`isExpected`).
+ */
 export function produce({
   incident,
   reading,

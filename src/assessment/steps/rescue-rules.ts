@@ -2,8 +2,9 @@ import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
 
 /**
- * Links what the running followers of wiped partitions still have. It takes a moment, and Kafka deletes those files a
- * minute after the truncation, so it precedes even the stop of an emptied leader.
+ * Hard-links the `*.log.deleted` segments on running followers that have truncated to an empty leader (a wipe). It
+ * takes a moment, and Kafka deletes those files a minute after the truncation, so it precedes even the stop of an
+ * emptied leader.
  */
 export function linkSegments(world: World): ProposedStep | null {
   return rescueStep(world, 'linkSegments')

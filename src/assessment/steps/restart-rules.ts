@@ -9,8 +9,9 @@ import { outageOfStop, outageWithoutQuorum } from './stop-outage.js'
 import type { World } from './world.js'
 
 /**
- * Holds the restarting nodes, and before them any broker to which their votes could give a quorum. The dedicated
- * controllers of a working quorum endanger no record, so they are left to `restoreFailedControllers`.
+ * Holds the restarting nodes, which means to stop them so that their supervisor cannot start them again. Before them,
+ * it holds any broker to which their votes could give a quorum. The dedicated controllers of a working quorum endanger
+ * no record, so they are left to `restoreFailedControllers`.
  */
 export function holdRestartingNodes(world: World): ProposedStep[] {
   const later = controllersBesideQuorum(world)

@@ -47,7 +47,14 @@ export function votersAndUnconfirmedStopsAfter(
   return { voters: voterRunModesAfter(voters, action), unheld: unheldAfter(world, unheld, action) }
 }
 
-/** The next steps of the rules, adapted so that the quorum survives and stopped brokers stay down. Empty if none is left. */
+/**
+ * The next steps of the rules, adapted so that the quorum survives and stopped brokers stay down. Empty if none is
+ * left.
+ *
+ * While a broker runs and the controllers have a quorum, the rules decide. Otherwise, nodes in a crash loop are first
+ * stopped and kept down (held), and then the quorum is restored. One exception: if a step's own stop of a voter has
+ * ended the quorum, the work on that node's disks comes first.
+ */
 export function nextStepsWithSafeguards(
   world: World,
   { voters, unheld }: VotersAndUnconfirmedStops,

@@ -19,6 +19,11 @@ import { brokerExaminedBy, type ProposedStep, type RecordsToSave, type StopCause
 import { stepKey } from './step-key.js'
 import type { World } from './world.js'
 
+// The rules that save records to local files before a leader change truncates them. `diverged` offsets are those that a
+// possible leader is known to lack, and `doubtful` ones those that it may lack. The precaution also saves the best
+// running log (`exposed`), in case an unread replica becomes leader with less. `secured` offsets are saved already, or
+// given up by the operator. A replica's `source` says whether its records can be read from its broker or its disk.
+
 /** Maximum bytes of a precaution, or of one emptied log, before the stop of a broker that endangers records. */
 const URGENT_SAVE_BYTES = 64 * 1024 * 1024
 

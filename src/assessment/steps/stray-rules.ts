@@ -5,7 +5,8 @@ import type { World } from './world.js'
 
 /**
  * Replaces the proposed steps by one for each running broker that holds stray logs, since the rules would decide as if
- * those records did not exist. Steps that only protect records or wait for an answer still come first.
+ * those records did not exist. A stray log is one of a partition that is not assigned to the broker, as after a start
+ * on old disks under a new id. Steps that only protect records or wait for an answer still come first.
  */
 export function returningStrayLogsFirst(world: World, proposals: readonly ProposedStep[]): readonly ProposedStep[] {
   if (proposals.some(({ action }) => comesFirst(action))) return proposals

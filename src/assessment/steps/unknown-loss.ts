@@ -6,22 +6,34 @@ import { type Partition, type Replica, replicaOnBroker } from './partition.js'
 
 /**
  * The brokers whose loss is unknown if an offline partition gets this leader, because their logs may hold, or have
- * held, more records than were seen. The dry run calls this, and plans and comparisons get it through
- * `assessedEvidence`.
+ * held, more records than were seen. `leader` is null if it is not chosen yet. The first case that applies decides:
+ * - The replica's disk shows a torn or damaged log (`tear`). It counts unless a whole in-sync replica has those
+ *   records.
+ * - It is the new leader. It counts if its log was emptied or has shrunk (`isSuspect`), or may not be the log that it
+ *   had before the outage (`mayBeAnotherLog`). An unread leader counts too, unless it is the only replica.
+ * - Any other replica counts if it may be ahead of the leader and its final log was not read, or if missing leader
+ *   epochs prevent a comparison of the two logs.
  *
- * A log need not be readable now. Example: a step has read the log of broker 1, and then stopped that broker. Its loss
- * is still known.
+ * Example: broker 2 stopped cleanly, and is elected from the ELR. Brokers 1 and 3 are down and unread. Broker 1 led
+ * last, and may have records that it never replicated, so it counts. Broker 3 had left the ISR long before, and does
+ * not.
+ *
+ * A log need not be readable now. `held` is the log that a replica was last seen with, and `log` the one that it would
+ * lead with. If a step has read the log of broker 1 and then stopped that broker, its loss is still known.
  */
 export function brokersWithUnknownLoss({ state, replicas }: Partition, leader: Replica | null): number[] {
   const log = leader?.log ?? null
   const last = lastLeader(state)
-  // Only its start shows whether a killed leader has lost the end of its log, which any other disk may then have.
+  // A new leader that was killed may have lost unflushed records, and any other replica may still have those.
   const mayStartShorter = leader !== null && !hasAllCommitted(leader, state, leader.isFlushed)
   const mayBeAhead = ({ broker, fate }: Replica): boolean =>
     leader === null ||
     mayBeAheadOfLeader(broker, state, leader) ||
-    // A lost disk without a role is left out, since no later reading could settle that doubt.
+    // A replica whose disk is lost counts here only if it is in the ISR, ELR or last known ELR. It can never be read,
+    // so that doubt would stay for good.
     (mayStartShorter && (fate !== 'lost' || hasRole(broker, state)))
+  // The log was never read, its running broker does not report it ('silent'), it may have grown since it was read, its
+  // disk may have been replaced ('unsure'), or the last leader may have led with another log.
   const isUnread = (replica: Replica): boolean =>
     replica.held === null ||
     replica.access === 'silent' ||
@@ -45,7 +57,7 @@ export function unknownLossOn({ replicas }: Partition, broker: number, leaderLog
   return { broker, cause: causeOf(replicaOnBroker(replicas, broker), leaderLog) }
 }
 
-/** `replica` is null if the broker no longer has one. */
+/** `replica` is null if the broker no longer has one. Its `doubt` says why its log may not show what it held before. */
 function causeOf(replica: Replica | null, leaderLog: ReplicaLog | null): UnknownLossCause {
   if (replica === null) return 'unread'
   if (replica.doubt === 'diskLost') return 'diskLost'

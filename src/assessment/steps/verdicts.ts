@@ -14,7 +14,15 @@ import type { LazyWorld } from './world.js'
 
 const DECISION_CODES: ReadonlySet<StepRiskCode> = new Set(ACCEPTABLE_CODES)
 
-/** What the steps do with one offline partition. The getters recompute on each call, so that a verdict needs little memory. */
+/**
+ * What the steps do with one offline partition. The first step that decides it gives the `kind`:
+ * - ready: an election, without a risk that needs the operator's decision.
+ * - waiting: the start of a broker.
+ * - undecided: a question, an election with such a risk, or the partition's recreation without records.
+ * - held: any other step, such as a stop or a log copy, or none.
+ *
+ * The getters recompute on each call, so that a verdict needs little memory.
+ */
 export class Verdict {
   readonly #lazyWorld: LazyWorld
   readonly kind: VerdictKind

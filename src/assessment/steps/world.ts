@@ -258,9 +258,10 @@ function holdersOf({ replicas }: PartitionState, watched: WatchedPartition | und
 /**
  * Combines the reading and the incident state into one replica, and decides which log the rules may trust.
  *
- * Kafka elects by roles without comparing logs, and every follower truncates to its leader. So the rules need to know
- * the log with which a replica would lead (`log`) apart from the records that it was last seen with (`held`). An
- * earlier reading is trusted as `log` only if it came from the disk, or a step has stopped the broker since.
+ * Kafka elects by roles (ISR, ELR and last known ELR) without comparing logs, and every follower truncates to its
+ * leader. So the rules need to know the log with which a replica would lead (`log`) apart from the records that it was
+ * last seen with (`held`). An earlier reading is trusted as `log` only if it came from the disk, or a step has stopped
+ * the broker since.
  *
  * Example: broker 1 reported offsets 0-14 and is down now. `held` is 0-14 in each of these cases.
  * - A step stopped it, so `log` is 0-14.

@@ -23,11 +23,13 @@ export async function runProgram(
     exit = code
   })
   program.hook('preAction', async (_program, command) => {
+    // Options that were typed before the subcommand count for it.
     takeOptionsBefore(command)
     await checkNamedOutputs(command)
     await takeStandardInput(context, command)
   })
   for (const command of allCommands(program)) {
+    // Commander would otherwise drop all but the last value of a repeated option.
     keepEveryValue(command)
     command.exitOverride().configureOutput({
       writeOut: (text) => context.output.text(text.replace(/\n$/, '').split('\n')),
@@ -36,6 +38,7 @@ export async function runProgram(
     })
   }
   try {
+    // In `--docker status`, Commander would take the command for the flag's value, so the flag is moved behind it.
     await program.parseAsync(withDockerAfterCommand(program, argv), { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error

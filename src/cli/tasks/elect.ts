@@ -28,7 +28,7 @@ import { assessmentFor } from './record-ports.js'
 
 export type ElectionOptions = RecoveryOptions & SalvageBeforeOption & Pick<OperatorOptions, 'yes' | 'all'>
 
-/** What a command adds to the election of its plan. */
+/** What a command adds to the election of its plan. `terms` are the plan's risks, and which of them are accepted. */
 export interface ElectionExtras extends Pick<ElectionJob, 'terms'> {
   /** Lines to print above the questions. */
   readonly opening?: readonly string[]
@@ -73,6 +73,8 @@ export async function electPlan(
     read: () => assessmentFor(connected, { durationMs: recoveryDurationMs, previous: planned.assessment }),
   }
   const confirm = electionDialog(context, connected, election, { ...options, opening, assessment: planned.assessment })
+  // The election is a step that the command has named, instead of one that the rules propose. `salvage` describes the
+  // saved records, and `saved` the report's file.
   const { plan, report, salvage, saved, problems } = await beforeElection(
     withOperator(context, options, (operator) =>
       takeNamedStep(electionStep(drivePortsOf(connected, options), election), connected, { ...operator, confirm }),

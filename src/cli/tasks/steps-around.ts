@@ -34,8 +34,9 @@ export async function printStepAfterElection(
 ): Promise<void> {
   const { connection } = connected
   const { columns } = output
+  // The writes are done, so a repeated signal may exit the process again.
   interruption.deferTo(null)
-  // This reading also gives the ledger the new leaders' logs.
+  // This reading also notes the new leaders' logs in the incident state, which counts the truncated offsets from them.
   const assessment = interruption.signal.aborted
     ? null
     : await interruption.whileReading(assessmentFor(connected, { previous: before })).catch(() => null)

@@ -113,6 +113,7 @@ async function compareDisks(
       `${paths}: holds none of the ${counted(report.elected.length, 'partition')} that were elected, nothing was saved: name the log directory that holds ${namesText(lost.notFound, all)}`,
     )
   }
+  // The directories' own broker was elected for each of their partitions, so there is nothing to save.
   if (replicas.every(({ logs, unreadable }) => logs.length + unreadable.length === 0)) {
     output.note(`${paths}: its broker was elected leader of all that it holds: that election truncated no record of it`)
   }
@@ -181,7 +182,9 @@ function acknowledgeCommand(broker: number, connection: ConnectionOptions): stri
   return commandText(programOn(withServers(connection))(words))
 }
 
-/** A replica that was not read may have become leader, and may lack more. */
+/**
+ * An unread replica may have become leader. It may lack more records than the read ones, for which this save is made.
+ */
 function unknownResult({ topic, partition, possibleLeaders }: ElectedPartition): Remark[] {
   if (possibleLeaders === undefined) return []
   const read = brokerList(possibleLeaders.map(({ broker }) => broker))

@@ -100,7 +100,9 @@ function whyUnserved(partition: TopicPartition, reading: Reading): string | unde
   return causes.get(partition)
 }
 
-/** All that is known of a partition, as `replicas` prints it. */
+/**
+ * All that is known of a partition, as `replicas` prints it. `place` has the connection options for a printed command.
+ */
 export function partitionDetails(row: PartitionRow, { outage, watched, place }: ConsoleData, look: Look): Document {
   const assessment = outage?.assessment ?? null
   const comparison = comparisonOf(row, assessment)
@@ -110,6 +112,7 @@ export function partitionDetails(row: PartitionRow, { outage, watched, place }: 
     { command: commandOn(place, 'replicas', `${row.topic}:${row.partition}`, '--records', '5') },
   ]
   if (comparison === null || assessment === null) return [...withoutLogs(row, watched.snapshot, assessment), ...records]
+  // The notes also say what the start of each stopped broker would do.
   const notes = comparisonNotes(comparison, assessment, { starts: checkStarts(assessment, row) })
   const rows = barRows(comparison)
   const legend = look.isSpoken ? '' : barLegend(rows, look.glyphs)

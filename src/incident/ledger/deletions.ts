@@ -11,15 +11,22 @@ import type { DeletionEvidence, ServedAgain } from '../state/findings.js'
 import type { Reading } from '../state/reading.js'
 import { type Incident, logsSeenIn, type Progress, type WatchedPartition } from '../state/record.js'
 
+// DeleteRecords and retention reach only the replicas that run, and a kill can undo them. Example: broker 1 deletes up
+// to offset 890 and dies. The stale broker 2 is elected with 0-299, and serves those again. Offsets 300-899 are saved
+// from the disk of broker 1, but only 890-899 may be replayed.
+//
+// A witness is a log whose start shows such a deletion, as that of broker 1 does. The surer it is that the witness has
+// deleted the very records that another log holds, the more follows:
+// - `deleted`: they lie below the witness's start, and are not known to have diverged from it. A replay leaves them
+//   out, and the program warns if a leader serves them again (`servedAgain`).
+// - `likely`: both logs also share a leader epoch, so the witness once had these records. A step offers to delete them
+//   again, with a risk to accept, because lost segment or checkpoint files look like a deletion.
+// - `proven`: a running broker has also reported that log start. The step then has no such risk, and the records do not
+//   count as lost if they are truncated without being saved.
+
 /**
- * Notes the offsets that one replica has deleted while another log still holds them, and those that the leader serves.
- * `before` and `after` are the partition without and with the logs that were just `read`.
- *
- * DeleteRecords and retention reach only the replicas that run, and a kill can undo them. Example: broker 1 deletes up
- * to offset 890 and dies. The stale broker 2 is elected with 0-299, and serves those again. Offsets 300-899 are saved
- * from the disk of broker 1, but only 890-899 may be replayed.
- *
- * Only a proven deletion explains unsaved offsets, because a lost epoch checkpoint can look like any other.
+ * Updates a partition's deletions with the logs that were just `read`. `before` and `after` are its incident state
+ * without and with those logs. Its `cut` lists the offsets that the leader lacks.
  */
 export function withDeletions(
   before: WatchedPartition,
@@ -67,8 +74,8 @@ export function withDeletionsOnDisk(
 }
 
 /**
- * Extends the evidence with the offsets of `logs` that a witness has both held and deleted. A witness is a log whose
- * deletions count (`witnessesAmong`). Only the `reported` logs, which came from running brokers, give proof.
+ * Extends `likely` and `proven` with the offsets of `logs` that a witness has both held and deleted. Only the
+ * `reported` logs, which came from running brokers, give proof.
  *
  * A witness has certainly held the records only if both logs share a leader epoch. Example: the witness starts at
  * offset 155 with epoch 3. A log with epoch 3 from offset 31 is on the same branch. A log with only epoch 0 up to 41
@@ -96,10 +103,11 @@ function evidenceWith(
 /**
  * The offsets of `logs` that the witness's log start shows to be deleted.
  *
- * An empty witness has no epoch that shows its branch, because Kafka drops the epochs of an empty log at a restart. Its
- * log start still covers any log, unless that one began again at offset 0. Example: broker 1 starts and ends at
- * offset 200. Offsets 0-189 of broker 2 count as deleted if they begin in epoch 0, but not if they begin in epoch 5.
- * The last leader has the newest log, so its log start covers every other log.
+ * If the witness has deleted all its records, it may have no epochs to compare, because Kafka drops those of an empty
+ * log at a restart. Its log start then applies only to logs that cannot have begun again at offset 0 on a new disk
+ * (`showsOriginalStart`). Example: the log of broker 1 starts and ends at offset 200, and broker 2 has 0-189. If those
+ * begin in epoch 0, they are the original records, and count as deleted. If they begin in epoch 5, they may be new ones
+ * that reuse the offsets. The last leader has the newest log, so its log start applies to every other log.
  */
 function deletionsShownBy(
   witness: ReplicaLog,
@@ -113,7 +121,10 @@ function deletionsShownBy(
     .flatMap((log) => rangesDeletedBy(witness, log).concat(deletedBeyond(log, witness)))
 }
 
-/** The offsets that the witness has deleted before a stale log could copy them. No replay has to look for those. */
+/**
+ * The offsets between a stale log's end and the witness's log start. They were deleted before the stale replica fetched
+ * them, so a replay does not report them as missing from the saved records.
+ */
 function deletedBeyond(
   { logEndOffset }: ReplicaLog,
   { epochs: [first], logStartOffset }: ReplicaLog,
@@ -125,8 +136,10 @@ function deletedBeyond(
 
 /**
  * The witnesses, which are the logs whose deletions count. During an outage those are all logs. While a partition is
- * online, each replica applies retention by itself, so only two kinds count: a log that an election has passed over,
- * and a leader whose own deletion was undone.
+ * online, each replica applies retention by itself, so only two kinds count. One is a log that was read during the
+ * outage, or that has records which the leader lacks. The other is a leader that was killed before it had checkpointed
+ * its new log start. It serves the deleted records again, but its epoch history still begins where the deletion ended
+ * (`historyStart`).
  */
 function witnessesAmong(
   before: WatchedPartition,
@@ -143,8 +156,9 @@ function witnessesAmong(
 }
 
 /**
- * The offsets of other logs that lie below a new leader's log start, and may be of another branch. It prefers the
- * leader's log as read during the outage, because retention may have raised its start since.
+ * At the end of an outage, the offsets of other logs that lie below the new leader's log start and share no epoch with
+ * it. The leader has either deleted these records or never had them (`ofUnknownBranch`). It prefers the leader's log as
+ * read during the outage, because retention may have raised its start since.
  */
 function leftBehindAtTakeover(
   before: WatchedPartition,
@@ -192,6 +206,7 @@ function servedAgainBy(
   evidence?: DeletionEvidence,
 ): ServedAgain | undefined {
   const [end, from] = [endOfServed(leader, deleted), leader.logStartOffset]
+  // A `historyStart` of null shows that a deletion was undone, but not up to which offset.
   if (end === null) return leader.historyStart === null ? { from, end } : undefined
   const [provenEnd, likelyEnd] = [endOfServed(leader, evidence?.proven), endOfServed(leader, evidence?.likely)]
   return { from, end, ...(provenEnd !== null && { provenEnd }), ...(likelyEnd !== null && { likelyEnd }) }

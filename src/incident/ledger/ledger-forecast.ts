@@ -30,8 +30,12 @@ interface Forecast {
 }
 
 /**
- * Plays a path of steps on copies of the partitions' ledgers. A dry run shows the differences between those ledgers, so
- * its figures follow the same rules as the incident summary.
+ * Predicts how many offsets each planned step truncates, and how many of those are saved. A partition's ledger says
+ * what became of each offset that its leader lacks (`cut`). This class applies the steps to copies of the ledgers, and
+ * a dry run shows the differences, so its figures follow the same rules as the incident summary.
+ *
+ * Example: an election truncates offsets 10-14, and a step saves 10-12 to a folder (a salvage). That is 5 `truncated`,
+ * 3 `saved` and 2 `lost`. The later start of another replica that also has 10-14 adds nothing.
  */
 export class LedgerForecast {
   readonly #recorded = new PartitionMap<WatchedPartition>()

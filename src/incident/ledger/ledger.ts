@@ -7,7 +7,8 @@ import { NONE } from '../../lib/shared-lists.js'
 import { logsSeenIn, type Progress, type SavedRanges, type WatchedPartition } from '../state/record.js'
 
 /**
- * The fate of each offset that a partition's leader lacks. No offset is in two of the lists.
+ * What became of each offset that a replica had, and that the partition's leader lacks. No offset is in two of the
+ * lists. A salvage is a folder of saved records, and a replay produces those records again, at new offsets.
  *
  * Example: broker 2 leads with offsets 0-9, and the stopped broker 1 has 0-14. Offsets 10-14 are `onDisk`, because a
  * replica truncates only once it follows its leader. A save makes them `saved`, and the replay `replayed`. If broker 1
@@ -39,7 +40,8 @@ export interface Ledger {
 }
 
 /**
- * Sorts a partition's truncated offsets by their fate. `missingFolders` are the salvages that this machine cannot open.
+ * Sorts the offsets that the leader lacks (`watched.cut`) into the lists of a ledger. Each goes to the first list that
+ * takes it, in the order below. `missingFolders` are the salvages that this machine cannot open.
  */
 export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): Ledger {
   let open = watched.cut
@@ -163,8 +165,9 @@ export function withTruncated(watched: WatchedPartition, ranges: readonly LostRa
 }
 
 /**
- * The offsets that a reading has seen or a salvage holds, that none of `logs` has, and that do not count as truncated
- * yet. They will once one of those logs leads. Example: broker 1 was read with 16-19 before its disk was replaced.
+ * The offsets that any replica was seen with (`held`) or a salvage holds, that none of `logs` has, and that do not
+ * count as truncated yet. They will once one of those logs leads. Example: broker 1 was read with 16-19 before its disk
+ * was replaced.
  */
 export function seenRangesOutside(
   logs: readonly ReplicaLog[],

@@ -5,7 +5,11 @@ import { commonRanges, type LostRange, within, withoutRanges } from '../../kafka
 import { mayReplicasDiffer, type SavedRanges, type WatchedPartition } from '../state/record.js'
 import { ledgerOf } from './ledger.js'
 
-/** The salvages of a partition of which no record is known to be truncated. They were saved as a precaution. */
+/**
+ * The salvages (folders of saved records) of a partition of which no record is known to be truncated. They were saved
+ * as a precaution, and can be deleted once `isHeldInSync` holds. Example: offsets 0-99 were saved before an unread
+ * replica was started. It has become leader with all of them, so no replay needs the folder.
+ */
 export function precautionsOf(watched: WatchedPartition): SavedRanges[] {
   // Keep every salvage if the replicas may differ, because epochs then prove nothing. Also keep them while a replay is
   // outstanding, because it can need the neighbouring records.

@@ -6,7 +6,10 @@ import type { PartitionRanges, ReplayedPartition } from '../state/event.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
 import { foldersHolding, leftBehindIn, rangesSettledBy } from './ledger.js'
 
-/** Enters a replay into the incident state, for each incident that has truncated and saved some of its records. */
+/**
+ * Notes a replay in the incident state, for each incident that has truncated and saved some of its records. A replay
+ * produces saved records again, from folders that are called salvages. `cut` lists the offsets that a leader lacks.
+ */
 export function withReplay(progress: Progress, replays: readonly ReplayedPartition[]): Progress {
   const byName = new Map(replays.map((replay) => [partitionName(replay), replay]))
   const all = [...(progress.earlier ?? []), progress]
@@ -47,6 +50,12 @@ function isOfSalvages({ ranges }: ReplayedPartition, watched: WatchedPartition):
   return foldersHolding(watched, rangesSettledBy(ranges, watched)).length > 0
 }
 
+/**
+ * Marks the replay's truncated offsets as dealt with (`produced`), and notes why it has skipped some. It was right to
+ * skip deleted and expired records (`leftOut`). Any other skipped record is `withheld`: the topic may still need it, so
+ * it is reported (`leftWrong`). Example: offsets 10-14 were skipped because they lie below the log start. If a replica
+ * is known to have deleted 10-12, those are left out, and 2 are withheld.
+ */
 function replayed(before: WatchedPartition, replay: ReplayedPartition): WatchedPartition {
   const { leftWrong: _, leftOut, ...watched } = before
   const { ranges, belowLogStart = NONE } = replay

@@ -15,10 +15,11 @@ const FENCED_TOGETHER_MS = 2_000
 /**
  * The brokers whose torn logs have lost no acknowledged record, because a whole in-sync replica has all that they had.
  *
- * A power loss tears the end off a log, and its index or checkpoint then shows that it went further. Kafka acknowledges
- * a record only when every in-sync replica has it, so one whole log of those is enough. Example: the batches on broker
- * 3 end at offset 90, its index shows 100, and the in-sync broker 1 has 0-119. Nothing is lost. If broker 1 had only
- * 0-94, or had fallen behind earlier, the loss would stay unknown.
+ * A log is torn if a power loss has cost it its unflushed end. Its index or checkpoint then shows how far it went
+ * (`formerEnd`), and `salvageable` has all batches that can still be read. Kafka acknowledges a record only when every
+ * in-sync replica has it, so one whole log of those is enough. Example: the batches on broker 3 end at offset 90, its
+ * index shows 100, and the in-sync broker 1 has 0-119. Nothing is lost. If broker 1 had only 0-94, or had fallen behind
+ * earlier, the loss would stay unknown.
  */
 export function brokersWithHarmlessTears(
   watched: Pick<WatchedPartition, 'logs' | 'unknownLosses'>,

@@ -16,6 +16,10 @@ type Lost = NonNullable<WatchedPartition['lost']>
  * Detects that a partition has lost its whole log. That needs two things. No replica has a record from before the
  * outage, or will bring one back. And either such records were seen, or every replica has lost its disk. An empty log
  * on an original disk is not enough, since the partition may never have been written to.
+ *
+ * Example: orders-0 was seen with offsets 0-99 of epoch 0 (`held`), and went offline in epoch 3. Both its replicas
+ * return on new disks, and one leads. No log has a record from before the outage, so the result names the epoch from
+ * which the partition began again, and both brokers. If one were still down with its disk, nothing would be lost yet.
  */
 export function totalLossOf(
   watched: WatchedPartition,
@@ -32,6 +36,7 @@ export function totalLossOf(
   }
   if (heldElsewhere.has(state)) return undefined
   const outage = state.leader === null || before === null ? state : before
+  // The earliest epoch in which the log can have begun again. Only records from before it count as the old log.
   const leaderEpoch = Math.min(
     lost?.leaderEpoch ?? outage.leaderEpoch + (outage.leader === null || outage === state ? 0 : 1),
     ...state.replicas.map((broker) => origins.emptiedIn(broker, state) ?? Number.POSITIVE_INFINITY),

@@ -15,6 +15,11 @@ import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 /**
  * The replicas that may hold more than a partition's new leader, if it has got one since it was last seen offline. It
  * does not matter whether an operator, a broker's start or Kafka's timer caused the election.
+ *
+ * A replica counts if the ISR and ELR leave open that it was ahead, and its final log was not read. Example: broker 2
+ * is elected from the ELR while the last leader, broker 1, is down. The loss on broker 1 is unknown, unless its log was
+ * read during the outage. `isSuspect` means that a log was lost, so that a place in the ISR or ELR proves nothing about
+ * it.
  */
 export function passedOver(
   watched: WatchedPartition,

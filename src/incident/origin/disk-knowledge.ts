@@ -10,7 +10,9 @@ import { LogOrigins } from './log-origin.js'
 export interface Knowledge extends Pick<Reading, 'missingFolders'> {
   readonly disks: (broker: number) => BrokerDisks
   readonly origins: LogOrigins
-  /** Whether the partition's wipe was reported, or chosen by an election. */
+  /**
+   * Whether it is known that an empty log became leader (a wipe), because that was reported or an election chose it.
+   */
   readonly lossKnownIn: (state: PartitionState) => boolean
   /** The offline partitions whose records are, or may be, on a running broker to which they are not assigned. */
   readonly heldElsewhere: ReadonlySet<PartitionState>

@@ -35,6 +35,7 @@ import {
 import { hasRejoinedIsrWithNoRecordsAtRisk } from '../detectors/wiped-partition.js'
 import { buildEmptiedLogPredicate } from './blank-disks.js'
 
+/** Whether a leader's log was emptied by the loss of its disk, is the original one ('well'), or cannot be judged. */
 type Verdict = 'emptied' | 'well' | PossiblyEmptiedLeaders['why']
 
 /** A broker that leads a partition, or would. `away` are the unavailable replicas that may still hold its records. */
@@ -46,8 +47,15 @@ interface Leadership {
 }
 
 /**
- * Finds the leaders whose logs were certainly or possibly emptied. The evidence is their logs, the sightings and the
- * operator's declarations. A partition counts only if an unavailable replica may still hold its records.
+ * Finds the leaders whose logs were certainly or possibly emptied. An emptied log began again at offset 0 on a new
+ * disk, so a replica that returns truncates all its records to it. A partition counts only if an unavailable replica
+ * may still hold its records.
+ *
+ * The evidence is the leaders' logs, the sightings (`seen`: logs that an earlier reading found empty) and the
+ * operator's declarations about the disks. Example: broker 1 was seen with an empty log in epoch 4, while broker 2 had
+ * records. Broker 1 now leads with records from epoch 5 only, and broker 2 is down, so it is 'emptied'. A record from
+ * epoch 3 would make it 'well'. Without a sighting, a log that begins so late is only 'maybeEmptied', because the
+ * partition may not have been written to before.
  */
 export function findEmptiedLeaders(
   { suspects, records, nothingWritten, holdsNothing }: EmptiedLeaderEvidence,

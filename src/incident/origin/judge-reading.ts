@@ -15,7 +15,14 @@ import {
 import { buildEmptiedLogPredicate } from './blank-disks.js'
 import { doubtOf, findEmptiedLeaders } from './judge-leaders.js'
 
-/** Decides which logs that lead, or are about to, were emptied. The alarms and the remembered sightings both follow from it. */
+/**
+ * Decides which logs that lead, or are about to, were emptied by the loss of a disk. The alarms follow from that, and
+ * so do the sightings, which are the logs that the incident state remembers as empty.
+ *
+ * `touches` are the elections that Kafka holds by itself as soon as anything triggers one. This corrects whether each
+ * is `harmful`. Electing an empty log is harmless if no other replica has a record. Electing a log with records is
+ * harmful if it was seen emptied before. If the partition may never have been written to, the election is only a doubt.
+ */
 export function judgeReading(
   reading: ReadingWithAlarmFindings,
   remembered: DetectorResults['remembered'],

@@ -176,14 +176,15 @@ export class LogOrigins {
   }
 }
 
-/** A log that was seen empty in a leader epoch stays `emptied` until it shows records from before that epoch. */
+/** A log that was seen empty (a sighting) stays `emptied` until it shows records from before that leader epoch. */
 export function originAfterSighting(leaderEpoch: number, log: ReplicaLog | null): Origin {
   return log !== null && hasRecordsBeforeEpoch(leaderEpoch, log) ? 'replaced' : 'emptied'
 }
 
 /**
- * Whether an untrimmed log looks as if a broker that is declared emptied has written it, or has replicated it to this
- * follower.
+ * Whether a log from which nothing was deleted looks as if it began on a new disk: a broker that the operator has
+ * declared emptied has written it, or has replicated it to this follower. `watched.held` has every offset that any
+ * replica was seen with.
  */
 function fitsDeclaredLoss(
   log: ReplicaLog,
@@ -223,6 +224,10 @@ function fitsDeclaredLoss(
   )
 }
 
+/**
+ * The test for `suspect`. The last leader's log has no record from before the outage, and either some replica was seen
+ * with records, or nothing shows that its directory is the original one.
+ */
 function leadsWithoutOldRecords(
   log: ReplicaLog,
   state: PartitionState,

@@ -15,7 +15,8 @@ import type { Incident, WatchedPartition } from '../state/record.js'
 import { mayHaveBegunAgain } from './log-shapes.js'
 
 /**
- * The evidence that log-origin.ts uses: the logs that were seen empty, the declarations and the controllers' history.
+ * The evidence on whether a log is the original one, or began again at offset 0 on a new disk: the logs that were seen
+ * empty, the operator's declarations about the disks, and the controllers' history. log-origin.ts decides from it.
  */
 export interface OriginSigns {
   /** The log of the partition's leader. Null if it has none, or that log was not read. */

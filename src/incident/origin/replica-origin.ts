@@ -6,8 +6,8 @@ import { causeOn } from '../state/unknown-loss-list.js'
 import type { LogOrigins } from './log-origin.js'
 
 /**
- * What the origin of a replica's log means for the steps. The forecast updates it from step to step, because there is
- * no reading of a future state.
+ * Whether a replica's log is still the one that it had before the outage, in the form that the steps need. The forecast
+ * of the steps updates it from one to the next, because there is no reading of a future state.
  */
 export interface ReplicaOrigin {
   /**
@@ -37,7 +37,10 @@ export const WHOLE_LOG: ReplicaOrigin = {
   mayBeAnotherLog: false,
 }
 
-/** A replica as a reading shows it. */
+/**
+ * A replica as a reading shows it. Its `fate` says whether its records return with the broker ('kept'), are 'lost', are
+ * only 'readable' on an old disk, or may or may not return ('unsure').
+ */
 interface ReadReplica {
   readonly broker: number
   readonly fate: ReplicaDataFate
@@ -48,8 +51,10 @@ interface ReadReplica {
 }
 
 /**
- * A replica's origin at the start of a forecast. It uses the recorded unknown losses, so that the forecast doubts a
- * leader exactly if the ledger does.
+ * A replica's origin at the start of a forecast. It is a `WHOLE_LOG` unless its disk is not kept, its log was emptied
+ * or has shrunk, or it is the leader or last leader and may have held more. That last doubt comes from the unknown
+ * losses in the incident state, if there is one for the partition, so that the dry run agrees with the incident
+ * summary.
  */
 export function replicaOriginOf(
   { broker, fate, log, isOnDisk }: ReadReplica,

@@ -19,6 +19,11 @@ interface Evidence {
  * Whether it is proven that nothing was ever written to the partition. The proof is an empty log at offset 0 on the
  * original disk of its leader or last leader. It stays valid over one change of leader, and a handover to the preferred
  * replica. More changes leave room for writes and a wipe between two readings.
+ *
+ * An empty log alone proves nothing, since a replaced disk has one too. Example: the last leader, broker 1, is down,
+ * and its disk has an empty log of idle-0. That is proof if the directory is the original one: the operator has
+ * declared it intact, or it has old records of another partition that broker 1 leads. Any record that a replica was
+ * ever seen with (`held`) refutes it.
  */
 export function isUnwritten(
   watched: WatchedPartition,

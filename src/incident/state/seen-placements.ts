@@ -126,7 +126,10 @@ function mergeDirectory(local: SeenDirectory, imported: SeenDirectory): SeenDire
   }
 }
 
-/** The furthest log end counts, because a log that ends before it has lost records. */
+/**
+ * Of two entries for one replica, the local one stays. Only files of earlier releases have log ends, and there the
+ * entry with the higher end wins.
+ */
 function mergeReplicas(local: readonly SeenReplica[], imported: readonly SeenReplica[]): SeenReplica[] {
   return unionBy(
     local,

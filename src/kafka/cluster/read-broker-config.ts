@@ -23,8 +23,8 @@ const KEYS = [
 const FETCH = { apiKey: 1, versionOfKafka37: 16 }
 
 /**
- * Reads a broker's configuration from that broker, since any other answers error 42 (measured on 4.4.0). It needs
- * DESCRIBE_CONFIGS on the cluster. Never fails: an unavailable broker gives `notRead`.
+ * Reads a broker's configuration from that broker, since any other answers INVALID_REQUEST (measured on 4.4.0). It
+ * needs DESCRIBE_CONFIGS on the cluster. Never fails: an unavailable broker gives `notRead`.
  */
 export async function readBrokerConfig(session: ClusterSession, broker: number): Promise<BrokerConfigRead> {
   const link = session.connections.link(broker)
@@ -49,6 +49,7 @@ export async function readBrokerConfig(session: ClusterSession, broker: number):
     const [minIsr] = entriesOf('min.insync.replicas')
     const [offsetsReplicas] = entriesOf('offsets.topic.replication.factor')
     const { apis } = (await link.connection(session.requestTimeoutMs)).versions
+    // Before 3.7, Kafka enforces min.insync.replicas even on a partition that has fewer replicas than that.
     const isStrict = (apis.get(FETCH.apiKey)?.max ?? 0) < FETCH.versionOfKafka37
     return {
       kind: 'read',

@@ -57,6 +57,7 @@ async function readOrReject(cluster: GroupsCluster, wanted: readonly PartitionSt
     const log = reportedLog(logs.get(state)?.replicas[0]) ?? null
     partitions.set(state, { state, log, commits: commits.get(partitionName(state)) ?? NONE })
   }
+  // The groups by the partition of __consumer_offsets that stores their commits.
   const coordinated = groupBy([...read.listed.keys()], (group) => coordinatingPartition(group, read.partitions ?? 1))
   return { partitions, coordinated, notRead: [...notRead] }
 }

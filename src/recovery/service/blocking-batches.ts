@@ -7,11 +7,14 @@ import { type ClusterSnapshot, isUnreachedEpoch, partitionName } from '../../kaf
 /** Where a leader's log is searched for damage. */
 export interface Search extends BatchSearch {
   readonly leader: number
-  /** A follower that has left the ISR, but has reached the leader's high watermark. */
+  /**
+   * A follower that has left the ISR, but has reached the leader's high watermark. It is proposed as the leader only if
+   * no in-sync replica is intact, and could be the `successor`.
+   */
   readonly heir?: number
 }
 
-/** Maximum partitions that are searched for one cause. The next reading finds those that are left. */
+/** Maximum partitions that one call of `faultsFoundBy` searches. The next reading finds those that are left. */
 const SEARCHED_PARTITIONS = 10
 
 export async function faultsFoundBy(cluster: BatchCluster, searches: readonly Search[]): Promise<ServiceFault[]> {

@@ -35,7 +35,10 @@ export type BatchHeader = Omit<RecordBatch, 'bytes'>
 interface TransactionalProducer {
   /** Ascending. */
   readonly markers: Marker[]
-  /** The first and the last data batch of each producer epoch, and the one with sequence 0. */
+  /**
+   * For each producer epoch, the leader epoch and offset (`Place`) of its `first` and `last` data batch that was read,
+   * and of the batch with sequence 0, with which it really began (`start`).
+   */
   readonly epochs: Map<number, { first: Place; last: Place; start: Place | null }>
 }
 
@@ -94,7 +97,8 @@ export class Transactions {
     // Before KIP-890, many transactions share a producer epoch. After a gap, the marker may belong to a later one.
     if (next.producerEpoch === batch.producer.epoch) return this.read.connects(place, next) ? next : null
     if (next.producerEpoch !== batch.producer.epoch + 1 || !beginsEpoch(producer, next)) return null
-    // A gap can also hide the restart of an older producer, whose next transaction this marker ends.
+    // A client without KIP-890 raises its epoch when it restarts. A gap can hide that restart, and this marker then
+    // ends the client's next transaction.
     return this.read.connects(place, next) || this.commitsBump(producer) ? next : null
   }
 

@@ -13,7 +13,9 @@ export interface LoggedRequest {
   readonly partitions: number | null
 }
 
-/** Observes a request. `named` lists the partitions that `request.partitions` only counts, and is null if that is. */
+/**
+ * Observes a request. `named` lists the request's partitions. It is null if the request names none, or asks for all.
+ */
 export type OnRequest = (
   request: LoggedRequest,
   named: readonly { readonly topic: string; readonly partition: number }[] | null,

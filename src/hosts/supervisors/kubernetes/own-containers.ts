@@ -18,8 +18,9 @@ export function subPathText(node: Described): string | null {
 }
 
 /**
- * Defines one of this program's ephemeral containers. It has the security context of the Kafka container, so it passes
- * every level of Pod Security that the pod passes.
+ * Defines one of this program's ephemeral containers. A helper gives a shell on the disks, a controller runs the node
+ * with that role only, and a loader runs the broker without probes until it has recovered its logs. Each has the
+ * security context of the Kafka container, so it passes every level of Pod Security that the pod passes.
  */
 export function ownContainer(node: Described, purpose: Purpose, name: string): Container {
   const { securityContext, workingDir, envFrom, volumeMounts = [] } = node.container
@@ -46,7 +47,8 @@ const CALLS: Record<Purpose, (node: Described) => [name: string, ...args: string
   helper: () => ['run_pod_helper'],
   controller(node) {
     const { startScript, variablePrefix, mountedFile, stores = [] } = node.layout
-    // Where variables win, the file must not be read again after them.
+    // In some images, environment variables override the mounted properties file. That file must then not be applied a
+    // second time, after the variables.
     const generated = node.layout.variablesWin && node.file === mountedFile ? '' : node.file
     const roles = asControllerOnly('', { ...node, overridden: [], isControllerOnly: false }, logDirsOf(node)[0] ?? '')
     const files = [mountedFile, generated].map((file) => pathOnVolume(node, file) ?? '/dev/null')
@@ -62,11 +64,15 @@ const CALLS: Record<Purpose, (node: Described) => [name: string, ...args: string
   },
   loader({ values }) {
     const port = brokerListenersIn(values)[0]?.listener.port ?? 0
+    // The script waits for the broker's port to open, and /proc/net/tcp lists ports in hexadecimal.
     return ['run_pod_loader', port.toString(16).toUpperCase().padStart(4, '0')]
   },
 }
 
-/** Where an ephemeral container finds a file of the Kafka container. Null if it has only the image's sample there. */
+/**
+ * Where an ephemeral container finds a file of the Kafka container. Null if the path is on no volume, so that the
+ * ephemeral container would see only the image's own file.
+ */
 export function pathOnVolume(node: Described, path: string): string | null {
   const found = mountOf(node, path)
   return found && (isPartial(found.mount) ? posix.join(WHOLE_VOLUMES, found.mount.name, found.inVolume) : path)

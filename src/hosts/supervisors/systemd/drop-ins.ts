@@ -16,7 +16,9 @@ export function removalText(dropIn: string): string {
  * The drop-in that holds a unit down. A mask would not do: it unloads the unit's ExecStop, fails for a unit file in
  * /etc, and looks like the operator's own mask.
  *
- * With any other KillMode, systemd signals only a wrapper script, and then kills the JVM or leaves it running.
+ * KillMode=control-group sends SIGTERM to the JVM itself. With another mode, systemd signals only a wrapper script, and
+ * then kills the JVM or leaves it running. `HELD_LAUNCH_KEY` records how the node was started, so that another machine
+ * can find the stopped node.
  */
 export function holdDropIn({ name, launch }: OwnUnit): string {
   const { hold } = dropInsOf(name)
@@ -35,9 +37,9 @@ KillSignal=SIGTERM
 
 /**
  * The drop-in that lets a unit start only with the controller-only settings. If the file were generated again, the node
- * would start as a broker too, and could truncate records. ReadOnlyPaths binds neither a script with full privileges nor
- * configuration management, so the file is also checked after the unit's own ExecStartPre. The start has no time limit,
- * because an ExecStartPost may wait for the broker's port.
+ * would start as a broker too, and could truncate records. ReadOnlyPaths stops neither a script with full privileges
+ * nor configuration management, so the file is also checked after the unit's own ExecStartPre. The start has no time
+ * limit, because an ExecStartPost may wait for the broker's port.
  */
 export function guardDropIn({ name, launch }: OwnUnit): string {
   const file = JSON.stringify(launch.file).replaceAll('%', '%%')

@@ -11,7 +11,10 @@ export type OnUnsupportedField = 'refuse' | 'ignore'
 
 export interface TypeCodec {
   read(reader: ByteReader): unknown
-  /** Only arrays and structs have this method. `levels` is how many levels of nested arrays are read in slices. */
+  /**
+   * Reads a large value in time slices, between which the event loop runs. Only arrays and structs have this method.
+   * `levels` is how many levels of nested arrays may be interrupted.
+   */
   readInSlices?(reader: ByteReader, slices: Slices, levels: number): Promise<unknown>
   write(writer: ByteWriter, value: unknown): void
 }

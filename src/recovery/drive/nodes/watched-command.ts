@@ -57,10 +57,11 @@ export async function runWatchedCommand(
       const ranMs = performance.now() - begunMs
       // A command such as `systemctl stop` is silent while it works, so it counts as active unless its broker has failed.
       const activity = onlyReads ? { lines } : measured?.kind === 'failed' ? {} : { ranMs }
-      // The cluster is not read while the command runs, so the text "has not joined the cluster yet" could be wrong.
+      // A wait's text, such as "has not joined the cluster yet", is left out, since the cluster is not read meanwhile.
       const text = measured?.kind === 'waiting' ? '' : (measured?.text ?? '')
       const progress = meter.after({ ...measured, text, activity }, ranMs)
       operator.progress({ type: 'waiting', ...progress })
+      // A stalled change is still awaited if a person answers the prompts (`takesTimeToAnswer`), and can interrupt it.
       if (progress.stall !== null && !hasLimit && (onlyReads || !operator.takesTimeToAnswer)) return stalled.abort()
     }
   }

@@ -66,6 +66,8 @@ export async function performSave(
     folder ??= timestampedFolderPath(parent, 'salvage', clock.now())
     const plan = { clusterId, planId: action.disk === null ? randomUUID() : null, partitions }
     const ports = { clock, processes: journals.processes }
+    // `isOfStep` marks the folder as a step's own. Only such a folder is deleted if its records turn out not to be
+    // needed.
     const report = await takeSalvage(source.cluster, plan, folder, ports, options, emit).catch(
       recordingSavedPart(performer, folder, { isOfStep: true }),
     )
@@ -136,7 +138,8 @@ async function saveFromDisk(
       unlessStopped(openDisk(dirs, snapshot, states, { depth: 'tail', stop, onCount }), stop),
     )
     if (found === null) return outcome
-    // An end that was not read is not damaged, and the step knows from the inspection where it is.
+    // If a slow read was skipped, a log's end may not have been reached. It is not reported as unknown, because the
+    // skipped bytes are not known to be damaged, and the earlier inspection has shown where the log ends.
     const partitions = found.plan.partitions.map((partition) =>
       dirs.some((dir) => dir.hasUnread?.(partition)) ? { ...partition, unknownEnds: [] } : partition,
     )
