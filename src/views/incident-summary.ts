@@ -48,6 +48,8 @@ export interface IncidentSummary extends Outcome {
   readonly earlier: readonly Outcome[]
   /** The salvage folders in ascending order, including those that are missing. */
   readonly folders: readonly string[]
+  /** Those of `folders` that this machine cannot open. */
+  readonly missingFolders: ReadonlySet<string>
   /** Whether a rebuild of the quorum has begun, which first saves the copies of the metadata log on this machine. */
   readonly hasSavedMetadata: boolean
 }
@@ -89,6 +91,7 @@ export function incidentSummaryOf(
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
     earlier: earlierOutcomesOf(progress, missingFolders, now),
     folders: salvageFoldersIn(progress),
+    missingFolders,
     hasSavedMetadata: progress.timeline.some(({ step }) => step?.kind === 'rebuildQuorum' && step.result !== 'skipped'),
   }
 }

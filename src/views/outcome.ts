@@ -5,6 +5,7 @@ import { isRecent } from '../incident/outcome/lifecycle.js'
 import { type Outcome, type OutcomeKind, shownOutcomes } from '../incident/outcome/outcome.js'
 import type { PartitionTotals } from '../incident/outcome/totals.js'
 import { INTERNAL_TOPICS } from '../kafka/cluster/snapshot.js'
+import { isReplayedOnRequest } from '../kafka/cluster/system-topics.js'
 import { offsetsIn } from '../kafka/replication/ranges.js'
 import { counted } from '../lib/text/wording.js'
 import { skippingGroupsText } from './consumers.js'
@@ -38,7 +39,7 @@ interface Offer {
 /** The commands for what the outcomes say about saved records and unread disks. */
 export function outcomeOffers(assessment: Assessment): Offer[] {
   const { current, earlier } = shownOutcomes(assessment)
-  return replayOffers([...earlier, current]).concat(diskReadOffer(assessment) ?? [])
+  return replayOffers([...earlier, current], assessment.reading.missingFolders).concat(diskReadOffer(assessment) ?? [])
 }
 
 /** Each replay that a summary can suggest: what it is for, its options, and whether a partition needs it. */
@@ -57,21 +58,32 @@ const REPLAYS: readonly (readonly [string, string[], (entry: Partial<PartitionTo
   ],
 ]
 
-/** The replays that finished incidents leave to the operator. Each names its topics, since a folder may hold others. */
-export function replayOffers(outcomes: readonly Outcome[]): Offer[] {
+/**
+ * The replays that finished incidents leave to the operator. Each names its topics, since a folder may hold others.
+ * Naming an application's state topic, such as _schemas, allows its replay, so those get only a dry run with its warning.
+ */
+export function replayOffers(outcomes: readonly Outcome[], missingFolders: ReadonlySet<string>): Offer[] {
   const entries = outcomes
     .filter(({ finishedAt }) => finishedAt !== null)
     .flatMap(({ totals: { partitions, ofUnknownBranch = [] } }) => [
       ...partitions,
       ...ofUnknownBranch.map((entry) => ({ ...entry, deleted: entry.saved })),
     ])
+    .map((entry) => ({ ...entry, folders: entry.folders.filter((folder) => !missingFolders.has(folder)) }))
     .filter(({ topic, folders }) => folders.length > 0 && !INTERNAL_TOPICS.has(topic))
-  return REPLAYS.flatMap(([title, options, isNeeded]) => {
-    const some = entries.filter(isNeeded)
+  const offerFor = (some: typeof entries, title: string, options: readonly string[]): Offer[] => {
     const folders = new Set(some.flatMap((entry) => entry.folders))
     const topics = [...new Set(some.map(({ topic }) => topic))].flatMap((topic) => ['--topic', topic])
-    return some.length === 0 ? [] : { title, words: ['salvage', 'produce', ...folders, ...topics, ...options] }
-  })
+    return some.length === 0 ? [] : [{ title, words: ['salvage', 'produce', ...folders, ...topics, ...options] }]
+  }
+  const plain = entries.filter(({ topic }) => !isReplayedOnRequest(topic))
+  const ofState = entries.filter(
+    (entry) => isReplayedOnRequest(entry.topic) && REPLAYS.some(([, , isNeeded]) => isNeeded(entry)),
+  )
+  return [
+    ...REPLAYS.flatMap(([title, options, isNeeded]) => offerFor(plain.filter(isNeeded), title, options)),
+    ...offerFor(ofState, "See what must precede a replay of an application's state.", ['--dry-run']),
+  ]
 }
 
 /** The command that has an unread disk compared, which the summary suggests for its doubts. Null if no disk can settle one. */

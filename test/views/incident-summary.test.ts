@@ -1,5 +1,5 @@
 import { marked } from 'marked'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/state/record.js'
 import { withReportedElections } from '../../src/incident/updates/elections.js'
 import { utcText } from '../../src/lib/text/wording.js'
@@ -8,6 +8,7 @@ import { reportedElectionsOf } from '../../src/recovery/history/reported-electio
 import { type IncidentSummary, incidentSummaryOf } from '../../src/views/incident-summary.js'
 import { closingSummary, summaryDocument } from '../../src/views/incident-summary-parts.js'
 import { plainText } from '../../src/views/lines.js'
+import { replayOffers } from '../../src/views/outcome.js'
 import { documentMarkdown, documentText } from '../../src/views/render.js'
 import { BEGAN, minutesIn, SAMPLE_PROGRESS, START_STEP, watchedPartition } from '../incident/sample-progress.js'
 import { elected } from '../recovery/history/elected.js'
@@ -243,4 +244,23 @@ test('a total loss does not deny the part that is saved', () => {
   const partitions = [watchedPartition('ledger', { held: CUT, cut: CUT, saved, lost })]
   const text = documentMarkdown(summaryDocument('c', incidentSummaryOf({ ...OPEN, partitions }, new Set())))
   expect(text.join()).toMatch(/only 15 offsets are saved.*ALL unsaved records of ledger.*beyond those that were seen/s)
+})
+
+describe('the replays that a summary offers', () => {
+  const offered = (topics: string[], missing: string[] = []) => {
+    const partitions = topics.map((topic) => watchedPartition(topic, { producedRecords: 0, produced: [] }))
+    const summary = incidentSummaryOf({ ...SAMPLE_PROGRESS, finishedAt: new Date(0), partitions }, new Set())
+    return replayOffers([summary], new Set(missing)).map(({ words }) => words.slice(2).join(' '))
+  }
+
+  test.each(['_schemas', 'app-changelog', 'connect-offsets'])('name %s only in a dry run', (topic) => {
+    expect(offered(['orders', topic])).toEqual([
+      '/salvages/first --topic orders',
+      `/salvages/first --topic ${topic} --dry-run`,
+    ])
+  })
+
+  test('name no folder that this machine lacks', () => {
+    expect(offered(['orders'], ['/salvages/first'])).toEqual([])
+  })
 })

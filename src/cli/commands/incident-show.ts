@@ -38,7 +38,7 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
   } else {
     output.note('This summary is from the last reading. If the cluster has changed since, run "status" first.')
     const program = programOn(withServers(options, progress.servers))
-    const replays = replayOffers([...summary.earlier, summary]).flatMap(({ title, words }) => [
+    const replays = replayOffers([...summary.earlier, summary], summary.missingFolders).flatMap(({ title, words }) => [
       { sentence: title },
       { command: program(words) },
     ])

@@ -23,6 +23,7 @@ export async function deleteSaved(
   const [files, missing] = [manifest.files.filter(stays), manifest.missing.filter(stays)]
   await writeManifest(folder, { ...manifest, files, missing })
   const remove = (path: string): Promise<void> => rm(path, { recursive: true, force: true })
-  for (const some of chunks([...names], REMOVED_AT_ONCE)) await Promise.all(some.map((name) => remove(join(folder, name))))
+  for (const some of chunks([...names], REMOVED_AT_ONCE))
+    await Promise.all(some.map((name) => remove(join(folder, name))))
   if (files.length === 0) await remove(folder)
 }
