@@ -479,6 +479,7 @@ describe('without host access, a lost directory held no log only if it is known 
     ['mounted', 'metadata', true, []],
     ['mounted', 'metadata', false, [1]],
     ['mounted', '/a', true, [1]],
+    ['mounted', '/a/data', true, [1]],
     ['imported', 'metadata', true, []],
     ['imported', 'metadata', false, [1]],
     ['imported', '/a', true, [1]],

@@ -1,3 +1,4 @@
+import { relative } from 'node:path/posix'
 import type { Assessment } from '../../../assessment/assessment.js'
 import { runsInspectCommand } from '../../../assessment/steps/inspect-rules.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
@@ -298,6 +299,11 @@ async function lostMetadataDirOf(
     reported.length > 0 &&
     directories.length >= reported.length &&
     directories.every(({ metadataEndOffset }) => metadataEndOffset === null) &&
-    [...reported, ...directories].every(({ path }) => pathOnHost(path) !== lost)
+    [...reported, ...directories].every(({ path }) => areApart(pathOnHost(path), lost))
   return isApart ? hostPath(broker, lost) : undefined
+}
+
+/** Whether neither directory contains the other. An operator may declare a mount point, such as /mnt/d2 for /mnt/d2/kafka. */
+function areApart(a: string, b: string): boolean {
+  return [relative(a, b), relative(b, a)].every((way) => way.split('/')[0] === '..')
 }
