@@ -30,3 +30,15 @@ test.each([
   const nodes = await withAddressesInUse(nodesOf(directoryId), async () => read as BrokerConfigRead)
   expect(nodes.map(isStranded)).toEqual([expected, false, false])
 })
+
+test.each([
+  ['are still in its settings, and may be aliases', undefined, false],
+  ['have been replaced in its settings', true, true],
+])('an unfenced broker runs with other addresses, which %s', async (_, isBootstrap, expected) => {
+  const nodes = nodesOf(null).map((node) =>
+    node.controller ? { ...node, controller: { ...node.controller, isBootstrap } } : { ...node, isUnfenced: true },
+  ) as NodeOnHost[]
+  const read = { kind: 'read', voters: staticVotersIn(['101@other-101:9093', '102@other-102:9093']) }
+  const [broker] = await withAddressesInUse(nodes, async () => read as unknown as BrokerConfigRead)
+  expect(isStranded(broker!)).toBe(expected)
+})
