@@ -403,7 +403,7 @@ test.each([
   ['down', [101, 102, 103]],
   ['up', [101]],
 ])('with the brokers %s and the hosts of controllers %j lost, the steps lead to a rebuild', async (state, voters) => {
-  const { simulator, dirOf, writeSettings, append, onHosts } = await dedicatedNodes({
+  const { simulator, server, dirOf, writeSettings, append, onHosts } = await dedicatedNodes({
     brokers: [{ id: 1, logDirs: ['/a'], ...(state === 'down' && { state, stopped: 'kill' }) }],
     quorum: { voters, leader: -1, requestTimeoutMs: 50 },
   })
@@ -417,12 +417,16 @@ test.each([
   }
   const status = unwrapped((await onHosts('status')).stdout)
   expect(status).toContain('If the controllers run, name them with --bootstrap-controller')
+  if (state === 'down') {
+    const { stderr } = await onHosts('status', '--bootstrap-controller', server[1]!)
+    expect(unwrapped(stderr)).toContain('no controller could be reached')
+  }
   if (state === 'down') expect(status).toContain('This state comes from the metadata log of node 1.')
   for (const id of voters) {
     expect(await next()).toMatchObject({ kind: 'declare', broker: id })
     await onHosts('declare', '--broker', String(id), '--disks', 'gone')
   }
-  expect((await next()).reason).toMatch(/^Set up a machine .* run "declare --broker 101 --disks emptied"/)
+  expect((await next()).reason).toMatch(/Set up a machine .* run "declare --broker 101 --disks emptied".*"salvage take/)
   writeSettings(101, 'process.roles=controller', 'listeners=CONTROLLER://ctl-1:9093')
   mkdirSync(dirOf(101))
   await onHosts('declare', '--broker', '101', '--disks', 'emptied')

@@ -1,6 +1,7 @@
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { brokerList } from '../../lib/text/wording.js'
+import { unseenControllersText } from './quorum-text.js'
 import type { DiskStateQuestion } from './step.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
@@ -13,7 +14,7 @@ export function declareWords(
       title: `Declare the state of the disks of ${ofQuorum} ${broker}.`,
       reason: isQuorumUp
         ? 'Its host cannot be read. The quorum works without it, and the answer decides whether it is started.'
-        : `There is no quorum, and the metadata log of this ${ofQuorum} cannot be read${hostProblem ? ` (${hostProblem})` : ''}. It may have later changes than any other copy. If the controllers run, name them with --bootstrap-controller.`,
+        : `No quorum is known to run, and the metadata log of this ${ofQuorum} cannot be read${hostProblem ? ` (${hostProblem})` : ''}. It may have later changes than any other copy. ${unseenControllersText(ofQuorum === 'controller')}`,
     }
   const names = partitionsText(partitions)
   const decides =

@@ -108,14 +108,14 @@ export function heldQuorumStep(
   const voters = held.nodes.filter(({ isVoter }) => isVoter)
   const idsOf = (nodes: typeof voters): number[] => nodes.map(({ id }) => id)
   const lacksVoters = held.obstacle === 'betterCopy' || held.obstacle === 'tooFewVoters'
-  const cause = (lacksVoters && lostMajorityOf(world, idsOf(voters), idsOf(voters.filter(isRunning)))) || { held }
+  const lost = lacksVoters ? lostMajorityOf(world, idsOf(voters), idsOf(voters.filter(isRunning))) : null
   return {
-    action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors, ...cause },
+    action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors, held, ...lost },
     partitions: [],
   }
 }
 
-/** The voters that are declared gone, if the others are no majority. No step uses such a node until it is declared again. */
+/** The voters that will not return, if the others are no majority. No step uses such a node until it is declared again. */
 function lostMajorityOf(
   { incident }: World,
   voters: readonly number[],

@@ -42,13 +42,13 @@ export function quorumStepTitleAndReason({
     survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
   if (start !== undefined) return startWords(start)
   if (held !== undefined) {
-    const { title, reason } = blockedQuorumRestoreWords(held)
+    const { title, reason } = blockedQuorumRestoreWords(held, lost)
     return { title, reason: reason + keep }
   }
   if (lost !== undefined)
     return {
       title: `Replace node ${lost[0]}, because the voters that are left are no majority.`,
-      reason: `Set up a machine with its node.id, address and settings, and do not start it yet. Then run "declare --broker ${lost[0]} --disks emptied", and the steps go on. Start only the nodes that they name, because empty voters could elect each other and erase the metadata. Changes of the metadata that only the lost voters had are gone.${keep}${REBUILD_OFFER}`,
+      reason: `${replacementText(lost, [])} Start only the nodes that they name, because empty voters could elect each other and erase the metadata. Changes of the metadata that only the lost voters had are gone.${keep}${REBUILD_OFFER}`,
     }
   if (isZookeeper && controllerOnly.length === 0)
     return {
@@ -70,6 +70,20 @@ export function quorumStepTitleAndReason({
     title: `Start ${asControllersOnlyText(controllerOnly)}, to bring the quorum back.`,
     reason: `Without a quorum the metadata is stale, and a start with the broker role could wipe records.${instead}${keep}`,
   }
+}
+
+/** How one of the lost voters gets a successor. One whose old disk was read comes first, because it can keep its log. */
+function replacementText(lost: readonly number[], nodes: readonly NodeOnHost[]): string {
+  const read = nodes.find((node) => lost.includes(node.id) && node.log?.isDamaged === false)
+  const id = read?.id ?? lost[0]
+  const copy = read === undefined ? '' : ` Copy ${read.metadataDir} into its metadata directory.`
+  return `Set up a machine with the node.id, address and settings of node ${id}, and do not start it yet.${copy} Then run "declare --broker ${id} --disks ${read === undefined ? 'emptied' : 'intact'}", and the steps go on.`
+}
+
+/** What to do about controllers that are merely stopped or out of reach. A majority of the original disks has all metadata. */
+export function unseenControllersText(areDedicated: boolean): string {
+  const start = areDedicated ? 'If most controllers have their original disks, you can start those yourself. ' : ''
+  return `${start}If the controllers run, name them with --bootstrap-controller.`
 }
 
 const REBUILD_CAUSES: Readonly<Record<QuorumRebuild['cause'], string>> = {
@@ -187,7 +201,11 @@ function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
   }
 }
 
-function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Restore['held']>): Words {
+function blockedQuorumRestoreWords(
+  { obstacle, nodes, faults }: NonNullable<Restore['held']>,
+  lost: Restore['lost'],
+): Words {
+  const replacement = lost && replacementText(lost, nodes)
   const voters = nodes.filter(({ isVoter }) => isVoter)
   const names = (some: readonly NodeOnHost[]): string =>
     brokerList(
@@ -211,7 +229,7 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
       const best = nodes.find(({ standing }) => standing === 'best')
       return {
         title: 'Provide controllers on which the quorum can be rebuilt.',
-        reason: `Node ${best?.id} has a later copy of the metadata log in ${pathOnHost(best?.metadataDir ?? '')} than any voter. ${[...problems, 'Set up a controller in the place of each lost one, do not start it, and run this again.', save].join(' ')}`,
+        reason: `Node ${best?.id} has the best copy of the metadata log, in ${pathOnHost(best?.metadataDir ?? '')}. ${[...problems, replacement ?? 'Set up a controller in the place of each lost one, do not start it, and run this again.', save].join(' ')}`,
       }
     }
     case 'unreadVoter':
@@ -222,7 +240,7 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
         }
       return {
         title: `Make the disk of ${names(unread.filter(({ isVoter }) => isVoter))} readable.`,
-        reason: `It may have the only copy of the latest metadata, because the voters with an intact log are not a majority. ${problems.join(' ')} If the disk of such a node is lost, run "declare --broker ID --disks gone". If you have a copy of its metadata directory, add "--metadata-copy FOLDER", and declare it readable. If the controllers run, name them with --bootstrap-controller.`,
+        reason: `It may have the only copy of the latest metadata, because the voters with an intact log are not a majority. ${problems.join(' ')} If the disk of such a node is lost, run "declare --broker ID --disks gone". If you have a copy of its metadata directory, add "--metadata-copy FOLDER", and declare it readable. ${unseenControllersText(voters.every(({ isBroker }) => !isBroker))}`,
       }
     case 'missingDirectory': {
       const missing = nodes.flatMap(({ id, missingDirs = [] }) =>
@@ -272,7 +290,7 @@ function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Rest
           `A quorum needs ${majorityOf(nodes)} of the ${voters.length} voters.`,
           ...problems,
           ...faults.map(faultText),
-          ...startsByHandText(nodes),
+          ...(replacement === undefined ? startsByHandText(nodes) : [replacement]),
           save,
         ].join(' '),
       }

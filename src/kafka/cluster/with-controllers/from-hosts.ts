@@ -78,7 +78,7 @@ export function readOnDisks({
   if (image === null && hasMajority && nodes.length > 1)
     return 'the metadata log on the disks cannot be read; if the controllers run, name them with --bootstrap-controller'
   const text = hasUnreadControllers(nodes)
-    ? `no controller quorum answers, and the host of ${brokerList(unreadAmong(voters), 'controller')} cannot be read`
+    ? `no controller quorum is known to run, and the host of ${brokerList(unreadAmong(voters), 'controller')} cannot be read`
     : `the controller quorum is down: ${voters.filter(isRunning).length} of its ${voters.length} voters run`
   // A single node forms its own quorum when it starts.
   const problems: ReadProblem[] = hasMajority || nodes.length === 1 ? [] : [{ code: 'noQuorum', broker: null, text }]

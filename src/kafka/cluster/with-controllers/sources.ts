@@ -177,8 +177,11 @@ export class Sources {
     const isAnswered = asked !== null && typeof asked !== 'string'
     if (isAnswered && showsEveryNode(asked) && !(await this.hasDisputedCopy(asked.clusterId ?? ''))) return asked
     const onDisks = await this.#hosts(session)
-    if (onDisks !== null && typeof onDisks !== 'string' && !(isAnswered && hasUnreadControllers(onDisks.nodes)))
-      return onDisks
+    if (onDisks !== null && typeof onDisks !== 'string' && !(isAnswered && hasUnreadControllers(onDisks.nodes))) {
+      // If the hosts do not show the controllers either, a wrong port or login may be all that hides a working quorum.
+      if (typeof asked !== 'string' || !hasUnreadControllers(onDisks.nodes)) return onDisks
+      return { ...onDisks, problems: [...onDisks.problems, { code: 'controllers', broker: null, text: asked }] }
+    }
     if (isAnswered) return asked
     return [asked, onDisks].filter(Boolean).join('; ')
   }
