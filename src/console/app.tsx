@@ -86,7 +86,8 @@ function Console({ terminal }: Pick<AppProps, 'terminal'>) {
     else setDialog(<ChooseLeader {...{ assessment, partitions }} onClose={close} onChosen={tell} />)
   }
 
-  // A dialog that was opened during a run must not hide what the run needs next, or how it has ended.
+  // A dialog that was opened during a run must not hide what the run needs next, or how it has ended. `turn` changes
+  // when the run asks a question, waits for work by hand, or ends.
   const turn = work === null ? null : (question?.id ?? work.isByHand)
   // biome-ignore lint/correctness/useExhaustiveDependencies: each change of `turn` closes the dialog.
   useEffect(() => setDialog(null), [turn])

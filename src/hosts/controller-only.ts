@@ -31,6 +31,7 @@ export function rolesMarksOf({ file, isControllerOnly }: NodeSettings): NodeMark
  * file, or if a config provider supplies the whole list of listeners, so that the controller's is not known.
  */
 export function canSetRoles({ values, overridden }: NodeSettings): boolean {
+  // A config provider may hide the controller's listener, so that it cannot be told apart from the broker's.
   const isProvided = values.get('listeners')?.includes('${') && listenersIn(values, 'listeners', true).length === 0
   return !isProvided && !ROLE_KEYS.some((key) => overridden.includes(key))
 }

@@ -74,7 +74,7 @@ export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchangi
     list: async (path) => (await namesIn(path))?.slice() ?? throwFileError(shell, `${path}/.`),
     async open(path) {
       const found = await infoOf(path)
-      // Reading a named pipe would hold up the shell.
+      // An empty code means no error. Only a regular file is read, because a named pipe would hold up the shell.
       if (found?.code !== '' || found.info?.kind !== 'file') return throwFileError(shell, path, found?.code)
       const { size } = found.info
       return {

@@ -47,7 +47,7 @@ import { observeSave } from './updates/observe-save.js'
 import { observeService } from './updates/observe-service.js'
 import { withoutOutdatedDiskReads } from './updates/outdated-reads.js'
 
-/** How often the time at which a step was asked for is renewed: each renewal is a write. ms */
+/** How often the time at which a step was asked for is renewed: each renewal is a write. */
 const RENEW_ASKED_MS = 600_000
 /** Maximum partitions that the timeline names for one step. */
 const NAMED_IN_TIMELINE = 200

@@ -55,7 +55,7 @@ function silentLeaderAdvice(assessment: Assessment, broker: number): string {
 /** The brokers' own errors, what is at risk, and what could not be checked. */
 export function serviceNoteTexts({ reading: { service, throttles }, incident }: Assessment): string[] {
   const { notes = [], notChecked: ofService = [] } = service ?? {}
-  // A user who only monitors, without DescribeConfigs, has no recovery whose throttles could be left.
+  // A user who only monitors may lack DescribeConfigs. That is reported only once a recovery may have set throttles.
   const unread = throttles?.unread.filter(({ isRefused }) => !isRefused || incident.progress.id !== null) ?? []
   const why = unread.some(({ isRefused }) => isRefused) ? 'needs DescribeConfigs' : 'a broker has not answered'
   const notChecked = unread.length === 0 ? ofService : [...ofService, `whether a replication throttle is left (${why})`]

@@ -17,8 +17,10 @@ import { brokersWithUnknownLoss, unknownLossOn } from './unknown-loss.js'
 import type { World } from './world.js'
 
 /**
- * The logs of an offline partition, with what the incident adds to them. `replicas`, plans and election reports see only
- * this, and so give the figures of the dry run. It is the given object if there is nothing to add.
+ * Adds what the incident state remembers to the logs of an offline partition, so that an election's loss is not
+ * understated. It adds offsets that were seen earlier or that only consumer commits show (`elsewhere`), and the
+ * replicas whose loss is unknown. The `replicas` command, plans and election reports all use the result, and so agree
+ * with the dry run. It returns the given object if there is nothing to add.
  *
  * Example: a step has saved offsets 0-29 from the emptied broker 1, and has stopped it. No log that can be read now has
  * them, but the election of broker 2 truncates them.
@@ -29,7 +31,7 @@ export function assessedEvidence(world: World, partition: Partition, evidence: P
   const ranked = withUnknownLosses(partition, withCommittedEarlier(partition, standing, consumed))
   const elsewhere = rangesElsewhere(world, partition, evidence).concat(consumed)
   if (elsewhere.length > 0) return { ...ranked, elsewhere }
-  // No other log vouches for an only replica that is empty.
+  // An empty only replica seems unwritten only if its loss is not in doubt, since no other log can confirm that.
   return hasNothingToLose(world, partition) && (evidence.replicas.length > 1 || ranked.unknownOn === undefined)
     ? { ...ranked, seemsUnwritten: true }
     : ranked
@@ -37,6 +39,7 @@ export function assessedEvidence(world: World, partition: Partition, evidence: P
 
 const unknownLosses = new SharedParts<NonNullable<PartitionEvidence['unknownOn']>[number]>()
 
+/** Lists, for each replica that could be elected, the replicas that may then lose records which no one has read. */
 function withUnknownLosses(partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
   const unknownOn = partition.replicas.flatMap((candidate) => {
     const { access, broker: leader, log } = candidate
@@ -53,6 +56,7 @@ function keyOf(losses: readonly UnknownLoss[]): string {
   return losses.map(({ broker, cause }) => `${broker} ${cause}`).join()
 }
 
+/** Adds the offsets that are known to have been committed, although the logs that can be read now do not show that. */
 function withCommittedEarlier(
   { state, replicas }: Partition,
   evidence: PartitionEvidence,
@@ -65,6 +69,7 @@ function withCommittedEarlier(
   return committedEarlier.length === 0 ? evidence : { ...evidence, committedEarlier }
 }
 
+/** The offsets that a replica was once seen with (`held`), and that no log which can be read now has. */
 function rangesElsewhere(
   { incident, reading }: World,
   { state, replicas }: Partition,

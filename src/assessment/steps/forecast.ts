@@ -29,9 +29,14 @@ import { stepKey } from './step-key.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 
 /**
- * The world that is expected after a step. The forecast assumes that undeclared disks are intact, and that an unread
- * replica in the ISR, ELR or last known ELR holds the committed records. The later steps, the dry run and the cost of a
- * stop are computed from it. No step is performed from a forecast: each is decided again from a fresh reading.
+ * Predicts the cluster (the `World`) after a step. Example: after the start of broker 1, it leads the offline
+ * partitions that Kafka's rules give it, and follows in the others. A step without a predictable effect is only marked
+ * as `settled`, so that it is not proposed again. A replica is 'live' if its broker reports it, and 'away' if it is
+ * offline.
+ *
+ * The forecast assumes that disks are intact unless the operator has declared otherwise, and that an unread replica in
+ * the ISR, ELR or last known ELR holds the committed records. The later steps, the dry run and the cost of a stop are
+ * computed from it. No step is performed from a forecast: each is decided again from a fresh reading.
  */
 export function worldAfter(before: World, { action, partitions: ofStep }: ProposedStep): World {
   const world: World = { ...before, isForecast: true }
@@ -199,7 +204,10 @@ function withHost(world: World, broker: number, change: (host: BrokerWithDisks) 
 /** The fields of a partition that a stop, a start or an election changes. */
 type Change = Pick<Partition, 'state' | 'replicas' | 'isDoubtful'>
 
-/** Returns a function that applies one step to a partition. It splits a class only if its members get different leaders. */
+/**
+ * Returns a function that applies one step to a partition. Partitions in the same situation form a class (`peers`),
+ * whose risks are computed once. The step splits a class only if its members get different leaders.
+ */
 function classPreservingUpdater(): (partition: Partition, change: Change, leader?: number) => Partition {
   const classes = new Map<PartitionClass, PartitionClass[]>()
   return (partition, { state, replicas, isDoubtful }, leader) => {
@@ -217,8 +225,8 @@ function withReplica({ replicas }: Partition, broker: number, change: (replica: 
 }
 
 /**
- * Sets `isOwed` on the unread replicas that may hold more than the new leader, as the incident state will after the
- * real election.
+ * Marks the unread replicas that may hold more than the new leader as still to be saved (`isOwed`), as the incident
+ * state will after the real election.
  */
 function withPassedOverMarked({ hosts }: World, { state, replicas, isDoubtful }: Change, leader: number): Change {
   const own = replicaOnBroker(replicas, leader)
@@ -411,7 +419,10 @@ function afterStart(world: World, broker: number): World {
   return { ...up, declared: { ...world.declared, explained }, partitions: world.partitions.map(started) }
 }
 
-/** The world in which a restarting node is held. Unlike the stop of a running broker, that says nothing about its disks. */
+/**
+ * The world in which a node is kept from restarting (held). Unlike the stop of a running broker, that says nothing
+ * about its disks.
+ */
 function worldAfterRestartHold(world: World, node: number): World {
   const { reading } = world
   const supervised = new Map([...(reading.supervised ?? [])].filter(([id]) => id !== node))

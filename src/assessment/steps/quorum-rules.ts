@@ -7,6 +7,10 @@ import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep } fr
 import { stepKey } from './step-key.js'
 import type { World } from './world.js'
 
+// Keeps the steps of a recovery from costing the KRaft quorum its majority. A combined node is both a broker and a
+// voter, so stopping its broker also takes its vote. If the quorum needs that vote, the node is started again as a
+// controller only. The incident state is what earlier polls of the cluster have stored.
+
 /** How each voter of the controller quorum runs: 'combined' with its broker, 'alone' as a controller only, or not at all. */
 export type VoterRunModes = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'>
 
@@ -131,9 +135,9 @@ function runningBrokersOf({ hosts }: World): number[] {
 }
 
 /**
- * Returns the voter that a step has stopped for a copy or a restart, if it is the only vote that the quorum lacks.
- * Otherwise null. The steps on that node can then continue without a quorum. It also returns null if any broker is
- * unreachable, because the metadata may have missed the stop of that broker.
+ * Returns the voter that a step has stopped to replace its logs or to restart it, if it is the only vote that the
+ * quorum lacks. Otherwise null. The steps on that node can then continue without a quorum. It also returns null if any
+ * broker is unreachable, because the metadata may have missed the stop of that broker.
  */
 export function voterStoppedByStepThatRestoresQuorum(
   { reading, incident }: Pick<World, 'reading' | 'incident'>,

@@ -21,16 +21,19 @@ import type { ProposedStep, QuorumRebuild, QuorumRestoreBlocker } from './step.j
 import type { World } from './world.js'
 
 /**
- * The steps that give one controller the best copy of the metadata log, if no start alone brings a quorum with that copy.
- * They end with the rebuild, after which the usual rules start that controller. Empty if no rebuild is needed, or none
- * would help.
+ * The steps that rebuild a KRaft quorum which no start can restore. Every node, brokers included, has a copy of the
+ * metadata log, and one controller is given the best one. The usual rules then start that controller. It returns no
+ * steps if no rebuild is needed or none would help, and a code if something that only the operator can resolve is in
+ * the way.
  *
  * A node that does not answer may have a later copy, or may vote at this moment, and an empty directory may be a volume
- * that is not mounted. So the operator has to declare each such node. Only new addresses leave the brokers' copies out.
+ * that is not mounted. So the operator has to say what became of each such node's disk. If the voters have only changed
+ * their addresses, that is not asked for dedicated brokers.
  *
- * Every copy has to be a prefix of the best one, unless it is a rival: another history without a topic of its own. Those
- * are saved and moved out. Example: two of three voters were formatted again, and have elected each other. Starting the
- * third would not do, because a broker that has seen a higher epoch of theirs ignores any leader of a lower one.
+ * Every copy has to be a prefix of the best one, unless it is a rival, which has diverged but has no topic of its own.
+ * Rivals are saved and moved out. Example: two of three voters were formatted again, and have elected each other.
+ * Starting the third would not do, because a broker that has seen a higher epoch of theirs ignores any leader of a
+ * lower one.
  */
 export function rebuildSteps(
   world: World,
@@ -89,6 +92,10 @@ function unknownAddressOf({ controller }: NodeOnHost): Pick<QuorumRebuild, 'unkn
   return controller?.isBootstrap || !controller?.listener ? {} : { unknownAddress: formatAddress(controller.listener) }
 }
 
+/**
+ * Why a rebuild is needed, or null if none is: a node without a vote has records that the voters lack ('betterCopy'),
+ * too few voters have a usable log ('lostVoters'), or a dynamic quorum cannot elect at its new addresses ('moved').
+ */
 function causeOfRebuild(world: World, nodes: readonly NodeOnHost[], source: NodeOnHost): QuorumRebuild['cause'] | null {
   const [voters, needed] = [nodes.filter(({ isVoter }) => isVoter), majorityOf(nodes)]
   const whole = voters.filter(hasWholeLog)
@@ -118,15 +125,15 @@ function isSilent(node: NodeOnHost): boolean {
   return isUnread(node) || (node.disk !== undefined && (node.isVoter || node.process === null))
 }
 
-/** A blank disk is taken only on the operator's word, and no step changes the cluster id of a disk. */
+/** Whether a node can join the rebuilt quorum. Its disk must be this cluster's, or be blank and declared lost. */
 function canReturn(world: World, { id, process, disk }: NodeOnHost): boolean {
   const isOwnDisk = disk === undefined || (disk === 'blank' && isDeclaredLost(world, id))
   return process !== null && isOwnDisk && brokerDisksLookup(world.incident)(id).returns
 }
 
 /**
- * The brokers find a new leader only at their bootstrap addresses. Among those, a node that serves as a broker and need
- * not stop goes last, and one that has the log goes first.
+ * Orders the controllers that could get the best copy. First come those in the brokers' bootstrap addresses, since
+ * brokers look nowhere else. Next come those whose stop would not needlessly stop a broker, and then the longest logs.
  */
 function byFitness(a: NodeOnHost, b: NodeOnHost): number {
   const isFound = ({ controller }: NodeOnHost): number => Number(controller?.isBootstrap === true)

@@ -17,6 +17,10 @@ import type { DecidedPartition } from '../plan/plan.js'
 import { ACKNOWLEDGED_CODES } from '../plan/plan.js'
 import type { RecoveryCost } from './cost.js'
 
+// The types of a recovery's steps. Rules propose the next step from the cluster's state. The later ones are a forecast,
+// made by predicting the state after each step. To declare a disk is to say whether it is intact, emptied, readable or
+// gone. To hold a node is to keep it from starting. To save records is to copy them to a folder before a truncation.
+
 /** The codes of all risks that a step can ask the operator to acknowledge: those of elections, then those of other steps. */
 export const STEP_RISK_CODES = [
   ...ACKNOWLEDGED_CODES,
@@ -54,7 +58,7 @@ export interface AssignmentChange extends TopicPartition {
 
 /** A reassignment that replaces the replicas on brokers that will not return. */
 export interface PlannedMove extends AssignmentChange {
-  /** The new replicas that are not in sync yet, with the bytes that each still copies. Null if no log was reported. */
+  /** The new replicas that are not in sync yet, with the bytes that each still copies (null if no log was reported). */
   readonly copies: readonly { readonly broker: number; readonly bytes: number | null }[]
   /** The target of its pending reassignment, or else its assignment. */
   readonly replaces: readonly number[]
@@ -120,7 +124,7 @@ export interface StopOutage {
  * - betterCopy: most voters have lost their log, and a broker has a newer copy than the remaining ones.
  * - unreadVoter: a voter whose disk cannot be read may have the best log.
  * - staleMajority: the voters that lack the best log already run as a majority.
- * - forked: the copies of the metadata log part, and the operator has to choose.
+ * - forked: the nodes' metadata logs have diverged, and the operator has to choose.
  * - noElection: a majority of the voters keeps logging an error about their election, which no start would cure.
  * - tooFewVoters: not enough voters can start to form a majority with the best log.
  */
@@ -134,7 +138,9 @@ export type QuorumRestoreBlocker =
   | 'tooFewVoters'
   | 'missingDirectory'
 
-/** How one controller gets the best copy of the metadata log, so that the quorum goes on from it. */
+/**
+ * How one controller gets the most complete metadata log of any node (the best copy), to continue the quorum from it.
+ */
 export interface QuorumRebuild {
   /**
    * - lostVoters: too few voters can vote with a whole log.
@@ -189,7 +195,10 @@ export type Action =
   /** `change` is null in a forecast, until the node runs and shows its directory id. */
   | { readonly kind: 'addVoter'; readonly broker: number; readonly change: VoterChange | null }
   | { readonly kind: 'restoreAssignments' | 'linkSegments' | 'saveSegments' }
-  /** `hasHostAccess`: earlier steps rescue the truncated segments. */
+  /**
+   * Accepts that an empty leader has made its followers truncate. With host access, earlier steps rescue their
+   * segments.
+   */
   | { readonly kind: 'acknowledgeWiped'; readonly hasHostAccess: boolean }
   | { readonly kind: 'disableUnclean'; readonly topics: readonly string[]; readonly isKnownOn: boolean }
   /** `later` names the topics whose setting has to stay off for now. */
@@ -413,14 +422,14 @@ export type Action =
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }
   | { readonly kind: 'produce'; readonly folders: readonly string[]; readonly offsets: number }
 
-/** What a step does to one partition. It refers to no `Partition`, so that an assessment does not keep its worlds. */
+/** What a step does to one partition. It refers to no `Partition`, so that the forecast's states can be freed. */
 export interface StepEffect {
   /** The partition and its known logs before the step. */
   readonly state: PartitionState
   readonly logs: readonly ReplicaLog[]
-  /** The leader that it gets or keeps. Null: the best replica is known only once it has been read. */
+  /** The leader that it gets or keeps. It is null if the best replica is known only once it has been read. */
   readonly leader: number | null
-  /** That leader's log. Null: it has not been read. */
+  /** That leader's log, or null if it has not been read. */
   readonly leaderLog: ReplicaLog | null
   /** Whether it comes online. */
   readonly recovers: boolean
@@ -428,7 +437,10 @@ export interface StepEffect {
   readonly lacked: readonly LostRange[]
   /** The replicas of which more may be truncated, each with the cause. */
   readonly unknownOn: readonly UnknownLoss[]
-  /** Set if the leader's log is empty, although the partition may have had records. `again`: an earlier total loss emptied it. */
+  /**
+   * Set if the leader's log is empty, although the partition may have had records. It is 'again' if an earlier total
+   * loss has emptied it.
+   */
   readonly beginsEmpty: 'now' | 'again' | null
 }
 

@@ -8,10 +8,10 @@ const REASON =
   'It looks for the controllers at their former addresses until it is restarted. Its partitions are offline until later steps start the brokers again.'
 
 /**
- * Stops the brokers that only a restart can lead to the running voters. A broker keeps the controllers' addresses with
- * which it started, and nothing shows whether those include the new ones. So it first gets time to find the quorum,
- * counted from the first reading that shows it stranded beside that quorum. It also keeps serving until the settings
- * name a voter, because its next start would fail.
+ * Proposes to stop the stranded brokers. A broker is stranded if the controllers work at new addresses, while it still
+ * looks for them at the old ones. It keeps the addresses with which it started, and nothing shows whether those include
+ * a new one. So it first gets `SILENCE_MS` to find the quorum, counted from when it was first seen stranded. It also
+ * keeps serving until the settings name a voter, because its next start would fail.
  *
  * All of them stop before any starts. The quorum has fenced them without their knowing, so a restarted broker could
  * become the leader of a partition that another one still leads.

@@ -47,7 +47,13 @@ const CONTROLLER_FAULTS: readonly string[] = [
 
 /**
  * The steps that restore the quorum, based on what the hosts show. If there are none, the caller uses the rules in
- * rules.ts. Those rules also start the node of a single-node cluster.
+ * rules.ts. Those rules also start the node of a single-node cluster. The first of these that applies is proposed:
+ *
+ * - Stop a rival, which is a controller whose metadata log has diverged from the cluster's.
+ * - Inspect the disks of the stopped voters, and remedy the faults that would mislead the comparison of their logs.
+ * - Rebuild the quorum from the best metadata log, if no start would restore it.
+ * - Start the next voter (`nextVoter`).
+ * - Wait until the new quorum has fenced the dead brokers.
  *
  * Every voter starts as a controller only. With both roles, a node could become leader whatever its logs hold. From
  * Kafka 4.0 on, it would lead the partitions in which it is the last replica to be fenced. In earlier versions, it
@@ -100,8 +106,8 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     .flatMap((host) => inspectStoppedNode(world, host) ?? [])
     .filter(({ action }) => !world.settled.has(stepKey(action)))
   if (looks.length > 0) return looks
-  // The end of a hold that a power loss has left can put a metadata log back in its place. A copy is compared, and can be
-  // rebuilt on, only once its disk names its cluster.
+  // Two faults are remedied before the metadata logs are judged. An interrupted remedy or copy ('held') may have moved
+  // such a log aside. And a log without meta.properties ('noMeta') names no cluster, so no rebuild can use it.
   const needsRemedyFirst = (node: NodeOnHost): boolean =>
     obstaclesOf(world, node).some((fault) => fault.code === 'held' || (fault.code === 'noMeta' && rebuild.length > 0))
   const remedies = nodes
@@ -109,7 +115,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     .flatMap((node) => remedyOf(world, node) ?? fixOfObstacles(world, node) ?? expectedRemedyOf(world, node) ?? [])
   if (remedies.length > 0) return remedies
   if (typeof rebuild === 'string') return [blockedQuorumStep(world, nodes, rebuild)]
-  // The fault of an only voter is its own copy, which the rebuild replaces.
+  // A voter must not start if its partition logs are newer than the metadata. For an only voter, a rebuild cures that.
   const held =
     isBack || (rebuild.length > 0 && voters.length === 1)
       ? []
@@ -148,7 +154,10 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
 }
 
-/** A voter as the rules for disks take it. Undefined for a dedicated controller that is not known to be stopped. */
+/**
+ * A voter's disks, in the form that the rules for brokers use. It is undefined for a dedicated controller that is not
+ * known to be stopped.
+ */
 function disksOf(world: World, node: NodeOnHost): BrokerWithDisks | undefined {
   const { id, isBroker, process } = node
   const isUnlisted = !isBroker || isRivalController(node)
@@ -162,8 +171,9 @@ function remedyOf(world: World, node: NodeOnHost): ProposedStep | null {
 }
 
 /**
- * The remedy that an inspection in the forecast is known to call for. The comparison of the copies has shown the rival
- * already, but the disks of a running one can be inspected only after its stop. One approval then covers both steps.
+ * The remedy that an inspection in the forecast is known to call for. The comparison of the metadata logs has shown the
+ * rival already, but the disks of a running one can be inspected only after its stop. One approval then covers both
+ * steps.
  */
 function expectedRemedyOf(world: World, node: NodeOnHost): ProposedStep | null {
   const { id, metadataDir, problem } = node
@@ -219,6 +229,7 @@ function fixOfObstacles(world: World, node: NodeOnHost): ProposedStep | null {
   return host === undefined || obstaclesOf(world, node).every(isRemediable) ? null : manualFixBeforeStart(world, host)
 }
 
+/** The known faults of a node's metadata directory that keep its controller from starting. */
 function obstaclesOf(world: World, node: NodeOnHost): readonly StartFault[] {
   const { id, metadataDir } = node
   const host = disksOf(world, node)

@@ -27,6 +27,7 @@ const SESSION_MS = 40_000
 export function startFirstBroker(world: World): ProposedStep | null {
   const { progress } = world.incident
   const stopped = [...world.hosts.values()].filter(({ state, disks }) => state === 'down' && disks.returns)
+  // The logs are those of the last inspection of all directories (null) on each host.
   const read = stopped.map((host) => ({ host, logs: lookAt(progress, host.id, null)?.logs ?? [] }))
   const lacked = offsetsLackedBy(read.map(({ host, logs }) => [host.id, logs]))
   const ranked = read.map(({ host, logs }) => {

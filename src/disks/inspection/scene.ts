@@ -126,7 +126,7 @@ export function partitionStateOfLog(log: LogFacts, { partitions }: BrokerFacts):
   return partitions.get(partitionName(log))
 }
 
-/** How far a broker's clock may be behind the active controller's. ms */
+/** How far a broker's clock may be behind the active controller's. */
 const CLOCK_SKEW_MS = 600_000
 
 /**

@@ -38,7 +38,10 @@ const SEARCH_BYTES = 64 * 1024
 export interface ScanRange {
   /** The position at which the scan starts. A batch must begin there. */
   readonly from: number
-  /** This many zeros in place of a batch are taken for the unwritten rest of a preallocated file, if it ends with zeros too. */
+  /**
+   * A preallocated file ends in zeros. The scan takes the rest of a file for unwritten if it finds this many zeros in
+   * place of a batch, and the file also ends with zeros.
+   */
   readonly zeros: number
 }
 
@@ -143,6 +146,8 @@ async function chainEnd(file: DiskFile, first: BatchHeader): Promise<number | nu
 async function isInsideRecord(file: DiskFile, at: number, end: number, damaged: BatchHeader | null): Promise<boolean> {
   const prefix = lengthPrefix(end - at)
   if (at >= prefix.length && prefix.equals(await file.bytes(at - prefix.length, prefix.length))) return true
+  // Bytes within a damaged batch are its content if its length is right: the next header or the file's end follows it.
+  // If its checksum fits the part before these bytes, the batch really ends there, and only its length is damaged.
   if (damaged === null || end >= damaged.end) return false
   const isLengthConfirmed = damaged.end === file.size || (await headerAt(file, damaged.end)) !== null
   return isLengthConfirmed && !(await crcMatches(file, damaged.at, at))

@@ -52,8 +52,9 @@ export async function ledWithoutLoss(
 }
 
 /**
- * Clears the failure `otherLeader` if that leader lost no record, and either appeared before anything was sent, or took
- * over when a reassignment removed the elected replica before it was seen leading. It never rejects.
+ * Clears the failure `otherLeader` if the unplanned leader has lost no record, in two cases. It led before this run
+ * sent any write (`touched`). Or the planned replica may have been elected, and a pending reassignment (`target`) has
+ * removed that replica before a read showed it leading. It never rejects.
  */
 export async function judgeOtherLeaders(run: Run, candidates: readonly Candidate[]): Promise<void> {
   const doubts = candidates.flatMap((candidate) => {

@@ -21,8 +21,8 @@ export type RestoreVerdict =
   /**
    * The order must not be restored now, because another client is changing it, or a change could trigger an election.
    * `standing` says whose assignment is in place. A client that has only reordered the replicas (`othersOrder`) may
-   * later restore our order. `byHand` says whether the reassignment file can be used later without undoing that
-   * client's change.
+   * later restore our order as its own original, so ours may still have to be undone then. `byHand` says whether the
+   * reassignment file can be used later without undoing that client's change.
    */
   | {
       readonly kind: 'left'

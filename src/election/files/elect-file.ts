@@ -16,7 +16,7 @@ export type ElectFile =
 export async function parseElectFile(bytes: Uint8Array, file: string): Promise<ElectFile> {
   const document = readStrictJson(bytes, file, { listsPartitions: true })
   if (isJsonObject(document.value) && document.value.planId !== undefined) {
-    // Whatever is wrong with the KIP's part is reported in the same words as for a plain file.
+    // A plan also has the `partitions` array of KIP-1275. This call only checks it, so that its errors read the same.
     const { partitions } = document.value
     if (!Array.isArray(partitions) || partitions.length > 0) partitionsOf(document)
     // The schema library costs start-up time: only a plan with evidence needs it.

@@ -26,7 +26,14 @@ import { type NodeLists, withNodeLists, withNodeRecords } from './node-lists.js'
 import { MAX_PLAIN_PARTITIONS, packed, plain, unpacked } from './packed-partitions.js'
 import { check, date, type Fields, flag, ids, topicPartition, watched, watchedOf } from './stored-partition.js'
 
-/** From format 2 on, partitions may be packed. From format 3 on, a partition has `unknownLosses` without `unknownOn` and `lostOn`. */
+// The file in which the progress of an incident is kept between runs. It is one JSON object, with the partitions on
+// lines of their own, so that a large one can be written and parsed in pieces. A damaged file is rejected whole,
+// because a part would understate the loss. The types that the schemas name explain the fields (incident/state/).
+
+/**
+ * The format that is written. Older ones are still read. From format 2 on, many partitions are compressed (packed).
+ * From format 3 on, a partition has `unknownLosses` in place of `unknownOn` and `lostOn`.
+ */
 export const PROGRESS_FORMAT = 3
 
 const broker = z.object({
@@ -207,12 +214,12 @@ const contents = z.object({
   earlier: z.array(earlierIncident).exactOptional(),
 })
 
-/** A line is made, parsed and dropped as one: the text of a large record takes more memory than the record. */
+/** Only one line is in memory at a time, because the text of a large incident takes more than its objects. */
 const PARTITIONS_IN_A_LINE = 50
 const LAST_LINE = ']}'
 const NEWLINE = 0x0a
 
-/** One JSON object, whose partitions come last and on lines of their own. */
+/** Yields the file's text in pieces. The partitions come last. */
 export function* progressLines(
   clusterId: string,
   { partitions, earlier, ...own }: Progress,
@@ -241,7 +248,7 @@ export function progressText(clusterId: string, progress: Progress): string {
   return [...progressLines(clusterId, progress, false)].join('')
 }
 
-/** Null: some part of the file cannot be understood. The rest is not returned, since it would look complete. */
+/** Parses the file. Returns null if any part of it cannot be understood. */
 export function progressOf(bytes: Uint8Array): Stored<Progress> | null {
   return runAtOnce(parsingProgress(bytes))
 }
@@ -251,7 +258,7 @@ export function* parsingProgress(bytes: Uint8Array): Generator<void, Stored<Prog
   return (yield* parsingLines(bytes)) ?? storedOf(parseJson(new TextDecoder().decode(bytes)))
 }
 
-/** Null: it is damaged, or not laid out as `progressLines` does it. */
+/** Parses the file line by line. Returns null if it is damaged, or not laid out as `progressLines` does it. */
 function* parsingLines(bytes: Uint8Array): Generator<void, Stored<Progress> | null> {
   const decoder = new TextDecoder()
   let start = 0

@@ -20,6 +20,10 @@ import { disksStillUnread } from '../detectors/unread-disks.js'
 import { judgeReading } from '../origin/judge-reading.js'
 import type { Sighted } from '../state/event.js'
 
+// The detectors look in each poll of the cluster (a reading) for emptied logs, which began again on a new disk. If such
+// a log leads, the other replicas truncate theirs, and the partition is wiped. The evidence soon disappears, so it is
+// remembered between runs. `touches` are the leaders that Kafka would elect for offline partitions at the next trigger.
+
 /** The number of offline partitions that are examined between two yields. */
 const STRIDE = 64
 

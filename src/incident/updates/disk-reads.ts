@@ -33,7 +33,13 @@ export function hasInspection({ disks }: Progress, broker: number): boolean {
   return disks.some((disk) => disk.broker === broker && disk.inspectedAt !== undefined)
 }
 
-/** Adds the logs that were read on a broker's disks to the incident state. */
+/**
+ * Adds the logs that were read on a stopped broker's disks, or in a failed directory, to the incident state.
+ *
+ * Until then, the loss on that broker is unknown. A read settles it only if the log is still the one that the broker
+ * had when it failed: not recreated on a new disk, not replaced, and not truncated by a start since. Example: broker 2
+ * was elected with offsets 0-12, and the disk of broker 1 shows 0-14. The unknown loss becomes one of two offsets.
+ */
 export function applyDiskRead(incident: Incident, event: IncidentEvent & { readonly type: 'diskRead' }): Incident {
   const { broker, mounts, logs, isPartial = false, marks = {} } = event
   const { progress } = incident
@@ -79,7 +85,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
       if (log === null)
         return withUnknownLossOn(watched, [broker], damaged.has(partitionName(state)) ? 'damaged' : 'unread')
       const others = watched.logs.filter((seen) => seen.log.broker !== broker)
-      // No other replica can vouch for the torn end of a log that an election has passed over.
+      // No other replica can vouch for the torn end of a log that was unread when another leader was elected.
       const isPassedOver =
         isUnknownOn(watched, broker) &&
         !watched.logs.some((seen) => seen.log.broker === broker && seen.formerEnd !== undefined)
@@ -159,9 +165,9 @@ function isAnyLogDirDeclaredLost(
 }
 
 /**
- * Updates the declarations if the mounted disks of a broker that is declared emptied hold all of its logs. It has then
- * run on its new disks, which must not be emptied again. An inspection on its host proves no such run, because the
- * operator may not have wiped the old disks yet.
+ * Updates what the operator has declared about the disks, if the mounted disks of a broker that is declared emptied
+ * hold all of its logs. It has then run on its new disks, which must not be emptied again. An inspection on its host
+ * proves no such run, because the operator may not have wiped the old disks yet.
  */
 function declarationsAfter(
   incident: Incident,
@@ -219,7 +225,10 @@ function seenEmptyAfter(
   return [...remembered.seenEmpty.filter((seen) => seen !== entry), ...own].sort((a, b) => a.broker - b.broker)
 }
 
-/** Lets the steps ask for a mount again: an inspection may change the mind of an operator who gave no path. */
+/**
+ * Lets the steps ask again where the disk is mounted: an inspection may change the mind of an operator who gave no
+ * path.
+ */
 export function withMountUnasked(remembered: Incident['remembered'], broker: number): Incident['remembered'] {
   const declarations = remembered.declarations?.map((fact) => {
     const { mountAsked: _, ...unasked } = fact

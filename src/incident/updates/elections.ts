@@ -18,12 +18,16 @@ export interface ReportedElection extends ElectionFacts {
   readonly at: Date
   /** The brokers whose logs were not compared with the new leader's. */
   readonly unreadOn: readonly number[]
-  /** Null: none of its records was saved. */
+  /** The folder and offsets of its saved records, or null if none was saved. */
   readonly salvage: { readonly folder: string; readonly ranges: readonly LostRange[] } | null
   /** Whether an empty log was elected, and others had records. */
   readonly isEmptied: boolean
 }
 
+/**
+ * Adds what an election has cost one partition: the offsets that it truncated (`cut`), and those whose loss the
+ * operator has `confirmed`.
+ */
 export function withElectionFacts(
   watched: WatchedPartition,
   { cut, confirmed, mayDiffer }: ElectionFacts,

@@ -8,7 +8,10 @@ import { hasGivenUpLogs, type Incident, type WatchedPartition } from '../state/r
 import { isUnknownOn } from '../state/unknown-loss-list.js'
 import { withDiskUpdated, withLogsMarkedRead, withMountUnasked } from './disk-reads.js'
 
-/** Gives up what only a broker's disks hold of these partitions. Its other logs are still protected. */
+/**
+ * Notes that the operator gives up the records of these partitions that only this broker's disks hold. The recovery
+ * then no longer tries to save them before a start truncates them. The broker's other logs are still protected.
+ */
 export function withLogsGivenUp(
   { remembered, progress }: Incident,
   broker: number,
@@ -68,7 +71,10 @@ function givenUpForGood({ givenUp, logs }: WatchedPartition): WatchedPartition['
   )
 }
 
-/** The given-up logs of a broker that may hold more than their leaders, noted as the last election would have. */
+/**
+ * The given-up logs of a broker that may hold more than their leaders, listed as unread before the last election, so
+ * that the steps ask to read them again.
+ */
 function givenUpLogsAsUnread(incident: Incident, broker: number): UnreadDisk {
   const { isGivenUp } = brokerDisksLookup(incident)(broker)
   const partitions = incident.progress.partitions.flatMap((watched) => {

@@ -3,9 +3,10 @@ import { groupBy } from '../../lib/groups.js'
 import type { Reading } from '../state/reading.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
 
-/** A partition that a reading shows with a leader for the first time since its outage. */
+/** A partition that is seen with a leader for the first time since its outage. */
 export interface LedAgain {
   readonly watched: WatchedPartition
+  /** The broker of its only replica, if that disk was not read before its return. Nothing then shows what it held. */
   readonly unwitnessedOn: number | undefined
 }
 

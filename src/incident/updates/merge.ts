@@ -31,8 +31,10 @@ export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
 }
 
 /**
- * The local record with that of a colleague added. Records that overlap in time describe one incident. Of two separate
- * incidents the later one counts.
+ * Merges a colleague's exported incident state into the local one. Two states that overlap in time describe one
+ * incident. Their timelines and their offsets (seen, truncated, saved, given up) are united, and of two reads of a log
+ * the later one counts. A broker's disks stay unread unless one side has read them before any truncation. If one
+ * incident had finished before the other began, only the later one is kept.
  */
 export function mergeProgress(local: Progress, imported: Progress): Progress {
   if (imported.id === null || isEarlier(imported, local)) return local
@@ -42,7 +44,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
   const timeline = unionBy(local.timeline, imported.timeline, entryKey).sort((a, b) => a.at.getTime() - b.at.getTime())
   const isImportLater = local.id === null || lastActivity(imported) > lastActivity(local)
   const [earlier, later] = isImportLater ? [local, imported] : [imported, local]
-  // An earlier copy of the local record still lists the settings that were restored since.
+  // An earlier export of the local state still lists the settings that were restored since.
   const isEarlierCopy = timeline.length === local.timeline.length && timeline.length > imported.timeline.length
   const hasTruncated = (broker: number): boolean => !isUntruncated(local, broker) || !isUntruncated(imported, broker)
   const isReadBy = (reader: Progress, broker: number): boolean => hasReadDisk(reader, broker) && !hasTruncated(broker)
@@ -65,7 +67,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
         ranAfter: latestOf([ranAfter, before.ranAfter]),
         voter: knowsVoters ? voter : before.voter,
         formerVoter: formerVoter ?? (voter === undefined && before.formerVoter),
-        // A start ends a hold.
+        // A broker that had to stay down (a hold) no longer has to once a step has started it.
         hold: hold ?? (lastStopOrStartOf(later, id)?.step?.kind !== 'start' && before.hold),
       }
     },
@@ -131,7 +133,9 @@ function withUnfinishedRepairs(
   return repairs.length === 0 ? progress : { ...progress, repairs }
 }
 
-/** The directories of a copy and the folder for saves are paths of the machine that named them. */
+/**
+ * Drops the directories of a log copy and the folder for saves, which are valid only on the machine that named them.
+ */
 function withoutLocalPaths({ copies: _, options, ...progress }: Progress): Progress {
   const topicsNotReplayed = options?.topicsNotReplayed
   return { ...progress, ...(topicsNotReplayed && { options: { topicsNotReplayed } }) }
@@ -214,7 +218,7 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
       ({ folder }) => folder,
       (ours, theirs) => ({ ...ours, ranges: mergeRanges([...ours.ranges, ...theirs.ranges]) }),
     ),
-    // A later election may have cut what was produced before it.
+    // A later election may have truncated what was replayed before it.
     produced: epochsAhead === 0 ? united('produced') : later.produced,
     producedRecords: Math.max(local.producedRecords, imported.producedRecords),
   }
@@ -306,8 +310,9 @@ function mergeUnread(local: readonly UnreadDisk[], imported: readonly UnreadDisk
 }
 
 /**
- * Adds one imported declaration. If two operators disagree about a disk, neither answer is safe to act on: the local
- * one is marked as contradicted, which raises an alarm and asks again.
+ * Adds one imported declaration, which is an operator's statement that a disk is intact, emptied, readable or gone. If
+ * two operators disagree about a disk, neither answer is safe to act on: the local one is marked as contradicted, which
+ * raises an alarm and asks again.
  */
 function withDeclaration(local: readonly Declaration[], imported: Declaration): readonly Declaration[] {
   const replacing = (old: Declaration, next: Declaration): Declaration[] =>

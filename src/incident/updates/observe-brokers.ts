@@ -45,7 +45,14 @@ export const EPOCHS_OF_A_LEADERSHIP = 2
 
 const EMPTY_LOG_ALARMS: ReadonlySet<AlarmCode> = new Set(['emptyLogMayLead', 'emptyLogLeads', 'allLogsEmpty'])
 
-/** Updates the brokers, log directories and declarations in the incident state from a reading. */
+/**
+ * Updates the brokers and log directories in the incident state from one poll of the cluster (a reading). It notes the
+ * stops and starts that have happened, and marks the brokers whose logs may have lost records unseen.
+ *
+ * It also ages the declarations, which say whether a broker's disks are intact, emptied, readable or gone. One holds
+ * for a single start: its phase is 'down' until that start, 'returned' while the broker runs, and 'past' after the next
+ * stop. Example: broker 1 is declared intact, starts and dies again. The operator is then asked about its disks again.
+ */
 export function observeBrokers({ remembered, progress }: Incident, reading: Reading, at: Date): Incident {
   const { snapshot } = reading
   const states = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
@@ -137,7 +144,10 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
   }
 }
 
-/** A broker that has started before any partition was known is never read again, so its torn logs are noted now. */
+/**
+ * A broker that has started before any partition was known is never read again, so its logs that end in half a batch
+ * are noted now.
+ */
 function tornLogsOfStarted(progress: Progress, states: ReadonlyMap<number, BrokerState>): LogOnBroker[] {
   return progress.brokers
     .filter(({ id, state }) => state !== 'up' && states.get(id) === 'up')
@@ -210,6 +220,7 @@ interface Circumstances {
   readonly hasLostDirectory: boolean
 }
 
+/** Moves a declaration to its next phase. The phase 'failed' means that the broker runs with that directory offline. */
 function advance(fact: Declaration, reading: Reading, circumstances: Circumstances): Declaration {
   const { state, wasStopped, isFailed } = circumstances
   const { contradiction: _, ...uncontested } = fact

@@ -35,10 +35,17 @@ import { type Incident, isExact, logsSeenIn, type SeenLog, type WatchedPartition
 import { brokersUnknownIn, isOfLog, lossesLeftBy, lossListOf, withUnknownLossOn } from '../state/unknown-loss-list.js'
 import { type LedAgain, withLedAgain } from './led-again.js'
 
-/** Partitions between two points at which the caller may pause. */
+/** The number of partitions that are updated between two yields. */
 const STRIDE = 64
 
-/** Brings the watched partitions, and the disks that are still to be saved, up to date with a view. */
+/**
+ * Updates the partitions that may lose records in this incident (the watched ones) from one poll of the cluster.
+ *
+ * Truncation leaves no trace in Kafka, so each partition remembers all offsets that any replica was seen with (`held`).
+ * Those that the leader lacks are truncated (`cut`). Example: broker 1 was seen with 0-14, and broker 2 leads with
+ * 0-12, so 13-14 are cut. If a replica that may have had more was not read before an election, it was passed over: its
+ * loss is unknown, and its disk is still to be saved (`owed`).
+ */
 export function* observingPartitions(incident: Incident, reading: Reading): Generator<void, Incident> {
   const { remembered, progress } = incident
   const knowledge = knowledgeOf(incident, reading)
@@ -61,7 +68,8 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const name = partitionName(state)
     const evidence = reading.logs.get(name)
     const unwritten = knowledge.origins.isUnwritten(kept, state, evidence)
-    // The record shows an election that follows an outage which it has seen, and the controllers show any other.
+    // The incident state shows an election that follows an outage which it has seen, and the controllers show any
+    // other.
     const seenEpoch = kept.state?.leaderEpoch ?? -1
     const elections = [
       ...passedOver(kept, state, evidence, knowledge).map((broker) => ({ broker, leaderEpoch: seenEpoch })),
@@ -145,7 +153,10 @@ function hasJustFailed({ state: before }: WatchedPartition, state: PartitionStat
   return last === null || !disks(last).isAsLastRead
 }
 
-/** The unknown losses without the harmless tears, and with their present causes. `before` lacks the reading's logs. */
+/**
+ * Updates the causes of the unknown losses, and drops those where a torn or damaged log has cost no record. `before`
+ * lacks the reading's logs.
+ */
 function unknownLossesNow(
   watched: WatchedPartition,
   before: WatchedPartition,
@@ -193,7 +204,7 @@ function writtenOffIn(
   return mergeRanges(writtenOff.concat(...gone.map(({ log, salvageable }) => allRangesOf(salvageable ?? log))))
 }
 
-/** Whether `withLogs` has changed nothing. The object of before then stays, and the record is seen to be the same at once. */
+/** Whether `withLogs` has changed nothing. The old object is then kept, which makes later comparisons fast. */
 function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean {
   return (
     (before.state === null || after.state === null
@@ -242,7 +253,9 @@ function isInSummary({
   )
 }
 
-/** Those that are watched already, then those of alarms, then all others whose logs were read. */
+/**
+ * The partitions to update: those that are watched already, then those of alarms, then all others whose logs were read.
+ */
 function toWatch(watched: readonly WatchedPartition[], { alarms, logs }: Reading): WatchedPartition[] {
   const all = new Map(watched.map((partition) => [partitionName(partition), partition]))
   const add = (partition: TopicPartition): void => {
@@ -254,6 +267,7 @@ function toWatch(watched: readonly WatchedPartition[], { alarms, logs }: Reading
   return [...all.values()]
 }
 
+/** Stores the logs that were just read, and works out `held` and `cut` again. */
 function withLogs(
   watched: WatchedPartition,
   state: PartitionState,
@@ -271,7 +285,7 @@ function withLogs(
   const logs = state.replicas.map((broker): SeenLog | undefined => {
     const before = earlier(broker)
     const log = read.find((candidate) => candidate.broker === broker)
-    // A log that is given up will be cut to its leader's, which is then no sign of a loss on that broker.
+    // A log that is given up will be truncated to its leader's, which is then no sign of a loss on that broker.
     if (log === undefined) return state.leader !== null && isGivenUp(before, state, knowledge) ? undefined : before
 
     if (before !== undefined && isOlderReading(log, before, state)) return before
@@ -324,7 +338,7 @@ function withLogs(
     logs: isSettled ? orNone(former) : logs.filter((seen) => seen !== undefined).concat(former),
     held: isSettled ? cut : held,
     cut,
-    // The next election may cut what was produced.
+    // The next election may truncate what was replayed.
     produced: state.leader === null ? NONE : watched.produced,
     ...(state.leader === null && watched.replayedElsewhere && { replayedElsewhere: NONE }),
     unknownLosses: lossesLeftBy(watched, isFirstWholeRead),
@@ -347,7 +361,7 @@ function takeoverOf({ state: outage, logs }: WatchedPartition, state: PartitionS
   return { log: seen.log, outageEpoch: outage.leaderEpoch, isFirstLeader: state.leaderEpoch === outage.leaderEpoch + 1 }
 }
 
-/** `ofDroppedEpochs`, with what the first leader after an outage has just dropped. */
+/** Adds to `ofDroppedEpochs` the offsets whose leader epochs the first leader after an outage has just dropped. */
 function withEpochsDroppedAtTakeover(
   { ofDroppedEpochs = NONE }: WatchedPartition,
   takeover: Takeover | null,
@@ -398,7 +412,7 @@ function isOlderReading(log: ReplicaLog, recorded: SeenLog, { leader, leaderEpoc
   return isSameLeadership && recorded.source === 'broker' && log.logEndOffset < recorded.log.logEndOffset
 }
 
-/** Whether a replica that leads, or may, lacks committed records that it held earlier and that no salvage has. */
+/** Whether a replica that leads, or may, lacks committed records that it held earlier and that are not saved. */
 function hasShrunk(
   log: ReplicaLog,
   before: SeenLog | undefined,

@@ -3,8 +3,9 @@ import type { Progress, WatchedPartition } from '../state/record.js'
 import { historiesByPartition, offlineSince, withService } from '../state/service-history.js'
 
 /**
- * Notes which partitions serve, and dates the truncations that the reading has added. Their records were written before
- * the outage that the reading ends, or at least before the reading itself.
+ * Notes which partitions serve their clients in this poll of the cluster (the reading). It also gives each new
+ * truncation a time before which its records were written: the start of the partition's outage, or else the time of the
+ * reading.
  */
 export function observeService(progress: Progress, reading: Reading): Progress {
   const { service: before = [], partitions } = progress

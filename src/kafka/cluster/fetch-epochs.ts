@@ -105,6 +105,7 @@ async function fetchEpochs(
     topic,
     partitions: group.map(({ partition, probe }) => ({
       partition,
+      // No log reaches this offset, so the broker answers with the end of epoch `probe`, and sends no records.
       fetchOffset: BEYOND_EVERY_LOG,
       lastFetchedEpoch: probe,
       partitionMaxBytes: 1,

@@ -3,7 +3,7 @@ import { ListPartitionReassignments } from '../protocol/rpc/list-partition-reass
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { ClusterSession } from './session.js'
 
-/** A controller that runs has answered by then. ms */
+/** A running controller answers a forwarded request within this time. */
 const FORWARD_MS = 3_000
 
 /**

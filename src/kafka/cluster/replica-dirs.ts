@@ -4,7 +4,10 @@ import type { LogDir } from './snapshot.js'
 type ReportedDir = Pick<LogDir, 'path' | 'replicas'>
 type ReportedReplica = NonNullable<LogDir['replicas']>[number]
 
-/** Visits each replica that a broker has reported, with its log directory. Future replicas are skipped. */
+/**
+ * Visits each replica that a broker has reported, with its log directory. A future replica, which is being copied to
+ * another directory and does not serve yet, is skipped.
+ */
 export function eachCurrentReplica(
   logDirs: readonly ReportedDir[],
   visit: (replica: ReportedReplica, logDir: string) => void,

@@ -48,7 +48,10 @@ export interface Silence {
   readonly at: number
   /** Whether the attempt timed out, instead of being refused at once. */
   readonly hasHung: boolean
-  /** The brokers that were unfenced at that time. Null if the registered addresses were not tried. */
+  /**
+   * The comma-separated ids of the brokers that were unfenced at that time. Null if the registered addresses were not
+   * tried.
+   */
   readonly unfenced: string | null
 }
 
@@ -77,7 +80,9 @@ interface SessionState {
   readonly views: ComparedViews
   /** The leaders that still owe the answer to an earlier request. */
   readonly openRequests: Set<number>
-  /** See migration.ts. */
+  /**
+   * Brokers that count as fenced, although Metadata lists them during a migration from ZooKeeper (see migration.ts).
+   */
   readonly fencedButListed: Set<number>
   /** The broker behind the bootstrap connection, if its address is an advertised one. */
   bootstrap: { readonly link: BrokerLink; readonly broker: number } | null
@@ -256,7 +261,7 @@ export class ClusterSession {
       if (!(error instanceof TransportError) || error.failure === 'unsupported') throw error
       this.connections.leaveBootstrap()
       this.views.source = null
-      // Through a silent broker the quorum seemed to be gone, so it must be read again through another one.
+      // The quorum was read through the broker that does not answer, and so looked lost. Read it again through another.
       this.#state.quorum.forget()
       return this.#metadataFrom((await this.freshView(link)).link, topics)
     }

@@ -28,9 +28,9 @@ export interface PermissionCheck {
 }
 
 export interface ClusterCheck {
-  /** As in `FailureFacts`. */
+  /** The cluster, with the configuration of all topics and the ELR of the partitions below min.insync.replicas. */
   readonly snapshot: ClusterSnapshot
-  /** As in `FailureFacts`. */
+  /** The metadata.log.dir of each running broker, or null if it sets none. A broker is absent if that is unknown. */
   readonly metadataDirs: ReadonlyMap<number, string | null>
   /** The voters in the brokers' configuration. Before Kafka 3.9, nothing else names their hosts. */
   readonly configuredVoters: readonly VoterEntry[]

@@ -28,7 +28,7 @@ export interface HostCheck {
   /** Null if the thing to check is not configured, or cannot be tested now. */
   readonly works: boolean | null
   readonly detail: string
-  /** As in `CheckedNode`. */
+  /** Set if a failure of this test does not fail the whole check. */
   readonly optional?: true
 }
 

@@ -23,7 +23,11 @@ import { findLastKeptRecords } from './last-kept-records.js'
 
 export type CheckedCluster = TransactionsCluster & Pick<Cluster, 'leaderStarts' | 'idempotentProducers'>
 
-/** Once no step is left, checks what the replicas of the affected partitions serve, and records that. It sends no write. */
+/**
+ * Once a recovery has no step left, checks the affected partitions for what metadata cannot show: replicas that differ,
+ * deleted records that are back, a colleague's replay, and transactions without a marker. It stores the findings in the
+ * incident state, and does not write to the cluster.
+ */
 export async function withCheckedReplicas(
   cluster: CheckedCluster,
   stores: IncidentStores,
@@ -66,7 +70,7 @@ async function findRepeatedDeletions(
   return partitions.length === 0 ? [] : [{ type: 'deletedAgain', partitions, at: snapshot.readAt }]
 }
 
-/** The offsets at which the replicas of one partition are compared. */
+/** The offsets at which each replica of one partition is fetched, to compare the leader epochs of its batches. */
 interface Sample extends TopicPartition {
   readonly brokers: readonly number[]
   readonly offsets: readonly number[]

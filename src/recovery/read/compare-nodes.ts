@@ -37,6 +37,10 @@ import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { groupBy } from '../../lib/groups.js'
 import { bestOf, configuredVotersOf, type Found, leadsOf, votersOf } from './found-node.js'
 
+// Each KRaft node has a copy of the metadata log. This file picks the best copy, whose node is the witness, and takes
+// the cluster id and the voters from it. Each other copy is a prefix of it, or has another history: it has diverged, as
+// when formatted controllers elect each other. Such a node gets a `problem`, and its vote does not count.
+
 function copyOf(node: Found): Found & MetadataCopy {
   const [isController, directoryId] = [hasControllerRole(node.settings.values), node.meta?.directoryId ?? null]
   const isIllegible = node.log.end === null && node.log.damage !== null
@@ -59,8 +63,8 @@ function witnessOf(found: readonly Found[]): Found | undefined {
 }
 
 /**
- * Pure. Compares the copies of the metadata log, and says which cluster and which voters the nodes make up. A string says
- * why they make up none.
+ * Compares the copies of the metadata log, and returns the cluster that the nodes make up, or else a message that says
+ * why they make up none. It reads nothing itself.
  * @param problems why each host that is missing in `found` could not be read
  */
 export function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string>): NodesRead | string {
@@ -171,7 +175,10 @@ function diskOf({ meta, isBlank, missingDirs }: Found, clusterId: string): Pick<
   return (meta.clusterId ?? clusterId) === clusterId ? {} : { disk: 'foreign' }
 }
 
-/** A listener that is bound to every address advertises the machine's own name, which the voter set or the lead has. */
+/**
+ * A listener that is bound to every address advertises the machine's own name, so the name is taken from the voter set,
+ * or is that of the host that was read.
+ */
 function controllerOf(
   { id, host, settings }: Found,
   voters: readonly VoterEntry[],

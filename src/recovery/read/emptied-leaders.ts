@@ -22,9 +22,10 @@ export interface EmptiedLeaderOptions extends Pick<EmptiedLeaderEvidence, 'holds
 }
 
 /**
- * Reads the evidence for emptied leaders in two rounds. First, the leaders of partitions with unavailable replicas are
- * asked where their logs start. Then all logs are read for the few partitions that remain in doubt, and for those with
- * a log that was seen empty.
+ * Looks for emptied leaders: replicas that lead with a log which began again on a new disk, so that the others truncate
+ * theirs when they return. It reads in two rounds. First, the leaders of partitions with unavailable replicas are asked
+ * where their logs start. Then all logs are read for the few partitions that remain in doubt, and for those with a log
+ * that was seen empty.
  */
 export async function readEmptiedLeaderEvidence(
   cluster: LedCluster,

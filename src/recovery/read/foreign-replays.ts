@@ -8,8 +8,9 @@ import { groupBy } from '../../lib/groups.js'
 import { rangesLabelledBy } from '../../salvage/produce/batch-label.js'
 
 /**
- * Finds the truncated records that this incident state has not saved, and that a colleague has replayed. The producer id
- * of each replayed batch names its origins, and a leader lists those ids without a read of its log.
+ * Finds the truncated records that this incident state has not saved, and that a colleague has replayed. The producer
+ * id of each replayed batch encodes the offsets from which it was saved, and a leader lists those ids without a read of
+ * its log.
  */
 export async function findForeignReplays(
   cluster: Pick<Cluster, 'idempotentProducers'>,

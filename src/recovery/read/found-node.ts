@@ -16,24 +16,30 @@ export interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir' | 
   readonly hasOneDir: boolean
   /** Whether all of its directories are missing or blank. */
   readonly isBlank: boolean
-  /** Of the directory of its metadata log, or else of another one. */
+  /** The meta.properties of its metadata directory, or else of another of its directories. */
   readonly meta: Identity | null
   readonly log: MetadataLog
 }
 
-/** The voters of a static quorum are in the settings, so a copy gets those of the nodes that were found. */
+/**
+ * The voters of a static quorum are in the settings, so a copied metadata directory gets those of the nodes that were
+ * found.
+ */
 export function withVotersOf(found: readonly Found[], copy: Found): Found {
   const voters = found.flatMap(({ settings }) => [...settings.values].filter(([key]) => key === VOTERS_SETTING))
   return { ...copy, settings: { ...copy.settings, values: new Map(voters) } }
 }
 
-/** Those in its metadata log come first: a dynamic quorum ignores controller.quorum.voters. Empty: it names none. */
+/** The voters that a node knows, if any. A dynamic quorum has them in the metadata log, and ignores the setting. */
 export function votersOf({ log, settings }: Pick<Found, 'log' | 'settings'>): readonly VoterEntry[] {
   const configured = configuredVotersOf({ settings })
   return isDynamic(log.voters) || configured.length === 0 ? (log.voters ?? []) : configured
 }
 
-/** These are looked for even if the log names others, since the node may have been formatted as a quorum of its own. */
+/**
+ * The voters in controller.quorum.voters. They are looked for even if the log names others, since the node may have
+ * been formatted as a quorum of its own.
+ */
 export function configuredVotersOf({ settings }: Pick<Found, 'settings'>): VoterEntry[] {
   return staticVotersIn(listOf(settings.values.get(VOTERS_SETTING)))
 }
@@ -42,6 +48,7 @@ export function leadTo({ id, listeners }: Pick<VoterEntry, 'id' | 'listeners'>):
   return { id, host: listeners[0]?.host ?? null }
 }
 
+/** Hints (leads) at where the other nodes are: the ids and hosts of the brokers and voters that this node knows. */
 export function leadsOf(node: Found): (Lead & { readonly id: number })[] {
   const brokers = node.log.image?.brokers ?? []
   return [
@@ -50,6 +57,7 @@ export function leadsOf(node: Found): (Lead & { readonly id: number })[] {
   ]
 }
 
+/** The node with the most recent undamaged metadata log. */
 export function bestOf(found: readonly Found[]): Found | undefined {
   return found.filter(({ log }) => isWhole(log)).toSorted((a, b) => byLogEnd(b.log.end, a.log.end))[0]
 }

@@ -10,8 +10,9 @@ import { observeAndAssess } from './observe-and-assess.js'
 import type { RecordPorts } from './ports.js'
 
 /**
- * Assesses the cluster from the incident state alone, for when a step has stopped the last running broker. Returns null
- * if no incident is open, or if it began as a blackout, whose steps need the hosts. Rejects if the state is damaged.
+ * Assesses the cluster from the incident state alone, which is what earlier runs have stored on this machine. That is
+ * for when a step has stopped the last running broker. Returns null if no incident is open, or if no broker ran when it
+ * began, because those steps need the hosts. Rejects if the state is damaged.
  */
 export async function assessFromRecord(ports: RecordPorts, clusterId: string, now: Date): Promise<Assessment | null> {
   const incident = await loadIncident(ports, clusterId)

@@ -11,7 +11,9 @@ import { disksOnHosts } from './disks-on-hosts.js'
 import { HostListings } from './host-listings.js'
 
 /**
- * Reads leader-epoch-checkpoint on the hosts, for the logs whose brokers do not report where the epoch history starts.
+ * Finds how far a DeleteRecords went before a kill undid it, so that the records that came back count as deleted. The
+ * log's history of leader epochs starts at that offset. Requests show that start, unless it lies within epoch 0. For
+ * those logs, this reads leader-epoch-checkpoint on the hosts, if it has access to them.
  *
  * Example: broker 3 is killed just after DeleteRecords up to offset 284, and returns with offsets 0-355. Its
  * leader-epoch-checkpoint has "epoch 0 from 284", which is how far the deletion went. No Kafka request returns that

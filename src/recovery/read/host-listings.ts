@@ -11,8 +11,8 @@ interface Listing<Found> {
 }
 
 /**
- * Runs one search of files at a time on each broker's host, so that a hanging host delays only one reading. A slow
- * host's answer serves the next readings, while the host is asked again.
+ * Runs one search of files at a time on each broker's host, so that a hanging host delays only one reading. A reading
+ * is one poll of the cluster. A slow host's answer serves the next readings, while the host is asked again.
  */
 export class HostListings<Found> {
   readonly #pending = new Map<number, Listing<Found>>()

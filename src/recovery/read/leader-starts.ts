@@ -13,12 +13,13 @@ type StartsCluster = Pick<Cluster, 'leaderStarts'>
 export type LogStartLookup = (state: PartitionState) => LogStart | undefined
 
 interface Answer extends LogStart, Pick<PartitionState, 'leaderEpoch' | 'topicId'> {
-  /** How many gaps had been noted when the leader was asked. */
+  /** How often `noteGap` had been called when the leader was asked. */
   readonly gaps: number
 }
 
 /**
- * Reads and caches the log starts of leaders. A start reveals a log that Kafka has recreated empty, or a DeleteRecords
+ * Reads and caches each leader's log start offset, with the leader epoch of its first record. A log that begins at
+ * offset 0 in a late epoch may have been recreated empty. One whose first record has no epoch shows a DeleteRecords
  * that a kill has undone. Such a log begins to lead in a new leader epoch, so each leader is asked once in each epoch,
  * or until it answers. `ofSuspects` has the one exception.
  */
@@ -26,7 +27,7 @@ export class LeaderStarts {
   readonly #answers = new PartitionMap<Answer>()
   #gaps = 0
 
-  /** Notes that all brokers may have been down since the last reading. */
+  /** Notes that all brokers may have been down since the last reading, which is called a gap. */
   noteGap(): void {
     this.#gaps += 1
   }

@@ -7,9 +7,9 @@ import { clusterContext } from '../../kafka/replication/planning-context.js'
 import type { LogStartLookup } from './leader-starts.js'
 
 /**
- * Selects the online partitions whose logs have to be read: those that may have lost records since the incident state
- * last saw them, those that may lose records when an unavailable replica returns, and those that may serve deleted
- * records.
+ * Selects the online partitions whose logs have to be read: those that may have lost records since the stored incident
+ * state last saw them, those that may lose records when an unavailable replica returns, and those that may serve
+ * deleted records. A broker is declared emptied if the operator has said that it lost its disks.
  */
 export function ledToRead(
   snapshot: ClusterSnapshot,

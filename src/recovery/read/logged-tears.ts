@@ -28,10 +28,10 @@ interface LoadedEnd {
 }
 
 /**
- * Searches a broker's server log for partitions that an earlier start has truncated, and returns an event for those
- * whose lost records no replica has. After that start, only the server log shows the loss: the disk is sound again, and
- * the next stop can be clean. An unreadable server log gives no event, which is why the incident summary makes no claim
- * about the time before the first reading.
+ * Searches a broker's server log for partitions that an earlier start has truncated at a half-written batch (a tear),
+ * and returns an event for those whose lost records no replica has. After that start, only the server log shows the
+ * loss: the disk is sound again, and the next stop can be clean. An unreadable server log gives no event, which is why
+ * the incident summary makes no claim about the time before the first reading.
  * @param onDisk the logs that were just read on the broker's disks
  */
 export async function loggedTearEvents(

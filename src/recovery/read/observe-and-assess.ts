@@ -31,8 +31,9 @@ type AssessPorts = IncidentStores &
   >
 
 /**
- * Records a reading in the incident state, and assesses both. Nothing is stored for a healthy cluster, unless an incident
- * is open or an unclean election shows one.
+ * Merges one poll of the cluster (a reading) into what this machine has stored about the incident, and derives the
+ * alarms and recovery steps from both. If the state cannot be stored, the steps are still returned, with an alarm.
+ * Nothing is stored for a healthy cluster, unless an incident is open or an unclean election shows one.
  */
 export async function observeAndAssess(
   given: Reading,

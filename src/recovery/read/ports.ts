@@ -27,7 +27,7 @@ export type ClusterToRead = LogsCluster &
 export interface ServiceChecks {
   /** Adds the problem `noQuorum` if ZooKeeper is down, or the KRaft controllers of a migration are. */
   withZookeeper(cluster: ClusterToRead, snapshot: ClusterSnapshot): Promise<ClusterSnapshot>
-  /** Without `mayWait`, a suspect is left to the next reading. */
+  /** Tests the leaders and coordinators. Without `mayWait`, a suspected fault is confirmed only by the next reading. */
   read(cluster: ClusterToRead, snapshot: ClusterSnapshot, progress: Progress, mayWait: boolean): Promise<Service>
 }
 
@@ -41,7 +41,7 @@ export interface Supervision {
   hasNewsFor(assessment: Assessment): boolean
 }
 
-/** The local stores and helpers that a reading needs besides the cluster. */
+/** The local stores and helpers that one poll of the cluster (a reading) needs besides the cluster itself. */
 export interface RecordPorts extends IncidentStores {
   /** The addresses at which the cluster is reached. */
   readonly servers: readonly string[]

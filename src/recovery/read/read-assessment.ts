@@ -41,7 +41,11 @@ export interface ReadOptions extends LogOptions, MoveOptions {
   readonly directories?: DirectoryQuery
 }
 
-/** Reads the cluster, notes what it shows in the incident record, and gives the steps. Sends nothing that writes. */
+/**
+ * Polls the cluster once (a reading), merges that into the incident state on this machine, and returns the alarms and
+ * recovery steps (the assessment). It reads the metadata, the reassignments, and the logs of the partitions that are
+ * offline or at risk. Slower checks follow only as far as the steps allow. It does not write to the cluster.
+ */
 export async function readAssessment(
   cluster: ClusterToRead,
   ports: RecordPorts,
@@ -56,7 +60,8 @@ export async function readAssessment(
     (progress) => ({ progress, trouble: null }),
     (error: unknown) => ({ progress: NO_PROGRESS, trouble: notKept(error) }),
   )
-  // The disks of brokers in ZooKeeper mode name no partitions, so a record that has followed the outage knows more.
+  // The disks of brokers in ZooKeeper mode name no partitions, so an incident state that has seen the outage knows
+  // more. This error makes the caller use that state instead.
   if (
     isZookeeperBlackout(first) &&
     canOrderStarts(stored.progress) &&
@@ -68,7 +73,7 @@ export async function readAssessment(
     before: last?.trouble === undefined ? await loadFacts(ports.memory, clusterId) : last,
     add: (before, event) => keepFacts(ports.memory, clusterId, event, before),
   }
-  // Before the logs: the check of leaders that follows them has to be the last request.
+  // Reassignments are read before the logs, because `readLogs` ends by checking that no leader has changed meanwhile.
   const early = await readMoves(cluster, first, facts.before, options)
   const isIncident = isOpen(stored.progress) || first.partitions.some(isUnderReplicated)
   const startOf = isIncident ? await leaderStarts.ofAll(cluster, first) : undefined
@@ -149,7 +154,10 @@ function isServiceKnown({ incident, reading }: Assessment): boolean {
   return isOpen(incident.progress) || impairedIn(reading.snapshot).size === 0
 }
 
-/** Checks the service once the steps have no work left, or wait for what a fault would keep from happening. */
+/**
+ * Tests whether leaders and coordinators serve. That is due once no step is left, or the next one waits for followers
+ * to catch up, which a faulty leader would prevent.
+ */
 async function withService(cluster: ClusterToRead, ports: RecordPorts, advice: Assessment): Promise<Assessment> {
   const { steps, incident, choices } = advice
   const { snapshot } = advice.reading

@@ -22,7 +22,10 @@ export interface MoveOptions {
 
 export const NO_MOVES: ReadonlyMap<string, PendingMove> = new Map()
 
-/** The pending reassignments and the sizes of partitions that a step may elect or move, and what the cluster supports for that. */
+/**
+ * Reads the pending reassignments (moves) of the partitions that are offline or have a replica on a disk that was
+ * declared lost, and the sizes of the latter. It also returns the brokers' capabilities, if it needed them.
+ */
 export async function readMoves(
   cluster: ClusterToRead,
   snapshot: ClusterSnapshot,
@@ -57,8 +60,9 @@ export async function readMoves(
 }
 
 /**
- * Reads the throttles where replicas may move, and with the service checks, which find those of a killed run. The topics
- * are searched only if a broker has a rate, since `throttleChanges` leaves no list without one.
+ * Reads the replication throttles if replicas may have to move, or at the final checks, which report the throttles that
+ * a killed run has left. Topics are read only if a broker has a rate, since this program never leaves a topic's list of
+ * throttled replicas without one.
  */
 export async function withThrottles(cluster: ClusterToRead, assessment: Assessment): Promise<Assessment> {
   const { snapshot, service, logSizes } = assessment.reading

@@ -11,7 +11,7 @@ import type { NodeSettings } from '../../hosts/layout.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { type Found, votersOf } from './found-node.js'
 
-/** The id in the node's settings, or else in its directories. */
+/** Returns the node id in the settings on a host, or else the one in a meta.properties there. */
 export async function idOf(disks: Disks, node: number): Promise<number> {
   const { values, file } = await disks.settingsOf(node)
   const given = nodeIdIn(values)
@@ -25,6 +25,7 @@ export async function idOf(disks: Disks, node: number): Promise<number> {
   return meta.broker
 }
 
+/** Reads one node on its host: its settings, its process, its meta.properties and its metadata log. */
 export async function readNode(disks: Disks, id: number, host: string | null): Promise<Found> {
   const [settings, { logDirs, config }] = [await disks.settingsOf(id), await disks.layoutOf(id)]
   const own = await idOf(disks, id)
@@ -57,7 +58,7 @@ export async function readNode(disks: Disks, id: number, host: string | null): P
   }
 }
 
-/** Null if the folder does not exist. @throws InputFileError if it cannot be listed */
+/** Lists a folder, or returns null if it does not exist. @throws InputFileError if it cannot be listed */
 function namesIn(disks: Disks, folder: string): Promise<readonly string[] | null> {
   return disks.list(folder).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') return null
@@ -72,7 +73,7 @@ async function refuseUnreadLog(disks: Disks, dir: string, { end, damage }: Metad
   if (damage !== null && code === 'EACCES') throw unreadable(damage.path, code)
 }
 
-/** @throws InputFileError */
+/** Reads a metadata directory that was copied to this machine, as if it were a node. @throws InputFileError */
 export async function readCopy(dir: string): Promise<Found> {
   const place = { disks: localDisks, metadataDir: dir }
   const [meta, log] = [await metaIn(localDisks, dir).catch(unusable), await readRecent(place)]
@@ -95,7 +96,7 @@ export async function readCopy(dir: string): Promise<Found> {
   }
 }
 
-/** An only voter that has lost its meta.properties belongs to the cluster with whose id its deployment formats. */
+/** If the only voter has lost its meta.properties, its cluster id is the one that its settings give for formatting. */
 function deployedIdentity(broker: number, settings: NodeSettings, log: MetadataLog): Identity | null {
   const clusterId = settings.values.get('cluster.id')?.trim()
   const isOnlyVoter =

@@ -16,16 +16,23 @@ import { idOf, readCopy, readNode, readRecent } from './read-node.js'
 import { withStalledVoters } from './stalled-voters.js'
 import { zookeeperClusterOf } from './zookeeper-nodes.js'
 
-/** A host that does not answer costs a timeout, so it is not tried at each reading. ms */
+/** A host that does not answer costs a timeout, so it is left alone for this long. */
 const RETRY_HOST_MS = 30_000
-/** A follower has fetched its leader's last batch by then. ms */
+/** Within this time, a working quorum appends a batch to the metadata log, and its followers fetch it. */
 const FOLLOWED_MS = 600
-/** A log whose last batch is older is not being written, even by a clock that is somewhat off. ms */
+/** A log whose last batch is older than this is not being written, even if its host's clock is somewhat off. */
 const RECENT_MS = 60_000
 
-/** Finds the nodes of a cluster on their hosts, and reads their processes and metadata logs. It writes nothing. */
+/**
+ * Describes a cluster from its hosts, when its brokers cannot: it finds the nodes, and reads their processes and
+ * metadata logs. It writes nothing. The search begins with hints (`Lead`), each a node id, a host or both. Example: the
+ * bootstrap server's host has node 1, whose settings name voters 2 and 3, and whose metadata log names broker 4.
+ *
+ * Hosts are read at slightly different times, and a running node must never pass for stopped or behind, because steps
+ * would then work on its disks. So whatever looks stopped or behind beside a running node is read a second time.
+ */
 export class NodeReader {
-  /** By id, host and prefix. */
+  /** The last error of each host that did not answer, by node id, host and host prefix. */
   readonly #unreachable = new Map<string, { readonly error: Error; readonly at: number }>()
   /** The processes and log ends with which `runsUnseen` last found nothing. Logs that still end there have not grown. */
   #idleState = ''
@@ -39,7 +46,7 @@ export class NodeReader {
   ) {}
 
   /**
-   * Each node that is found names others, in its settings and its metadata. A string: why no cluster was found.
+   * Follows the hints until no new node turns up, and compares the nodes. Returns a message if they form no cluster.
    * @param mounts the directories that are declared readable. Those with a metadata log count as copies.
    */
   async read(first: readonly Lead[], mounts: readonly string[] = []): Promise<NodesRead | string> {
@@ -74,7 +81,7 @@ export class NodeReader {
       return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
     this.#idleState = state
     const onHosts = await withLateStarts(await caughtUp([...found.values()]))
-    // The copy of a node's old disk says more than its host, unless the node runs or has a log there.
+    // A copy of a node's metadata directory stands in for its host, unless the node runs or has a metadata log there.
     const copied = copies.filter(
       ({ id }) => !onHosts.some((node) => node.id === id && (isRunning(node) || node.log.end !== null)),
     )
@@ -91,11 +98,16 @@ export class NodeReader {
       )
     const read = { ...cluster, appendingVoters }
     if (read.nodes.length === 1) return read
+    // If the best metadata log has grown since the last reading, the quorum works. Otherwise check whether the voters
+    // fail to elect a leader, and what their server logs say about it.
     this.#lastEnd = end
     return before !== null && byLogEnd(end, before) > 0 ? read : withStalledVoters(read, (id) => found.get(id)?.disks)
   }
 
-  /** In ZooKeeper mode no disk names the other brokers, so likely ids are tried on a host that has several addresses. */
+  /**
+   * In ZooKeeper mode, no disk names the other brokers. If a host was given with more addresses than brokers were found
+   * on it, returns small ids to try there, as values of {broker} in the host settings.
+   */
   #neighboursOf(found: readonly Found[], leads: readonly Lead[]): (Lead & { readonly id: number })[] {
     if (!found.some(usesZookeeper) || !JSON.stringify(this.hosts.settings).includes('{broker}')) return []
     const countOn = (host: string | null, all: readonly Lead[]): number => all.filter((one) => one.host === host).length
@@ -103,7 +115,11 @@ export class NodeReader {
     return shared.flatMap(({ host }) => [...Array(leads.length + 1).keys()].map((id) => ({ id, host })))
   }
 
-  /** Gives each address an id. Settings with {broker} reach no host without one, so likely ids are tried for those. */
+  /**
+   * Finds the node id on each hinted host, unless the supervisor lists the nodes. If the host settings contain
+   * {broker}, no host can be reached without an id, so the number in its name is tried (2 for kafka-2), and then 0, 1
+   * and so on.
+   */
   async #named(leads: readonly Lead[], problems: Map<number, string>): Promise<(Lead & { readonly id: number })[]> {
     const listed = await this.hosts.supervisor.findNodes()
     if (listed.length > 0) return listed.map(({ broker, host }) => ({ id: broker, host }))
@@ -124,11 +140,11 @@ export class NodeReader {
     return [...known, ...(await Promise.all(named)).flat()]
   }
 
-  /** A string: why the host or its files cannot be read. */
+  /** Runs `read` on a node's host. Returns a message instead if the host or its files cannot be read. */
   async #attempt<T>(id: number, host: string | null, read: (disks: Disks) => Promise<T>): Promise<T | string> {
     let key = `${id} ${host}`
     try {
-      // A hold gives a pod another prefix, which is worth trying at once.
+      // A pod that is kept from starting Kafka is reached by another prefix, so its earlier error no longer counts.
       key += this.hosts.supervisor.accessTo({ broker: id, host }).hostPrefix.join()
       const last = this.#unreachable.get(key)
       if (last !== undefined && performance.now() - last.at < RETRY_HOST_MS) throw last.error
@@ -146,10 +162,11 @@ export class NodeReader {
 const NAME_A_NODE = 'if the ids of the nodes are others, name one with --broker-endpoint ID=HOST:PORT'
 
 /**
- * A shell in another container sees no process, and a cluster that runs must not be taken for one that is down.
+ * Returns the node that seems stopped, but whose metadata log still grows. That happens if the host prefix leads into
+ * another container, which sees the files and not the process. Such a cluster must not be taken for one that is down.
  *
- * A log that grows without a lock is not enough. A combined node locks its log directories only when its broker starts,
- * and as the only voter it leads, and writes the metadata log, some seconds before that.
+ * The node may also just be starting. It counts as running once it locks its log directories, and an only voter writes
+ * the metadata log some seconds before that. So it is not returned if a visible process has the segment open.
  */
 async function runsUnseen(found: readonly Found[]): Promise<Found | undefined> {
   const node = bestOf(found)
@@ -181,9 +198,9 @@ async function caughtUp(found: readonly Found[]): Promise<readonly Found[]> {
 }
 
 /**
- * Checks the processes of the stopped nodes again, so that none is older than the metadata logs. A node may have started
- * between the two reads. It would then count as stopped, although the metadata shows its registration, or although it has
- * the longest log. No metadata changes unless another node runs.
+ * Checks the processes of the stopped nodes again, after the metadata logs were read. A node may have started between
+ * the two reads. It would then count as stopped, although the metadata shows its registration, or although it has the
+ * longest log. No metadata changes unless another node runs.
  */
 async function withLateStarts(found: readonly Found[]): Promise<readonly Found[]> {
   if (!found.some(isRunning)) return found
@@ -194,7 +211,9 @@ async function withLateStarts(found: readonly Found[]): Promise<readonly Found[]
   return Promise.all(again)
 }
 
-/** A working quorum appends twice a second, so after one such pause and a follower's fetch its voters have a new batch. */
+/**
+ * Waits briefly, and returns the voters whose logs have grown beyond `end`. A working quorum appends twice a second.
+ */
 async function appendingBeyond(end: MetadataLog['end'], voters: readonly Found[]): Promise<number[]> {
   await new Promise((resolve) => setTimeout(resolve, 2 * FOLLOWED_MS))
   const logs = await Promise.all(voters.map((node) => readRecent(node).catch(nullIfUnreadable)))

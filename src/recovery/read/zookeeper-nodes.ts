@@ -11,7 +11,10 @@ interface FoundBroker extends Pick<NodeOnHost, 'id' | 'host' | 'process'> {
   readonly meta: { readonly clusterId: string | null } | null
 }
 
-/** Describes a cluster in ZooKeeper mode from its hosts. Returns a message instead if its cluster id is unclear. */
+/**
+ * Describes a cluster in ZooKeeper mode from its hosts. Its id is the one that most disks name. Returns a message
+ * instead if its cluster id is unclear.
+ */
 export async function zookeeperClusterOf(found: readonly FoundBroker[]): Promise<NodesRead | string> {
   const named = groupBy(
     found.flatMap(({ meta }) => meta?.clusterId ?? []),

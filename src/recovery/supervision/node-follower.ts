@@ -26,7 +26,7 @@ const OUTDATED_MS = 120_000
 /** Most crash loops fail within this time after they begin to load their logs. */
 const BRIEF_LOADING_MS = 2_000
 
-/** Asks one node's host in the background, and keeps its last answer. */
+/** Polls one node's host for the state of its process, in the background, and keeps the last answer. */
 export class NodeFollower {
   /** Null if the host has not answered, or its last answer was an error or is outdated. */
   node: SupervisedNode | null = null
@@ -90,6 +90,7 @@ export class NodeFollower {
   }
 
   async #read({ disks, progress, isServing, ...signs }: NodeQuery): Promise<SupervisedNode> {
+    // When a step last stopped or started the node. Restarts before that no longer count towards a crash loop.
     const request = stopsAndStartsOf(progress, this.id).findLast(
       ({ step }) => step?.result === (step?.kind === 'stop' ? 'done' : 'begun'),
     )
@@ -101,7 +102,8 @@ export class NodeFollower {
       )
     const node = await sight()
     if (!node.restarts?.isCrashLoop || !node.restarts.isLoading || this.node?.restarts?.isLoading) return node
-    // Look again: a crash loop that loads its logs only briefly would otherwise make the hold step come and go.
+    // Look again: a crash loop that loads its logs only briefly would otherwise make the step that keeps the node down
+    // appear and vanish between polls.
     await sleep(BRIEF_LOADING_MS, undefined, { ref: false })
     return sight()
   }

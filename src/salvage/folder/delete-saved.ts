@@ -5,7 +5,7 @@ import { chunks } from '../../lib/groups.js'
 import type { SalvageManifest } from '../manifest.js'
 import { writeManifest } from '../manifest-file.js'
 
-/** Each removal can wait for the disk, and a salvage can have thousands of folders. */
+/** Each removal can wait for the disk, and a folder of saved records (a salvage) can have thousands of subfolders. */
 const REMOVED_AT_ONCE = 64
 
 /**

@@ -1,7 +1,7 @@
 import { folderFault } from '../../lib/files/folder-fault.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 
-/** A salvage's folder could not be written. Its contents stay, and the next run resumes from them. */
+/** The folder for saved records could not be written. Its contents stay, and the next run resumes from them. */
 export class SalvageFolderError extends Error {
   override readonly name = 'SalvageFolderError'
   /** Whether the manifest lists what was saved up to the failure, and all of that is synced. */

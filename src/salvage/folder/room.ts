@@ -17,12 +17,13 @@ export interface Room {
 }
 
 /**
- * How much a save may write to the file system on which `folder` is or would be. Rejects if no salvage can be written there.
+ * How much a save may write to the file system on which `folder` is or would be. Rejects if nothing can be written
+ * there.
  *
  * A broker may share the disk, and it fails its log directory when the disk is full. That cannot be seen from here (a
- * container's volume has another path), so every disk keeps a reserve: a tenth of its size, up to 50 GiB. An incident often
- * begins with a disk that is already fuller, and a small save must not fail for that. So a save may always take a twentieth
- * of what is free. On a disk of 100 GiB, it may write 30 GiB if 40 GiB are free, and 0.4 GiB if 8 GiB are.
+ * container's volume has another path), so every disk keeps a reserve: a tenth of its size, up to 50 GiB. An incident
+ * often begins with a disk that is already fuller, and a small save must not fail for that. So a save may always take a
+ * twentieth of what is free. On a disk of 100 GiB, it may write 30 GiB if 40 GiB are free, and 0.4 GiB if 8 GiB are.
  *
  * @param writtenBytes what this save has already written there
  */

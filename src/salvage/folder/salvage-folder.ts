@@ -25,7 +25,7 @@ export interface FolderPorts {
   readonly now: () => Date
 }
 
-/** The salvage that a folder is opened for. */
+/** The cluster, plan and partitions whose records are to be saved in a folder. */
 interface Purpose extends Pick<SalvageManifest, 'clusterId' | 'planId'> {
   readonly partitions: readonly (TopicPartition & { readonly topicId: string | null })[]
 }
@@ -34,7 +34,11 @@ const SYNCED_AT_ONCE = 64
 
 const NOTHING_SAVED = 'this run has saved nothing'
 
-/** A salvage's folder, locked so that only this process saves into it. */
+/**
+ * A folder of saved records (a salvage), locked so that only this process saves into it. One run that saves is a take.
+ * A take may resume an interrupted one of the same plan, and keeps only the files whose checksums the manifest
+ * confirms.
+ */
 export class SalvageFolder {
   private constructor(
     readonly path: string,

@@ -6,7 +6,7 @@ import { makeAnyFolder, makeFolder } from '../../lib/files/make-folder.js'
 import { codeOf } from '../../lib/text/error-text.js'
 
 /**
- * Up to this many bytes, saved files are read and written synchronously. A salvage can have thousands of small files, and
+ * Up to this many bytes, saved files are read and written synchronously. A save can have thousands of small files, and
  * a turn of the thread pool costs several times as much as the call itself.
  */
 export const SMALL_PIECE_BYTES = 64 * 1024
@@ -19,10 +19,11 @@ export class SegmentFile {
 
   private constructor(private readonly descriptor: number) {}
 
-  /** Null: the name is taken. @throws the system's error */
+  /** Returns null if the file exists already. @throws the system's error */
   static create(folder: string, path: string): SegmentFile | null {
     const own = dirname(join(folder, path))
-    // The salvage's folder is known to lie in no log directory. Only what is in it already can be a link into one.
+    // Nothing may be saved inside a Kafka log directory. `folder` was checked for that, but an existing subfolder could
+    // be a symbolic link into one, so `makeFolder` checks again.
     if (existsSync(dirname(own))) makeFolder(own)
     else makeAnyFolder(own)
     try {
@@ -33,12 +34,12 @@ export class SegmentFile {
     }
   }
 
-  /** Written so far. */
+  /** The number of bytes written so far. */
   get bytes(): number {
     return this.size
   }
 
-  /** Of what was written so far, hex. */
+  /** The SHA-256 of the bytes written so far, in hexadecimal. */
   get sha256(): string {
     return this.hash.copy().digest('hex')
   }
@@ -50,7 +51,8 @@ export class SegmentFile {
       if (bytes.length > SMALL_PIECE_BYTES) await promisify(writeFile)(this.descriptor, bytes)
       else writeFileSync(this.descriptor, bytes)
     } catch (error) {
-      // A disk that fills up takes a part, and a replay refuses a file that is longer than the manifest says.
+      // Remove what a full disk has accepted of this write, because a replay refuses a file that is longer than the
+      // manifest says.
       ftruncateSync(this.descriptor, this.size)
       throw error
     }
@@ -58,7 +60,7 @@ export class SegmentFile {
     this.size += bytes.length
   }
 
-  /** It is synced with all others, once everything was saved (SalvageFolder.finish). */
+  /** Closes the file without syncing it. `SalvageFolder.finish` syncs all files together. */
   async close(): Promise<void> {
     // Even a failed close frees the descriptor, and a second one could close another file that has got its number.
     if (this.isClosed) return

@@ -31,8 +31,8 @@ const FIRST_ID = 1n << 62n
 export const MAX_LABEL_LENGTH = 2 ** LENGTH_BITS
 
 /**
- * Maps a place to a position of 28 bits, since an epoch and an offset do not fit into a label. Positions form a ring,
- * on which each leader epoch of a saved partition starts at a point given by a hash.
+ * Maps a place (a leader epoch and an offset) to a position of 28 bits, since an epoch and an offset do not fit into a
+ * label. Positions form a ring, on which each leader epoch of a saved partition starts at a point given by a hash.
  */
 export function positionOf(savedPartition: string, { epoch, offset }: Place): number {
   return (crc32(`${savedPartition}/${epoch}`) + offset) % POSITIONS

@@ -43,11 +43,23 @@ type Numbering = Pick<SentBatch, 'producer' | 'sequence'>
 /** Work to do while the broker stores a batch. It never rejects. */
 type Meanwhile = () => Promise<void>
 
-/** Journals and produces the batches of one partition, so that each is stored exactly once. */
+/**
+ * Produces the saved batches of one partition, so that each is stored exactly once. There is one rule for each danger:
+ *
+ * - The program is killed. A batch is journalled before it is sent, so the next run knows to look for it in the log.
+ * - An answer is lost. The log is searched for the batch, which is sent again only if it is not there.
+ * - Another machine replays the same records. The producer id is derived from the offsets at which they were saved
+ *   (`origins`), so the broker deduplicates equal batches. Any other batch of that replay stops this run.
+ * - An election truncates what was stored. `verify` reads the log back, and fails the run if a batch is gone.
+ *
+ * A compacted topic has a further danger. An application may write a key just before its older, saved value is stored,
+ * and compaction would then keep the older one. So `state.follower`, which is not a Kafka replica, reads all that is
+ * appended to the log, and saves such newer values. It is null for other topics, whose log this class reads itself.
+ */
 export class BatchSender {
   /** The batches that this run has stored. */
   readonly sent: SentBatch[] = []
-  /** Journalled batches that the topic does not hold, by sentKey. */
+  /** The journalled batches that the topic does not hold, by producer and sequence (`sentKey`). */
   readonly missing = new Set<string>()
   /** The number of replayed records that an election has truncated during this run. */
   cutRecords = 0
@@ -80,7 +92,7 @@ export class BatchSender {
   }
 
   async deliver(batch: ReadyBatch, history: RoutedHistory, state: TargetState, meanwhile?: Meanwhile): Promise<void> {
-    // A full scratch disk must stop the replay now, and not later while this batch covers a newer value.
+    // Fail now if the disk for temporary files is full. After the send, a failure could leave an older value last.
     state.scratch.makeRoom()
     const compared = state.follower?.watch(batch.records)
     const send = (numbering: Numbering): Promise<boolean> =>
@@ -108,7 +120,7 @@ export class BatchSender {
     return this.options.journal({ type, route: this.planned.route, missing: [...this.missing], last })
   }
 
-  /** Checks that no election has truncated this run's copies, or the log from which the records were chosen. */
+  /** Checks that no election has truncated this run's batches, or the log from which the records were chosen. */
   async verify(history: RoutedHistory, before: TargetState): Promise<LeaderLog> {
     const log = await this.target.refresh()
     const { follower, survey } = before
@@ -129,7 +141,8 @@ export class BatchSender {
       }
     }
     scan.finish()
-    // Nothing is truncated within one leader epoch, so a gap there is the log cleaner's work.
+    // A batch that is absent counts as compacted, not truncated, while the log still has a later record (its witness).
+    // Nothing is truncated within one leader epoch, so the last record is such a witness if the epoch is unchanged.
     const witness = log.state.leaderEpoch === before.log.state.leaderEpoch ? lastPlaceIn(log) : null
     const cut = this.sent.filter((batch) => !scan.isPresent({ ...batch, witness }))
     this.cutRecords = recordsIn(cut)
@@ -144,7 +157,10 @@ export class BatchSender {
     return log
   }
 
-  /** Before this run's first batch, the number of records in an earlier run's unanswered batch that the topic lacks. */
+  /**
+   * If an earlier run was killed while its last batch was unanswered, and the topic lacks that batch, returns its
+   * number of records. This run's first batch gets the same size, so that the broker can deduplicate the two.
+   */
   recordsToRepeat(history: RoutedHistory): number | undefined {
     const unanswered = lastBatches(history).find((batch) => !batch.isStored && this.missing.has(sentKey(batch)))
     return unanswered === undefined || this.sent.length > 0 ? undefined : sizeOf(unanswered.origins)
@@ -261,7 +277,8 @@ export class BatchSender {
       const answering = send(attempt > 1).catch(
         (error: unknown) => ({ kind: 'failed', error, text: errorText(error) }) as const,
       )
-      // The request leaves in the next turn of the event loop, together with those of other partitions.
+      // The request leaves in the next turn of the event loop, together with those of other partitions. `meanwhile`
+      // waits for the turn after that, so that it does not delay them.
       if (meanwhile !== undefined) await nextTurn().then(nextTurn).then(meanwhile)
       const answer = await answering
       if (attempt === 1 && answer.kind === 'stored' && answer.isRepeated) this.repeatedRecords += records.length
@@ -279,8 +296,8 @@ export class BatchSender {
           throw new NeedsChangeError(tooFewReplicasText(limits, partition))
       }
       if (attempt > RETRY.retries || this.options.stop.aborted) throw new ProduceError(answer.text)
-      // The batch may be stored, so read its race window before the log cleaner does. If this read fails, it is
-      // repeated after the next attempt.
+      // The batch may be stored, so read what applications wrote just before it, while compaction has not removed that
+      // yet. If this read fails, it is repeated after the next attempt.
       await state.follower?.follow().catch(() => null)
       await this.unlessStopped(this.options.clock.sleep(delayBeforeRetry(RETRY, attempt)))
     }

@@ -5,11 +5,16 @@ import type { Place } from '../reading/places.js'
 /** A saved record that was chosen for the replay. */
 export interface ChosenRecord {
   readonly record: StoredRecord
-  /** Where the record was first written. */
+  /** The leader epoch and offset at which the record was first written. */
   readonly origin: Place
-  /** Where the record was saved from, if what was saved is itself a copy from an earlier replay. */
+  /**
+   * Set if an earlier replay wrote this record, and it was then saved again: the epoch and offset that it got there.
+   */
   readonly copy?: Place | undefined
-  /** Whether a new batch must begin here, because no label may cover an offset since the last chosen record. */
+  /**
+   * Whether a new batch must begin here. A batch's producer id claims a range of saved offsets (batch-label.ts), and an
+   * offset since the last chosen record must not be claimed, because it was skipped or never saved.
+   */
   readonly followsHole?: boolean
   readonly compression: Compression
 }

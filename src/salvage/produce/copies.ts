@@ -9,8 +9,9 @@ import { COPY_EPOCH, type SentBatch, sentKey, storedKey } from './sent-batch.js'
 export const UNKNOWN_EPOCH = 2 ** 31 - 1
 
 /**
- * The batches that replays have sent, known from journals and labels. A replayed record is called a copy. Wherever
- * records are compared, a copy has the identity and the age of its original.
+ * The batches that replays have sent, known from their journals or their producer ids. A replayed record is called a
+ * copy, and the leader epoch and offset of its original are its origin. Wherever records are compared, a copy has the
+ * identity and the age of its original. Example: offset 10 is replayed to offset 50, and is still older than offset 30.
  */
 export class Copies {
   private readonly sent = new Map<string, SentBatch>()
@@ -110,7 +111,10 @@ export class CopyScan {
     if (this.next < this.log.logEndOffset) this.lastGap = this.log.logEndOffset - 1
   }
 
-  /** Whether the topic holds the batch, or held it until retention or compaction removed it. */
+  /**
+   * Whether the topic holds the batch, or held it until retention or compaction removed it. A batch that was stored and
+   * is not found counts as compacted if the log has a gap, and still has a record that followed the batch (`witness`).
+   */
   isPresent(batch: SentBatch): boolean {
     if (this.found.has(sentKey(batch))) return true
     if (!batch.isStored) return false

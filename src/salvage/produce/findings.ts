@@ -4,7 +4,7 @@ import { count } from '../../lib/text/wording.js'
 import { type Span, sizeOf } from '../reading/places.js'
 import { OTHER_TOPIC_EPOCHS } from './target.js'
 
-/** Records that the operator must know about, identified by their offsets. */
+/** Records of a replay that the operator must know about, identified by their offsets. */
 export interface Finding {
   readonly code: FindingCode
   readonly ranges: readonly Span[]

@@ -23,9 +23,11 @@ interface Saved {
 }
 
 /**
- * Works out the origins of copies that no available journal explains, as after a replay from another machine.
+ * Works out which saved records were already replayed by a run whose journal is not at hand, as on another machine. A
+ * replayed record is called a copy, and the leader epoch and offset of its original are its origin. The producer id of
+ * a replayed batch (its label) encodes the range of those offsets, as `position`s on a ring (batch-label.ts).
  *
- * A saved record counts as copied if a batch's label covers its place, and the batch holds an equal record that is not
+ * A saved record counts as copied if a batch's label covers its offset, and the batch holds an equal record that is not
  * yet matched to another. Example: a label covers offsets 10-14, and the batch has four records, because 12 was a
  * marker. Saved offset 13 is looked for among those four. Offset 15 is not, even if it is equal to all of them.
  */

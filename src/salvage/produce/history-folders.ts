@@ -11,7 +11,10 @@ import { type OpenedSalvage, openSalvage } from '../reading/open-salvage.js'
 import { damageOf, type SavedPartition, type SavedSelection, savedPartitions } from '../reading/saved-partition.js'
 import { JOURNAL_NAME, ProducedBefore, withoutRecords } from './produce-journal.js'
 
-/** A salvage folder with its journal. */
+/**
+ * A folder of saved records (a salvage), with the journal of its replays. `isNamed` is true if the command names it.
+ * The others are read only to complete the picture, for example with a COMMIT marker or an earlier replay.
+ */
 export interface HistoryFolder {
   readonly salvage: OpenedSalvage
   readonly isNamed: boolean
@@ -69,7 +72,7 @@ export async function openRelated(named: readonly HistoryFolder[], known: KnownS
       if (!wanted.some(({ topicId }) => sameTopic(saved, topicId))) continue
       const damage = await damageOf(path, saved)
       if (damage !== null) problems.push(damage)
-      // The journal of damaged files still explains their copies.
+      // The files are damaged, but the journal still shows which of their records were replayed.
       partitions.set(partitionName(saved), damage === null ? saved : { ...saved, files: [] })
     }
     const journal = partitions.size === 0 ? null : await readJournal(path)
@@ -113,7 +116,7 @@ export async function rememberSalvage(index: string, clusterId: string, folder: 
 }
 
 /**
- * Reads the index. It never rejects, since copies from a folder that is missed here are still detected in the topic.
+ * Reads the index. It never rejects, since the replay of a folder that is missed here is still detected in the topic.
  */
 export async function rememberedSalvages(index: string, clusterId: string): Promise<KnownSalvages> {
   const paths = await pathsIn(join(index, clusterFileName(clusterId)))

@@ -11,7 +11,11 @@ import {
   sentKey,
 } from './sent-batch.js'
 
-/** Reads format 1 of produced.jsonl, which is no longer written. It names only the last record of each batch. */
+/**
+ * Reads format 1 of produced.jsonl, which is no longer written. That journal lists the batches that a replay sent from
+ * a saved partition to a target (a route). It names only the last record of each batch, so a batch holds what lies
+ * after the last record of the one before. A batch counts as stored once another has followed it.
+ */
 
 /** Which records a run sent: committed and non-transactional ones, the others, or all. */
 const choice = z.enum(['committed', 'uncommitted', 'all'])

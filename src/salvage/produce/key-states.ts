@@ -4,7 +4,11 @@ import { controlKind } from '../reading/transactions.js'
 import type { Scratch } from '../scratch/scratch.js'
 import { type KeyWrite, KeyWrites } from './key-writes.js'
 
-/** The newest write of a key, followed in the log by a copy of an older value. Compaction would keep only that copy. */
+/**
+ * The newest write of a key, if a replayed record (a copy) with an older value follows it in the log and so covers it.
+ * Example: an application writes k at offset 100, and the saved value of k is replayed to 101. Compaction would keep
+ * only 101. `origin` is the leader epoch and offset at which the covered write was first stored.
+ */
 export interface CoveredWrite {
   readonly key: string
   readonly origin: Place
@@ -18,7 +22,10 @@ interface OpenWrites {
   readonly covered: Map<string, Place>
 }
 
-/** The keys of the leader's log, as a read_committed consumer sees them. A copy has the age of its original. */
+/**
+ * The newest value of each key in the leader's log, as a read_committed consumer sees them. A copy has the age of its
+ * original.
+ */
 export class KeyStates {
   readonly committed: KeyWrites
   /** Each key's write in the first aborted transaction that has it. */

@@ -4,10 +4,10 @@ import type { KeyFilter, Scratch, ScratchTable } from '../scratch/scratch.js'
 import { type Copies, UNKNOWN_EPOCH } from './copies.js'
 import { decodable } from './saved-history.js'
 
-/** A key by keyName, and where its record was first written. */
+/** A record's key, and the leader epoch and offset at which it was first written. A replay does not change those. */
 export type KeyWrite = readonly [key: string, origin: Place]
 
-/** The newest write of each key. */
+/** The newest write of each key, in a table that moves to a temporary file if it outgrows the memory. */
 export class KeyWrites {
   isEmpty = true
   private readonly newest: ScratchTable<readonly [epoch: number, offset: number]>

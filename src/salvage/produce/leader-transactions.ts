@@ -47,7 +47,8 @@ interface OpenTransaction {
 /**
  * Reads the leader's log as a read_committed consumer does, and compares each outcome with the saved markers. If an
  * election has truncated a marker, the leader ends that transaction with the producer's next marker, which may have the
- * opposite outcome.
+ * opposite outcome. Example: offsets 10-12 survive, and their COMMIT at 13 is truncated and saved. The coordinator's
+ * later ABORT then hides 10-12 from consumers, so they are `wronglyAborted` and have to be replayed.
  */
 export class LeaderTransactions {
   /** Committed records that the leader has aborted. */

@@ -16,14 +16,15 @@ import type { Survey } from './survey.js'
 import { type LeaderLog, ProduceError, type Target, TruncatedError } from './target.js'
 
 /**
- * Follows the leader's log of a compacted topic, so that a replay destroys no newer value.
+ * Reads all that is appended to a compacted partition during a replay, so that the replay destroys no newer value. It
+ * is a client, not a Kafka follower. A replayed record is called a copy.
  *
  * Kafka has no conditional write. Say that the log is read up to offset 99, key k is absent, and its saved value is
  * sent. The application writes k at 100, and the copy lands at 101. The copy now covers the newer value: the log
  * cleaner may remove record 100 as soon as 101 has left the active segment, which the replay's own next batch can
- * cause. So the race window, here offset 100, is read as soon as the batch is stored, and the covered record is synced
- * to the journal before anything else is sent. This run or the next then writes it again, as a copy with the age of
- * offset 100 and with a window of its own.
+ * cause. The offsets between the last read and a batch, here only 100, are its race window. They are read as soon as
+ * the batch is stored, and the covered record is synced to the journal before anything else is sent. This run or the
+ * next then writes it again, as a copy with the age of offset 100 and with a window of its own.
  *
  * If an offset of a window is gone before any run has read it, its key is unknown, and it is reported as unverified. A
  * gap anywhere else is ordinary compaction.

@@ -2,8 +2,8 @@ import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import type { Place, Span } from '../reading/places.js'
 
 /**
- * Whether the log still has the record that was written at this place. Only one leader writes in an epoch (KIP-101), so
- * the epoch and the offset identify a record.
+ * Whether the log still has the record that was written at this place, which is a leader epoch and an offset. Only one
+ * leader writes in an epoch (KIP-101), so the epoch and the offset identify a record.
  */
 export function holds({ epochs, logEndOffset }: EpochHistory, { epoch, offset }: Place): boolean {
   const index = epochs.findIndex((one) => one.epoch === epoch)

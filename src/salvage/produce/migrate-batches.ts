@@ -20,7 +20,9 @@ interface Candidate extends Place {
 type Contents = Uint32Array
 
 /**
- * Works out the origins that format 1 of the journal lacks, from the saved files and the copies in the topic.
+ * Works out which saved records each batch of an old replay holds (its origins, as leader epochs and offsets). Format 1
+ * of the journal has only a batch's size and last record. Example: a batch of 3 records ends with offset 14, and the
+ * one before with 9. Of the saved offsets 10-14, it holds the three whose contents equal its records in the topic.
  * @param target null if the batches went to another topic than the one that is read
  */
 export async function migrateBatches(
@@ -105,7 +107,7 @@ function digestOf({ key, value, headers }: KafkaRecord): number {
   return parts.reduce((sum: number, part) => crc32(part?.length ? part : '-', crc32(`${part?.length}:`, sum)), 0) || 1
 }
 
-/** A batch of copies that a later election truncated, and that was saved again. */
+/** A replayed batch (its records are called copies) that a later election truncated, and that was saved again. */
 interface SavedCopy {
   readonly place: Place
   readonly sent: SentBatch

@@ -10,13 +10,16 @@ import { savedHistory } from './saved-history.js'
 import { NeedsChangeError, type Target } from './target.js'
 import { OR_OTHER_TOPIC } from './topic-checks.js'
 
-/** A partition's history, with the journals of its earlier replays. */
+/** The saved records of a partition, with the journals of its earlier replays. */
 export interface RoutedHistory extends PartitionHistory {
   /** The journals of the named folders that hold the partition. */
   readonly journals: readonly ProducedBefore[]
 }
 
-/** An election has truncated some copies and kept later ones, so the missing records cannot be replayed in order. */
+/**
+ * An election has truncated some replayed records and kept later ones, so the missing records cannot be replayed in
+ * order.
+ */
 export class PartlyCutError extends NeedsChangeError {
   constructor() {
     super(
@@ -61,7 +64,7 @@ function obstacleOf(
   { leader, follower }: TargetState,
   choice: RecordChoice,
 ): string | null {
-  // The producer's next marker can still commit or abort these records, so a copy could become a duplicate.
+  // The producer's next marker can still commit or abort these records, so replaying them could create a duplicate.
   if (leader.hanging.spans.length > 0) {
     return `the transaction at ${rangesText(leader.hanging.spans)} was committed, but an election truncated its COMMIT marker, so it is still open. Abort it with kafka-transactions.sh, then run the same command again to produce its records with the others`
   }

@@ -10,8 +10,9 @@ import type { Survey } from './survey.js'
 import type { LeaderLog } from './target.js'
 
 /**
- * Tracks the application's records that copies have covered (see LogFollower). Such a record is kept in the journal,
- * and then counts as part of the log even after the log cleaner has removed it.
+ * Protects an application's newer values in a compacted topic. Example: it writes key k at offset 100, and the saved,
+ * older value of k is replayed to 101. That replayed record (a copy) covers 100, which compaction may now remove. So
+ * record 100 is kept in the journal, counts as part of the log even once it is gone, and is written again.
  */
 export class NewerValues {
   /** The kept records at offsets that have not been read yet, in descending order. */

@@ -5,15 +5,17 @@ import type { RaceLedger } from './race-ledger.js'
 import type { SavedSource } from './saved-history.js'
 import type { Route } from './sent-batch.js'
 
-/** All that is known of a saved partition before its target is read. */
+/** All that is known of a saved partition before the partition that receives its records (the target) is read. */
 export interface PartitionHistory {
   readonly route: Route
   readonly sources: readonly SavedSource[]
-  /** The copies that were sent to the target. */
+  /** The batches that earlier replays have sent to the target. */
   readonly copies: Copies
-  /** The copies that were sent to the saved partition itself. A later salvage may hold them if they were truncated. */
+  /** Those that were sent to the saved partition itself. A later salvage may hold them if they were truncated. */
   readonly savedCopies: Copies
-  /** The known races with the application's writes. The preview and the run both add to them. */
+  /**
+   * The newer values that replays may have overwritten in a compacted topic. The preview and the run both add to them.
+   */
   readonly races: RaceLedger
   /** Whether the target is the saved partition itself. Another topic can hold only copies of its records. */
   readonly isOwnTopic: boolean

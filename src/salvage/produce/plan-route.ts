@@ -69,8 +69,9 @@ export interface PlannedRoute extends WantedRoute, Preview {
 }
 
 /**
- * Compares a partition's history with its target. Writes nothing. The first reading of the log does not wait for a lane,
- * so that all partitions share the many rounds of its search.
+ * Previews the replay of one partition: it compares the saved records with the target, counts those that it lacks, and
+ * names any obstacle. It writes nothing. `inLane` limits how many partitions are compared at once. The leader's log is
+ * first read outside that limit, so that all partitions share the requests that search for its leader epochs.
  * @throws InputFileError for a damaged folder
  */
 export async function planRoute(

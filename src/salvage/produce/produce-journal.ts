@@ -24,9 +24,9 @@ import {
 } from './sent-batch.js'
 
 /**
- * produced.jsonl of a salvage folder: which saved record each copy in a topic stands for. A batch's line is synced
- * before the batch is sent, so the journal explains every copy, also after a kill. It also holds the newer
- * records that copies have covered in a compacted topic.
+ * The journal in a folder of saved records. It says which of them each replayed batch holds, for each pair of a saved
+ * partition and a target (a route). A batch's line is synced before the batch is sent, so no batch is unknown, even
+ * after a kill. For a compacted topic, it also keeps the applications' newer records that a replay has overwritten.
  */
 export const JOURNAL_NAME = 'produced.jsonl'
 
@@ -41,7 +41,7 @@ const entry = z.discriminatedUnion('type', [
     /** Leader epoch, first offset and last offset of each run of records. */
     origins: z.array(z.tuple([z.int(), z.int(), z.int()])),
     since: placeSchema,
-    /** Absent if the log was not followed. */
+    /** How far the leader's log had been checked for newer values. Absent if the topic is not compacted. */
     compared: comparisonSchema.exactOptional(),
   }),
   raceFactsSchema.extend({ type: z.literal('followed'), route: routeSchema }),

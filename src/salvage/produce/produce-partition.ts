@@ -38,7 +38,7 @@ export interface ProducedPartition {
   readonly records: number
   /** How many of `records` earlier runs have stored, or a simultaneous run has stored first. */
   readonly byEarlierRuns: number
-  /** The places of the stored records. After a failure, an election may have truncated some of them. */
+  /** The original offsets of the stored records. After a failure, an election may have truncated some of them. */
   readonly replayed: ReplayedRecords
   readonly leftOut: LeftOut
   readonly findings: readonly Finding[]
@@ -61,6 +61,10 @@ const TRANSACTION_POLL_MS = 250
 /**
  * Produces the records that one partition lacks. It compares the topic again, since that may have changed, but never
  * sends more records than the preview counted.
+ *
+ * In a compacted topic, an application can write a key between the last read of the log and the next batch. Those
+ * offsets are the batch's race window, and the older, replayed value then covers the newer one. So `follower`, a reader
+ * of the log that is null for other topics, checks the window after each batch, and covered values are written again.
  */
 export class PartitionProducer {
   private readonly target: Target

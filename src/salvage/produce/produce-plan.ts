@@ -63,7 +63,7 @@ export interface ProducePlan {
   readonly transactionalTopics: readonly string[]
   readonly clusterId: string
   readonly choice: ProduceChoice
-  /** The routes to run, which excludes the `finished` ones. */
+  /** Each saved partition with its target (a route), except the `finished` ones. */
   readonly routes: readonly PlannedRoute[]
   /** The routes that an earlier run has finished, and whose topic still lacks nothing. */
   readonly finished: readonly PlannedRoute[]

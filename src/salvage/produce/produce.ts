@@ -67,8 +67,8 @@ export async function produceSaved(
     const journal = async (entry: Entry): Promise<void> => {
       for (const [folder, writer] of writers) if (folder.partitions.has(entry.route.from)) await writer.append(entry)
     }
-    // The preview may hold the only copy of a value that a killed run has covered. Journal it now, before the partition
-    // has to wait for its turn.
+    // A killed run may have overwritten a newer value in a compacted topic, which now exists only in the preview's
+    // memory. Journal it at once, before the partition has to wait for its turn.
     await Promise.all(
       routes.map(({ route, history }) =>
         history?.races.journalTo((facts) => journal({ type: 'followed', route, ...facts })),
@@ -80,7 +80,7 @@ export async function produceSaved(
     const options = { clock, pace, startedMs, timeoutMs, journal, stop, onStored }
     const [reads, inLane] = [sharedReads(cluster, timeoutMs), lanes()]
     const producing = routes.map((route) => {
-      // A compacted partition runs in the lane for large ones, which shares its reads with few others. That shortens
+      // A compacted partition is treated as a large one, of which few run at once and share their reads. That shortens
       // the time between checking a key and sending its old value, in which the application could write the key.
       const hasKeys = route.isOwnTopic && route.limits?.isCompacted === true
       const bytes = hasKeys ? Number.POSITIVE_INFINITY : savedAmount('bytes', route.saved, folders)

@@ -4,6 +4,10 @@ import { storedRecord } from '../../kafka/records/read-records.js'
 import type { ChosenRecord } from './chosen-record.js'
 import { placeSchema, producerIdSchema } from './sent-batch.js'
 
+// What the journal stores about races in a compacted topic. An application can write a key between a replay's last read
+// of the log and its next batch. Those offsets are the batch's race window. The older, replayed value then covers the
+// newer one, which compaction may remove. So the newer record is kept in the journal until it is written again.
+
 /** How far the leader's log had been read when the records of a batch were last compared with it. */
 export const comparisonSchema = z.object({
   end: placeSchema,
@@ -16,7 +20,7 @@ export type Comparison = z.output<typeof comparisonSchema>
 
 const base64 = z.string()
 
-/** An application's record that a copy has covered. */
+/** An application's record that a replayed one has covered. */
 const keptSchema = z.object({
   origin: placeSchema,
   /** The transaction that held the record, and a time at which it was still open. Null if the record is committed. */
@@ -31,7 +35,7 @@ export type KeptValue = z.output<typeof keptSchema>
 
 const spans = z.array(z.object({ epoch: z.int(), from: z.int(), to: z.int() }))
 
-/** What following the leader's log has shown. Facts only accumulate, so journals can be merged in any order. */
+/** What reading the leader's log has shown. Facts only accumulate, so journals can be merged in any order. */
 export const raceFactsSchema = z.object({
   kept: z.array(keptSchema),
   /** Kept records that were written again, superseded or aborted. */

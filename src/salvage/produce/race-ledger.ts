@@ -4,8 +4,10 @@ import type { Comparison, KeptValue, RaceFacts } from './race-facts.js'
 import { COPY_EPOCH, sentKey } from './sent-batch.js'
 
 /**
- * The offsets between the last read of the leader's log and a batch of copies. The batch can cover only the writes that
- * the application made there (see LogFollower).
+ * The offsets between the last read of the leader's log and a replayed batch. In a compacted topic, an application may
+ * have written one of the batch's keys there. The older, replayed value then covers the newer one, which compaction may
+ * remove. A window is closed once it was read, and each covered record is kept in the journal or reported as
+ * unverified.
  */
 export interface RaceWindow {
   readonly id: string

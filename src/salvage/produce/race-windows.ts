@@ -6,6 +6,10 @@ import type { RaceWindow } from './race-ledger.js'
 import { storedKey } from './sent-batch.js'
 import type { LeaderLog } from './target.js'
 
+// In a compacted topic, a replayed value can land after a newer one of the same key, and so cover it. That can happen
+// only in the offsets between the replay's last read of the log and its batch, the race window. Example: the log was
+// read up to 99, and the batch lands at 103. If compaction removes 101 before it is read, a newer value may be lost.
+
 /** Whether the cleaner can have removed a tombstone or a transaction marker that was written after this time. */
 export type MayHaveExpired = (sinceMs: number) => boolean
 

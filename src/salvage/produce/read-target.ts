@@ -16,7 +16,11 @@ import { savedHistory } from './saved-history.js'
 import { addTombstones, hasKeyOutside, type Survey, surveyHistory } from './survey.js'
 import { ConcurrentReplayError, type LeaderLog, type Target, TruncatedError } from './target.js'
 
-/** What the target partition already holds of the saved history. */
+/**
+ * What the target partition already holds of the saved records. A replayed record is called a copy, and the leader
+ * epoch and offset of its original are its origin. A journal gives the origins, or else the batch's producer id (its
+ * label).
+ */
 export interface TargetState {
   readonly log: LeaderLog
   readonly survey: Survey
@@ -27,7 +31,7 @@ export interface TargetState {
   readonly restoredTombstones: KeyWrites
   readonly leader: LeaderTransactions
   readonly keys: KeyStates
-  /** Keeps `keys` current. Null if the topic is known not to be compacted. */
+  /** Reads what is appended to the log, to keep `keys` current. Null if the topic is known not to be compacted. */
   readonly follower: LogFollower | null
   /** Labelled copies that `history.copies` lacks. */
   readonly foreign: ForeignCopies
@@ -142,7 +146,7 @@ async function compare(target: Target, history: PartitionHistory, scratch: Scrat
   }
 }
 
-/** The newer values that replays have covered, or may have. */
+/** The newer values that replays have overwritten, or may have. */
 export function raceFindings({ races }: PartitionHistory, { follower }: TargetState): Finding[] {
   return [
     ...finding('overwritten', follower?.newer.overwritten ?? []),

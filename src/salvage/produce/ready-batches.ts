@@ -109,7 +109,10 @@ export async function* readyBatches(
   if (packed.length > 0) yield ready()
 }
 
-/** Whether one label can cover the origins of all these records. */
+/**
+ * Whether a record can join the batch. A batch's producer id encodes one ascending range of original offsets in one
+ * leader epoch (batch-label.ts), so the record has to continue that range.
+ */
 function sharesLabel(packed: readonly ChosenRecord[], { origin, followsHole }: ChosenRecord): boolean {
   const [first, last] = [packed[0]?.origin ?? origin, packed.at(-1)?.origin ?? origin]
   const isNear = origin.epoch === first.epoch && origin.offset - first.offset < MAX_LABEL_LENGTH

@@ -29,11 +29,18 @@ interface BatchFacts {
 }
 
 /**
- * `restored` means that an earlier run has replayed the record, `keyAgeUnknown` that an unexplained copy has its key.
+ * `restored` means that an earlier run has replayed the record. `keyAgeUnknown` means that a replay from an unknown
+ * folder has written its key, so that either value may be the newer one.
  */
 type Verdict = 'produce' | 'restored' | 'keyAgeUnknown' | keyof LeftOut
 
-/** Decides for each record of a history whether the target lacks it. The preview and the run both use it. */
+/**
+ * Decides for each saved record whether to replay it. The preview and the run both use it. A record is replayed unless
+ * the topic has it (at its old offset, from an earlier replay, or from its producer's retry), it was deleted, it was
+ * not committed, or its key has a newer value in a compacted topic. `verdictOn` has the order.
+ *
+ * A replayed record is called a copy. A record's `origin` is the leader epoch and offset at which it was first written.
+ */
 export class RecordChoice {
   readonly leftOut: LeftOut = nothingLeftOut()
   /** The number of records that earlier runs have produced. */
@@ -156,10 +163,10 @@ export class RecordChoice {
   /**
    * Advances past an offset, and notes whether there is a hole, which ends the current batch.
    *
-   * A label may cover its batch's records, markers, aborted records and offsets removed by compaction. Any other offset
-   * is a hole: another machine would look for its record in the batch, and could match an equal one by mistake. Records
-   * that are skipped in a compacted topic are not holes. That can be every second record, and their keys have newer
-   * values anyway.
+   * A batch's producer id claims a range of saved offsets as replayed. That range may include the batch's records,
+   * markers, aborted records and offsets removed by compaction. Any other offset is a hole: another machine would look
+   * for its record in the batch, and could match an equal one by mistake. Records that are skipped in a compacted topic
+   * are not holes. That can be every second record, and their keys have newer values anyway.
    */
   private pass({ holders }: HistoryBatch, offset: number, mayBeCovered: boolean): void {
     const { nextOffset } = this
@@ -272,8 +279,8 @@ function isNamed({ source }: Holder): boolean {
 }
 
 /**
- * The offsets that neither the leader nor a folder holds: those that a take reported as missing, and those that lead
- * up to saved records. The latter were usually left to a folder that has since been moved or deleted.
+ * The offsets that neither the leader nor a folder holds: those that a save reported as missing, and those that lead up
+ * to saved records. The latter were usually left to a folder that has since been moved or deleted.
  * @param present the copies in the topic
  */
 function unsavedOffsets(

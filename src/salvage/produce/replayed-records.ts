@@ -3,8 +3,9 @@ import { PlaceBits } from '../reading/packed-places.js'
 import type { Place } from '../reading/places.js'
 
 /**
- * The saved records of one partition that are in the topic again, by the places from which they were saved. Offset
- * ranges cannot count them, since a range also contains markers, aborted records and the gaps of compaction.
+ * The saved records of one partition that are in the topic again, by the leader epoch and offset from which they were
+ * saved. Offset ranges cannot count them, since a range also contains markers, aborted records and the gaps of
+ * compaction.
  */
 export class ReplayedRecords {
   /** The records that this replay was asked for, whichever run has sent them. */

@@ -10,18 +10,22 @@ export const PRODUCER_RETRY_MS = 5000
 /** The default request.timeout.ms. A producer whose broker froze or lost power gets no error, and retries only then. */
 export const PRODUCER_TIMEOUT_MS = 30_000
 
-/** The places at which one batch of a producer was written. */
+/** The leader epochs and offsets (places) at which one batch of a producer was written. */
 export interface Attempts {
   readonly saved: Place[]
   readonly onLeader: Place[]
 }
 
-/** A saved batch: its highest CreateTime (NaN with LogAppendTime), its compacted records, and its first attempt. */
+/**
+ * A saved batch: its highest CreateTime (NaN with LogAppendTime), how many of its records compaction has removed, and
+ * the place of its first attempt.
+ */
 type Sending = readonly [time: number, cleaned: number, epoch: number, offset: number]
 
 /**
  * Detects batches that an idempotent producer sent again after it lost its leader. The retry has the same sequence
- * (KIP-98), unless the next leader refuses that sequence (see RaisedEpochs).
+ * (KIP-98), unless the next leader refuses that sequence (see RaisedEpochs). Example: a batch is truncated at offset 90
+ * and saved, and its producer retries it to the new leader. Replaying it would make a duplicate.
  */
 export class Retries {
   /** The saved records that their producer has sent again after the comparison. */

@@ -3,8 +3,8 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import type { Place, Span } from '../reading/places.js'
 
 /**
- * The producer epoch of every batch that this program sends. An idempotent producer chooses its own epoch (KIP-360),
- * so the value marks a batch as a copy without changing a record, even where its journal is out of reach.
+ * The producer epoch of every batch that this program sends. An idempotent producer chooses its own epoch (KIP-360), so
+ * the value marks a batch as replayed without changing a record, even where its journal is out of reach.
  */
 export const COPY_EPOCH = 32_348
 
@@ -13,12 +13,12 @@ export interface ProducerId {
   readonly epoch: number
 }
 
-/** A batch of copies, as a journal announced it. */
+/** A replayed batch, as a journal announced it. */
 export interface SentBatch {
   readonly producer: ProducerId
   /** Sequence number of the first record (KIP-98). */
   readonly sequence: number
-  /** Where each record was first written, in the order of the batch. */
+  /** The leader epochs and offsets at which the records were first written, in the order of the batch. */
   readonly origins: Iterable<Span>
   /** The log end before the batch was sent. */
   readonly since: Place

@@ -7,7 +7,10 @@ import { batched, batchedBy } from '../../lib/batched.js'
 import type { HistoryFolder } from './history-folders.js'
 import type { ClusterToProduce, LogToRead, TargetReads } from './target.js'
 
-/** How many partitions are processed at once, by the size of their saved data. Each holds one batch in memory. */
+/**
+ * Partitions are grouped into lanes by their saved bytes, and each lane runs this many at once. Each partition holds
+ * one batch in memory.
+ */
 const LANES = [
   { bytes: 32 * 1024, atOnce: 256 },
   { bytes: 256 * 1024, atOnce: 32 },

@@ -17,7 +17,7 @@ interface SavedProducer {
   hasMarker: boolean
 }
 
-/** What to look for in the leader's log, from one pass over all folders. */
+/** What a replay has to look for in the leader's log, collected in one pass over all saved records. */
 export interface Survey {
   /** The oldest record that may be produced, or null if there is none. */
   readonly oldest: Place | null
@@ -30,7 +30,7 @@ export interface Survey {
   readonly keys: KeyFilter | null
   /** The newest saved tombstone of each key. */
   readonly tombstones: KeyWrites
-  /** Whether a folder holds copies, which come later in the history than their originals. */
+  /** Whether a folder holds records that an earlier replay wrote. They are older than their offsets suggest. */
   readonly hasCopies: boolean
 }
 

@@ -53,8 +53,8 @@ export class ConcurrentReplayError extends ProduceError {
 }
 
 /**
- * Added to the leader epochs of a --to topic, whose places are unrelated to the saved ones. This makes whatever its
- * applications write newer than every saved record.
+ * Added to the leader epochs of a --to topic, whose epochs and offsets are unrelated to the saved ones. This makes
+ * whatever its applications write newer than every saved record.
  */
 export const OTHER_TOPIC_EPOCHS = 2 ** 30
 
@@ -103,7 +103,7 @@ export class Target {
     return answer
   }
 
-  /** The next batch is stored at this place or later, in this log and in any that an election puts in its place. */
+  /** The next batch is stored at this leader epoch and offset or later, even if an election replaces the log. */
   get nextPlace(): Place {
     return this.end
   }

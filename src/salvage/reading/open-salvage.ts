@@ -5,8 +5,8 @@ import type { SalvageManifest } from '../manifest.js'
 import { MANIFEST_NAME, readManifest } from '../manifest-file.js'
 
 /**
- * A salvage whose manifest has been read. A partition's files are checked only when it is selected
- * (saved-partition.ts), so that one damaged partition does not block the others.
+ * A folder of saved records (a salvage) whose manifest has been read. A partition's files are checked only when it is
+ * selected (saved-partition.ts), so that one damaged partition does not block the others.
  */
 export interface OpenedSalvage {
   readonly folder: string

@@ -3,7 +3,7 @@ import type { Place, Span } from './places.js'
 
 /**
  * Compact encodings of the places (leader epoch and offset) of all records in a replay. They are needed because in a
- * compacted log each record can be a span of its own.
+ * compacted log each record can be a range of consecutive offsets (a span) of its own.
  */
 
 /** Packing saves no memory for this many spans or fewer. */

@@ -94,7 +94,11 @@ export class PlaceSet {
     return span?.epoch === epoch && span.from <= offset
   }
 
-  /** Whether the set holds a gapless log from `start` to `end`. A later epoch can branch off anywhere after `start`. */
+  /**
+   * Whether the set holds a gapless log from `start` to `end`. A later epoch can branch off anywhere after `start`.
+   * Example: with 0-20 of epoch 1 and 15-30 of epoch 2, offset 10 of epoch 1 connects to 30 of epoch 2, and 18 does
+   * not.
+   */
   connects(start: Place, end: Place): boolean {
     if (!this.has(start) || !this.has(end)) return false
     const [first, ...later] = this.sorted.slice(

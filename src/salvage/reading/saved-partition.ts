@@ -14,7 +14,7 @@ import { NOT_READ_YET, type SalvagedFile, type SalvageManifest } from '../manife
 import type { OpenedSalvage } from './open-salvage.js'
 import { Transactions } from './transactions.js'
 
-/** The files that a salvage holds of one partition. */
+/** The files that a folder of saved records (a salvage) holds of one partition. */
 export interface SavedPartition extends TopicPartition {
   readonly topicId: string | null
   /** Sorted by broker, then offset. */

@@ -45,7 +45,9 @@ interface TransactionalProducer {
 /**
  * Determines from the saved markers how the transactions of one partition ended. Diverged replicas may each hold a
  * transaction of the same producer without the other's markers. So a marker ends a transaction only if its producer
- * epoch fits.
+ * epoch fits, and no unread offset between them can hide another marker. Example: a batch at offset 10 and a COMMIT at
+ * 30 were saved, but not 11-29. An ABORT may be there, so the outcome is 'open', unless the producer is known to raise
+ * its epoch with each transaction (KIP-890).
  */
 export class Transactions {
   private readonly producers = new Map<bigint, TransactionalProducer>()

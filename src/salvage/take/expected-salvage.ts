@@ -6,7 +6,7 @@ import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { PartitionSalvage } from './partition-salvage.js'
 import { wantedLogs } from './wanted-logs.js'
 
-/** A forecast of what a salvage of some partitions will hold. */
+/** A forecast of a salvage, which saves the records that an election would truncate from the running replicas. */
 export interface ExpectedSalvage {
   /** The number of offsets that running brokers lose. An offset counts once, however many replicas hold it. */
   readonly offsets: number

@@ -25,7 +25,8 @@ interface Tail {
 
 /**
  * Copies what producers append to some logs of one broker, as a follower does. The copy is in memory, so that nothing
- * delays the next fetch, and it is then the source of a salvage.
+ * delays the next fetch, and a save later reads it as if it were the broker. This keeps what a leader accepts while it
+ * is being stopped.
  */
 export class GrowingLogs implements LogSource {
   readonly #tails: ReadonlyMap<string, Tail>

@@ -27,7 +27,11 @@ interface OpenSegment {
   readonly saved: SavedRecords
 }
 
-/** Saves batches of one replica as they are, in new segment files. */
+/**
+ * Saves batches of one replica unchanged, in new segment files. The manifest lists the offset `ranges` that each file
+ * accounts for, including the gaps of compaction. Example: offsets 0-99 were read, and compaction has left only 40-59.
+ * The file's ranges are 0-99, so that the rest does not count as missing.
+ */
 export class LogSaver {
   private readonly finished: SavedRecords[] = []
   private open: OpenSegment | null = null
@@ -46,7 +50,8 @@ export class LogSaver {
 
   /**
    * Appends batches in ascending order. One call at a time.
-   * @param read what was read of the log up to now: a file names what of it is in its batches, or in a gap before one
+   * @param read the offsets that were read so far. A file accounts for those in its batches, and in the gaps before
+   * them.
    * @throws the system's error
    */
   async write(batches: readonly RecordBatch[], read: readonly LostRange[]): Promise<void> {
@@ -73,8 +78,9 @@ export class LogSaver {
   }
 
   /**
-   * Nothing more is written.
-   * @param read all that was read: the last file also names the gap behind it, and is empty if compaction left no batch
+   * Closes the last file.
+   * @param read all offsets that were read. The last file also accounts for those after its last batch, and is empty if
+   * compaction has left no batch.
    */
   async finish(read: readonly LostRange[] = []): Promise<void> {
     const ranges = within(read, this.namedEnd, Number.POSITIVE_INFINITY)
@@ -87,12 +93,12 @@ export class LogSaver {
     this.open = null
   }
 
-  /** Lets go of the file after a failure. */
+  /** Closes the file after a failure. */
   async abandon(): Promise<void> {
     await this.open?.file.close().catch(() => {})
   }
 
-  /** The offset after those that the finished files name. */
+  /** The offset after those that the finished files account for. */
   private get namedEnd(): number {
     return (this.finished.at(-1)?.ranges.at(-1)?.to ?? -1) + 1
   }
@@ -106,8 +112,8 @@ export class LogSaver {
   }
 
   /**
-   * Another file may start with the same offset, as when one batch spans the cuts of two elections. The nearest free
-   * lower name is then used if there is one, because Kafka's tools expect no batch below a segment's name.
+   * Another file may start with the same offset, as when one batch spans the truncation points of two elections. The
+   * nearest free lower name is then used if there is one, because Kafka's tools expect no batch below a segment's name.
    */
   private createFile(baseOffset: number): { readonly path: string; readonly file: SegmentFile } {
     const replica = { ...this.partition, broker: this.wanted.broker }
@@ -128,7 +134,7 @@ export class LogSaver {
     this.open = {
       file,
       baseOffset,
-      // Replaced at once: a manifest that is written meanwhile names only what is in the file.
+      // All figures change together, after the write, so that a manifest never lists more than the file holds.
       saved: {
         ...saved,
         ...counted,

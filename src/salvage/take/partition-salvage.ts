@@ -21,7 +21,10 @@ export interface PartitionLoss extends Pick<PlannedPartition, 'topic' | 'topicId
   readonly unknownEnds?: readonly Pick<MissingRecords, 'broker' | 'reason'>[]
 }
 
-/** Tracks which lost records of a partition are saved, by an earlier take or by the logs that this take reads. */
+/**
+ * Tracks which of the records that an election truncates in one partition are saved, by this run (a take) or an earlier
+ * one. Each offset is read from one replica, and from another that holds it if the first one fails.
+ */
 export class PartitionSalvage {
   /** The logs that this take reads. Each knows its files, and the offsets that it could not supply. */
   private readonly logs: ReadingLog[] = []

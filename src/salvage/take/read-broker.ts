@@ -33,7 +33,9 @@ export interface BrokerReadOptions {
   readonly onFinished: (log: ReadingLog) => void
 }
 
-/** Reads logs of one broker, several in each request, and saves them. */
+/**
+ * Fetches logs of one broker, several in each request, and saves them. One such run over all brokers is called a take.
+ */
 export class BrokerReader {
   private active: ReadingLog[] = []
   /** The logs that are not active yet, with the next one at the end. */

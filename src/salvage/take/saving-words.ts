@@ -3,7 +3,7 @@ import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import { brokerList, capitalized, offsetsText } from '../../lib/text/wording.js'
 import type { ExpectedSalvage } from './expected-salvage.js'
 
-/** The sentences about truncated records that are shown before an election. */
+/** The sentences that say, before an election, which truncated records its save (the salvage) will not include. */
 
 /**
  * Explains why some truncated records will not be saved, and what would save them. Empty if all will be saved.

@@ -3,7 +3,7 @@ import type { LogSource } from './log-source.js'
 import type { ClusterToSave } from './take.js'
 
 /**
- * Wraps a source that is not a broker in the interface through which a salvage reads brokers. A salvage needs topic
+ * Wraps a source that is not a broker in the interface through which records are saved from brokers. A save needs topic
  * configs and log bounds only to explain gaps. They are empty here, so `records` must explain each gap itself.
  */
 export function sourceAsCluster(

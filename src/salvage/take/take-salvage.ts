@@ -11,7 +11,7 @@ export interface SalvagePorts {
 
 /**
  * Saves the records that a plan's election would truncate, and reports for each partition what is missing and why. It
- * writes nothing to the cluster. The folder must be new, or hold an interrupted take of the same plan, which is
+ * writes nothing to the cluster. The folder must be new, or hold an interrupted save of the same plan, which is
  * resumed. Errors thrown by `emit` are ignored. After a failure, the records saved so far stay in the folder.
  *
  * @throws InputFileError or RefusedError if the folder cannot be used, SalvageFolderError if it has no room

@@ -2,7 +2,7 @@ import type { ReplicaLoss } from '../../kafka/replication/loss.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 
-/** What is to be read from one replica of a partition. */
+/** The offsets to fetch from one replica, to save them before an election truncates them. */
 export interface WantedLog {
   readonly broker: number
   /** Other replicas that lose the same records, and perhaps more. */

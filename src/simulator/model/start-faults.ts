@@ -3,6 +3,7 @@ import { join } from 'node:path'
 
 export type StartFault = 'lostAndFound' | 'zeroedCheckpoint'
 
+/** How a fault shows in real files, so that the real inspection and remedies can work on it. */
 interface InFiles {
   /** The name of the file or folder in the log directory. */
   readonly name: string

@@ -67,13 +67,14 @@ export interface ReplicaHistory {
    */
   readonly passedOver?: { readonly leaderEpoch: number }
   /**
-   * Set if the partition has always had a leader from the ISR since this replica left it. No leader can then lack the
-   * replica's committed records.
+   * Set if the replica has had successors: the partition has always had a leader from the ISR since this replica left
+   * it. No leader can then lack the replica's committed records.
    */
   readonly isSucceeded?: true
   /**
    * Set if the broker started without the replica's directory, and the replica has not been in sync under another
-   * leader since. Its log then began empty, in `leaderEpoch` or later.
+   * leader since. Its log then began empty, in `leaderEpoch` or later. Only following another leader can have refilled
+   * it.
    *
    * The metadata records directories, not files, so a log that someone copied into the new directory looks the same.
    * `unreported` means that the broker has a new directory, but has not yet reported the replica in it.

@@ -25,6 +25,7 @@ export async function performAbort(
   for (const open of (await unendedTransactions(cluster, step.partitions)).hanging) {
     const place = placeOf({ ...open, offset: open.startOffset })
     if (!shown.has(place) || stop.aborted) continue
+    // 'no' means that no coordinator will write this transaction's marker.
     const problem = open.ends === 'no' ? await abort(open, ports) : 'not every coordinator could be read'
     if (problem === null) aborted.push(`${place} (producer ${open.producerId})`)
     else problems.set(place, problem)
@@ -35,8 +36,8 @@ export async function performAbort(
     const place = placeOf({ ...partition, offset })
     return shown.has(place) ? `${place}: ${problems.get(place) ?? 'the transaction is still open'}` : []
   })
-  // Mark each partition as 'ending', so that the next reading searches its batches. They show whether the aborted
-  // transaction has run into another one.
+  // Mark each partition as 'ending', so that the next reading searches its batches. They show whether the producer had
+  // begun another transaction without a marker in between, so that Kafka took the two for one.
   const ending = step.partitions.map(
     ({ topic, partition }) => ({ topic, partition, kind: 'ending', offset: null }) as const,
   )

@@ -20,7 +20,9 @@ import { lossOfWanted, timestampedName } from './perform-save.js'
 import { recordSalvage } from './record-salvage.js'
 import { type SavedLogs, saveWholeLogs } from './save-whole-logs.js'
 
-/** The stop of an emptied leader may be next, so a slow host is left to the save, which links again. */
+/**
+ * How long the first step waits for a host. Stopping the emptied leader may be urgent, and the later save links again.
+ */
 const LINK_WAIT_MS = 10_000
 
 interface Linked {
@@ -29,7 +31,11 @@ interface Linked {
   readonly problems: readonly string[]
 }
 
-/** Links the truncated segments on the running followers of the wiped partitions. A host that fails holds up no later step. */
+/**
+ * A partition is wiped if an empty leader has made its followers truncate. Kafka renames their segments to
+ * `*.log.deleted`, and soon removes them. This keeps them with hard links, on the followers that run. A host that fails
+ * holds up no later step.
+ */
 export async function performLinkSegments(
   assessment: Assessment,
   { hosts, stop }: StepPortsWithOptionalCluster,
@@ -82,7 +88,10 @@ export async function performSaveSegments(
   }
 }
 
-/** The links of one wipe have one folder name. Each wipe gets its own salvage, because its logs reuse the same offsets. */
+/**
+ * Saves the linked segments. Links of an earlier, acknowledged wipe have another folder name, and get a save of their
+ * own, because their logs use the same offsets.
+ */
 async function saveLinkedSegments(
   assessment: Assessment,
   dirs: readonly MountedLogDir[],
