@@ -45,6 +45,8 @@ export async function startDemo(name: string, terminal: ProgramOptions = {}): Pr
     const path = await folder()
     return path === null ? NO_PROGRESS : nodeProgressStore(path).load(`SIMULATED-${name}`)
   }
+  // The incident of a demo with events begins only after some seconds.
+  if (loadNamedScenario(name).events?.length) await screen.waitFor(/\d offline/)
   await screen.waitFor(/ r recover /)
   await screen.waitFor((lines) => !/being read|reading (logs|the cluster)/.test(lines.join('\n')))
   return { screen, outcome: async () => outcomeOf(name, await progress(), (await folder()) ?? '') }
