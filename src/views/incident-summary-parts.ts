@@ -104,14 +104,14 @@ export function closingSummary(summary: IncidentSummary): Document {
       ...closingTimeFacts(summary),
     ),
     ...sentences([...costs, ...saved]),
-    ...savedMetadataReminder(summary),
+    ...savedMetadataReminder(summary).flatMap((block) => [{ line: '' }, block]),
   ]
 }
 
 function savedMetadataReminder({ hasSavedMetadata }: IncidentSummary): Document {
   const text =
     'The saved copies of the metadata log hold SCRAM credentials, delegation tokens and secret settings. Once the quorum works, delete the folder that the rebuild names in the timeline of incident show.'
-  return section('Saved metadata', hasSavedMetadata ? sentences([text], 'warning') : [])
+  return hasSavedMetadata ? sentences([text], 'warning') : []
 }
 
 /** Says that the saves were only a precaution. Null if nothing was saved, or some of it was or may be truncated. */
@@ -137,7 +137,7 @@ export function summaryDocument(clusterId: string, summary: IncidentSummary, all
     ...consumerSection(totals.consumers),
     ...section('Earlier incidents', sentences(summary.earlier.map(earlierIncidentLine))),
     ...section('Saved records', sentences([...folders, precautionText(summary)])),
-    ...savedMetadataReminder(summary),
+    ...section('Saved metadata', savedMetadataReminder(summary)),
     ...section(
       'Timeline (UTC)',
       facts(
