@@ -6,6 +6,7 @@ import type { Disks } from '../../hosts/disks.js'
 import { HostError, NoShellError, nullIfUnreadable } from '../../hosts/files.js'
 import { type Hosts, UNNAMED_NODE } from '../../hosts/hosts.js'
 import { isOpenInVisibleProcess } from '../../hosts/node-process.js'
+import { hasUserTopics } from '../../kafka/cluster/metadata-copies.js'
 import { byLogEnd, isRunning, type LogEnd } from '../../kafka/cluster/nodes.js'
 import type { Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import { ConfigError } from '../../kafka/config/config-error.js'
@@ -105,11 +106,13 @@ export class NodeReader {
   }
 
   /**
-   * In ZooKeeper mode, no disk names the other brokers. If a host was given with more addresses than brokers were found
-   * on it, returns small ids to try there, as values of {broker} in the host settings.
+   * If a host was given with more addresses than nodes were found on it, returns small ids to try there, as values of
+   * {broker} in the host settings. That is needed only while no metadata log with topics names the other nodes: in
+   * ZooKeeper mode, or if the only running node was formatted as a quorum of its own.
    */
   #neighboursOf(found: readonly Found[], leads: readonly Lead[]): (Lead & { readonly id: number })[] {
-    if (!found.some(usesZookeeper) || !JSON.stringify(this.hosts.settings).includes('{broker}')) return []
+    const areOthersNamed = !found.some(usesZookeeper) && found.some(({ log }) => hasUserTopics(log))
+    if (areOthersNamed || !JSON.stringify(this.hosts.settings).includes('{broker}')) return []
     const countOn = (host: string | null, all: readonly Lead[]): number => all.filter((one) => one.host === host).length
     const shared = found.filter(({ host }) => countOn(host, leads) > countOn(host, found))
     return shared.flatMap(({ host }) => [...Array(leads.length + 1).keys()].map((id) => ({ id, host })))
