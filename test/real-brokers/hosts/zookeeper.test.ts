@@ -83,6 +83,6 @@ test('no controller is active once that of a migration has stopped, although Zoo
   await expect.poll(async () => (await robot.run('status')).stdout, { timeout: 60_000 }).toContain('all is well')
   await controller.end('SIGTERM')
   const { exit, stdout } = await robot.run('status', '--exit-code')
-  expect(unwrapped(stdout)).toMatch(/no controller is active/i)
+  expect(unwrapped(stdout)).toMatch(/NO CONTROLLER .* Bring the controller quorum back/)
   expect([exit, stdout.includes('all is well')]).toEqual([1, false])
 })
