@@ -8,6 +8,7 @@ import { EXIT } from '../process/exit.js'
 /** One run of `recover`, at its end. */
 interface FinishedRun {
   readonly last: Assessment
+  /** How the driver ended: 'next' if it had nothing more to do, 'decision' if a step was not confirmed. */
   readonly turn: StepAttemptResult
   readonly summary: IncidentSummary
   /** Whether a broker answered the last reading. */
@@ -21,16 +22,23 @@ interface ExitOptions {
   readonly step?: string
 }
 
-/** The exit code of `recover`. Every stop before the outage is over is 1, also one that needs a decision. */
+/**
+ * The exit code of `recover`. The first of these that applies decides:
+ * 1. It is 1 if the outage is over, but has cost something that must be reported, such as lost records.
+ * 2. If the one step of `--step` has run, its own result counts.
+ * 3. It is 3 if no broker answers.
+ * 4. It is 0 if the outage is over and clients are served, even if replicas still have to be moved. Otherwise it is 1,
+ *    also if the run has ended because a step needs a decision.
+ */
 export function recoverExit(run: FinishedRun, options: ExitOptions): number {
   if (failsForOutcome(run, options)) return EXIT.failed
-  // An election that another broker won has failed, although it is no longer listed as a step.
+  // A step can fail and yet leave nothing to do, as when an election ends with another leader than the chosen one.
   if (run.turn === 'next' && options.step !== undefined) return run.hasFailedStep ? EXIT.failed : EXIT.done
   if (!run.hasBroker) return EXIT.unreachable
-  // Under-replication alone fails no run, so moves that no one has confirmed count as no stop.
+  // Under-replication alone fails no run, so a run has ended well although no one has confirmed the moves.
   const hasEnded =
     run.turn === 'next' || (run.turn === 'decision' && options.step === undefined && isOutageOver(run.last))
-  // A loss fails only one run, so the other shortfalls count through `failsForOutcome`.
+  // `failsForOutcome` has dealt with losses, which fail only the first run that reports them. Failing clients fail each.
   return hasEnded && (options.dryRun || shortfallOf(run.last) !== 'unserved') ? EXIT.done : EXIT.failed
 }
 

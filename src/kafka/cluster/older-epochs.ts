@@ -1,6 +1,11 @@
 import { type EpochStretch, RecordEpochSearch } from './record-epoch-search.js'
 import type { EpochStart, ReplicaLog } from './replica-log.js'
 
+// DeleteRecords cuts a log's leader epoch history at once, but the new log start is written to disk only later. After a
+// kill, the deleted records are back, and the history does not cover them. Example: the history begins with epoch 3 at
+// offset 500, and the log starts at 0 again. This file reads the epochs of offsets 0-499 from their batches, and notes
+// that records below 500 had been deleted.
+
 /** A log that starts below its epoch history, and the first entry of that history. */
 export interface ShortLog {
   readonly log: ReplicaLog
@@ -18,8 +23,8 @@ export interface OlderEpochs {
 export const NO_OLDER_EPOCHS: OlderEpochs = { epochs: [], beginsWithGap: false }
 
 /**
- * Finds the epochs of the records below a log's epoch history, from their batches. It begins at the log start, because
- * the follower of a compacted log has no batch below its history.
+ * Finds the epochs of the records below a log's epoch history, from their batches. The first fetch is at the log start,
+ * since it may show that there are none: on a compacted log's follower, the first batch is where the history begins.
  */
 export class OlderEpochSearch {
   #search: RecordEpochSearch | null = null
@@ -48,14 +53,15 @@ export class OlderEpochSearch {
     if (this.#search.moved) return null
     const probe = this.#search.probe()
     if (probe !== null) return probe
-    // A compacted gap gets the epoch of the next batch. If that batch lies within the history, it proves nothing.
+    // A compacted gap gets the epoch of the next batch. If that batch lies within the history, its epoch is dropped.
     const epochs = this.#search.result().epochs.filter(({ epoch }) => epoch <= Math.min(first.epoch, this.#latestEpoch))
     return { epochs, beginsWithGap: this.#beginsWithGap }
   }
 }
 
 /**
- * Adds the older epochs to a log, and sets `historyStart`, which is evidence that records were deleted. A history that
+ * Adds the older epochs to a log, and sets `historyStart`, the offset below which records were deleted. It is null if
+ * that offset is hidden, and absent if nothing shows a deletion. A history that
  * starts somewhere in epoch 0 is no such evidence if the log begins with a gap: the follower of a compacted log starts
  * epoch 0 at its first batch.
  */
@@ -69,7 +75,8 @@ export function withOlderEpochs({ log, first }: ShortLog, { epochs: older, begin
 }
 
 /**
- * A broker never says where epoch 0 starts. Below epoch 1, it answers the same whether or not its history has epoch 0.
+ * OffsetsForLeaderEpoch gives only the end of an epoch, so nothing says where epoch 0 starts. Below epoch 1, the answer
+ * is the same whether or not the history has epoch 0.
  */
 function isStartHidden(older: { readonly epoch: number }, first: EpochStart): boolean {
   return older.epoch === 0 && first.epoch <= 1

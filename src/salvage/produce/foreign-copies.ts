@@ -25,7 +25,8 @@ interface Saved {
 /**
  * Works out which saved records were already replayed by a run whose journal is not at hand, as on another machine. A
  * replayed record is called a copy, and the leader epoch and offset of its original are its origin. The producer id of
- * a replayed batch (its label) encodes the range of those offsets, as `position`s on a ring (batch-label.ts).
+ * a replayed batch (its label) encodes the range of those offsets. An id has too few bits for a partition, an
+ * epoch and an offset, so it holds a `position`: a number that is derived from the three, and wraps around (batch-label.ts).
  *
  * A saved record counts as copied if a batch's label covers its offset, and the batch holds an equal record that is not
  * yet matched to another. Example: a label covers offsets 10-14, and the batch has four records, because 12 was a
@@ -63,7 +64,9 @@ export class ForeignCopies {
         if (holdersOf(held, record.offset).length === 0) continue
         const origin = originOf(record.offset)
         const positions = [positionOf(saved.partition, origin)]
-        // Of a copy that an election has truncated, another machine may know only the original, or only the copy.
+        // The saved record may itself be a copy, which a second election has truncated. Another machine has then labelled
+        // its replay in one of three ways: with the original's offset if it knew that, with the copy's own offset, or
+        // with what the copy's label says. So all three positions are tried.
         if (label !== null) {
           const own = positionOf(saved.partition, { epoch: batch.leaderEpoch, offset: record.offset })
           positions.push(own, advance(label.start, record.offset - batch.baseOffset))
@@ -170,7 +173,8 @@ class ForeignBatch {
 
 /**
  * Adds the foreign copies that an election has truncated, and that the folders hold beside their originals. Otherwise
- * both would be replayed. A copy whose original no folder holds counts as an original.
+ * both would be replayed. Example: offsets 10-14 were saved, and a colleague has replayed them to 40-44. A second
+ * election truncates those, so they are saved too. A copy whose original no folder holds counts as an original.
  */
 export async function withSavedForeignCopies(
   known: Copies,
