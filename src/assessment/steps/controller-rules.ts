@@ -20,7 +20,7 @@ import {
 import { lastKnownHostname } from './inspect-rules.js'
 import { STALE_CAUGHT_UP_MS } from './quorum-rules.js'
 import { holdOf, restartingNodesToHold } from './restart-rules.js'
-import type { ProposedStep } from './step.js'
+import { brokerOfAction, type ProposedStep } from './step.js'
 import { stepKey } from './step-key.js'
 import { skippedStepBaseIds, type World } from './world.js'
 
@@ -68,6 +68,17 @@ export function restoreFailedControllers(world: World): ProposedStep[] {
  */
 export function stepsAfterQuorumWait(world: World): ProposedStep[] | null {
   return world.isForecast && world.settled.has('wait-fenced') ? restoreFailedControllers(world) : null
+}
+
+/**
+ * Replaces a wait for a voter to catch up by its addition to the voter set, if the quorum knows it by a former disk. Such
+ * a wait would never end. Example: node 3 runs on a new disk, and node 1 can restart only once node 3 votes again.
+ */
+export function addingReplacedVoter(world: World, step: ProposedStep): ProposedStep {
+  const { action } = step
+  if (action.kind !== 'wait' || action.until !== 'voterCaughtUp') return step
+  const joining = votersToAdd(world).find((one) => brokerOfAction(one.action) === action.broker)
+  return joining === undefined || world.settled.has(stepKey(joining.action)) ? step : joining
 }
 
 /** Asks about a controller whose inspection has failed. Its host may be lost for good, and each start would then fail. */

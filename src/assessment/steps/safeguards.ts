@@ -3,7 +3,7 @@ import type { AdvisedNodes } from '../../incident/state/event.js'
 import type { Reading } from '../../incident/state/reading.js'
 import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { findActiveAlarm, startBlockersOf } from './check-start.js'
-import { stepsAfterQuorumWait } from './controller-rules.js'
+import { addingReplacedVoter, stepsAfterQuorumWait } from './controller-rules.js'
 import {
   adaptedToKeepQuorum,
   restoreQuorumStep,
@@ -67,7 +67,9 @@ export function nextStepsWithSafeguards(
     // The vote of a restarting node comes and goes, so its hold does not try to keep the quorum.
     if (proposals.some(({ action }) => holdsRestartingNode(action)))
       return proposals.map((hold) => withQuorumRisk(voters, hold))
-    const safe = proposals.map((proposed) => adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed)))
+    const safe = proposals.map((proposed) =>
+      addingReplacedVoter(of, adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed))),
+    )
     // Several starts are offered together only if none of them has to wait or changes a voter's roles.
     if (proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart)) return safe
     // The starts may run in any order, so a stopped voter comes before one whose restart would end the quorum.
