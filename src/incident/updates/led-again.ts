@@ -16,14 +16,25 @@ export interface LedAgain {
  */
 export function withLedAgain(progress: Progress, partitions: readonly LedAgain[], { snapshot }: Reading): Progress {
   if (partitions.length === 0) return progress
-  const isLedNow = new Set(partitions.map(({ watched }) => partitionName(watched)))
-  const earlier = (progress.ledAgain ?? [])
-    .map((entry) => ({ ...entry, partitions: entry.partitions.filter((name) => !isLedNow.has(name)) }))
-    .filter((entry) => entry.partitions.length > 0)
   const now = [...groupBy(partitions, ({ unwitnessedOn }) => unwitnessedOn)].map(([unwitnessedOn, some]) => ({
     at: snapshot.readAt,
     partitions: some.map(({ watched }) => partitionName(watched)),
     ...(unwitnessedOn !== undefined && { unwitnessedOn }),
   }))
-  return { ...progress, ledAgain: [...earlier, ...now] }
+  return { ...progress, ledAgain: lastOfEach([...(progress.ledAgain ?? []), ...now]) }
+}
+
+type Entries = NonNullable<Progress['ledAgain']>
+
+/** The entries of two machines. Each may have seen other partitions get their leaders. */
+export function mergeLedAgain(ours: Entries, theirs: Entries): Entries {
+  return lastOfEach([...theirs, ...ours].sort((a, b) => a.at.getTime() - b.at.getTime()))
+}
+
+/** Leaves each partition only in the last entry that names it. */
+function lastOfEach(entries: Entries): Entries {
+  const last = new Map(entries.flatMap((entry, index) => entry.partitions.map((name) => [name, index] as const)))
+  return entries
+    .map((entry, index) => ({ ...entry, partitions: entry.partitions.filter((name) => last.get(name) === index) }))
+    .filter(({ partitions }) => partitions.length > 0)
 }

@@ -24,6 +24,7 @@ import { withAddedOptions } from '../state/recovery-options.js'
 import { mergeServiceHistories } from '../state/service-history.js'
 import { mergeTruncations } from '../state/truncation.js'
 import { brokersUnknownIn, lossesLeftBy, lossListOf, RECORDED_CAUSES } from '../state/unknown-loss-list.js'
+import { mergeLedAgain } from './led-again.js'
 
 /** Whether the first incident had finished before the second began. */
 export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
@@ -82,6 +83,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
     ...(imported.recordsElections && (local.id === null || local.recordsElections) && { recordsElections: true }),
     ...(local.transactions &&
       imported.transactions && { transactions: mergeTransactionChecks(local.transactions, imported.transactions) }),
+    ...(local.ledAgain && imported.ledAgain && { ledAgain: mergeLedAgain(local.ledAgain, imported.ledAgain) }),
     ...(local.service && imported.service && { service: mergeServiceHistories(local.service, imported.service) }),
     ...(local.copies === undefined ? {} : { copies: local.copies }),
     ...((local.options ?? imported.options) && {
