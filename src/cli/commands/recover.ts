@@ -198,7 +198,10 @@ async function drive(
 /** Rewords an error in the middle of a run, where a refusal's "nothing was sent" is true only of the last step. */
 function errorDuringRun({ interruption }: CommandContext, { performed }: Driver<SessionRead>, error: unknown): unknown {
   if (interruption.exit !== null) {
-    return new CliError(interruption.exit, `${messageOf(interruption.signal.reason)}; run recover again to go on`)
+    return new CliError(
+      interruption.exit,
+      `${messageOf(interruption.signal.reason)}; run recover again to go on, on this machine or after incident export and import`,
+    )
   }
   if (performed.length === 0 || exitOfError(error) !== EXIT.refused) return error
   return new CliError(EXIT.refused, `the earlier steps stay done, but the next one was refused: ${messageOf(error)}`)
