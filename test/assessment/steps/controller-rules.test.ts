@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { restoreFailedControllers } from '../../../src/assessment/steps/controller-rules.js'
+import { addingReplacedVoter, restoreFailedControllers } from '../../../src/assessment/steps/controller-rules.js'
 import { worldAfter } from '../../../src/assessment/steps/forecast.js'
 import { holdRestartingNodes } from '../../../src/assessment/steps/restart-rules.js'
 import type { World } from '../../../src/assessment/steps/world.js'
@@ -54,14 +54,25 @@ test('a controller that is down gets a start, unless its hold was skipped or it 
 
 describe('a node that follows a dynamic quorum without a vote', () => {
   const listeners = [{ name: 'CONTROLLER', host: 'ctl-9', port: 9093 }]
-  function actionsOf(voters: readonly object[], progress: object = {}) {
+  function worldOf(voters: readonly object[], progress: object = {}) {
     const world = worldWith(NODES.controller, progress)
     const { snapshot } = world.reading
     const all = [...snapshot.quorum!.voters.slice(0, 2), ...voters] as never
     const quorum = { ...snapshot.quorum!, voters: all, joinable: new Map([[9, 'new']]) }
     const reading = { ...world.reading, snapshot: { ...snapshot, quorum } }
-    return restoreFailedControllers({ ...world, reading }).map(({ action }) => action)
+    return { ...world, reading }
   }
+  const actionsOf = (voters: readonly object[], progress?: object) =>
+    restoreFailedControllers(worldOf(voters, progress)).map(({ action }) => action)
+
+  test.each([
+    ['old', 'addVoter'],
+    ['new', 'wait'],
+  ])('is needed for a restart, and the quorum knows its %s directory: %s', (directoryId, kind) => {
+    const world = worldOf([{ id: 9, directoryId, listeners, caughtUp: false }])
+    const wait = { action: { kind: 'wait', until: 'voterCaughtUp', broker: 9 }, partitions: [] } as const
+    expect(addingReplacedVoter(world, wait).action).toMatchObject({ kind, broker: 9 })
+  })
 
   test('replaces its entry with the former directory', () => {
     const change = { id: 9, directoryId: 'new', listeners, replaces: 'old' }
