@@ -177,7 +177,9 @@ export function seenRangesOutside(
   const saved = salvagesOf(watched, missingFolders)
     .flatMap(({ ranges }) => ranges)
     .filter(({ epoch }) => epoch !== null)
-  const outside = withoutRanges(watched.held.concat(saved), watched.cut.concat(logs.flatMap(rangesOf)))
+  const { ofDroppedEpochs: dropped } = watched
+  const inLogs = logs.flatMap((log) => (dropped ? rangesOf(log).concat(asOnceReported(log, dropped)) : rangesOf(log)))
+  const outside = withoutRanges(watched.held.concat(saved), watched.cut.concat(inLogs))
   if (outside.length === 0) return NONE
   return mergeRanges(
     withoutRanges(
@@ -195,6 +197,19 @@ export function seenRangesLackedBy(
   others: readonly ReplicaLog[] = NONE,
 ): readonly LostRange[] {
   return unmatchedIn(leader, seenRangesOutside(others, watched, missingFolders))
+}
+
+/**
+ * A log's records of dropped epochs (`rangesOfDroppedEpochs`), with the epoch under which its broker has reported them.
+ * Example: the batch at offset 1 has epoch 4, and was seen as epoch 0. A disk that shows it with epoch 4 lacks nothing.
+ */
+function asOnceReported(log: ReplicaLog, dropped: readonly LostRange[]): LostRange[] {
+  const own = rangesOf(log)
+  const others = withoutRanges(own, dropped)
+  return commonRanges(own, dropped).flatMap((range) => {
+    const before = others.findLast(({ to }) => to < range.from)
+    return before === undefined ? [] : { ...range, epoch: before.epoch }
+  })
 }
 
 /** The offsets that await their replay. Kafka's internal topics are never replayed. */

@@ -46,7 +46,7 @@ test('brokers whose disks are newer than a restored controller serve all records
   expect(said).toMatch(/Followers refuse the records of (busy|orders)-0 .* stop broker 1, and run recover/)
   await kafka.broker(1).stop()
   await kafka.untilFenced(1)
-  await robot.succeed(...RECOVER)
+  expect(await robot.succeed(...RECOVER)).not.toMatch(/Lost: \d/)
   await untilInSync()
   expect(await auditor.committedValues('orders', 0)).toEqual(['before', 'after'])
   expect(await auditor.committedValues('busy', 0)).toEqual(['before', 'after', 'after'])
