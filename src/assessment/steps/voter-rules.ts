@@ -161,7 +161,11 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
 function disksOf(world: World, node: NodeOnHost): BrokerWithDisks | undefined {
   const { id, isBroker, process } = node
   const isUnlisted = !isBroker || isRivalController(node)
-  return isUnlisted && process === 'stopped' ? stoppedControllerOf(world, id) : world.hosts.get(id)
+  if (isUnlisted && process === 'stopped') return stoppedControllerOf(world, id)
+  // Without a quorum no broker is fenced, so a running one goes on listing a dead one. The host shows that it is down.
+  // That matters for a voter with a whole log, which is started as it is, and so has to be inspected first.
+  const host = world.hosts.get(id)
+  return host?.state === 'unreachable' && process === 'stopped' && hasWholeLog(node) ? { ...host, state: 'down' } : host
 }
 
 function remedyOf(world: World, node: NodeOnHost): ProposedStep | null {

@@ -28,3 +28,11 @@ test('a fault without a remedy that prevents the quorum gets a step to fix it by
   const fault = { ...DAMAGED, code: 'quorumState', isAutomatic: false }
   expect(stepsWith([fault])).toMatchObject([{ kind: 'fix', broker: 9, faults: [fault] }])
 })
+
+test.each(['down', 'unreachable'] as const)('a stopped voter whose broker is %s is read before it starts', (state) => {
+  const world = blackoutOf({}, 'held', 'held', 'held')
+  const hosts = new Map([...world.hosts].map(([id, host]) => [id, { ...host, state }]))
+  const reading = { ...world.reading, hostsVia: VIA }
+  const steps = quorumRecoverySteps({ ...world, hosts, reading }, reading.snapshot.nodes!)
+  expect(steps.map(({ action }) => action)).toMatchObject([1, 2, 3].map((broker) => ({ kind: 'inspect', broker })))
+})
