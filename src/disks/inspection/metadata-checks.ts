@@ -15,6 +15,7 @@ import {
   moveAsideChange,
   reactionOnlyInKraft,
   remedyAutomaticIfProven,
+  replaceFileChanges,
   type StartCheck,
   salvageCommandText,
 } from './check.js'
@@ -122,17 +123,18 @@ export const METADATA_CHECKS = {
     // Kafka 3.6 discards a quorum-state file that it cannot parse, so an exit is certain only from 3.7 on.
     reactions: { kraft: 'exits', earlyKraft: 'unknown', zookeeper: null },
     is: 'is damaged',
-    remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
+    remedy: (_, facts) =>
+      isNeededForElection(facts) ? 'Replace it with one that begins a new epoch.' : MOVE_OUT_OF_LOG_DIR_TEXT,
     risk: 'The controller forgets its vote. If another voter still campaigns in that epoch, it could vote twice.',
     byHand:
       'On a broker without the controller role, move it out. A controller keeps its vote there: first see that the other voters have a leader.',
-    find: inMetadata(({ quorumState, path: folder }, facts) => {
+    find: inMetadata(({ quorumState, seenEpoch, path: folder }, facts) => {
       if (quorumState === null || isJson(quorumState)) return []
       const path = join(folder, QUORUM_STATE_FILE)
-      // A voter that forgets its vote could vote twice in one epoch, unless it is the sole voter or the election is over.
-      const isProven = facts.role !== 'voter' || isBesideQuorum(facts)
-      const remedy = facts.role === null ? null : remedyAutomaticIfProven(isProven, [moveAsideChange(path)])
-      return faultIf(true, path, remedy, quorumState.includes('}') ? 'unknown' : undefined)
+      const remedy = isNeededForElection(facts)
+        ? remedyAutomaticIfProven(false, replaceFileChanges(path, leaderlessStateText(seenEpoch + 1), true, facts))
+        : { changes: [moveAsideChange(path)] }
+      return faultIf(true, path, facts.role === null ? null : remedy, quorumState.includes('}') ? 'unknown' : undefined)
     }),
   },
   metadataFile: {
@@ -187,6 +189,26 @@ function inMetadata(
  */
 function mayBeOnlyCopy({ role, hasAllPartitions }: BrokerFacts): boolean {
   return role === 'onlyVoter' || (role === null && !hasAllPartitions)
+}
+
+/**
+ * Whether this node is one of several voters that have yet to elect a leader. If it forgets its vote, it could vote twice
+ * in one epoch.
+ */
+function isNeededForElection(facts: BrokerFacts): boolean {
+  return facts.role === 'voter' && !isBesideQuorum(facts)
+}
+
+/**
+ * A quorum-state file without a leader or a vote, in format 0, which every release reads.
+ *
+ * Without the file, a voter starts in the last epoch of its log, and does not know that it may have led it. Example:
+ * node 1 led epoch 5, and the other voters still remember that. They answer that node 1 leads, and it exits with "Cannot
+ * transition to Follower". If it starts in epoch 6, they follow it there and hold an election.
+ */
+function leaderlessStateText(leaderEpoch: number): string {
+  const state = { clusterId: '', leaderId: -1, leaderEpoch, votedId: -1, appliedOffset: 0, currentVoters: [] }
+  return `${JSON.stringify({ ...state, data_version: 0 })}\n`
 }
 
 /** Whether the metadata log is damaged. Half a batch or zeros at its end do not count, as any crash can leave them. */

@@ -78,9 +78,13 @@ export async function lastBrokerRunTime(disks: Disks, dir: string): Promise<numb
   return (await disks.stat(join(dir, 'replication-offset-checkpoint')).catch(unusable))?.modifiedAt ?? null
 }
 
+export function voteFileOf(dir: string): string {
+  return join(dir, METADATA_FOLDER, QUORUM_STATE_FILE)
+}
+
 /** The modification time of quorum-state, which a node of either role writes as it starts. Null if the file is missing. */
 export async function lastVoteTime(disks: Disks, dir: string): Promise<number | null> {
-  return (await disks.stat(join(dir, METADATA_FOLDER, QUORUM_STATE_FILE)).catch(unusable))?.modifiedAt ?? null
+  return (await disks.stat(voteFileOf(dir)).catch(unusable))?.modifiedAt ?? null
 }
 
 /**

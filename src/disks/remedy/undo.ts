@@ -18,7 +18,15 @@ import {
   removeDrafts,
   type WorkOf,
 } from './disk-changes.js'
-import { asideFolder, asidePath, lastBrokerRunTime, lastVoteTime, type RemedyJournal, stagingOf } from './journal.js'
+import {
+  asideFolder,
+  asidePath,
+  lastBrokerRunTime,
+  lastVoteTime,
+  type RemedyJournal,
+  stagingOf,
+  voteFileOf,
+} from './journal.js'
 
 function isWritten(change: Change): boolean {
   return isNewFile(change) || change.kind === 'install'
@@ -36,7 +44,8 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
   for (const [dir, before] of Object.entries(dirs)) {
     if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
     const [run, vote] = [await lastBrokerRunTime(disks, dir), await lastVoteTime(disks, dir)]
-    const hasVoted = votes[dir] !== undefined && vote !== null && vote !== votes[dir]
+    const isVoteNew = votes[dir] !== undefined && vote !== null && vote !== votes[dir]
+    const hasVoted = isVoteNew && !(await isAsWritten(disks, changes, voteFileOf(dir)))
     if ((run === null || run === before) && !hasVoted) continue
     const kept = asideFolder(journal, dir)
     throw new RefusedError(
@@ -63,6 +72,12 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
   const inPlace = changes.filter((_, index) => made[index])
   await refuseMissingOriginals(disks, journal, new Set(inPlace))
   return inPlace.reverse()
+}
+
+/** Whether the remedy has written this file, and it still has that text. */
+async function isAsWritten(disks: Disks, changes: readonly Change[], path: string): Promise<boolean> {
+  const written = changes.find((change) => change.kind === 'write' && change.path === path)
+  return written?.kind === 'write' && hasText(disks, path, written.text)
 }
 
 /**

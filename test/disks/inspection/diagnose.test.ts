@@ -460,6 +460,20 @@ describe('the metadata log', () => {
     expect(faults).toEqual([`quorumState: exits: ${remedy}`, ...ofStaticQuorum])
   })
 
+  test.each([
+    ['begins a new epoch if the voters have no leader', new Map(), true],
+    ['keeps its epoch beside a quorum, whose leader a new one would depose', new Map([[1, null]]), false],
+  ])('of a voter with a damaged quorum state %s', async (_, quorumEpochs, isRaised) => {
+    const batches = metadataBatches('t', TOPIC_ID, 1, [1, 2, 3])
+    const a = { [at(0)]: joined(...batches), '__cluster_metadata-0/quorum-state': zeros() }
+    const config = { isController: true, voters: null }
+    const { findings } = await judged({ a, config, state: null, expected: { quorumEpochs } })
+    const written = findings.flatMap(({ changes }) => changes.flatMap(({ text }) => (text ? JSON.parse(text) : [])))
+    const state = { leaderEpoch: batches.at(-1).readInt32BE(12) + 1, leaderId: -1, votedId: -1 }
+    expect(findings.map(({ code }) => code)).toEqual(['quorumState'])
+    expect(written).toMatchObject(isRaised ? [state] : [])
+  })
+
   test('may not prevent a start before Kafka 3.7 if its quorum state is damaged', async () => {
     const { faults } = await judged({ line: 'earlyKraft', a: { '__cluster_metadata-0/quorum-state': zeros() } })
     expect(faults).toEqual(['quorumState: unknown: automatic'])

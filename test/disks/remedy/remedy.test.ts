@@ -2,6 +2,7 @@ import { utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { withHold } from '../../../src/disks/copy/held-dirs.js'
+import { replaceFileChanges } from '../../../src/disks/inspection/check.js'
 import { readRemedy } from '../../../src/disks/remedy/journal.js'
 import { applyRemedy, type Remedy } from '../../../src/disks/remedy/remedy.js'
 import { undoRemedy } from '../../../src/disks/remedy/undo.js'
@@ -49,5 +50,36 @@ describe.runIf(process.platform === 'linux').each([
     const before = tree(dir)
     await expect(undo()).rejects.toThrow('Node 1 has run since the remedy')
     expect(tree(dir)).toEqual(before)
+  })
+})
+
+describe.runIf(process.platform === 'linux')('undoing a remedy that has replaced quorum-state', () => {
+  const STATE = '__cluster_metadata-0/quorum-state'
+
+  async function remediedDisk() {
+    const dir = madeDisk({ [STATE]: 'damaged' })
+    utimesSync(join(dir, STATE), 1_000, 1_000)
+    const disks = hostsBehind(['env']).disks()
+    const onHost = hostPath(1, dir)
+    const folder = `${dir}-journal`
+    const user = { uid: process.getuid(), gid: process.getgid(), mode: 0o644 }
+    const changes = replaceFileChanges(join(onHost, STATE), '{"leaderEpoch":2}\n', true, { user })
+    const dirs = new Map([[onHost, `${onHost}.aside`]])
+    const remedy: Remedy = { clusterId: 'played', broker: 1, name: 'remedy', faults: [], dirs, changes }
+    await withHold(disks, { broker: 1, dirs: [onHost] }, (held) => applyRemedy(held, remedy, folder, () => {}))
+    expect(tree(dir)[STATE]).toBe('{"leaderEpoch":2}\n')
+    return { dir, undo: async () => undoRemedy(disks, await readRemedy(folder)) }
+  }
+
+  test('restores the original if the controller has stayed down', async () => {
+    const { dir, undo } = await remediedDisk()
+    expect(await undo()).toBeNull()
+    expect(tree(dir)[STATE]).toBe('damaged')
+  })
+
+  test('is refused if the controller has written the file since', async () => {
+    const { dir, undo } = await remediedDisk()
+    writeFileSync(join(dir, STATE), '{"leaderEpoch":2}')
+    await expect(undo()).rejects.toThrow('Node 1 has run since the remedy')
   })
 })
