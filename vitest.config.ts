@@ -19,7 +19,7 @@ const EXECUTABLES = { TEST_EXECUTABLES: '1' }
 const TRANSFORM_CACHE = { fsModuleCache: true, fsModuleCachePath: '.cache/transformed' }
 
 /** Goes with `importingBuild`. It turns the cache off, because a cached test would import the build of older sources. */
-const ON_BUILD = { experimental: {}, server: { deps: { external: [/\/test-builds\//] } } }
+const ON_BUILD = { fsModuleCache: false, server: { deps: { external: [/\/test-builds\//] } } }
 
 // A test that is not about supervisors does not wait for a protective stop to hold. Workers inherit this.
 process.env.KAFKA_RECOVERY_HOLD_MS ??= '0'
@@ -36,7 +36,7 @@ const unit = {
   maxWorkers: 2,
   // Fewer collections of short-lived objects.
   execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
-  experimental: TRANSFORM_CACHE,
+  ...TRANSFORM_CACHE,
   env: { FC_RUNS: process.env.FC_RUNS ?? '0.1', ...SCRATCH },
   setupFiles: ['test/seed.ts', 'test/restore-environment.ts'],
   include: ['test/**/*.test.ts', 'test/**/*.test.tsx'],
@@ -80,7 +80,7 @@ export default defineConfig({
           include: ['test/**/*.long.test.ts'],
           isolate: false,
           setupFiles: ['test/restore-environment.ts'],
-          experimental: TRANSFORM_CACHE,
+          ...TRANSFORM_CACHE,
           // Each waits for programs most of the time.
           maxWorkers: 3,
           testTimeout: 600_000,
@@ -179,7 +179,7 @@ export default defineConfig({
             'test/guest/by-hand.ts',
             'test/real-brokers/random/survey.ts',
           ],
-          experimental: TRANSFORM_CACHE,
+          ...TRANSFORM_CACHE,
           disableConsoleIntercept: true,
           testTimeout: 900_000,
           fileParallelism: false,

@@ -1,4 +1,4 @@
-// Runs test/ci/main.ts through Vite, because Node.js 20 cannot import TypeScript.
+// Runs test/ci/main.ts through Vite, because its imports name .js files, which Node.js does not resolve to TypeScript.
 
 import { runnerImport } from 'vite'
 

@@ -3,7 +3,7 @@ import * as module from 'node:module'
 import { fileURLToPath } from 'node:url'
 
 /** As `engines` in package.json has it. */
-const OLDEST_NODE = [20, 19]
+const OLDEST_NODE = 26
 
 /**
  * Starts one of the programs. What is missing for that is one line (with --json a document), not a stack trace: this file has to load in any Node.js
@@ -13,8 +13,8 @@ export async function start(program) {
   const main = new URL('../dist/bundle/main.js', import.meta.url)
   const missing = whatIsMissing(main)
   if (missing === null) {
-    // From Node.js 22 on compiled code is kept, in a folder for temporary files: less to do at the next start.
-    module.enableCompileCache?.()
+    // Compiled code is kept in a folder for temporary files: less to do at the next start.
+    module.enableCompileCache()
     const { main: run } = await import(main.href)
     await run(program, process.argv.slice(2))
     return
@@ -25,9 +25,8 @@ export async function start(program) {
 }
 
 function whatIsMissing(main) {
-  const [major, minor] = process.versions.node.split('.').map(Number)
-  if (major < OLDEST_NODE[0] || (major === OLDEST_NODE[0] && minor < OLDEST_NODE[1])) {
-    return `needs Node.js ${OLDEST_NODE.join('.')} or newer, this is ${process.versions.node}`
+  if (Number.parseInt(process.versions.node, 10) < OLDEST_NODE) {
+    return `needs Node.js ${OLDEST_NODE} or newer, this is ${process.versions.node}`
   }
   // npm ci --ignore-scripts builds nothing, NODE_ENV=production leaves out what the build needs.
   if (existsSync(main)) return null

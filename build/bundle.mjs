@@ -1,5 +1,5 @@
 // Second half of `npm run build`: one file for each part of the program that is loaded on its own, out of what tsc made of it and of its dependencies.
-// Node 20 keeps no compiled code, and finding, opening and compiling some 500 small files would delay every command.
+// Finding, opening and linking some 500 small files would delay every command.
 // A dynamic import stays one, so what a command does not need is still not loaded.
 //   node build/bundle.mjs [dist folder]
 import { readdir, rm, writeFile } from 'node:fs/promises'
@@ -7,10 +7,10 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'rolldown'
 import { billOfMaterials, licencesText, packagesIn } from './contents.mjs'
+import { EMBEDDED_NODE } from './embedded-node.mjs'
 import { embedHostScripts } from './host-scripts.mjs'
 import { INK_FIXES } from './ink-fixes.mjs'
 import { copyNativeModule } from './native.mjs'
-import { withSharedShapes } from './shared-shapes.mjs'
 import { versionOf } from './version.mjs'
 
 const dist = resolve(process.argv[2] ?? fileURLToPath(new URL('../dist', import.meta.url)))
@@ -19,8 +19,7 @@ const version = versionOf(fileURLToPath(new URL('..', import.meta.url)))
 
 // What a program asks of its environment when it starts, and a bundle knows beforehand, by the file that asks.
 const SETTLED = new Map([
-  // With DEV=true Ink would look for React's developer tools, and for a package.json beside itself.
-  ['/ink/build/utils.js', 'export const isDev = () => false'],
+  // Ink loads React's developer tools from here, which are not installed.
   ['/ink/build/devtools.js', 'export {}'],
   // From sources it is read from package.json, which a single file does not have beside it.
   ['/lib/files/package-version.js', `export const packageVersion = () => '${version}'`],
@@ -51,8 +50,9 @@ const { output } = await build({
   // jsonc-parser's `main` requires its parts in a way that no bundler can follow.
   resolve: { mainFields: ['module', 'main'] },
   transform: {
-    target: 'node20',
-    define: { 'process.env.NODE_ENV': '"production"' },
+    target: `node${EMBEDDED_NODE}`,
+    // With DEV=true Ink would look for React's developer tools, and for a package.json beside itself.
+    define: { 'process.env.NODE_ENV': '"production"', 'process.env.DEV': 'undefined' },
   },
   plugins: [
     {
@@ -68,13 +68,6 @@ const { output } = await build({
         if (short === undefined || code.search(short.what) === -1) return null
         unused.delete(short.file)
         return code.replace(short.what, short.instead)
-      },
-    },
-    {
-      name: 'shared-shapes',
-      // After everything else, because the bundler would remove a spread of null.
-      generateBundle(_options, files) {
-        for (const file of Object.values(files)) file.code = withSharedShapes(file.code)
       },
     },
   ],

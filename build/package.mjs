@@ -8,10 +8,9 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { inject } from 'postject'
+import { EMBEDDED_NODE } from './embedded-node.mjs'
 import { nativeName } from './native.mjs'
 
-/** The newest that needs no libatomic, which small hosts lack: 25 and newer do. */
-const NODE = '24.24.0'
 const PLATFORMS = { 'linux-x64': 'amd64', 'linux-arm64': 'arm64' }
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -30,7 +29,12 @@ try {
   const texts = await Promise.all(licences.map((path) => readFile(path, 'utf8')))
   await writeFile(join(target, 'LICENCES.txt'), texts.join('\n----\n\n'))
   const contents = JSON.parse(await readFile(join(dist, 'sbom.json'), 'utf8'))
-  contents.components.push({ type: 'platform', name: 'node', version: NODE, purl: `pkg:generic/node@${NODE}` })
+  contents.components.push({
+    type: 'platform',
+    name: 'node',
+    version: EMBEDDED_NODE,
+    purl: `pkg:generic/node@${EMBEDDED_NODE}`,
+  })
   await writeFile(join(target, `kafka-recovery-${version}.cdx.json`), JSON.stringify(contents, null, 2))
   for (const platform of wanted) {
     const file = join(target, `kafka-recovery-${version}-${platform}`)
@@ -52,7 +56,7 @@ async function nodeFor(platform) {
   const folder = join(work, platform)
   const node = join(folder, 'package/bin/node')
   if ((await readdir(work)).includes(platform)) return node
-  await unpack(`node-${platform}@${NODE}`, ['package/bin/node', 'package/LICENSE'], folder)
+  await unpack(`node-${platform}@${EMBEDDED_NODE}`, ['package/bin/node', 'package/LICENSE'], folder)
   await chmod(node, 0o755)
   return node
 }

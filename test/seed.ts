@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /**
  * Properties draw the same examples in every run of `npm test`, so that a red run is one that the change made. FC_SEED draws

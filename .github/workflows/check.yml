@@ -29,7 +29,7 @@ jobs:
           ${{ fromJSON(github.ref_type != 'tag' && (github.event_name == 'push' || github.event_name == 'pull_request') &&
           '["gate"]' ||
           '["gate", "tests-1", "tests-2", "tests-3", "tests-4", "tests-5", "tests-6", "tests-7", "tests-8",
-          "newest-node", "versions-kraft", "versions-zookeeper", "production-size", "bench", "audit"]') }}
+          "embedded-node", "versions-kraft", "versions-zookeeper", "production-size", "bench", "audit"]') }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -40,7 +40,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - uses: mamba-org/setup-micromamba@v2
       # .ci/run installs Debian packages, so it needs root. sudo would drop the Node.js and Java chosen above.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" CI=true bash .ci/run full ${{ matrix.part }}

@@ -14,7 +14,7 @@ import {
 import { isUnderMinIsr } from '../kafka/replication/in-sync.js'
 import { clusterContext } from '../kafka/replication/planning-context.js'
 import { acceptableAsLeader, predictedWinner } from '../kafka/replication/predicted-winner.js'
-import { addTo, groupBy } from '../lib/groups.js'
+import { addTo } from '../lib/groups.js'
 import { stopEndsQuorum, type VoterRunModes } from './steps/quorum-rules.js'
 
 /** One part of a cluster that can fail. A log directory `stopsBroker` if the broker exits with it. Null: unknown. */
@@ -130,7 +130,7 @@ function worstFirst(a: FailureCost, b: FailureCost): number {
 
 /** A voter whose rack is unknown may be in any of them. */
 function rackCosts(brokers: readonly Broker[], withoutRack: readonly number[], facts: Facts): FailureCost[] {
-  return [...groupBy(brokers, ({ rack }) => rack)].flatMap(([rack, members]) => {
+  return [...Map.groupBy(brokers, ({ rack }) => rack)].flatMap(([rack, members]) => {
     if (rack === null) return []
     const ids = members.map(({ id }) => id)
     const cost = costOfNodes({ kind: 'rack', rack, brokers: ids }, ids, facts)
@@ -148,7 +148,7 @@ function logDirCosts(broker: number, facts: Facts): FailureCost[] {
   const inSync = facts.inSyncOn.get(broker) ?? []
   const atRisk = affectedBy(costOf(ifOnlyReplicasFail, [broker], dirs.length > 1 ? inSync : [], facts))
   const dirOf = replicaDirs(atRisk.length > 0 ? dirs : [])
-  const atRiskIn = groupBy(atRisk, (state) => dirOf.get(state))
+  const atRiskIn = Map.groupBy(atRisk, (state) => dirOf.get(state))
   return dirs.map(({ path }): FailureCost => {
     const stopsBroker = dirs.length === 1 || (metadataDir === undefined ? null : metadataDir === path)
     const failure: Failure = { kind: 'logDir', broker, path, stopsBroker }

@@ -42,7 +42,7 @@ export function canSetRoles({ values, overridden }: NodeSettings): boolean {
  */
 export function asControllerOnly(text: string, { values }: NodeSettings, metadataDir: string): string {
   const lines = text.split(/(?<=\n|\r(?!\n))/)
-  for (let isLeft = true; isLeft; ) {
+  for (let isLeft = true; isLeft;) {
     // The parser lists only the last entry of a repeated key, so this repeats until none is left.
     const { entries } = readJavaProperties(lines.join(''), 'server.properties')
     const found = ROLE_KEYS.flatMap((key) => entries.get(key) ?? [])

@@ -72,6 +72,7 @@ export async function runCommand(
     reject: false,
     detached: true,
   })
+  const child = running.nodeChildProcess
   // Both pipes are always read to the end, because a full pipe would block the program.
   let over = false
   const streams = [running.stdout, running.stderr]
@@ -97,7 +98,7 @@ export async function runCommand(
   let onLeftRunning = () => {}
   const leaveRunning = () => {
     for (const stream of streams) discardRest(stream)
-    running.unref()
+    child.unref()
     onLeftRunning()
   }
   const stop = (why: 'timedOut' | 'stopped') => {
@@ -121,13 +122,13 @@ export async function runCommand(
       if (over || ended !== null) return
       if (options.outlivesTimeout !== true) return stop('timedOut')
       // The command has just exited, and its result follows.
-      if (running.exitCode !== null || running.signalCode !== null) return
+      if (child.exitCode !== null || child.signalCode !== null) return
       ended = 'timedOut'
       leaveRunning()
     }
     if (options.timeLimitMs !== undefined) later(options.timeLimitMs, onTimeout)
     options.timeout?.addEventListener('abort', onTimeout, { once: true })
-    running.once('exit', (code, signal) => {
+    child.once('exit', (code, signal) => {
       if (ended !== null) return
       const leave = () => {
         // The command was stopped or timed out during the wait for output, and `stop` now kills its whole process

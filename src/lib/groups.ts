@@ -3,13 +3,6 @@ export function* chunks<T>(items: readonly T[], size: number): Generator<readonl
   for (let from = 0; from < items.length; from += size) yield items.slice(from, from + size)
 }
 
-/** Groups items by key, in order of first appearance. It replaces Map.groupBy, which Node 20 lacks. */
-export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>()
-  for (const item of items) addTo(groups, keyOf(item), item)
-  return groups
-}
-
 /** Groups the items that are linked in either direction, directly or through others. */
 export function linkedGroups<T>(items: readonly T[], isLinked: (from: T, to: T) => boolean): T[][] {
   let groups: T[][] = []
@@ -53,7 +46,7 @@ export function unionBy<K, T>(
 /** Binary search: the number of leading items that satisfy `isBefore`. */
 export function countBefore<T>(sorted: readonly T[], isBefore: (item: T) => boolean): number {
   let low = 0
-  for (let high = sorted.length; low < high; ) {
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >> 1
     const item = sorted[middle]
     if (item !== undefined && isBefore(item)) low = middle + 1

@@ -19,7 +19,7 @@ export function readLimitedSync(path: string, limitBytes: number): Buffer {
   const file = openSync(path, 'r')
   try {
     const pieces: Buffer[] = []
-    for (let size = 0; size <= limitBytes; ) {
+    for (let size = 0; size <= limitBytes;) {
       const piece = Buffer.allocUnsafe(PIECE_BYTES)
       const bytesRead = readSync(file, piece)
       if (bytesRead === 0) return Buffer.concat(pieces)

@@ -1,7 +1,7 @@
-import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import type { TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
+import type { ReadonlyData } from '../lib/readonly-data.js'
 import { type SalvagedFile, timestamp } from './manifest.js'
 
 /** What taking a salvage reports while it runs; front ends only render it. */
@@ -40,7 +40,7 @@ const salvagedPartition = z.object({
   /** One line that says what is missing and why. Null if everything that the plan names was saved. */
   incomplete: z.string().nullable(),
 })
-export type SalvagedPartition = ReadonlyDeep<z.output<typeof salvagedPartition>>
+export type SalvagedPartition = ReadonlyData<z.output<typeof salvagedPartition>>
 
 /** Reads back what salvageToJson wrote; the totals are worked out again. */
 export const salvageFromJson = z.object({
@@ -55,7 +55,7 @@ export const salvageFromJson = z.object({
   partitions: z.array(salvagedPartition),
   durationMs: whole,
 })
-export type SalvageReport = ReadonlyDeep<z.output<typeof salvageFromJson>>
+export type SalvageReport = ReadonlyData<z.output<typeof salvageFromJson>>
 
 /** The offsets of one replica that `salvage take` wanted, and could not get from any replica. */
 export interface UnsavedReplica extends TopicPartition {

@@ -1,10 +1,9 @@
-import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { partitionName, sameTopic } from '../kafka/cluster/snapshot.js'
 import { isTopicName } from '../kafka/cluster/topic-name.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
-import { groupBy } from '../lib/groups.js'
 import { isoTime } from '../lib/iso-time.js'
+import type { ReadonlyData } from '../lib/readonly-data.js'
 
 const id = z.int().min(0).max(2_147_483_647)
 const offset = z.int().min(0)
@@ -59,9 +58,9 @@ export const manifestSchema = z.strictObject({
   missing: z.array(missingRecords),
 })
 
-export type SalvagedFile = ReadonlyDeep<z.output<typeof file>>
-export type MissingRecords = ReadonlyDeep<z.output<typeof missingRecords>>
-export type SalvageManifest = ReadonlyDeep<Omit<z.output<typeof manifestSchema>, 'takenAt'>> & {
+export type SalvagedFile = ReadonlyData<z.output<typeof file>>
+export type MissingRecords = ReadonlyData<z.output<typeof missingRecords>>
+export type SalvageManifest = ReadonlyData<Omit<z.output<typeof manifestSchema>, 'takenAt'>> & {
   readonly takenAt: Date
 }
 
@@ -70,7 +69,7 @@ export const NOT_READ_YET = 'interrupted, or still running: run the same salvage
 
 /** Removes from the `earlier` missing records the offsets that these files hold, from any replica or save. */
 export function notInFiles(earlier: readonly MissingRecords[], files: readonly SalvagedFile[]): MissingRecords[] {
-  const byPartition = groupBy(files, partitionName)
+  const byPartition = Map.groupBy(files, partitionName)
   return earlier.flatMap((missing) => {
     const saved = (byPartition.get(partitionName(missing)) ?? [])
       .filter((file) => sameTopic(file, missing.topicId))

@@ -3,7 +3,6 @@ import { whyNotDesignated } from '../assessment/plan/election-method.js'
 import type { SupervisorPermission } from '../hosts/supervisors/deployment.js'
 import type { ReplicaLogInfoState } from '../kafka/cluster/answers.js'
 import type { Capabilities } from '../kafka/cluster/cluster.js'
-import { groupBy } from '../lib/groups.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { count, counted, shareText } from '../lib/text/wording.js'
 import type { ClusterCheck, PermissionCheck } from '../recovery/read/check-cluster.js'
@@ -140,9 +139,12 @@ function hostsReport(checks: readonly HostCheck[], all: boolean): Document {
 
 /** Nodes with the same result share a line. */
 function resultFacts(checks: readonly HostCheck[], limit = checks.length): Fact[] {
-  return [...groupBy(checks, ({ name }) => name)].flatMap(([name, all]) =>
+  return [...Map.groupBy(checks, ({ name }) => name)].flatMap(([name, all]) =>
     [
-      ...groupBy(all, ({ works, detail }) => `${works ? 'ok' : works === null ? 'not tested' : 'FAILS'}: ${detail}`),
+      ...Map.groupBy(
+        all,
+        ({ works, detail }) => `${works ? 'ok' : works === null ? 'not tested' : 'FAILS'}: ${detail}`,
+      ),
     ].map(
       ([text, alike]): Fact => [
         `${name} ${listText(
@@ -164,7 +166,7 @@ function replicaLogTexts(capabilities: Capabilities): string[] {
   const { brokers, replicaLogInfoApiKey: key, method } = capabilities
   const offered = brokers.some(({ designatedElection }) => designatedElection)
   if (key === null && !offered) return []
-  const byState = groupBy(brokers, ({ replicaLogInfoState }) => replicaLogInfoState)
+  const byState = Map.groupBy(brokers, ({ replicaLogInfoState }) => replicaLogInfoState)
   const each = [...byState].map(([state, some]) => `${STATES[state]} (${idsOf(some)})`).join('; ')
   const use = key === null ? 'has no configured key (unstable.getReplicaLogInfoApiKey)' : `(key ${key}): ${each}`
   const isUnused = offered && method !== 'designated'

@@ -10,7 +10,6 @@ import { byTopicPartition, leaderText, partitionName } from '../kafka/cluster/sn
 import { distinctOffsets, holderText, unknownLossesOf } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { partialEpochsText } from '../kafka/replication/truncation.js'
-import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { capitalized, count, counted, utcText } from '../lib/text/wording.js'
 import { type RecordTimeRead, recordTimeKey } from '../recovery/read/last-record-time.js'
@@ -85,7 +84,7 @@ export function comparisonNotes(
       ? sentences(['No replica can be elected now: none is running, online and read.'], 'warning')
       : electionSentences(candidate, comparison)),
     ...warnings,
-    ...[...groupBy(starts, ({ broker }) => broker)].map(([broker, checks]) =>
+    ...[...Map.groupBy(starts, ({ broker }) => broker)].map(([broker, checks]) =>
       startSentence(broker, checks, keptStopped),
     ),
     ...sentences(

@@ -5,7 +5,6 @@ import { isRecent } from '../incident/outcome/lifecycle.js'
 import type { GroupMove } from '../incident/state/group-events.js'
 import { OFFSETS_TOPIC } from '../kafka/cluster/consumers.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
-import { groupBy } from '../lib/groups.js'
 import { capitalized, count, counted } from '../lib/text/wording.js'
 import { type Document, type Fact, section, sentences, table } from './document.js'
 
@@ -51,7 +50,7 @@ function groupText(
   willMove: boolean,
 ): string {
   // The ranges of several truncations of one partition overlap, so only the largest counts.
-  const byPartition = [...groupBy(same, partitionName).values()]
+  const byPartition = [...Map.groupBy(same, partitionName).values()]
   const total = (key: 'skips' | 'repeats'): number =>
     byPartition.reduce((sum, entries) => sum + Math.max(...entries.map((entry) => entry[key] ?? 0)), 0)
   const names = someNames(byPartition.flatMap((entries) => entries.slice(0, 1)))
@@ -92,7 +91,7 @@ function lostCommitsText({ lostCommits }: ConsumerReport): string {
 export function consumerFacts(report: ConsumerReport | undefined, isRewindPlanned = false): Fact[] {
   if (report === undefined) return []
   const { groups, lostCommits, notRead } = report
-  const kinds = [...groupBy(worstFirst(groups), ({ group, outcome }) => `${outcome} ${group}`).values()]
+  const kinds = [...Map.groupBy(worstFirst(groups), ({ group, outcome }) => `${outcome} ${group}`).values()]
   const others = kinds.slice(NAMED_GROUPS).flatMap((same) => same.map(({ group }) => group))
   const fact = (text: string, token: Fact[2] = 'warning'): Fact => ['Consumers', text, token]
   return [

@@ -12,7 +12,6 @@ import type { RecordedLoss, WithheldCause } from '../incident/state/record.js'
 import { RECORDED_CAUSES } from '../incident/state/unknown-loss-list.js'
 import { INTERNAL_TOPICS, partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
-import { groupBy } from '../lib/groups.js'
 import { brokerList, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
 import { consumerFacts } from './consumers.js'
 import type { Fact } from './document.js'
@@ -28,7 +27,7 @@ export const LOST_ENTIRELY = 'LOST ENTIRELY'
  * of brokers 1 and 2 is lost)".
  */
 export function totalLossText(losses: readonly TotalLoss[]): string | null {
-  const groups = [...groupBy(losses, ({ isOffline }) => isOffline)].map(([isOffline, some]) => {
+  const groups = [...Map.groupBy(losses, ({ isOffline }) => isOffline)].map(([isOffline, some]) => {
     const brokers = [...new Set(some.flatMap((loss) => loss.brokers))].sort((a, b) => a - b)
     const cause = brokers.length === 0 ? '' : `; the data of ${brokerList(brokers)} is lost`
     const saved = some.reduce((sum, loss) => sum + (loss.saved ?? 0), 0)
@@ -263,7 +262,7 @@ function unreplayedText({ partitions }: IncidentTotals): string | null {
   const internal = left.filter(({ topic }) => INTERNAL_TOPICS.has(topic))
   const effect = internal.some(({ topic }) => topic !== REMOTE_METADATA) ? ', so consumers may read records again' : ''
   const parts = [
-    ...[...groupBy(ordinary, whyUnreplayed)].map(
+    ...[...Map.groupBy(ordinary, whyUnreplayed)].map(
       ([why, some]) => `${counted(offsetsOf(some), 'saved offset')} of ${someNames(some)} (${why})`,
     ),
     ...(internal.length === 0 ? [] : [`${offsetsText(offsetsOf(internal))} of internal topics${effect}`]),
@@ -276,7 +275,7 @@ function unknownPartitionTexts(
   totals: IncidentTotals,
   causes: readonly RecordedLoss['cause'][] = RECORDED_CAUSES,
 ): string[] {
-  const byCause = groupBy(uncertainOf(totals), ({ unknownLosses }) =>
+  const byCause = Map.groupBy(uncertainOf(totals), ({ unknownLosses }) =>
     causes.find((cause) => unknownLosses.some((loss) => loss.cause === cause)),
   )
   return causes.flatMap((cause) => {

@@ -1,5 +1,4 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { groupBy } from '../lib/groups.js'
 import { count, counted } from '../lib/text/wording.js'
 
 /** Up to this many partitions are listed one by one. Longer lists are grouped, with a few examples. */
@@ -102,5 +101,5 @@ function textWithoutName({ text, topic, partition }: Remark): string {
 }
 
 function by<T>(list: readonly T[], key: (one: T) => string): [string, T[]][] {
-  return [...groupBy(list, key)].sort(([, a], [, b]) => b.length - a.length)
+  return [...Map.groupBy(list, key)].sort(([, a], [, b]) => b.length - a.length)
 }

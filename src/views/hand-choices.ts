@@ -2,7 +2,6 @@ import { type DryRun, type PartitionEffect, worstFirst } from '../assessment/dry
 import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
 import { mayReturnWithRecords } from '../assessment/steps/partition.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
-import { groupBy } from '../lib/groups.js'
 import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
 import { type Document, section, sentences } from './document.js'
 import { EXAMPLES } from './grouping.js'
@@ -13,7 +12,7 @@ import { EXAMPLES } from './grouping.js'
  */
 export function handChoices(dryRun: DryRun): { readonly summary: Document; readonly details: Document } {
   const chosen = chosenLeaders(dryRun)
-  const alike = [...groupBy(chosen, ({ leader, instead, isTotal }) => `${leader} ${instead} ${isTotal}`).values()]
+  const alike = [...Map.groupBy(chosen, ({ leader, instead, isTotal }) => `${leader} ${instead} ${isTotal}`).values()]
   const takenOut = takenOutTexts(dryRun)
   const texts = [...alike.map(chosenText), ...takenOut]
   if (texts.length === 0) return { summary: [], details: [] }
@@ -52,7 +51,7 @@ function chosenLeaders({ steps, assessment }: DryRun): ChosenLeader[] {
   })
   if (elections.length === 0) return []
   // A replica that is down truncates at its start, so the cost of a choice is spread over several steps.
-  const effectsOf = groupBy(
+  const effectsOf = Map.groupBy(
     steps.flatMap(({ effects }) => effects),
     partitionName,
   )

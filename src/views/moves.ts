@@ -5,7 +5,6 @@ import type { PlannedMove, Step } from '../assessment/steps/step.js'
 import type { ActionOf } from '../assessment/steps/words.js'
 import { groupByTopic, partitionName } from '../kafka/cluster/snapshot.js'
 import { ratesIn, throttlesBy } from '../kafka/cluster/throttles.js'
-import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted, durationText } from '../lib/text/wording.js'
 import { type Document, table } from './document.js'
@@ -62,7 +61,7 @@ function rateText(action: Moving, copies: Copies, { reading }: Assessment): stri
     return 'It sets no throttle, and a partition takes writes only once its copy has caught up.'
   const { bytesPerSecond } = action
   if (bytesPerSecond === 0) return 'It sets no throttle.'
-  const most = Math.max(...[...groupBy(copies, ({ broker }) => broker).values()].map(bytesOf))
+  const most = Math.max(...[...Map.groupBy(copies, ({ broker }) => broker).values()].map(bytesOf))
   const time = most < bytesPerSecond ? '' : `, so it takes at least ${durationText((1_000 * most) / bytesPerSecond)}`
   const [theirs] = ratesIn(throttlesBy('others', reading.throttles?.settings ?? []))
   const kept = theirs === undefined ? '' : " Where someone else has set a broker's rate, that one stays and applies."
@@ -106,7 +105,7 @@ export function moveTables({ action }: Step, { reading }: Assessment): Document 
         { title: 'TO COPY', align: 'right', cell: ([, own]) => sizeText(own) },
         { title: 'FREE', align: 'right', cut: 'end', cell: ([broker]) => freeOn(broker) },
       ],
-      [...groupBy(copiesOf(moves), ({ broker }) => broker)].sort(([a], [b]) => a - b),
+      [...Map.groupBy(copiesOf(moves), ({ broker }) => broker)].sort(([a], [b]) => a - b),
     ),
   ]
 }

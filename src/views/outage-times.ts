@@ -2,7 +2,6 @@ import { lastEndOf, type OutagePeriod } from '../incident/outcome/outage-periods
 import { type RecordWindow, widestWindow } from '../incident/outcome/record-windows.js'
 import { WHOLE_CLUSTER } from '../incident/state/service-history.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
-import { groupBy } from '../lib/groups.js'
 import { count, counted, utcText } from '../lib/text/wording.js'
 import { type Document, type Fact, section, sentences, table } from './document.js'
 import { EXAMPLES, listText } from './grouping.js'
@@ -26,7 +25,7 @@ type Times = Pick<IncidentSummary, 'startedAt' | 'outages' | 'recordWindows'>
 /** One fact for each kind of outage, and the records to send again. Each covers all of its topics. */
 export function closingTimeFacts({ startedAt, outages, recordWindows }: Times): Fact[] {
   const timeText = timeTextOn(startedAt)
-  const byState = groupBy(outages, ({ state }) => state)
+  const byState = Map.groupBy(outages, ({ state }) => state)
   const periods = (['offline', 'refusingWrites'] as const).flatMap((state): Fact[] => {
     const some = byState.get(state) ?? []
     const [first] = some
@@ -46,7 +45,7 @@ export function closingTimeFacts({ startedAt, outages, recordWindows }: Times): 
   })
   const lost = recordWindows.filter(({ fate }) => fate !== 'saved')
   // A window without a beginning must not widen the others, or their producers would send everything again.
-  const resend = [...groupBy(lost, ({ from }) => from === null).values()].map((some): Fact => {
+  const resend = [...Map.groupBy(lost, ({ from }) => from === null).values()].map((some): Fact => {
     const written = windowText(widestWindow(some), timeText)
     return [
       'To resend',
@@ -104,9 +103,9 @@ function groupedTable(
   [kind, when, names]: readonly [string, string, string],
   all: boolean,
 ): Document {
-  const groups = [...groupBy(rows, (row) => `${row.kind} ${row.when}`).values()]
+  const groups = [...Map.groupBy(rows, (row) => `${row.kind} ${row.when}`).values()]
   // Each kind gets its share of the rows, so that many outages of one kind do not hide another.
-  const byKind = [...groupBy(groups, ([first]) => first?.kind).values()]
+  const byKind = [...Map.groupBy(groups, ([first]) => first?.kind).values()]
   const listed = all ? groups : byKind.flatMap((some) => some.slice(0, Math.ceil(EXAMPLES / byKind.length)))
   const partitionsIn = (some: readonly Row[]): string =>
     some.some(({ partitions }) => partitions === null)

@@ -12,7 +12,6 @@ import { equalLogsText } from '../assessment/plan/rank-reason.js'
 import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { unknownLossesOf } from '../kafka/replication/loss.js'
-import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted, lossText, offsetsText } from '../lib/text/wording.js'
 import { cutsRecords, type ExpectedSalvage } from '../salvage/take/expected-salvage.js'
@@ -118,7 +117,7 @@ export function risksView({ wanted }: Pick<ElectionTerms, 'wanted'>): Document {
 
 /** Lists the elections that are refused whatever risks are accepted, with one sentence for each reason. */
 export function refusedView({ refused }: Pick<ElectionTerms, 'refused'>): Document {
-  const texts = [...groupBy(refused, ({ reason }) => reason)].map(([reason, some]) => {
+  const texts = [...Map.groupBy(refused, ({ reason }) => reason)].map(([reason, some]) => {
     const names = namesText(some.map(({ planned }) => planned))
     return `REFUSED (alarmedLeader): ${counted(some.length, 'partition')}: ${names}: ${reason}`
   })
@@ -238,7 +237,7 @@ const TOPIC_COLUMNS: readonly Column<readonly [string, Partitions]>[] = [
     title: 'NEW LEADERS',
     cut: 'end',
     cell: ([, some]) => {
-      const leaders = [...groupBy(some, ({ designatedLeader }) => designatedLeader)].sort(
+      const leaders = [...Map.groupBy(some, ({ designatedLeader }) => designatedLeader)].sort(
         ([, a], [, b]) => b.length - a.length,
       )
       return leaders.map(([broker, led]) => `${broker} (${count(led.length)})`).join(' ')

@@ -1,5 +1,4 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { count, counted, durationText } from '../lib/text/wording.js'
 import { notInFiles } from '../salvage/manifest.js'
@@ -135,7 +134,7 @@ export function producedText(plan: ProducePlan, report: ProduceReport): string[]
 }
 
 export function findingsText(findings: readonly Remark[], all: boolean): string[] {
-  return [...groupBy(findings, ({ code }) => code).values()].flatMap((same) => {
+  return [...Map.groupBy(findings, ({ code }) => code).values()].flatMap((same) => {
     const listed = all ? same : same.slice(0, LISTED)
     const rest = same.slice(listed.length)
     return [

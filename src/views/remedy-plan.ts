@@ -1,7 +1,6 @@
 import { basename } from 'node:path'
 import { isInsideLogDir } from '../disks/log-dir/aside-folder.js'
 import { faultCausesByUrgency, MAX_CAUSES_SHOWN } from '../incident/state/start-faults.js'
-import { groupBy } from '../lib/groups.js'
 import { counted } from '../lib/text/wording.js'
 import type { RemedyPlan } from '../recovery/drive/ports/operator.js'
 import { type Document, sentences } from './document.js'
@@ -13,7 +12,7 @@ export function remedySummary({ findings, changes, asides }: RemedyPlan, subject
     ? ' That new folder holds no metadata: its name only makes Kafka ignore it.'
     : ''
   const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.${why}`
-  const costs = [...groupBy(findings, ({ cost }) => cost)].flatMap(([cost, same]) =>
+  const costs = [...Map.groupBy(findings, ({ cost }) => cost)].flatMap(([cost, same]) =>
     cost === null ? [] : `${[...new Set(same.map(({ paths }) => basename(paths[0] ?? '')))].join(', ')}: ${cost}`,
   )
   return [

@@ -1,6 +1,5 @@
 import type { ReplicaFindings } from '../incident/outcome/replica-checks.js'
 import { groupByTopic, partitionName, someNames } from '../kafka/cluster/snapshot.js'
-import { groupBy } from '../lib/groups.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { Fact } from './document.js'
 
@@ -60,7 +59,7 @@ export function agreementFacts({ agreeing }: ReplicaFindings): Fact[] {
 }
 
 export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[] {
-  return [...groupBy(transactions, ({ kind }) => kind)].map(([kind, some]): Fact => {
+  return [...Map.groupBy(transactions, ({ kind }) => kind)].map(([kind, some]): Fact => {
     const where = listed(some, (one) => `${partitionName(one)} at offset ${one.offset}`)
     if (kind === 'open')
       return [

@@ -5,7 +5,6 @@ import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { unknownLossesOf } from '../kafka/replication/loss.js'
-import { groupBy } from '../lib/groups.js'
 import { count, counted } from '../lib/text/wording.js'
 import {
   barsView,
@@ -83,7 +82,7 @@ function severalView(
     state.leader === null && best?.loss.known === null ? { evidence, designatedLeader: best.broker } : [],
   )
   const warnings = rows.flatMap(({ replica }) => replicaWarnings(replica))
-  const reasons = [...groupBy(warnings, (text) => text)].map(
+  const reasons = [...Map.groupBy(warnings, (text) => text)].map(
     ([text, same]) => `${text} (${counted(same.length, 'replica')})`,
   )
   const details = (comparison: Comparison): Document => [
@@ -121,7 +120,7 @@ function topicsView(partitions: readonly PartitionEvidence[]): Document {
     counting('SOME READ', (one) => unread(one) > 0 && unread(one) < 1),
     counting('NONE READ', (one) => unread(one) === 1),
   ]
-  const topics = [...groupBy(partitions, ({ state }) => state.topic)].sort(([, a], [, b]) => b.length - a.length)
+  const topics = [...Map.groupBy(partitions, ({ state }) => state.topic)].sort(([, a], [, b]) => b.length - a.length)
   const shown = `These are ${EXAMPLES} of ${counted(partitions.length, 'partition')}; --all lists every one. By topic:`
   return [...sentences([shown]), ...table(columns, topics)]
 }

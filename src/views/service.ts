@@ -6,7 +6,6 @@ import { nodeStateOf } from '../incident/nodes/node-state.js'
 import { faultText } from '../kafka/cluster/service.js'
 import type { ClusterSnapshot } from '../kafka/cluster/snapshot.js'
 import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'
-import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { capitalized, count, counted } from '../lib/text/wording.js'
 import { failedControllerTexts } from './voters.js'
@@ -24,7 +23,7 @@ function first(texts: readonly string[]): string[] {
 export function serviceFaultTexts(assessment: Assessment): string[] {
   const { snapshot, service } = assessment.reading
   const reachability = reachabilityOf(snapshot)
-  const silent = [...groupBy(reachability.ledByUnreachable, ({ leader }) => leader)].map(
+  const silent = [...Map.groupBy(reachability.ledByUnreachable, ({ leader }) => leader)].map(
     ([broker, partitions]) =>
       `The leader of ${partitionsText(partitions)} does not answer. ${silentLeaderAdvice(assessment, broker)}`,
   )

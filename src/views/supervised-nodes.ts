@@ -4,7 +4,6 @@ import { wasHeldLast } from '../incident/nodes/restart-holds.js'
 import type { Reading } from '../incident/state/reading.js'
 import { restartsText, type SupervisedNode } from '../kafka/cluster/supervised-node.js'
 import { markOf, type NodeMark } from '../kafka/cluster/supervision.js'
-import { groupBy } from '../lib/groups.js'
 import { counted } from '../lib/text/wording.js'
 import type { ReleaseOffer } from '../recovery/drive/ports/operator.js'
 import { type Document, sentences } from './document.js'
@@ -45,7 +44,7 @@ function exitText(ids: readonly number[], failure: string): string {
 
 /** Why nodes have exited. Nodes with the same cause share their sentences. */
 export function exitSentences({ supervised }: Reading): string[] {
-  return [...groupBy([...(supervised ?? [])], ([, { failure }]) => failure ?? '')].flatMap(([failure, nodes]) =>
+  return [...Map.groupBy([...(supervised ?? [])], ([, { failure }]) => failure ?? '')].flatMap(([failure, nodes]) =>
     failure === ''
       ? []
       : exitText(
@@ -89,7 +88,7 @@ export function allSupervisedSentences({ supervised }: Reading): string[] {
 
 /** The labels of all nodes in one phrase, such as "2, 3: held". Empty if no node has one. */
 export function supervisedSummary({ supervised }: Reading): string {
-  return [...groupBy([...(supervised ?? [])], ([, node]) => supervisedLabel(node))]
+  return [...Map.groupBy([...(supervised ?? [])], ([, node]) => supervisedLabel(node))]
     .flatMap(([label, nodes]) => (label === '' ? [] : `${nodes.map(([id]) => id).join(', ')}: ${label}`))
     .join('; ')
 }

@@ -37,6 +37,11 @@ describe('the layout of test/', () => {
     expect(mocking.sort()).toEqual(MOCKING_FILES)
   })
 
+  it('waits for every property, whose failure would otherwise come after the test has passed', () => {
+    const unawaited = /(?<!await |return |=>\s+)fc\.assert\(/
+    expect(modules.filter((path) => unawaited.test(readFileSync(join('test', path), 'utf8')))).toEqual([])
+  })
+
   it('lists every file that samples its cases, so that test:slow runs all of them', () => {
     const sampled = testFiles.filter((path) => /\bsampleOf\(/.test(readFileSync(path, 'utf8')))
     expect(sampled.sort()).toEqual(SAMPLED_FILES)

@@ -1,5 +1,5 @@
 import { connect } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { failureCostsToJson } from '../../src/cli/json/check-json.js'
 import type { Scenario } from '../../src/simulator/scenario/scenario-schema.js'
@@ -137,7 +137,7 @@ function namesIn(topics: Predicted['offline']): string[] {
 test('check predicts what each broker, rack, log directory and controller costs when it fails', async () => {
   const seen = new Set<string>()
   let drawn = 0
-  const property = fc.asyncProperty(clusters, async (cluster) => {
+  const property = fc.property(clusters, async (cluster) => {
     // The state folder remembers the voters of each cluster id.
     drawn += 1
     const scenario = { ...cluster, clusterId: `SIMULATED-${drawn}` }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../src/lib/groups.js'
 import { SAMPLED_FILES } from '../runs.js'
 import { type Seconds, secondsOf } from './seconds.js'
 import { keyOf, reusesCluster, type TestFile } from './test-files.js'
@@ -46,7 +45,7 @@ export function durationOf(files: readonly TestFile[], seconds: Seconds): number
 /** Gives the longest remaining group of files to the shortest part, until none is left. Names break ties. */
 function balance(files: readonly TestFile[], seconds: Seconds): TestFile[][] {
   const byName = files.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
-  const groups = groupBy(byName, groupOf)
+  const groups = Map.groupBy(byName, groupOf)
   const longestFirst = (a: TestFile[], b: TestFile[]): number => durationOf(b, seconds) - durationOf(a, seconds)
   const parts = Array.from({ length: BALANCED_PARTS }, (): TestFile[] => [])
   for (const group of [...groups.values()].sort(longestFirst))

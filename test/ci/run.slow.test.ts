@@ -1,9 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { groupBy } from '../../src/lib/groups.js'
 import { ownFolder } from '../cli/harness.js'
 import { affectedBy, pathsChangedSince } from './changed.js'
 import { CROSSING_TESTS, foldersOf } from './folders.js'
@@ -27,7 +26,7 @@ beforeAll(async () => {
 describe('the gate and the parts', () => {
   it('run each test file once, and again only with more random cases', () => {
     const planned = [...parts.values()].flat()
-    const repeats = groupBy(planned, ({ project }) => project === 'long-properties')
+    const repeats = Map.groupBy(planned, ({ project }) => project === 'long-properties')
     expect(
       repeats
         .get(false)
@@ -53,7 +52,7 @@ describe('the gate and the parts', () => {
     expect((await run('list')).stdout).toEqual(parts.get('gate')!.map(keyOf))
   })
 
-  it('are balanced for any times, whatever the order of the files', () => {
+  it('are balanced for any times, whatever the order of the files', async () => {
     const longest = 600
     const single = files.filter((file) => !isInGate(file) && /^(long|kafka)/.test(file.project) && !reusesCluster(file))
     const times = fc.record(Object.fromEntries(single.map((file) => [keyOf(file), fc.nat(longest)])))
@@ -65,7 +64,7 @@ describe('the gate and the parts', () => {
       expect(Math.max(...durations) - Math.min(...durations)).toBeLessThanOrEqual(longest)
       expect(partsOf(single.toReversed(), seconds)).toEqual(divided)
     })
-    fc.assert(property, { numRuns: 10, endOnFailure: true })
+    await fc.assert(property, { numRuns: 10, endOnFailure: true })
   })
 
   it('keep the files together that share a cluster or the packages', () => {

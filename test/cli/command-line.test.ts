@@ -1,5 +1,5 @@
 import { execa } from 'execa'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { commandLines } from '../../src/lib/text/command-text.js'
 import { connectionWords, startedAs } from '../../src/views/command-line.js'
@@ -41,12 +41,12 @@ describe('a command that can be copied', () => {
   })
 
   test('means the same to a shell, however wide the terminal is', async () => {
-    const cases = fc.sample(
+    const cases = await fc.sample(
       fc.tuple(
         fc.array(fc.stringMatching(/^[ -~]{0,25}$/), { minLength: 1, maxLength: 8 }),
         fc.option(fc.integer({ min: 20, max: 100 }), { nil: null }),
       ),
-      40,
+      { numRuns: 40 },
     )
     const script = cases.map(([words, width]) => commandLines(['show', ...words], width).join('\n')).join('\n')
     const { stdout } = await execa('bash', ['-c', `show() { printf '[%s]' "$@"; echo; }\n${script}`])

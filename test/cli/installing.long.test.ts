@@ -60,11 +60,11 @@ describe('a package that was never built (npm ci --ignore-scripts, NODE_ENV=prod
 
   test('a Node.js that is too old is named; the limit is that of the package', async () => {
     const { engines } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'))
-    const code = `Object.defineProperty(process.versions, 'node', { value: '20.18.3' }); await import(${JSON.stringify(join(inject('packageRoot'), 'bin/kafka-recovery.js'))})`
+    const code = `Object.defineProperty(process.versions, 'node', { value: '25.9.0' }); await import(${JSON.stringify(join(inject('packageRoot'), 'bin/kafka-recovery.js'))})`
     const { exitCode, stderr } = await execa(process.execPath, ['--input-type=module', '-e', code], { reject: false })
     expect([exitCode, stderr]).toEqual([
       1,
-      `kafka-recovery: needs Node.js ${engines.node.replace('>=', '')} or newer, this is 20.18.3`,
+      `kafka-recovery: needs Node.js ${engines.node.replace('>=', '')} or newer, this is 25.9.0`,
     ])
   })
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { wrapLine } from '../../src/views/lines.js'
 
@@ -7,9 +7,9 @@ test('breaks at words, and indents what follows by two more', () => {
   expect(wrapLine('short', 12)).toEqual(['short'])
 })
 
-test('no word is lost, none is cut, and only a word that is too long by itself is wider than the terminal', () => {
+test('no word is lost, none is cut, and only a word that is too long by itself is wider than the terminal', async () => {
   const words = fc.array(fc.stringMatching(/^[!-~]{1,30}$/), { minLength: 1, maxLength: 20 })
-  fc.assert(
+  await fc.assert(
     fc.property(words, fc.nat(6), fc.integer({ min: 20, max: 120 }), (list, indent, width) => {
       const lines = wrapLine(' '.repeat(indent) + list.join(' '), width)
       expect(lines.join(' ').trim().split(/ +/)).toEqual(list)
@@ -18,9 +18,9 @@ test('no word is lost, none is cut, and only a word that is too long by itself i
   )
 })
 
-test('a command that is broken still is one command for a shell', () => {
+test('a command that is broken still is one command for a shell', async () => {
   const words = fc.array(fc.stringMatching(/^[a-z0-9./:=-]{1,30}$/), { minLength: 2, maxLength: 20 })
-  fc.assert(
+  await fc.assert(
     fc.property(words, fc.integer({ min: 40, max: 120 }), (list, width) => {
       const lines = wrapLine(`  ${list.join(' ')}`, width, ' \\')
       for (const line of lines) expect(line.length).toBeLessThanOrEqual(width)

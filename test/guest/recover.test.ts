@@ -84,7 +84,7 @@ describe.each(DEPLOYMENTS.map((one) => [one.name, one] as const))('%s', (_, depl
         const first = operator.run(...RECOVER)
         // At this point the run has changed the deployment most.
         const probe = async () =>
-          first.exitCode !== null || (await hasControllerOnly()) ? { done: null } : { seen: 'none' }
+          first.nodeChildProcess.exitCode !== null || (await hasControllerOnly()) ? { done: null } : { seen: 'none' }
         await until('a node to run as a controller only', probe, PATIENTLY)
         first.kill('SIGKILL')
         const { signal, all } = await first

@@ -2,7 +2,7 @@ import { chmodSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync,
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { asControllerOnly, canSetRoles, setRoles } from '../../src/hosts/controller-only.js'
 import { Hosts } from '../../src/hosts/hosts.js'
@@ -27,7 +27,7 @@ const OTHERS = [
   '',
 ]
 
-test('a controller-only file has no broker setting, and is restored byte for byte', () => {
+test('a controller-only file has no broker setting, and is restored byte for byte', async () => {
   const files = fc
     .tuple(fc.subarray(OTHERS), fc.constantFrom('\n', '\r\n'), fc.constantFrom('', '\n', '\nlast=continued\\'))
     .chain(([others, newline, end]) => {
@@ -35,7 +35,7 @@ test('a controller-only file has no broker setting, and is restored byte for byt
       const shuffled = fc.shuffledSubarray(all, { minLength: all.length })
       return shuffled.map((lines) => `${lines.join('\n')}${end}`.replaceAll('\n', newline))
     })
-  fc.assert(
+  await fc.assert(
     fc.property(files, (text) => {
       const values = valuesOf(text)
       const changed = asControllerOnly(

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Assessment } from '../../src/assessment/assessment.js'
 import { withSession } from '../../src/cli/tasks/session.js'
@@ -41,7 +41,7 @@ test('readings of a growing leader show no loss in any order, but a shorter log 
       .progress.partitions.some(({ logs }) => logs.some(({ hasShrunk }) => hasShrunk))
   const partitions = first.snapshot.partitions.map((state) => ({ ...state, leaderEpoch: state.leaderEpoch + 2 }))
   const afterRestart = { ...first, snapshot: { ...first.snapshot, partitions } }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray([0, 1, 2, 3], { minLength: 2 }), (order) => {
       const readings = order.map((index) => read[index]!.reading)
       expect([hasShrunkAfter(readings), hasShrunkAfter([...readings, afterRestart])]).toEqual([false, true])

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { withSession } from '../../src/cli/tasks/session.js'
 import { watchCluster } from '../../src/kafka/cluster/watcher.js'
@@ -76,7 +76,7 @@ async function resultOf(story: readonly Act[], tail: number, looks: readonly (re
 
 test.each(Object.entries(STORIES))('looks change no exit code and no figure of %s', (_, story) => {
   const looks = fc.array(fc.shuffledSubarray(LOOKS, { maxLength: 2 }), { minLength: 6, maxLength: 6 })
-  const property = fc.asyncProperty(fc.integer({ min: 1, max: 40 }), looks, async (tail, some) => {
+  const property = fc.property(fc.integer({ min: 1, max: 40 }), looks, async (tail, some) => {
     const alone = await resultOf(story, tail, [])
     expect(alone.cut).toBeGreaterThan(0)
     expect(await resultOf(story, tail, some)).toEqual(alone)

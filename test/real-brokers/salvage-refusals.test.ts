@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ownFolder, recovery } from '../cli/harness.js'
 import { batch, madeSalvage, record } from '../salvage/made-salvage.js'
@@ -47,12 +47,12 @@ test('LZ4 blocks are accepted however they end, no faster than --replay-rate', a
   const pattern = fc.uint8Array({ minLength: 1, maxLength: 9, max: 2 })
   const length = fc.oneof(fc.nat(300), fc.integer({ min: 65_500, max: 65_560 }))
   // A change of the codec ends a batch, so each value ends a block.
-  const batches = fc
-    .sample(fc.tuple(pattern, length), { seed: 1, numRuns: 100 })
-    .flatMap(([fill, size], index) => [
+  const batches = (await fc.sample(fc.tuple(pattern, length), { seed: 1, numRuns: 100 })).flatMap(
+    ([fill, size], index) => [
       batch([], { compression: 'lz4', records: [record(2 * index, { value: Buffer.alloc(size, fill) })] }),
       batch([2 * index + 1]),
-    ])
+    ],
+  )
   const startedMs = performance.now()
   const ran = await replay('open', batches, '--replay-rate', '8KiB')
   expect(ran, ran.stderr).toMatchObject({ exit: 0, stdout: expect.stringContaining('200 records replayed') })

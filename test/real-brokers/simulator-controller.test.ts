@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type ChangeRequest, changePartition } from '../../src/simulator/controller/partition-change.js'
 import type { Registration } from '../../src/simulator/model/registration.js'
@@ -124,7 +124,7 @@ function ours({ registration, request, acceptable }: Case): string {
 
 test(`${COUNT} partitions in every state: the same leader, epoch, ISR, ELR, last known ELR and assignment as 4.4.0`, async () => {
   const { classpath } = await kafkaJars('4.4.0')
-  const sample = fc.sample(cases, { numRuns: COUNT, seed: 1275 }).map((one) => ({
+  const sample = (await fc.sample(cases, { numRuns: COUNT, seed: 1275 })).map((one) => ({
     ...one,
     acceptable: one.acceptable.filter((broker) => broker !== one.request.uncleanShutdown),
   }))

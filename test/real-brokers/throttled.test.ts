@@ -156,7 +156,7 @@ it('records over a byte quota: an answer without any and the pause to keep, then
   let pauses = 0
   try {
     // Read again and again: brokers hear of a new quota a moment later.
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const wanted = [{ topic: 'orders', partition: 0, offset }]
       const [answer] = await cluster.records.fetch(1, wanted, { maxBytes: 2_000_000, timeoutMs: 60_000 })
       if (answer?.kind === 'throttled') {

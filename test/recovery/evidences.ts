@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { NotReadCause, PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
 import type { BrokerState } from '../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../src/kafka/replication/planning-context.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type SimulatedLog, type Step, simulate } from './record-by-record.js'
 
 export const REPLICAS = 3

@@ -216,7 +216,7 @@ function clusterOf(random: Random, seed: number, mode: Incident['mode']): Scenar
   }))
   const names = ['orders', ...random.shuffled(['clicks', 'ledger', UNWRITTEN, '__consumer_offsets'])]
   const topics: Scenario['topics'] = []
-  for (let left = random.between(2, 6); left > 0; ) {
+  for (let left = random.between(2, 6); left > 0;) {
     const count = topics.length === names.length - 1 ? left : random.between(1, Math.min(left, 3))
     left -= count
     const replicas = random.pick([1, 2, 2, 2, 3, 3, 3, 3])!

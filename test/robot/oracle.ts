@@ -1,5 +1,5 @@
 import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
-import { addTo, groupBy } from '../../src/lib/groups.js'
+import { addTo } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import type { NamedOffsets } from '../views/printed-summary.js'
 import { type Account, accountOf, differencesFromRows, differencesOfRecover } from './account.js'
@@ -125,7 +125,7 @@ export class Oracle {
    * @param isRecorded false: the run was killed before it noted its salvage in the incident record
    */
   noteSaved(records: Iterable<RecordId>, isRecorded = true): void {
-    for (const [record, { length: copies }] of groupBy([...records], (id) => id)) {
+    for (const [record, { length: copies }] of Map.groupBy([...records], (id) => id)) {
       if (copies > (this.#saved.get(record)?.copies ?? 0))
         this.#saved.set(record, { copies, operator: this.#operator, isRecorded })
     }
@@ -215,7 +215,7 @@ export class Oracle {
         cause.isFailure ? { record, kind: cause.text } : [],
       ),
     ]
-    return [...groupBy(forbidden, ({ kind }) => kind)].map(([kind, losses]) => ({
+    return [...Map.groupBy(forbidden, ({ kind }) => kind)].map(([kind, losses]) => ({
       kind,
       detail: losses.map(({ record }) => record).join(' '),
     }))

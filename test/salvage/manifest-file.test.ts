@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, onTestFinished } from 'vitest'
 import type { SalvageManifest } from '../../src/salvage/manifest.js'
 import { manifestOf, manifestText, readManifest, salvagedPath, writeManifest } from '../../src/salvage/manifest-file.js'
@@ -64,9 +64,9 @@ it('may be formatted by another program', () => {
   expect(read(JSON.stringify(JSON.parse(manifestText(EXAMPLE)), null, 8))).toEqual(EXAMPLE)
 })
 
-it('is refused in one line after any change of a character', () => {
+it('is refused in one line after any change of a character', async () => {
   const text = manifestText(EXAMPLE)
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(text.length - 1),
       fc.constantFrom('0', '7', 'a', '"', ',', '}', '/', '.', ''),

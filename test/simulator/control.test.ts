@@ -1,5 +1,5 @@
 import { connect } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, test } from 'vitest'
 import { CONTROL_ACTIONS } from '../../src/simulator/control/control-actions.js'
 import { sendControl } from '../../src/simulator/control/control-client.js'
@@ -67,10 +67,10 @@ describe('words', () => {
     }
   })
 
-  test('whatever the words, they make an event or a mistake of one line', () => {
+  test('whatever the words, they make an event or a mistake of one line', async () => {
     const word = fc.oneof(fc.string(), fc.constantFrom('1', '/data/a', 'toString', '{"brokerUp":[]}', '{"no":1}', '[]'))
     const name = fc.oneof(word, fc.constantFrom(...CONTROL_ACTIONS.map((one) => one.name)))
-    fc.assert(
+    await fc.assert(
       fc.property(name, fc.array(word, { maxLength: 4 }), (first, rest) => {
         try {
           expect(Object.keys(eventOfWords([first, ...rest])).length).toBeLessThanOrEqual(1)

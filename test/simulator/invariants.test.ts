@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { batchesIn } from '../../src/kafka/records/read-batches.js'
 import { recordsOf } from '../../src/kafka/records/read-records.js'
@@ -53,76 +53,71 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 
 test('one leader at most, always in sync and in the assignment; roles within it; epochs ascend; no log ends before its start; a record stays as it is', async () => {
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(step, { maxLength: 30 }),
-      fc.constantFrom(1, 2),
-      fc.boolean(),
-      async (steps, minIsr, elr) => {
-        const scenario = scenarioOf({
-          elr,
-          brokers: BROKERS.map((id) => ({ id, logDirs: ['/data/a', '/data/b'] })),
-          topics: [
-            {
-              name: 't',
-              config: { 'min.insync.replicas': String(minIsr) },
-              partitions: [{ partition: 0, assignment: [1, 2, 3], leader: 1, leaderEpoch: 0, isr: [1, 2, 3] }],
-            },
-          ],
-        })
-        const cluster = buildCluster(scenario, { ...epochTimers, after: () => () => {} })
-        const controller = new Controller(cluster, null)
-        const events = new Events(controller, { open: async () => {}, close: async () => {} })
-        let epoch = 0
-        let reassigned = false
-        const records = new Map<string, string>()
-        for (const [index, one] of steps.entries()) {
-          if ('event' in one) await events.apply(one.event)
-          else if ('balance' in one) controller.balanceLeaders()
-          else if ('elect' in one) {
-            const elections = new Elections(controller)
-            elections.elect(one.elect, { topic: 't', partition: 0, designatedLeader: null })
-            elections.commit()
-          } else {
-            reassigned = true
-            const batch = new ChangeBatch(controller)
-            reassign(controller, batch, 't', 0, one.reassign, true)
-            batch.commit()
-          }
-          const {
-            leader,
-            leaderEpoch,
-            replicas,
-            isr,
-            elr: eligible,
-            adding,
-            removing,
-            logs,
-          } = inspect(cluster).partition('t', 0)!
-          expect(leaderEpoch).toBeGreaterThanOrEqual(epoch)
-          epoch = leaderEpoch
-          expect(new Set(replicas).size).toBe(replicas.length)
-          if (leader >= 0) {
-            expect(isr).toContain(leader)
-            expect(replicas).toContain(leader)
-            expect(cluster.brokers.get(leader)!.isUp).toBe(true)
-          }
-          for (const member of [...isr, ...adding, ...removing]) expect(replicas).toContain(member)
-          // 4.4.0 leaves a dropped member in the ELR until the next touch; it is never elected, since it is in no list.
-          if (!reassigned) for (const member of eligible) expect(replicas).toContain(member)
-          expect(isr.filter((member) => eligible.includes(member))).toEqual([])
-          if (!elr) expect(eligible).toEqual([])
-          for (const log of logs.values()) soundLog(log)
-          // Anyone who is in sync holds all that the leader has below its high watermark.
-          const leaderLog = logs.get(leader)
-          for (const member of leader < 0 ? [] : isr) {
-            expect(logs.get(member)!.logEndOffset).toBeGreaterThanOrEqual(leaderLog!.highWatermark)
-          }
-          if (index % 10 === 9 || index === steps.length - 1) {
-            for (const log of logs.values()) sameRecords(cluster.partition('t', 0)!, log, records)
-          }
+    fc.property(fc.array(step, { maxLength: 30 }), fc.constantFrom(1, 2), fc.boolean(), async (steps, minIsr, elr) => {
+      const scenario = scenarioOf({
+        elr,
+        brokers: BROKERS.map((id) => ({ id, logDirs: ['/data/a', '/data/b'] })),
+        topics: [
+          {
+            name: 't',
+            config: { 'min.insync.replicas': String(minIsr) },
+            partitions: [{ partition: 0, assignment: [1, 2, 3], leader: 1, leaderEpoch: 0, isr: [1, 2, 3] }],
+          },
+        ],
+      })
+      const cluster = buildCluster(scenario, { ...epochTimers, after: () => () => {} })
+      const controller = new Controller(cluster, null)
+      const events = new Events(controller, { open: async () => {}, close: async () => {} })
+      let epoch = 0
+      let reassigned = false
+      const records = new Map<string, string>()
+      for (const [index, one] of steps.entries()) {
+        if ('event' in one) await events.apply(one.event)
+        else if ('balance' in one) controller.balanceLeaders()
+        else if ('elect' in one) {
+          const elections = new Elections(controller)
+          elections.elect(one.elect, { topic: 't', partition: 0, designatedLeader: null })
+          elections.commit()
+        } else {
+          reassigned = true
+          const batch = new ChangeBatch(controller)
+          reassign(controller, batch, 't', 0, one.reassign, true)
+          batch.commit()
         }
-      },
-    ),
+        const {
+          leader,
+          leaderEpoch,
+          replicas,
+          isr,
+          elr: eligible,
+          adding,
+          removing,
+          logs,
+        } = inspect(cluster).partition('t', 0)!
+        expect(leaderEpoch).toBeGreaterThanOrEqual(epoch)
+        epoch = leaderEpoch
+        expect(new Set(replicas).size).toBe(replicas.length)
+        if (leader >= 0) {
+          expect(isr).toContain(leader)
+          expect(replicas).toContain(leader)
+          expect(cluster.brokers.get(leader)!.isUp).toBe(true)
+        }
+        for (const member of [...isr, ...adding, ...removing]) expect(replicas).toContain(member)
+        // 4.4.0 leaves a dropped member in the ELR until the next touch; it is never elected, since it is in no list.
+        if (!reassigned) for (const member of eligible) expect(replicas).toContain(member)
+        expect(isr.filter((member) => eligible.includes(member))).toEqual([])
+        if (!elr) expect(eligible).toEqual([])
+        for (const log of logs.values()) soundLog(log)
+        // Anyone who is in sync holds all that the leader has below its high watermark.
+        const leaderLog = logs.get(leader)
+        for (const member of leader < 0 ? [] : isr) {
+          expect(logs.get(member)!.logEndOffset).toBeGreaterThanOrEqual(leaderLog!.highWatermark)
+        }
+        if (index % 10 === 9 || index === steps.length - 1) {
+          for (const log of logs.values()) sameRecords(cluster.partition('t', 0)!, log, records)
+        }
+      }
+    }),
     { numRuns: runs(300) },
   )
 })
@@ -188,8 +183,8 @@ const related = fc.tuple(records, fc.nat(12), records).map(([common, keep, other
   return { leader: [...base, ...mine], follower: [...base, ...theirs], agreement: base.length }
 })
 
-test('a follower is truncated to what it shares with its new leader, record by record', () => {
-  fc.assert(
+test('a follower is truncated to what it shares with its new leader, record by record', async () => {
+  await fc.assert(
     fc.property(related, ({ leader, follower, agreement }) => {
       const leaderLog = logOf(leader)
       const noted: ReplicaLog = {
@@ -204,8 +199,8 @@ test('a follower is truncated to what it shares with its new leader, record by r
   )
 })
 
-test('where an epoch ends is told as record by record', () => {
-  fc.assert(
+test('where an epoch ends is told as record by record', async () => {
+  await fc.assert(
     fc.property(records, fc.integer({ min: 0, max: 6 }), (epochs, asked) => {
       const told = endOfEpoch(logOf(epochs), asked)
       const newest = epochs.at(-1)

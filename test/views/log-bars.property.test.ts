@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { logSegments, type Segment, type SegmentKind } from '../../src/assessment/comparison/segments.js'
 import type { ReplicaLog } from '../../src/kafka/cluster/replica-log.js'
@@ -22,8 +22,8 @@ const elections = fc.tuple(histories(), fc.nat(REPLICAS - 1)).map(([simulated, l
 })
 
 describe('the segments of a log', () => {
-  it('cover it exactly, and call truncated what the election loses, record by record', () => {
-    fc.assert(
+  it('cover it exactly, and call truncated what the election loses, record by record', async () => {
+    await fc.assert(
       fc.property(elections, ({ simulated, logs, leader, segments }) => {
         logs.forEach((one, broker) => {
           const own = segments[broker]!
@@ -38,8 +38,8 @@ describe('the segments of a log', () => {
     )
   })
 
-  it('call no offset shared at which another log holds a different record', () => {
-    fc.assert(
+  it('call no offset shared at which another log holds a different record', async () => {
+    await fc.assert(
       fc.property(elections, ({ logs, segments }) => {
         for (const offset of ofKind(segments.flat(), 'shared')) {
           const holders = logs.filter((one) => one.logStartOffset <= offset && offset < one.logEndOffset)
@@ -65,9 +65,9 @@ describe('the segments of a log', () => {
     ])
   })
 
-  it('judge the records below an epoch history as the loss does, and never call them only here', () => {
+  it('judge the records below an epoch history as the loss does, and never call them only here', async () => {
     const follower = fc.record({ epoch: fc.nat(2), from: fc.nat(29), end: fc.integer({ min: 1, max: 30 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 29 }), follower, (knownFrom, { epoch, from, end }) => {
         const logs = [log(1, 0, 30, [[2, knownFrom]]), log(2, 0, end, [[epoch, Math.min(from, end - 1)]])]
         const kind = lossOf(logs[0]!, logs[1]!).offsets === null ? 'unknown' : 'shared'
@@ -81,8 +81,8 @@ describe('the segments of a log', () => {
 })
 
 describe('bars on one scale', () => {
-  it('never make an empty or shorter log look whole, nor hide a truncation, however narrow', () => {
-    fc.assert(
+  it('never make an empty or shorter log look whole, nor hide a truncation, however narrow', async () => {
+    await fc.assert(
       fc.property(elections, fc.integer({ min: 2, max: 90 }), ({ segments }, columns) => {
         const furthest = Math.max(...segments.flat().map(({ to }) => to))
         barCells(segments, columns).forEach((cells, broker) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { marked, type Token } from 'marked'
 import { expect, it } from 'vitest'
 import { terminalText } from '../../src/lib/text/terminal-text.js'
@@ -21,13 +21,13 @@ function cellsOf(markdown: readonly string[]): string[] {
 /** marked leaves the entities that we write for `:`, `.` and `@` to the browser. */
 const seen = (text: string) => text.replace(/&#(58|46|64);/g, (_, code) => String.fromCharCode(Number(code)))
 
-it('shows every text from a cluster as it is: no table, link, picture or HTML begins in it', () => {
+it('shows every text from a cluster as it is: no table, link, picture or HTML begins in it', async () => {
   const dangerous = fc.constantFrom(
     ...['|', '\\', '`', '*', '__', '[a](http://b)', '![x](y)', '<b>', '<script>', '&amp;', '&#124;', '~~', '#', '\n'],
     ...['https://evil.example', 'www.evil.example', 'a@evil.example', '{{', '$x$', '- ', '\\|', ' ', 'a'],
   )
   const text = fc.array(dangerous, { minLength: 1, maxLength: 8 }).map((parts) => `x${parts.join('')}x`)
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (first, second) => {
       const markdown = documentMarkdown(facts([first, second]))
       expect(cellsOf(markdown).map(seen)).toEqual([first, second].map((one) => terminalText(one)))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import stringWidth from 'string-width'
 import { describe, expect, test } from 'vitest'
 import { bytesText } from '../../src/lib/text/bytes.js'
@@ -41,9 +41,9 @@ describe('columns', () => {
     ).toEqual(['PARTITION    END  NOTE', '名前-0         5  n', 'b-1        1,000'])
   })
 
-  test('no line is wider than the terminal where names can be cut, and nothing else is lost', () => {
+  test('no line is wider than the terminal where names can be cut, and nothing else is lost', async () => {
     const row = fc.tuple(fc.string({ maxLength: 249 }), fc.nat().map(String), fc.constantFrom('', 'note'))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(row, { minLength: 1, maxLength: 5 }), fc.integer({ min: 40, max: 200 }), (rows, width) => {
         const lines = columns(heads, rows, width)
         expect(lines).toHaveLength(rows.length + 1)

@@ -1,7 +1,6 @@
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { OpenInLog, ProducerInLog, TransactionsRead } from '../../kafka/cluster/consumers.js'
 import { knownLeader, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { markerFor, type TransactionImpact, transactionImpact } from './impact.js'
 
 /** The time limit for each read of the transactions. */
@@ -48,7 +47,7 @@ export async function unendedTransactions(
 }
 
 function unendedIn(read: TransactionsRead): UnendedTransactions {
-  const logs = groupBy(read.producersInLogs, ({ producerId }) => producerId)
+  const logs = Map.groupBy(read.producersInLogs, ({ producerId }) => producerId)
   return {
     hanging: read.openInLogs.flatMap((open) =>
       transactionImpact({ ...read, openInLogs: [open] }).flatMap((impact) =>

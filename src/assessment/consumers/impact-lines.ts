@@ -1,6 +1,5 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { connectingWords, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
-import { groupBy } from '../../lib/groups.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { ConsumerImpact, GroupImpact, TransactionImpact } from './impact.js'
@@ -18,7 +17,7 @@ export function impactLines(
   all: boolean,
   tools: ToolConnection,
 ): string[] {
-  const byGroup = [...groupBy(groups, ({ group }) => group)].sort(([, a], [, b]) => b.length - a.length)
+  const byGroup = [...Map.groupBy(groups, ({ group }) => group)].sort(([, a], [, b]) => b.length - a.length)
   return [
     groupsSummary(readers, byGroup.length, notRead.length > 0),
     ...limited(

@@ -7,7 +7,6 @@ import {
 import { hasRole } from '../../kafka/cluster/snapshot.js'
 import { diskLogOn, lossOnDisk } from '../../kafka/replication/loss.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
-import { groupBy } from '../../lib/groups.js'
 import { brokerList } from '../../lib/text/wording.js'
 import type { DecidedPartition, Warning } from './plan.js'
 import { isPlanned } from './plan.js'
@@ -59,7 +58,7 @@ export function betterMissingWarning(
   leader: number,
   gone: readonly number[] = [],
 ): Warning {
-  const clauses = groupBy(missing, (broker) => {
+  const clauses = Map.groupBy(missing, (broker) => {
     const source = diskLogOn(broker, evidence) === undefined ? 'log' : 'disk'
     const [how, what] =
       isReadWithMore(broker, evidence, leader) === true

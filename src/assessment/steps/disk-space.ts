@@ -1,5 +1,4 @@
 import type { LogDir } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 
 /** A log directory fails once its disk is full, so from this share on it is reported, and no replica moves to it. */
 export const NEARLY_FULL = 0.95
@@ -17,7 +16,7 @@ export class DiskSpace {
 
   constructor(logDirs: readonly LogDir[] | null) {
     const reported = (logDirs ?? []).filter(({ state }) => state !== 'unknown')
-    for (const [broker, dirs] of groupBy(reported, (dir) => dir.broker)) {
+    for (const [broker, dirs] of Map.groupBy(reported, (dir) => dir.broker)) {
       const disks = dirs
         .filter(({ state, cordoned }) => state === 'online' && !cordoned)
         .map(({ path, replicaCount, totalBytes, usableBytes }) => ({

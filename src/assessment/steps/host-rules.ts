@@ -13,7 +13,6 @@ import { hasInspection } from '../../incident/updates/disk-reads.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { areRolesOpen } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
-import { groupBy } from '../../lib/groups.js'
 import { neededDownOrFencedBrokers } from './path.js'
 import type { ProposedStep } from './step.js'
 import { stepKey } from './step-key.js'
@@ -166,7 +165,7 @@ export function remedyFaults(world: World): ProposedStep[] {
 
 export function nextRemedyOf(world: World, host: BrokerWithDisks): ProposedStep | null {
   const faults = faultsOf(world, host)
-  const kinds = groupBy(faults.filter(isRemediable), ({ code, accept }) =>
+  const kinds = Map.groupBy(faults.filter(isRemediable), ({ code, accept }) =>
     accept === undefined ? '' : `${code} ${accept}`,
   )
   const remedies = [...kinds]

@@ -2,7 +2,6 @@ import { effectOfStopping, type StopEffect } from '../../incident/detectors/stop
 import type { Reading } from '../../incident/state/reading.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { isCountedOn, type PartitionState, someNames } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { counted } from '../../lib/text/wording.js'
 import { targetOf } from './placement.js'
 import type { ProposedStep, StopOutage } from './step.js'
@@ -29,7 +28,7 @@ export function outageWithoutQuorum(world: World, broker: number): StopOutage {
 
 /** Works out the effect on the partitions in `minIsrUnknown`, if the reading has the configurations of their topics. */
 export function withEffectsDecided(reading: Reading, broker: number, outage: StopOutage): StopOutage {
-  const byEffect = groupBy(outage.minIsrUnknown, (state) => effectOn(reading, state, broker))
+  const byEffect = Map.groupBy(outage.minIsrUnknown, (state) => effectOn(reading, state, broker))
   return {
     offline: outage.offline.concat(byEffect.get('offline') ?? []),
     unwritable: outage.unwritable.concat(byEffect.get('underMinIsr') ?? []),

@@ -1,5 +1,4 @@
 import type { Command, Help, Option } from 'commander'
-import { groupBy } from '../../lib/groups.js'
 import { capitalized } from '../../lib/text/wording.js'
 import { CONNECTION_GROUP } from '../options/connection.js'
 import { allCommands, fullName } from './given-options.js'
@@ -84,7 +83,7 @@ export function withHelp(program: Command): Command {
 }
 
 function formatHelp(command: Command, help: Help): string {
-  const groups = groupBy(help.visibleCommands(command), (one) => one.helpGroup() || 'Commands:')
+  const groups = Map.groupBy(help.visibleCommands(command), (one) => one.helpGroup() || 'Commands:')
   const values = help.visibleArguments(command).map((one): Item => [one.name(), help.argumentDescription(one)])
   const own = help.visibleOptions(command).filter((option) => !isConnection(option))
   return [

@@ -2,7 +2,6 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import { assumedText } from '../../hosts/layout.js'
 import { answeredWithin } from '../../lib/deadline.js'
-import { groupBy } from '../../lib/groups.js'
 import { brokerDiskAccess } from '../../recovery/drive/ports/performing.js'
 import type { CommandContext } from '../process/context.js'
 
@@ -24,7 +23,7 @@ export async function learnHosts({ output, interruption }: CommandContext, hosts
   const asked = ids.map((id) => answeredWithin(PATIENCE_MS, disks.settingsOf(id).then(assumedText)))
   const texts = await interruption.whileReading(Promise.all(asked))
   hosts.note = note
-  for (const [text, alike] of groupBy(ids, (id) => texts[ids.indexOf(id)])) {
+  for (const [text, alike] of Map.groupBy(ids, (id) => texts[ids.indexOf(id)])) {
     if (text != null) output.note(`assumed for node ${alike.join(', ')}: ${text}`)
   }
 }

@@ -8,7 +8,6 @@ import { type IncidentStores, keepFacts, record } from '../../incident/incident-
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { readInputFile } from '../../lib/files/input-file.js'
-import { groupBy } from '../../lib/groups.js'
 import { commandText, shellWord } from '../../lib/text/command-text.js'
 import { brokerList, count, counted } from '../../lib/text/wording.js'
 import type { SalvageReport } from '../../salvage/events.js'
@@ -251,12 +250,12 @@ function unsavedAdvice(
   missing: readonly MissingRecords[],
   connection: ConnectionOptions,
 ): string[] {
-  const lacking = [...groupBy(missing, ({ broker }) => broker)].map(([broker, holes]) => {
+  const lacking = [...Map.groupBy(missing, ({ broker }) => broker)].map(([broker, holes]) => {
     const names = someNames([...new Map(holes.map((hole) => [partitionName(hole), hole])).values()])
     return `warning: ${folder} lacks records of ${names} from broker ${broker}. Keep broker ${broker} stopped and save its disk again. If the disk is damaged, add --log-dir with a rescued copy or another replica's disk. To give the records up, run ${acknowledgeCommand(broker, connection)}`
   })
   const copiesOnly = replicas.filter(({ hasCurrent }) => !hasCurrent)
-  const elsewhere = [...groupBy(copiesOnly, ({ broker }) => broker)].map(([broker, found]) => {
+  const elsewhere = [...Map.groupBy(copiesOnly, ({ broker }) => broker)].map(([broker, found]) => {
     const names = someNames(found.map(({ elected }) => elected))
     return `warning: broker ${broker} has only a -stray, -future or -delete folder of ${names} here. Save its other log directories too. If none holds the current log, run ${acknowledgeCommand(broker, connection)}`
   })

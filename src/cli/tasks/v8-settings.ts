@@ -15,9 +15,8 @@ export function keepMemoryLow([command, subcommand]: readonly string[]): void {
 /**
  * Makes V8 wait 15 times as long before it optimises a function. On a large cluster, thousands of functions become hot
  * for a few passes over the partitions, and compiling them takes 40% of a recovery's processor time. Loops over records
- * still get there within milliseconds. V8 renamed this setting after Node.js 20, and prints an error for the other name.
+ * still get there within milliseconds.
  */
 export function optimiseLate(): void {
-  const isNode20 = process.versions.node.startsWith('20.')
-  setFlagsFromString(isNode20 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=45000')
+  setFlagsFromString('--invocation-count-for-turbofan=45000')
 }

@@ -3,7 +3,6 @@ import { brokersKeptStopped } from '../../assessment/left-brokers.js'
 import { endsByItself, type Step } from '../../assessment/steps/step.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { viewIsOld } from '../../kafka/replication/reachability.js'
-import { groupBy } from '../../lib/groups.js'
 import { brokerList } from '../../lib/text/wording.js'
 import { clockText } from '../../views/layout/amounts.js'
 import { type Line, span, type Token } from '../../views/layout/line.js'
@@ -70,7 +69,7 @@ function coversAlarm({ kind, broker }: Step, alarm: Alarm): boolean {
 
 /** One text for each alarm code. It gives the first alarm in full, and only names the brokers of the others. */
 function alarmTexts(alarms: readonly Alarm[]): string[] {
-  return [...groupBy(alarms, ({ code }) => code).values()].map(([first, ...others]) => {
+  return [...Map.groupBy(alarms, ({ code }) => code).values()].map(([first, ...others]) => {
     const brokers = others.flatMap(({ broker }) => broker ?? [])
     return `${first?.text.replace(/\.?$/, '.')}${brokers.length === 0 ? '' : ` The same holds for ${brokerList(brokers)}.`}`
   })

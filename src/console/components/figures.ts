@@ -15,7 +15,7 @@ export function inTwoColumns(document: Document, width: number): Document {
       span(token, pad(text, half - labels, 'left')),
     ]
     const rows: Document[number][] = []
-    for (const left = [...block.facts]; left[0] !== undefined; ) {
+    for (const left = [...block.facts]; left[0] !== undefined;) {
       const pair = left.slice(0, 2)
       if (pair.every(fits)) rows.push({ line: left.splice(0, 2).flatMap(cell) })
       else rows.push(...left.splice(0, 1).flatMap(([label, ...rest]) => facts([label.padEnd(labels - 2), ...rest])))

@@ -4,7 +4,6 @@ import { type LeaderOption, type LeaderOptions, leaderOptions } from '../../asse
 import { chooseLeaders, type Draft, forget, takeOut } from '../../assessment/plan/draft.js'
 import { partitionsText } from '../../assessment/steps/words.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { asSentence, count, counted, type ShownLoss } from '../../lib/text/wording.js'
 import { type Document, sentences } from '../../views/document.js'
@@ -76,7 +75,7 @@ function costCell(loss: ShownLoss | null): Span {
 
 function optionsOf({ recommended, brokers }: LeaderOptions, partitions: readonly TopicPartition[]): Option[] {
   const named = partitionsText(partitions)
-  const byStep = groupBy(recommended.verdicts, ({ leader, waitsFor }) =>
+  const byStep = Map.groupBy(recommended.verdicts, ({ leader, waitsFor }) =>
     waitsFor !== null ? `wait for broker ${waitsFor}` : leader === null ? 'decide later' : `elect broker ${leader}`,
   )
   const canLead = ({ plans }: LeaderOption): number => Number(plans.length > 0)

@@ -1,3 +1,4 @@
+import { Writable } from 'node:stream'
 import { useStdout } from 'ink'
 import { useContext, useEffect, useMemo, useState } from 'react'
 import { isTyped } from '../../lib/text/wording.js'
@@ -44,7 +45,8 @@ function useDrawn(isRendered: boolean): number | null {
   useEffect(() => {
     if (!isRendered) return undefined
     const done = () => setDrawnMs(performance.now())
-    const timer = setTimeout(() => (stdout.writableLength > 0 ? stdout.write('', done) : done()), DRAWN_MS)
+    const isBehind = () => stdout instanceof Writable && stdout.writableLength > 0
+    const timer = setTimeout(() => (isBehind() ? stdout.write('', done) : done()), DRAWN_MS)
     return () => clearTimeout(timer)
   }, [isRendered, stdout])
   return drawnMs

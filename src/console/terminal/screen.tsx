@@ -1,4 +1,4 @@
-import { Box, Text, useStdout } from 'ink'
+import { Box, Text, useStdout, useWindowSize } from 'ink'
 import { createContext, type ReactNode, useContext, useEffect, useState } from 'react'
 import { type Look, LookContext } from './look.js'
 import { HasKeyboard, Keyboard, useKeys } from './use-keys.js'
@@ -53,8 +53,7 @@ function Sized({ onInterrupt, children }: Omit<ScreenProps, 'look'>) {
     return () => clearTimeout(timer)
   }, [redraws, isSpoken, write])
 
-  // A serial line reports no size.
-  const [columns, rows] = [stdout.columns || 80, stdout.rows || 24]
+  const { columns, rows } = useWindowSize()
   const fits = columns >= SMALLEST.columns && rows >= SMALLEST.rows
   // Leave the last row and column unused. Ink clears the screen for each frame that fills the last row, and its erasing
   // of a line also erases the last column.

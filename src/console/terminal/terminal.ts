@@ -80,6 +80,8 @@ export async function runFullScreen(look: Look, app: (control: TerminalControl) 
   process.on('uncaughtException', fail).on('unhandledRejection', fail).on('SIGCONT', resume).on('exit', onExit)
   take()
   const ink = render(app({ quit, suspend }), {
+    // With CI set in the environment, Ink would draw nothing until it exits, even on a terminal.
+    interactive: true,
     incrementalRendering: true,
     exitOnCtrlC: false,
     patchConsole: false,

@@ -1,4 +1,4 @@
-import { type Key, useInput } from 'ink'
+import { type Key, useInput, usePaste } from 'ink'
 import {
   createContext,
   type ReactNode,
@@ -28,9 +28,6 @@ const Listeners = createContext(new Set<Listener>())
 /** False below a dialog, and wherever else the components are not on the screen. */
 export const HasKeyboard = createContext(true)
 
-/** The marks around a bracketed paste. Ink removes their escape character. */
-const PASTE = { begin: '[200~', end: '[201~' }
-
 /** Input that is longer than this cannot have been typed. It is a paste in a terminal that does not mark pastes. */
 const MOST_TYPED = 64
 
@@ -43,7 +40,7 @@ const MOST_TYPED = 64
 export function Keyboard({ children }: { readonly children: ReactNode }) {
   const [listeners] = useState(() => new Set<Listener>())
   const [delivered, setDelivered] = useState<KeyPress | null>(null)
-  const { current: state } = useRef({ waiting: [] as KeyPress[], isRendering: false, isPasting: false })
+  const { current: state } = useRef({ waiting: [] as KeyPress[], isRendering: false })
 
   const deliver = useCallback(() => {
     const press = state.waiting.shift()
@@ -59,19 +56,13 @@ export function Keyboard({ children }: { readonly children: ReactNode }) {
     return () => clearImmediate(next)
   }, [delivered, deliver])
 
-  useInput(
-    useCallback(
-      (input: string, key: Key) => {
-        // Ctrl-C also ends a paste whose closing mark was lost.
-        if (input === PASTE.end || (key.ctrl && input === 'c')) state.isPasting = false
-        if (input === PASTE.begin) state.isPasting = true
-        else if (state.isPasting || input.length > MOST_TYPED) state.waiting.push(press('paste', printable(input)))
-        else state.waiting.push(...pressesOf(input, key))
-        if (!state.isRendering) deliver()
-      },
-      [state, deliver],
-    ),
-  )
+  const receive = (presses: readonly KeyPress[]): void => {
+    state.waiting.push(...presses)
+    if (!state.isRendering) deliver()
+  }
+  const paste = (text: string): void => receive([press('paste', printable(text))])
+  usePaste(paste)
+  useInput((input, key) => (input.length > MOST_TYPED ? paste(input) : receive(pressesOf(input, key))))
   return <Listeners value={listeners}>{children}</Listeners>
 }
 
@@ -90,7 +81,7 @@ const NAMED: readonly (readonly [keyof Key, KeyName])[] = [
   ['escape', 'esc'],
   ['tab', 'tab'],
   ['backspace', 'backspace'],
-  // Ink's name for what most terminals send for Backspace.
+  // A text field has no cursor, so Delete has nothing else to remove.
   ['delete', 'backspace'],
 ]
 
@@ -99,8 +90,6 @@ const CONTROLS: Readonly<Record<string, KeyName>> = {
   '\r': 'enter',
   '\n': 'enter',
   '\t': 'tab',
-  '\x7f': 'backspace',
-  '\x03': 'ctrl-c',
   '\x15': 'ctrl-u',
 }
 
@@ -108,8 +97,6 @@ function pressesOf(input: string, key: Key): KeyPress[] {
   const named = NAMED.find(([flag]) => key[flag])
   if (named !== undefined) return [press(named[1])]
   if (key.ctrl) return [press(`ctrl-${input}`)]
-  // Ignore the rest of an escape sequence that Ink does not know, such as a mouse report.
-  if (/^\[[0-?]*[ -/]*[@-~]$/.test(input)) return []
   const typed = [...input].map((one) => press(one === ' ' ? 'space' : (CONTROLS[one] ?? one), printable(one)))
   // Esc and a quick second key arrive like that key with Alt.
   return key.meta ? [press('esc'), ...typed] : typed

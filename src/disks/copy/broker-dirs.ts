@@ -3,7 +3,6 @@ import type { Disks } from '../../hosts/disks.js'
 import { errorCode, HostError } from '../../hosts/files.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { refuseInLogDir } from '../../lib/files/log-directories.js'
-import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { isInUse } from '../log-dir/broker-lock.js'
@@ -54,7 +53,7 @@ export async function openBrokerDirs(
 
 /** Opens the directory of a running broker. Its checkpoints lag behind its logs, so they are left out. */
 async function runningDir(files: Disks, path: string): Promise<MountedLogDir> {
-  const [identity, folders] = [await identityOf(files, path), groupBy(await files.list(path), withoutSuffix)]
+  const [identity, folders] = [await identityOf(files, path), Map.groupBy(await files.list(path), withoutSuffix)]
   return {
     files,
     path,

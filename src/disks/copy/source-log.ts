@@ -90,7 +90,7 @@ export async function copySourceLog(
 async function intactSegments(stored: StoredLog): Promise<IntactSegment[]> {
   const { logStartOffset, logEndOffset, epochs } = stored.intact
   const segments: IntactSegment[] = []
-  for (let offset = logStartOffset; offset < logEndOffset; ) {
+  for (let offset = logStartOffset; offset < logEndOffset;) {
     const found = (await stored.find(offset)).at(-1)
     if (found === undefined) break
     if (found.kind === 'gap') {

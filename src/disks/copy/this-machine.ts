@@ -77,7 +77,7 @@ async function create(path: string): Promise<NewFile> {
   return {
     checksum: zlibCrc(),
     async write(piece, at) {
-      for (let done = 0; done < piece.length; ) {
+      for (let done = 0; done < piece.length;) {
         done += (await handle.write(piece, done, piece.length - done, at + done)).bytesWritten
       }
       if (at > 0 && at % SYNC_BYTES === 0) synced = synced.then(() => handle.datasync())
@@ -96,7 +96,7 @@ async function create(path: string): Promise<NewFile> {
     },
     async readBack(onBytes) {
       const [checksum, buffer] = [zlibCrc(), Buffer.allocUnsafe(CHUNK_BYTES)]
-      for (let at = 0; ; ) {
+      for (let at = 0; ;) {
         const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, at)
         if (bytesRead === 0) return checksum.digest('hex')
         checksum.update(buffer.subarray(0, bytesRead))

@@ -9,7 +9,6 @@ import {
   type StartFault,
 } from '../../incident/state/start-faults.js'
 import { someNames } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
 import type { UnusableDir } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
@@ -151,7 +150,7 @@ function findingsBy(dir: LogDirFacts, facts: BrokerFacts, hasRemedies: boolean):
   return CHECKS.flatMap(([code, check]) => {
     const found = check.find(dir, facts).map((hit) => (hasRemedies ? hit : { ...hit, remedy: null }))
     const hits = found.flatMap((hit) => judgeForKafkaKind(hit, check, dir, facts) ?? [])
-    const alike = groupBy(hits, ({ reaction, remedy }) => `${reaction} ${remedy === null} ${remedy?.accept}`)
+    const alike = Map.groupBy(hits, ({ reaction, remedy }) => `${reaction} ${remedy === null} ${remedy?.accept}`)
     return [...alike.values()].flatMap(([first, ...more]) => (first ? findingOf(code, first, more, dir, facts) : []))
   })
 }

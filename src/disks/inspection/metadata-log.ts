@@ -267,7 +267,7 @@ class LogReader {
   async #read(path: string, start: BatchPosition, use: (batch: RecordBatch) => void): Promise<Tail> {
     const read = async (file: DiskFile): Promise<Tail> => {
       let { at, offset } = start
-      for (let from = -1; from < at && at < file.size; ) {
+      for (let from = -1; from < at && at < file.size;) {
         from = at
         // The log has many small batches, as Kafka appends one every half second. Each read therefore takes at least
         // `WINDOW_BYTES`, instead of one batch.

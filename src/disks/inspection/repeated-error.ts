@@ -1,5 +1,4 @@
 import type { ControllerOnHost } from '../../kafka/cluster/nodes.js'
-import { groupBy } from '../../lib/groups.js'
 import { EXCEPTION_PATTERN, hasPhrase, parseServerLog, type ServerLogEntry } from './log-formats.js'
 import { quotableLogLine } from './log-quotes.js'
 
@@ -46,7 +45,7 @@ export function electionComplaintIn(log: string): ControllerOnHost['complaint'] 
 
 /** Groups entries that differ only in numbers. Returns the last of each large enough group, largest group first. */
 function recurring(entries: readonly ServerLogEntry[], least: number): ServerLogEntry[] {
-  return [...groupBy(entries, ({ lines }) => lines[0]?.replace(/\d+/g, '')).values()]
+  return [...Map.groupBy(entries, ({ lines }) => lines[0]?.replace(/\d+/g, '')).values()]
     .filter(({ length }) => length >= least)
     .sort((a, b) => b.length - a.length)
     .flatMap((alike) => alike.slice(-1))

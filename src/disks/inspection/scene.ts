@@ -9,7 +9,6 @@ import {
   type TopicConfig,
 } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
-import { groupBy } from '../../lib/groups.js'
 import { detectKafkaVariant, detectQuorumRole, type KafkaVariant, modeOfMetaVersions, type QuorumRole } from './node.js'
 import type { DiskFactsForStart, LogDirFacts, LogFacts } from './start-facts.js'
 
@@ -99,7 +98,7 @@ export function brokerFactsOf(onDisk: DiskFactsForStart, given: StartCheckContex
     formattedFor: modeOfMetaVersions(dirs.some(({ metaText }) => /^node\.id/m.test(metaText ?? '')) ? [1] : versions),
     role,
     metadataDir,
-    current: groupBy(
+    current: Map.groupBy(
       logs.filter((log) => log.role === 'current'),
       partitionName,
     ),

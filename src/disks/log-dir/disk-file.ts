@@ -66,7 +66,7 @@ export class DiskFile {
     const whole = errorWithin(this.errors, from, end) === undefined ? await this.read(from, needed, end) : null
     if (whole instanceof Buffer) return whole
     const buffer = Buffer.alloc(end - from, FILLER)
-    for (let at = from; at < end; ) {
+    for (let at = from; at < end;) {
       const pageEnd = Math.min(end, at - (at % PAGE_BYTES) + PAGE_BYTES)
       if (errorWithin(this.errors, at, pageEnd) === undefined) {
         const [page, last] = [await this.read(at, pageEnd, pageEnd), this.errors.at(-1)]

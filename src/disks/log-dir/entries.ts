@@ -1,7 +1,6 @@
 import { join } from 'node:path'
 import { type FileInfo, type Files, type Ownership, unusable } from '../../hosts/files.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
-import { groupBy } from '../../lib/groups.js'
 import { isAsideName, withoutSuffix } from './folder-names.js'
 
 /** Maximum concurrent reads on this machine. It keeps a disk's queue busy, and is far below any limit on open files. */
@@ -61,7 +60,7 @@ export async function entriesIn(files: Files, dir: string): Promise<Entry[]> {
 
 export function mostCommonOwner(entries: readonly Entry[]): FileInfo | undefined {
   const own = entries.filter((entry) => isLogFolder(entry) || CHECKPOINT.test(entry.name))
-  return [...groupBy(own, ({ info }) => info.uid).values()].sort((a, b) => b.length - a.length)[0]?.[0]?.info
+  return [...Map.groupBy(own, ({ info }) => info.uid).values()].sort((a, b) => b.length - a.length)[0]?.[0]?.info
 }
 
 /** Whether Kafka treats the entry as a log. Like UnifiedLog.parseTopicPartitionName, this accepts any topic name. */

@@ -53,7 +53,7 @@ export async function* intactBatches(
   bounds: OffsetBounds,
   range = WHOLE_FILE,
 ): AsyncGenerator<BatchHeader, void, undefined> {
-  for (let at = range.from; at < file.size; ) {
+  for (let at = range.from; at < file.size;) {
     const header = await headerAt(file, at)
     if (header === null && (await isZeroFrom(file, at, range))) return
     const batch = header !== null && (await isValid(file, header, bounds)) ? header : await nextIntact(file, at, bounds)
@@ -113,7 +113,7 @@ async function crcMatches(file: DiskFile, at: number, end: number): Promise<bool
 /** Searches byte by byte for the next intact batch after damage. It skips batches that are a record's value. */
 async function nextIntact(file: DiskFile, damagedAt: number, bounds: OffsetBounds): Promise<BatchHeader | null> {
   let damaged = await headerAt(file, damagedAt)
-  for (let at = damagedAt + 1; at + AT.records <= file.size; ) {
+  for (let at = damagedAt + 1; at + AT.records <= file.size;) {
     const distance = (await file.bytes(at + AT.magic, SEARCH_BYTES)).indexOf(MAGIC)
     if (distance !== 0) {
       at += distance === -1 ? SEARCH_BYTES : distance
@@ -134,7 +134,7 @@ async function nextIntact(file: DiskFile, damagedAt: number, bounds: OffsetBound
 
 /** Returns the end of the consecutive batches from `first` on, or null if they are too long for one record's value. */
 async function chainEnd(file: DiskFile, first: BatchHeader): Promise<number | null> {
-  for (let { end } = first; end - first.at <= MAX_VALUE_BYTES; ) {
+  for (let { end } = first; end - first.at <= MAX_VALUE_BYTES;) {
     const next = await headerAt(file, end)
     if (next === null || next.end > file.size) return end
     end = next.end

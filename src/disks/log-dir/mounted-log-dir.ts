@@ -5,7 +5,6 @@ import { localDisks } from '../../hosts/hosts.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { readJavaProperties } from '../../kafka/config/java-properties.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
-import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { lockHolderOf } from './broker-lock.js'
 import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
@@ -168,7 +167,7 @@ async function openLogDir(files: Disks, path: string, options: OpenOptions): Pro
     path,
     ...identity,
     cleanShutdown,
-    folders: groupBy(names, withoutSuffix),
+    folders: Map.groupBy(names, withoutSuffix),
     checkpointsOf,
     missingLogs: listed.filter((name) => !present.has(name)),
     warnings,

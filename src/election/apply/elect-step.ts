@@ -1,6 +1,5 @@
 import type { Election } from '../../kafka/cluster/cluster.js'
 import { topicPartitionOf } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Candidate, undecided, type Verdict } from './candidate.js'
@@ -109,7 +108,7 @@ function electionCountText(attempts: number): string {
 }
 
 function byKind(candidates: readonly Candidate[]): [Election['kind'], Candidate[]][] {
-  return [...groupBy(candidates, ({ planned }) => (planned.method === 'designated' ? 'designated' : 'unclean'))]
+  return [...Map.groupBy(candidates, ({ planned }) => (planned.method === 'designated' ? 'designated' : 'unclean'))]
 }
 
 async function electGroup(

@@ -10,8 +10,6 @@ import {
   runMoves,
 } from './move-loop.js'
 
-export type { ReplicaMove } from './move-loop.js'
-
 /**
  * Reassigns partitions that have a leader, and verifies that the controller accepted each target. It does not wait for
  * the replicas to catch up. A pending reassignment is replaced. It never rejects. The caller journals it first, and may

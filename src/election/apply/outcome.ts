@@ -1,6 +1,6 @@
-import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { isoDate } from '../../lib/iso-time.js'
+import type { ReadonlyData } from '../../lib/readonly-data.js'
 
 // A report is kept as a file, so its types follow from the schema that reads it back.
 const id = z.int().min(0).max(2_147_483_647)
@@ -33,7 +33,7 @@ const leaderLog = z.object({
   epochs: z.array(z.tuple([id, whole]).transform(([epoch, startOffset]) => ({ epoch, startOffset }))),
   epochCoverage: z.enum(['whole', 'partial', 'none']),
 })
-export type LeaderLog = ReadonlyDeep<z.output<typeof leaderLog>>
+export type LeaderLog = ReadonlyData<z.output<typeof leaderLog>>
 
 const partitionOutcome = z.object({
   ...named,
@@ -59,7 +59,7 @@ const partitionOutcome = z.object({
   /** Absent if no leader was elected, or if its log was not read. */
   leaderLog: leaderLog.exactOptional(),
 })
-export type PartitionOutcome = ReadonlyDeep<z.output<typeof partitionOutcome>>
+export type PartitionOutcome = ReadonlyData<z.output<typeof partitionOutcome>>
 
 /** An assignment that was re-ordered and not restored. The partition's outcome mentions it in `error` too. */
 const orderLeft = z.object({
@@ -76,7 +76,7 @@ const orderLeft = z.object({
    */
   reassignmentJson: z.string().nullable(),
 })
-export type OrderLeft = ReadonlyDeep<z.output<typeof orderLeft>>
+export type OrderLeft = ReadonlyData<z.output<typeof orderLeft>>
 
 /** An assignment that another client set between this program's last read and its write, which overwrote it. */
 const orderReplaced = z.object({
@@ -85,7 +85,7 @@ const orderReplaced = z.object({
   /** The file for kafka-reassign-partitions that sets it again. */
   reassignmentJson: z.string(),
 })
-export type OrderReplaced = ReadonlyDeep<z.output<typeof orderReplaced>>
+export type OrderReplaced = ReadonlyData<z.output<typeof orderReplaced>>
 
 /** When a batch began one of its phases. */
 const phaseBegun = z.object({
@@ -113,7 +113,7 @@ export const reportFromJson = z.object({
   /** The journal's path, if it stays open for `restore` because some replica order may not have been restored. */
   openJournal: z.string().nullable(),
 })
-export type RecoveryReport = ReadonlyDeep<z.output<typeof reportFromJson>>
+export type RecoveryReport = ReadonlyData<z.output<typeof reportFromJson>>
 
 type WritePurpose = 're-order' | 'elect' | 'restore'
 

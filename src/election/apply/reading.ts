@@ -85,7 +85,7 @@ function refuseOtherCluster(read: PartitionsRead, clusterId: string): void {
 
 /** Retries a read after any failure that is not clearly permanent, and finally throws ClusterLostError. */
 export async function persistently<T>(clock: Clock, policy: RetryPolicy, read: () => Promise<T>): Promise<T> {
-  for (let tries = 0; ; ) {
+  for (let tries = 0; ;) {
     try {
       return await read()
     } catch (error) {

@@ -1,6 +1,6 @@
-import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { processIdentity } from '../../lib/files/process-table.js'
+import type { ReadonlyData } from '../../lib/readonly-data.js'
 
 /** The format version of the journals that this program writes. A reader refuses a newer one. */
 export const JOURNAL_FORMAT = 1
@@ -65,5 +65,5 @@ export const entrySchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('closed') }),
 ])
 
-export type JournalledOrder = ReadonlyDeep<z.output<typeof order>>
-export type JournalEntry = ReadonlyDeep<z.output<typeof entrySchema>>
+export type JournalledOrder = ReadonlyData<z.output<typeof order>>
+export type JournalEntry = ReadonlyData<z.output<typeof entrySchema>>

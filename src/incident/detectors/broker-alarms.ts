@@ -15,7 +15,7 @@ import {
   type LeaderEffect,
   unwrittenLog,
 } from '../../kafka/replication/return-effect.js'
-import { addTo, groupBy } from '../../lib/groups.js'
+import { addTo } from '../../lib/groups.js'
 import { sortedIds } from '../../lib/sorted-ids.js'
 import { brokerList, brokerWithHost, count, counted } from '../../lib/text/wording.js'
 import type { StoppingCost } from './stopping-cost.js'
@@ -124,7 +124,7 @@ export function emptyOrShortLogMayLeadAlarms(elections: readonly PredictedElecti
   const harmful = elections.flatMap(({ effect, ...one }) =>
     effect.kind === 'leads' && one.harmful ? { ...one, ...effect } : [],
   )
-  return [...groupBy(harmful, ({ broker }) => broker)]
+  return [...Map.groupBy(harmful, ({ broker }) => broker)]
     .map(([broker, own]) => ({
       broker,
       partitions: own.map(({ topic, partition }) => ({ topic, partition })).sort(byTopicPartition),

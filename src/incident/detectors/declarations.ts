@@ -1,6 +1,6 @@
-import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { isoDate } from '../../lib/iso-time.js'
+import type { ReadonlyData } from '../../lib/readonly-data.js'
 import type { Alarm } from './alarm.js'
 
 /**
@@ -59,7 +59,7 @@ export const declarationSchema = z.object({
   /** The evidence against the declaration, worded to follow "Broker 2 was treated as intact, but". */
   contradiction: z.string().exactOptional(),
 })
-export type Declaration = ReadonlyDeep<z.output<typeof declarationSchema>>
+export type Declaration = ReadonlyData<z.output<typeof declarationSchema>>
 
 /** Whether the declaration is uncontradicted, and describes the disks that the broker will next start with. */
 export function declarationAppliesToNextStart({ phase, contradiction }: Declaration): boolean {

@@ -13,7 +13,6 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { groupBy } from '../../lib/groups.js'
 import {
   firstEpochOfLog,
   hasLedWithOriginalRecords,
@@ -336,7 +335,7 @@ function sightings({ emptied, doubtful }: EmptyLogFindings, { evidenceOf, offlin
       if (highestEndOfOtherReplicas(sighting) > 0) found.push(sighting)
     }
   }
-  const byLog = groupBy(found, ({ broker, partition }) => `${broker} ${partitionName(partition)}`)
+  const byLog = Map.groupBy(found, ({ broker, partition }) => `${broker} ${partitionName(partition)}`)
   return [...byLog.values()].flatMap(([first]) => first ?? [])
 }
 

@@ -1,7 +1,7 @@
-import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isoDate } from '../../lib/iso-time.js'
+import type { ReadonlyData } from '../../lib/readonly-data.js'
 import { type SeenEmptyPartition, seenEmptyPartitionSchema } from './seen-partition.js'
 
 /**
@@ -21,7 +21,7 @@ export const brokerSeenEmptySchema = z.object({
    */
   elected: z.array(seenEmptyPartitionSchema).default([]),
 })
-export type BrokerSeenEmpty = ReadonlyDeep<z.output<typeof brokerSeenEmptySchema>>
+export type BrokerSeenEmpty = ReadonlyData<z.output<typeof brokerSeenEmptySchema>>
 
 /** Compares two lists, ignoring times and exact log ends. Otherwise the file would be rewritten after every reading. */
 export function sameSeenEmptyLogs(a: readonly BrokerSeenEmpty[], b: readonly BrokerSeenEmpty[]): boolean {

@@ -1,7 +1,7 @@
-import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isoDate } from '../../lib/iso-time.js'
+import type { ReadonlyData } from '../../lib/readonly-data.js'
 
 /** Identifies a partition, and the leader epoch in which something was observed about it. */
 export const partitionAtEpochSchema = z.object({
@@ -52,7 +52,7 @@ export const seenEmptyPartitionSchema = partitionAtEpochSchema.extend({
   /** The leader epoch in which the loss was reported, or accepted in an election. The loss is not reported again. */
   lossKnownEpoch: z.number().exactOptional(),
 })
-export type SeenEmptyPartition = ReadonlyDeep<z.output<typeof seenEmptyPartitionSchema>>
+export type SeenEmptyPartition = ReadonlyData<z.output<typeof seenEmptyPartitionSchema>>
 
 /** A partition that lost its records: an empty log became leader, and the other replicas truncated to it. */
 export const wipedPartitionSchema = partitionAtEpochSchema.extend({
@@ -65,4 +65,4 @@ export const wipedPartitionSchema = partitionAtEpochSchema.extend({
   /** When the loss of the records was first detected. */
   noticedAt: isoDate,
 })
-export type WipedPartition = ReadonlyDeep<z.output<typeof wipedPartitionSchema>>
+export type WipedPartition = ReadonlyData<z.output<typeof wipedPartitionSchema>>

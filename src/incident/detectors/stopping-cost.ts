@@ -1,6 +1,5 @@
 import type { PartitionState, TopicConfig } from '../../kafka/cluster/snapshot.js'
 import { neededInSync } from '../../kafka/replication/in-sync.js'
-import { groupBy } from '../../lib/groups.js'
 
 /** How stopping some brokers would affect the partitions that are online now. */
 export interface StoppingCost {
@@ -18,7 +17,7 @@ export function costOfStopping(
   partitions: readonly PartitionState[],
   topicConfigs: ReadonlyMap<string, TopicConfig>,
 ): StoppingCost {
-  const byEffect = groupBy(partitions, (state) => effectOfStopping(brokers, state, topicConfigs))
+  const byEffect = Map.groupBy(partitions, (state) => effectOfStopping(brokers, state, topicConfigs))
   return {
     offline: byEffect.get('offline')?.length ?? 0,
     underMinIsr: byEffect.get('underMinIsr')?.length ?? 0,

@@ -1,5 +1,4 @@
 import { byTopicPartition, type ClusterSnapshot, someNames } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { brokerList, capitalized, counted } from '../../lib/text/wording.js'
 import { declaresAllDisksLost } from './declarations.js'
 import type { RememberedFacts } from './remembered.js'
@@ -24,7 +23,7 @@ export interface UnreadDiskSaveAdvice {
 
 /** Gives separate advice for each election, because a disk is compared with the leaders in that election's report. */
 export function adviceToSaveUnreadDisks(disks: readonly UnreadDisk[]): UnreadDiskSaveAdvice[] {
-  return [...groupBy(disks, ({ report }) => report)].flatMap(([report, some]) => {
+  return [...Map.groupBy(disks, ({ report }) => report)].flatMap(([report, some]) => {
     // A partition is `unsure` if it may never have been written to, so that the unread disk may hold nothing.
     const perhaps = some.filter(({ partitions }) => partitions.every(({ unsure }) => unsure === true))
     const surely = some.filter((disk) => !perhaps.includes(disk))

@@ -1,4 +1,3 @@
-import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
@@ -16,7 +15,8 @@ import {
 import { lossOf, lossOnDisk } from '../../kafka/replication/loss.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { hasAllCommitted } from '../../kafka/replication/role-trust.js'
-import { addTo, groupBy } from '../../lib/groups.js'
+import { addTo } from '../../lib/groups.js'
+import type { ReadonlyData } from '../../lib/readonly-data.js'
 import { partitionAtEpoch, partitionAtEpochSchema } from './seen-partition.js'
 
 /** A partition with a log that an election left unread. `leaderEpoch` is the epoch just before the election. */
@@ -26,7 +26,7 @@ const partitionWithUnreadLog = partitionAtEpochSchema.extend({
   /** Every log that was read was empty, so the partition may never have been written to. */
   unsure: z.literal(true).exactOptional(),
 })
-export type PartitionWithUnreadLog = ReadonlyDeep<z.output<typeof partitionWithUnreadLog>>
+export type PartitionWithUnreadLog = ReadonlyData<z.output<typeof partitionWithUnreadLog>>
 
 /**
  * The logs of a broker that were not read when other replicas were elected. They may hold records that no other log
@@ -42,7 +42,7 @@ export const unreadDiskSchema = z.object({
   report: z.string().nullable(),
   partitions: z.array(partitionWithUnreadLog).default([]),
 })
-export type UnreadDisk = ReadonlyDeep<z.output<typeof unreadDiskSchema>>
+export type UnreadDisk = ReadonlyData<z.output<typeof unreadDiskSchema>>
 
 /** A partition's logs, and the replica that is elected from them. */
 export interface ElectionWithEvidence {
@@ -186,7 +186,7 @@ function withoutLogsWhere(
 
 /** Merges the entries that have the same broker and report, and sorts them by broker. */
 export function mergeUnreadLogsByBrokerAndElection(disks: readonly UnreadDisk[]): UnreadDisk[] {
-  return [...groupBy(disks, ({ broker, report }) => `${broker} ${report}`).values()]
+  return [...Map.groupBy(disks, ({ broker, report }) => `${broker} ${report}`).values()]
     .flatMap((same) => {
       const [first] = same
       return first === undefined ? [] : { ...first, partitions: same.flatMap(({ partitions }) => partitions) }

@@ -272,7 +272,7 @@ function* parsingLines(bytes: Uint8Array): Generator<void, Stored<Progress> | nu
   const head = first.endsWith(',"partitions":[') ? storedOf(parseJson(first + LAST_LINE)) : null
   if (head === null) return null
   const partitions: WatchedPartition[] = []
-  for (let goesOn = true; goesOn; ) {
+  for (let goesOn = true; goesOn;) {
     const line = nextLine()
     goesOn = line.endsWith(',')
     const some = watchedList().safeParse(unpacked(parseJson(`[${goesOn ? line.slice(0, -1) : line}]`)))

@@ -6,7 +6,6 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { groupBy } from '../../lib/groups.js'
 import { sortedIds } from '../../lib/sorted-ids.js'
 import { anyLogHasRecords } from '../detectors/all-empty.js'
 import { type Declaration, groupBrokersByDeclaration } from '../detectors/declarations.js'
@@ -146,12 +145,12 @@ export function findEmptiedLeaders(
     const undoubted = maybeWhole.filter((id) => sightingOf(id, state) === undefined)
     return maybeWhole.length === 0 ? [] : { state, broker, log, away: undoubted.length > 0 ? undoubted : maybeWhole }
   })
-  const judged = groupBy(leaderships, (one) => {
+  const judged = Map.groupBy(leaderships, (one) => {
     const verdict = byLogs(one)
     return verdict === 'maybeEmptied' ? byDeclarations(one) : verdict
   })
   return {
-    emptied: [...groupBy(judged.get('emptied') ?? [], ({ broker }) => broker)]
+    emptied: [...Map.groupBy(judged.get('emptied') ?? [], ({ broker }) => broker)]
       .map(([broker, own]) => emptiedLeaderOf(broker, own))
       .sort((a, b) => b.partitions.length - a.partitions.length || a.broker - b.broker),
     unsure: [...judged].flatMap(([why, some]) => (why === 'emptied' || why === 'well' ? [] : doubtOf(why, some))),

@@ -1,6 +1,5 @@
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
-import { groupBy } from '../../lib/groups.js'
 import type { DetectorResults, ReadingWithAlarmFindings } from '../detectors/alarms.js'
 import { looksLikeNewCluster } from '../detectors/all-empty.js'
 import type { PredictedElection } from '../detectors/broker-alarms.js'
@@ -48,7 +47,7 @@ export function judgeReading(
   const wouldLead = [...doubtful].flatMap((state) =>
     state.unwritten === null ? [] : { state, broker: state.unwritten.broker, away: state.wokenBy },
   )
-  const mayLead = [...groupBy(wouldLead, ({ broker }) => broker).values()].map((own) => doubtOf('mayLead', own))
+  const mayLead = [...Map.groupBy(wouldLead, ({ broker }) => broker).values()].map((own) => doubtOf('mayLead', own))
   const allEmpty = [...reading.allEmpty].filter(
     ([broker]) => !declared.emptied.has(broker) && !looksLikeNewCluster(snapshot, offline),
   )

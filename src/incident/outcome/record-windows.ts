@@ -1,7 +1,6 @@
 import { findPartition, type PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { groupByTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange } from '../../kafka/replication/ranges.js'
-import { groupBy } from '../../lib/groups.js'
 import { changed } from '../state/change-watched.js'
 import { latestOf } from '../state/node-records.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
@@ -62,7 +61,7 @@ export function recordWindowsOf(
       return { topic, partition, fate: 'saved', from: dateOf(firstTimestamp), to: dateOf(lastTimestamp) }
     }),
   ]
-  const byFate = groupBy(windows, ({ fate }) => fate)
+  const byFate = Map.groupBy(windows, ({ fate }) => fate)
   return RECORD_FATES.flatMap((fate) =>
     [...groupByTopic(byFate.get(fate) ?? [])].map(([topic, some]) => ({
       topic,

@@ -6,7 +6,6 @@ import {
   partitionName,
   sameTopic,
 } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import {
   type LostReplicas,
   type Room,
@@ -33,7 +32,7 @@ export function observeDirectories(before: SeenCluster, snapshot: ClusterSnapsho
   if (snapshot.logDirs === null) return before
   const states = new Map(snapshot.partitions.map((state) => [partitionName(state), state]))
   const up = new Set(snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : [])))
-  const reported = groupBy(snapshot.logDirs, ({ broker }) => broker)
+  const reported = Map.groupBy(snapshot.logDirs, ({ broker }) => broker)
   const known = new Map(before.directories.map((dir) => [keyOf(dir.broker, dir.path), dir]))
   const next = new Map(known)
   for (const [broker, dirs] of reported) {

@@ -1,10 +1,10 @@
 import { appendFile, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { ReadonlyDeep } from 'type-fest'
 import { z } from 'zod'
 import { clusterFileName, readIfThere } from '../../lib/files/cluster-file.js'
 import { isoDate } from '../../lib/iso-time.js'
 import { parseJson } from '../../lib/json.js'
+import type { ReadonlyData } from '../../lib/readonly-data.js'
 
 const end = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('exited'), code: z.int() }),
@@ -25,7 +25,7 @@ const line = z.object({
   end,
   argv: z.array(z.string()),
 })
-export type RunRecord = ReadonlyDeep<z.output<typeof line>>
+export type RunRecord = ReadonlyData<z.output<typeof line>>
 
 /** Appends to the cluster's file of JSON lines, which only its owner can read. */
 async function append(folder: string, clusterId: string, runs: readonly RunRecord[]): Promise<void> {

@@ -8,7 +8,7 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { ledStanding, silentIsrTest } from '../../kafka/replication/in-sync.js'
-import { addTo, groupBy } from '../../lib/groups.js'
+import { addTo } from '../../lib/groups.js'
 
 /**
  * What a reading shows of a partition's service.
@@ -84,7 +84,7 @@ export function withService(
   const changeTo = (state: ServiceState): ServiceChange => ({ state, at, ...(previousAt && { after: previousAt }) })
   const continued = histories.flatMap((history) => {
     const last = history.changes.at(-1)
-    const byState = groupBy(partitionsOf(history), (partition) => {
+    const byState = Map.groupBy(partitionsOf(history), (partition) => {
       const state = states.get(partition) ?? 'serving'
       states.delete(partition)
       // Another run may have recorded a later reading already.
@@ -127,7 +127,7 @@ export function mergeServiceHistories(
 ): ServiceHistory[] {
   const [own, others] = [historiesByPartition(ours), historiesByPartition(theirs)]
   const shared = ours.flatMap((history) =>
-    [...groupBy(partitionsOf(history), (partition) => others.get(partition))].map(([other, partitions]) => {
+    [...Map.groupBy(partitionsOf(history), (partition) => others.get(partition))].map(([other, partitions]) => {
       const all = [...history.changes, ...(other?.changes ?? [])].sort((a, b) => a.at.getTime() - b.at.getTime())
       const changes = all.filter(({ state }, index) => state !== all[index - 1]?.state)
       return historyOf(changes, history.isShortened ?? other?.isShortened, partitions)

@@ -1,5 +1,4 @@
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import type { Reading } from '../state/reading.js'
 import type { Progress, WatchedPartition } from '../state/record.js'
 
@@ -16,7 +15,7 @@ export interface LedAgain {
  */
 export function withLedAgain(progress: Progress, partitions: readonly LedAgain[], { snapshot }: Reading): Progress {
   if (partitions.length === 0) return progress
-  const now = [...groupBy(partitions, ({ unwitnessedOn }) => unwitnessedOn)].map(([unwitnessedOn, some]) => ({
+  const now = [...Map.groupBy(partitions, ({ unwitnessedOn }) => unwitnessedOn)].map(([unwitnessedOn, some]) => ({
     at: snapshot.readAt,
     partitions: some.map(({ watched }) => partitionName(watched)),
     ...(unwitnessedOn !== undefined && { unwitnessedOn }),

@@ -1,4 +1,3 @@
-import { groupBy } from '../../lib/groups.js'
 import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.js'
 import { DescribeTransactions } from '../protocol/rpc/describe-transactions.js'
 import type { BrokerLink } from './broker-link.js'
@@ -57,7 +56,7 @@ export async function askCoordinators(
       notChecked.add(`the ${name} coordinators (${why})`)
       return []
     }
-    return [...groupBy(all, (state) => knownLeader(state.leader))].map(
+    return [...Map.groupBy(all, (state) => knownLeader(state.leader))].map(
       async ([leader, led]): Promise<UnloadedPartition[]> => {
         const link = leader !== null && brokers.includes(leader) ? session.connections.link(leader) : null
         if (leader === null || link === null) return []

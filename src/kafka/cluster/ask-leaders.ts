@@ -126,7 +126,7 @@ async function withoutTransient(
 ): Promise<UnservedPartition[]> {
   const isPermanent = ({ reason }: UnservedPartition): boolean => !IN_TRANSIT.includes(reason)
   let refused = first
-  for (let quiet = 0, progress = 0; quiet < ROUNDS.quiet; ) {
+  for (let quiet = 0, progress = 0; quiet < ROUNDS.quiet;) {
     if (refused.every(isPermanent) || progress === ROUNDS.progress) return refused.filter(isPermanent)
     await systemClock.sleep(ROUNDS.ms)
     const left = await again(refused)

@@ -1,4 +1,4 @@
-import { chunks, groupBy } from '../../lib/groups.js'
+import { chunks } from '../../lib/groups.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { count } from '../../lib/text/wording.js'
 import { ErrorCode, errorName } from '../protocol/error-codes.js'
@@ -171,7 +171,7 @@ export async function readProducersInLogs(
   const notRead = new Set<string>()
 
   await Promise.all(
-    [...groupBy(replicas, ({ broker }) => broker)].map(async ([broker, group]) => {
+    [...Map.groupBy(replicas, ({ broker }) => broker)].map(async ([broker, group]) => {
       const link = session.connections.link(broker)
       if (link === null) return void notRead.add(`broker ${broker}: its address is unknown`)
       try {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
 import type { ControllerFacts, UncleanElection } from './controllers/facts.js'
 import { awaitsFencing, type NodeOnHost } from './nodes.js'
@@ -394,7 +393,7 @@ export function partitionsByTopic(partitions: readonly TopicPartition[]): { topi
 }
 
 export function groupByTopic<T extends TopicPartition>(partitions: readonly T[]): Map<string, T[]> {
-  return groupBy(partitions, ({ topic }) => topic)
+  return Map.groupBy(partitions, ({ topic }) => topic)
 }
 
 /** The last leader, where the metadata shows one: the last known leader, or without ELR the only ISR member. */

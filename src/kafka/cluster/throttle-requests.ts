@@ -1,4 +1,4 @@
-import { chunks, groupBy } from '../../lib/groups.js'
+import { chunks } from '../../lib/groups.js'
 import { ErrorCode } from '../protocol/error-codes.js'
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../protocol/rpc/describe-configs.js'
 import { CONFIG_OPERATIONS, IncrementalAlterConfigs } from '../protocol/rpc/incremental-alter-configs.js'
@@ -76,9 +76,9 @@ export async function alterThrottles(
 ): Promise<void> {
   // A request may name each setting only once.
   const requestOf = ({ of, name, operation }: ThrottleChange): string => `${of === 'topic' ? of : name} ${operation}`
-  for (const same of groupBy(changes, requestOf).values()) {
+  for (const same of Map.groupBy(changes, requestOf).values()) {
     const broker = same[0]?.of === 'broker' ? Number(same[0].name) : null
-    const all = [...groupBy(same, ({ name }) => name)].map(([resourceName, own]) => ({
+    const all = [...Map.groupBy(same, ({ name }) => name)].map(([resourceName, own]) => ({
       resourceType: broker === null ? TOPIC_RESOURCE : BROKER_RESOURCE,
       resourceName,
       configs: own.map((change) => ({

@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { groupBy } from '../../lib/groups.js'
 import { readServerList } from './bootstrap-servers.js'
 import { parseEndpoint } from './endpoint.js'
 import { printable } from './printable.js'
@@ -160,7 +159,7 @@ export function readStoredProfiles(
 ): { readonly profiles: Readonly<Record<string, StoredProfile>> } | { readonly problems: readonly string[] } {
   const { data, error } = storedFile.safeParse(file)
   if (data !== undefined) return { profiles: data.profiles ?? {} }
-  const byProfile = groupBy(error.issues, ({ path }) => path[1])
+  const byProfile = Map.groupBy(error.issues, ({ path }) => path[1])
   return {
     problems: [...byProfile.values()]
       .flatMap(withoutValues)

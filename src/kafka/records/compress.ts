@@ -1,4 +1,4 @@
-import * as zlib from 'node:zlib'
+import { gzipSync, zstdCompressSync } from 'node:zlib'
 import { compress as toSnappy } from 'snappyjs'
 import type { Compression } from './batch.js'
 import { compressBlock, compressBound } from './lz4-block.js'
@@ -8,20 +8,9 @@ export function compressed(compression: Compression, bytes: Buffer): Buffer {
   return COMPRESS[compression](bytes)
 }
 
-/** Node.js has zstd from version 22.15 on. */
-const toZstd = 'zstdCompressSync' in zlib ? (zlib.zstdCompressSync as (bytes: Buffer) => Buffer) : null
-
-/**
- * Chooses the codec for records that were compressed with `compression`. It is the same one, except that gzip replaces
- * zstd on a Node.js without it. No maintained library compresses zstd without a native build.
- */
-export function compressionFor(compression: Compression): Compression {
-  return compression === 'zstd' && toZstd === null ? 'gzip' : compression
-}
-
 const COMPRESS: Readonly<Record<Compression, (bytes: Buffer) => Buffer>> = {
   none: (bytes) => bytes,
-  gzip: (bytes) => zlib.gzipSync(bytes),
+  gzip: (bytes) => gzipSync(bytes),
   snappy: (bytes) => {
     const blocks = piecesOf(bytes, 32 * 1024).flatMap((piece) => {
       const block = toSnappy(piece)
@@ -30,7 +19,7 @@ const COMPRESS: Readonly<Record<Compression, (bytes: Buffer) => Buffer>> = {
     return Buffer.concat([XERIAL_HEADER, ...blocks])
   },
   lz4,
-  zstd: (bytes) => toZstd?.(bytes) ?? storedZstd(bytes),
+  zstd: (bytes) => zstdCompressSync(bytes),
 }
 
 const LZ4_BLOCK_BYTES = 64 * 1024
@@ -56,22 +45,10 @@ function lz4(bytes: Buffer): Buffer {
   return frame.subarray(0, frame.writeUInt32LE(0, at))
 }
 
-function storedZstd(bytes: Buffer): Buffer {
-  const pieces = bytes.length === 0 ? [bytes] : piecesOf(bytes, 128 * 1024)
-  const blocks = pieces.flatMap((piece, index) => {
-    const head = Buffer.alloc(3)
-    head.writeUIntLE((piece.length << 3) | (index === pieces.length - 1 ? 1 : 0), 0, 3)
-    return [head, piece]
-  })
-  return Buffer.concat([ZSTD_HEADER, int32LE(bytes.length), ...blocks])
-}
-
 /** Magic, version 1, readable from version 1 on. */
 const XERIAL_HEADER = Buffer.from('82534e4150505900' + '00000001' + '00000001', 'hex')
 /** Magic, two bytes of flags for independent blocks of 64 KiB, and the checksum of those flags. */
 const LZ4_HEADER = Buffer.from('04224d18' + '6040' + '82', 'hex')
-/** Magic, one segment with its size in four bytes. */
-const ZSTD_HEADER = Buffer.from('28b52ffd' + 'a0', 'hex')
 
 function piecesOf(bytes: Buffer, size: number): Buffer[] {
   const pieces: Buffer[] = []
@@ -82,11 +59,5 @@ function piecesOf(bytes: Buffer, size: number): Buffer[] {
 function int32BE(value: number): Buffer {
   const bytes = Buffer.alloc(4)
   bytes.writeInt32BE(value)
-  return bytes
-}
-
-function int32LE(value: number): Buffer {
-  const bytes = Buffer.alloc(4)
-  bytes.writeInt32LE(value | 0)
   return bytes
 }

@@ -1,5 +1,4 @@
-import { gunzipSync } from 'node:zlib'
-import { decompress as unzstd } from 'fzstd'
+import { gunzipSync, zstdDecompressSync } from 'node:zlib'
 import { uncompress as unsnappy } from 'snappyjs'
 import type { Compression } from './batch.js'
 import { decompressBlock } from './lz4-block.js'
@@ -24,7 +23,7 @@ const DECOMPRESS: Readonly<Record<Exclude<Compression, 'none'>, (bytes: Buffer) 
   gzip: (bytes) => gunzipSync(bytes, { maxOutputLength: MAX_DECOMPRESSED_BYTES }),
   snappy,
   lz4,
-  zstd,
+  zstd: (bytes) => zstdDecompressSync(bytes, { maxOutputLength: MAX_DECOMPRESSED_BYTES, rejectGarbageAfterEnd: true }),
 }
 
 function broken(message: string): MalformedBatchError {
@@ -69,7 +68,7 @@ function snappy(bytes: Buffer): Buffer {
     add(bytes)
     return pieces.joined()
   }
-  for (let at = XERIAL_HEADER_BYTES; at < bytes.length; ) {
+  for (let at = XERIAL_HEADER_BYTES; at < bytes.length;) {
     const size = bytes.readInt32BE(at)
     at += 4
     if (size <= 0 || at + size > bytes.length) throw broken(`a snappy block claims ${size} bytes`)
@@ -96,7 +95,7 @@ function lz4(bytes: Buffer): Buffer {
   const pieces = new Pieces()
   if (lz4Room.length < blockBytes) lz4Room = Buffer.alloc(blockBytes)
   const room = lz4Room.subarray(0, blockBytes)
-  for (let at = 7 + ((flags & LZ4_FLAG.contentSize) === 0 ? 0 : 8); ; ) {
+  for (let at = 7 + ((flags & LZ4_FLAG.contentSize) === 0 ? 0 : 8); ;) {
     const head = bytes.readUInt32LE(at)
     at += 4
     if (head === 0) return pieces.joined()
@@ -106,53 +105,5 @@ function lz4(bytes: Buffer): Buffer {
     if (head >= LZ4_UNCOMPRESSED) pieces.add(block)
     else pieces.add(Buffer.from(room.subarray(0, decompressBlock(block, room))))
     at += size + ((flags & LZ4_FLAG.blockChecksum) === 0 ? 0 : 4)
-  }
-}
-
-const ZSTD_MAGIC = 0xfd2fb528
-const ZSTD_BLOCK_BYTES = 128 * 1024
-
-function zstd(bytes: Buffer): Buffer {
-  const pieces = new Pieces()
-  for (let at = 0; at < bytes.length; ) {
-    const end = at + zstdFrameBytes(bytes.subarray(at), pieces.room)
-    pieces.add(unzstd(bytes.subarray(at, end)))
-    at = end
-  }
-  return pieces.joined()
-}
-
-/**
- * Returns the length of the zstd frame at the start of `bytes`, and checks its claimed sizes. The library would
- * allocate whatever size a frame claims.
- * @param room the maximum bytes of decompressed content
- */
-function zstdFrameBytes(bytes: Buffer, room: number): number {
-  if (bytes.readUInt32LE(0) !== ZSTD_MAGIC) throw broken('no zstd frame')
-  const descriptor = bytes.readUInt8(4)
-  const isSingleSegment = (descriptor & 0x20) !== 0
-  const sizeBytes = descriptor < 0x40 ? (isSingleSegment ? 1 : 0) : 1 << (descriptor >> 6)
-  const sizeAt = (isSingleSegment ? 5 : 6) + ([0, 1, 2, 4][descriptor & 3] ?? 0)
-  const contentBytes =
-    sizeBytes === 8 ? Number(bytes.readBigUInt64LE(sizeAt)) : bytes.readUIntLE(sizeAt, sizeBytes || 1)
-  const window = isSingleSegment ? 0 : bytes.readUInt8(5)
-  const windowBytes = 2 ** (10 + (window >> 3)) * (1 + (window & 7) / 8)
-  if ((sizeBytes > 0 && contentBytes > room) || windowBytes > MAX_DECOMPRESSED_BYTES) {
-    throw broken(`a zstd frame claims ${sizeBytes > 0 ? contentBytes : windowBytes} bytes`)
-  }
-  let contentAtMost = 0
-  for (let at = sizeAt + sizeBytes; ; ) {
-    const head = bytes.readUIntLE(at, 3)
-    const isRepeated = ((head >> 1) & 3) === 1
-    const size = head >> 3
-    contentAtMost += isRepeated ? size : ZSTD_BLOCK_BYTES
-    if (contentAtMost > room + ZSTD_BLOCK_BYTES)
-      throw broken(`the records take more than ${MAX_DECOMPRESSED_BYTES} bytes`)
-    at += 3 + (isRepeated ? 1 : size)
-    if ((head & 1) === 1) {
-      const end = at + ((descriptor & 0x04) === 0 ? 0 : 4)
-      if (end > bytes.length) throw broken('a zstd frame is cut off')
-      return end
-    }
   }
 }

@@ -32,7 +32,7 @@ export function compressBlock(source: Buffer, target: Buffer): number {
   let anchor = 0
   let written = 0
   seenAt.fill(0)
-  for (let at = 1, misses = 0; at < lastStart; ) {
+  for (let at = 1, misses = 0; at < lastStart;) {
     const word = input.getInt32(at, true)
     const hash = Math.imul(word, 0x9e3779b1) >>> (32 - HASH_BITS)
     const distance = at - (seenAt[hash] ?? 0)
@@ -66,7 +66,7 @@ export function decompressBlock(source: Buffer, target: Buffer): number {
   const input = viewOf(source)
   const output = viewOf(target)
   let written = 0
-  for (let at = 0; at < source.length; ) {
+  for (let at = 0; at < source.length;) {
     const token = input.getUint8(at++)
     let literals = token >> 4
     for (let more = literals === LONG ? 255 : 0; more === 255; literals += more) more = input.getUint8(at++)

@@ -11,7 +11,7 @@ const MAGIC = 2
  * @throws MalformedBatchError at the first invalid batch, after yielding those before it
  */
 export function* batchesIn(bytes: Buffer): Generator<RecordBatch, void, undefined> {
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const size = batchSize(bytes, at)
     if (size === null || at + size > bytes.length) return
     yield parsed(bytes.subarray(at, at + size), at)

@@ -1,4 +1,3 @@
-import { groupBy } from '../../lib/groups.js'
 import { NONE } from '../../lib/shared-lists.js'
 import {
   diskLog,
@@ -154,7 +153,7 @@ export function rangesOfDroppedEpochs(
 export function distinctOffsets(ranges: readonly LostRange[]): number {
   if (ranges.length === 0) return 0
   let count = 0
-  for (const same of groupBy(ranges, ({ epoch }) => epoch).values()) {
+  for (const same of Map.groupBy(ranges, ({ epoch }) => epoch).values()) {
     same.sort((a, b) => a.from - b.from)
     let covered = Number.NEGATIVE_INFINITY
     for (const { from, to } of same) {

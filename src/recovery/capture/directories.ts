@@ -1,6 +1,5 @@
 import { type ReplicaRead, reportedLog } from '../../kafka/cluster/replica-log.js'
 import type { LogDir, TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import type { ClusterReading } from './read-cluster.js'
 
 /** The placeholder directory of a replica whose real one was not reported, as on a broker that is down. */
@@ -24,7 +23,7 @@ export interface ScenarioDirectories {
 
 /** The log directories of each broker, as far as they were reported. */
 export function scenarioDirectories({ snapshot, evidences, unreadPlaces }: ClusterReading): ScenarioDirectories {
-  const reported = groupBy(snapshot.logDirs ?? [], ({ broker }) => broker)
+  const reported = Map.groupBy(snapshot.logDirs ?? [], ({ broker }) => broker)
   const known = new Map(
     snapshot.brokers.map(({ id }) => [
       id,

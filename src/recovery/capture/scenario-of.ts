@@ -9,7 +9,7 @@ import {
   type TopicConfig,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
-import { addTo, groupBy } from '../../lib/groups.js'
+import { addTo } from '../../lib/groups.js'
 import { checkMadeScenario, type Scenario, withPartitions } from '../../simulator/scenario.js'
 import { scenarioDirectories } from './directories.js'
 import { scenarioPartitions } from './partition-of.js'
@@ -38,7 +38,7 @@ function scenarioOf(reading: ClusterReading): Scenario {
     configuredVoters: voters,
   } = reading
   const directories = scenarioDirectories(reading)
-  const topics = groupBy(evidences, ({ state }) => state.topic)
+  const topics = Map.groupBy(evidences, ({ state }) => state.topic)
   const { quorum } = snapshot
   const noQuorum = snapshot.problems.some(({ code }) => code === 'noQuorum')
   const refuse = refusalsOf(reading, [...topics.keys()])

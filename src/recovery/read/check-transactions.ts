@@ -19,7 +19,6 @@ import {
   searchBatches,
 } from '../../kafka/cluster/leader-batches.js'
 import { knownLeader, type PartitionState, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { PRODUCER_RETRY_MS } from '../../salvage/produce/retries.js'
 
 export type TransactionsCluster = BatchesCluster &
@@ -73,7 +72,7 @@ async function findingsIn(
   const unanswered = due.filter(({ topic }) => !topics.has(topic)).map((state) => findingOf(state, 'unread'))
   const open = used.length === 0 ? [] : await findUnendedTransactions(cluster, used)
   const inBatches = await Promise.all(
-    [...groupBy(used, ({ broker }) => broker)].map(([broker, states]) =>
+    [...Map.groupBy(used, ({ broker }) => broker)].map(([broker, states]) =>
       searchLeader(cluster, broker, states, durationMs),
     ),
   )

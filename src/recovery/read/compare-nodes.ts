@@ -34,7 +34,6 @@ import { isDynamic, type VoterEntry } from '../../kafka/cluster/voter-set.js'
 import type { ControllerListener, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import { parseEndpoint } from '../../kafka/config/endpoint.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
-import { groupBy } from '../../lib/groups.js'
 import { bestOf, configuredVotersOf, type Found, leadsOf, votersOf } from './found-node.js'
 
 // Each KRaft node has a copy of the metadata log. This file picks the best copy, whose node is the witness, and takes
@@ -53,7 +52,7 @@ function copyOf(node: Found): Found & MetadataCopy {
  */
 function witnessOf(found: readonly Found[]): Found | undefined {
   const named = found.filter(({ meta }) => meta?.clusterId != null)
-  const [first] = [...groupBy(named, ({ meta }) => meta?.clusterId).values()]
+  const [first] = [...Map.groupBy(named, ({ meta }) => meta?.clusterId).values()]
     .flatMap((nodes) => {
       const best = bestCopyOf(nodes.map(copyOf))
       return best === undefined ? [] : { best, weight: nodes.filter(({ log }) => hasUserTopics(log)).length }

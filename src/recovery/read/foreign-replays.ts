@@ -4,7 +4,6 @@ import type { IncidentEvent } from '../../incident/state/event.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { knownLeader, partitionName } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { rangesLabelledBy } from '../../salvage/produce/batch-label.js'
 
 /**
@@ -25,7 +24,7 @@ export async function findForeignReplays(
     return unsavedIn(ledger).length === 0 || broker === null ? [] : { topic, partition, broker, leaderEpoch, ledger }
   })
   if (lacking.length === 0) return []
-  const producers = groupBy(await cluster.idempotentProducers(lacking, durationMs), partitionName)
+  const producers = Map.groupBy(await cluster.idempotentProducers(lacking, durationMs), partitionName)
   const partitions = lacking.flatMap(({ topic, partition, leaderEpoch, ledger }) => {
     const name = partitionName({ topic, partition })
     const ranges = rangesLabelledBy(

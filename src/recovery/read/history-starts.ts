@@ -6,7 +6,6 @@ import type { Reading } from '../../incident/state/reading.js'
 import type { Progress } from '../../incident/state/record.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hostPath } from '../../lib/files/host-path.js'
-import { groupBy } from '../../lib/groups.js'
 import { disksOnHosts } from './disks-on-hosts.js'
 import { HostListings } from './host-listings.js'
 
@@ -32,7 +31,7 @@ export class HistoryStartReader {
     if (hidden.length === 0) return reading
     const disks = disksOnHosts(this.hosts, reading, progress)
     const logs = new Map(reading.logs)
-    const byBroker = [...groupBy(hidden, ({ log }) => log.broker)].map(async ([broker, own]) => {
+    const byBroker = [...Map.groupBy(hidden, ({ log }) => log.broker)].map(async ([broker, own]) => {
       const question = own.map(({ name, log }) => [name, log.logDir, log.logStartOffset, log.logEndOffset]).join()
       const starts = await this.#listings.of(broker, question, () => historyStartsOnHost(disks, own))
       for (const { name, log } of own) {

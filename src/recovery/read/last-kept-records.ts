@@ -12,7 +12,6 @@ import { knownLeader } from '../../kafka/cluster/snapshot.js'
 import { nullIfUnanswered } from '../../kafka/protocol/transport/transport-error.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn } from '../../kafka/records/read-batches.js'
-import { groupBy } from '../../lib/groups.js'
 
 /** Fetches the timestamp of the last record before each loss. The next reading retries those that time out. */
 export async function findLastKeptRecords(
@@ -21,7 +20,7 @@ export async function findLastKeptRecords(
   durationMs: number,
 ): Promise<IncidentEvent[]> {
   const wanted = lastKeptToRead(progress, totalsOf(progress, missingFolders))
-  const byLeader = groupBy(wanted, (one) => knownLeader(findPartition(snapshot.partitions, one)?.leader ?? null))
+  const byLeader = Map.groupBy(wanted, (one) => knownLeader(findPartition(snapshot.partitions, one)?.leader ?? null))
   const deadline = performance.now() + durationMs
   const partitions: LastKept[] = []
   const readOn = async (leader: number, truncations: readonly WantedRecords[]): Promise<void> => {

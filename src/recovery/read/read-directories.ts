@@ -10,7 +10,6 @@ import { update } from '../../incident/update.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { byPartition } from '../../kafka/cluster/partition-map.js'
 import type { ClusterSnapshot, LogDir } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { counted } from '../../lib/text/wording.js'
 
@@ -108,7 +107,7 @@ function recordRead(
 /** The directories of the brokers that reported any, with their replicas where those can be read. */
 async function readPlacements(cluster: DirectoryCluster, { logDirs }: ClusterSnapshot): Promise<LogDir[] | null> {
   if (logDirs === null) return null
-  const brokers = [...groupBy(logDirs, ({ broker }) => broker)]
+  const brokers = [...Map.groupBy(logDirs, ({ broker }) => broker)]
   const placed = await pLimit(BROKERS_AT_ONCE).map(brokers, async ([broker, dirs]) => {
     const read = await cluster.directories(broker).catch(() => null)
     return read?.kind === 'read' ? read.logDirs : dirs

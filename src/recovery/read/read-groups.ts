@@ -6,7 +6,7 @@ import { coordinatingPartition } from '../../kafka/cluster/consumers.js'
 import { byPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
-import { addTo, groupBy } from '../../lib/groups.js'
+import { addTo } from '../../lib/groups.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { CONSUMERS_WITHIN_MS } from './read-consumer-impact.js'
@@ -58,6 +58,8 @@ async function readOrReject(cluster: GroupsCluster, wanted: readonly PartitionSt
     partitions.set(state, { state, log, commits: commits.get(partitionName(state)) ?? NONE })
   }
   // The groups by the partition of __consumer_offsets that stores their commits.
-  const coordinated = groupBy([...read.listed.keys()], (group) => coordinatingPartition(group, read.partitions ?? 1))
+  const coordinated = Map.groupBy([...read.listed.keys()], (group) =>
+    coordinatingPartition(group, read.partitions ?? 1),
+  )
   return { partitions, coordinated, notRead: [...notRead] }
 }

@@ -57,7 +57,7 @@ export class NodeReader {
     const copies = (
       await Promise.all([...this.copies.map(readCopy), ...mounts.map((dir) => readCopy(dir).catch(nullIfUnreadable))])
     ).filter((copy) => copy !== null)
-    for (let leads = await this.#named([...first, ...copies.flatMap(leadsOf)], problems); leads.length > 0; ) {
+    for (let leads = await this.#named([...first, ...copies.flatMap(leadsOf)], problems); leads.length > 0;) {
       const due = new Map(leads.toReversed().map((lead) => [lead.id, lead]))
       const round = [...due.values()].map(async ({ id, host }) => {
         tried.add(`${id} ${host}`)

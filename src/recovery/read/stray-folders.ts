@@ -14,7 +14,6 @@ import {
   type StrayLogs,
   sameTopic,
 } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { HostListings } from './host-listings.js'
 import { sumOfLeaderEpochs } from './leader-epochs.js'
 
@@ -69,7 +68,7 @@ async function readStrayFolders(disks: Disks, broker: number, offline: readonly 
   const { logDirs } = await disks.layoutOf(broker)
   const inDirs = logDirs.map(async (dir) => {
     const names = (await disks.list(dir)).filter((name) => parseFolder(name)?.role === 'stray')
-    const folders = groupBy(names, withoutSuffix)
+    const folders = Map.groupBy(names, withoutSuffix)
     const logs = (names.length === 0 ? [] : offline).flatMap((state) =>
       foldersOf(folders, state).map((name) => readStrayLog(disks, join(dir, name), state)),
     )

@@ -3,7 +3,6 @@ import { brokerListenersIn } from '../../hosts/listeners.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import { isSecurityProtocol } from '../../kafka/config/security-protocols.js'
-import { groupBy } from '../../lib/groups.js'
 import { clusterIdInZookeeper } from './zookeeper-cluster-id.js'
 
 interface FoundBroker extends Pick<NodeOnHost, 'id' | 'host' | 'process'> {
@@ -16,7 +15,7 @@ interface FoundBroker extends Pick<NodeOnHost, 'id' | 'host' | 'process'> {
  * instead if its cluster id is unclear.
  */
 export async function zookeeperClusterOf(found: readonly FoundBroker[]): Promise<NodesRead | string> {
-  const named = groupBy(
+  const named = Map.groupBy(
     found.flatMap(({ meta }) => meta?.clusterId ?? []),
     String,
   )

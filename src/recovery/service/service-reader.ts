@@ -17,7 +17,6 @@ import {
 import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { reachabilityOf } from '../../kafka/replication/reachability.js'
 import { answeredWithin } from '../../lib/deadline.js'
-import { groupBy } from '../../lib/groups.js'
 import { counted } from '../../lib/text/wording.js'
 import type { ClusterToRead, ServiceChecks } from '../read/ports.js'
 import { faultsFoundBy, searchesAtKnownDamage } from './blocking-batches.js'
@@ -219,7 +218,7 @@ export class ServiceReader implements ServiceChecks {
     ]
     const disks = named.length === 0 ? null : this.#disks(snapshot)
     if (disks === null) return []
-    const quotes = [...groupBy(named, ({ id }) => id)].slice(0, ASKED_HOSTS).map(async ([broker, own]) => {
+    const quotes = [...Map.groupBy(named, ({ id }) => id)].slice(0, ASKED_HOSTS).map(async ([broker, own]) => {
       const log = await answeredWithin(
         HOST_ANSWER_MS,
         disks.layoutOf(broker).then((layout) => readServerLogEnd(disks, layout)),

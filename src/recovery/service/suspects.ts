@@ -9,7 +9,6 @@ import {
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { readThrottlesOn } from '../wait/follower-lag.js'
 import type { Search } from './blocking-batches.js'
@@ -48,7 +47,7 @@ export async function unloadedCoordinators(
           unloaded.map(({ state }) => state),
           ANSWER_MS,
         )
-  const suspects = [...groupBy(unloaded, ({ leader, error }) => `${leader} ${error}`)].flatMap(
+  const suspects = [...Map.groupBy(unloaded, ({ leader, error }) => `${leader} ${error}`)].flatMap(
     ([key, same]): Suspect | [] => {
       const [first] = same
       if (first === undefined) return []
@@ -110,7 +109,7 @@ export async function laggingFollowers(
     ? ['whether all lagging followers advance (not all logs were reported)']
     : []
   const suspects: Suspect[] = []
-  for (const [pair, same] of groupBy(lagging, ({ log, ahead }) => `${ahead.broker} ${log.broker}`)) {
+  for (const [pair, same] of Map.groupBy(lagging, ({ log, ahead }) => `${ahead.broker} ${log.broker}`)) {
     const [leader = 0, follower = 0] = pair.split(' ').map(Number)
     const names = same.map(({ state: { topic, partition } }) => ({ topic, partition }))
     if (

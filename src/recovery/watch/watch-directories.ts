@@ -9,7 +9,6 @@ import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { ClusterSnapshot, LogDir } from '../../kafka/cluster/snapshot.js'
 import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { Timers } from '../../lib/clock.js'
-import { groupBy } from '../../lib/groups.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { loadOrNothing } from '../read/read-directories.js'
 
@@ -68,7 +67,7 @@ export class DirectoryWatch {
     if (snapshot?.logDirs == null || this.#isStopped) return undefined
     const up = new Set(snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? id : [])))
     for (const broker of this.#asked.keys()) if (!up.has(broker)) this.#asked.delete(broker)
-    const brokers = [...groupBy(snapshot.logDirs, ({ broker }) => broker)].filter(([broker]) => up.has(broker))
+    const brokers = [...Map.groupBy(snapshot.logDirs, ({ broker }) => broker)].filter(([broker]) => up.has(broker))
     const changed = brokers.find(([broker, dirs]) => {
       const asked = this.#asked.get(broker)
       if (asked === undefined) return dirs.some(({ state }) => state === 'offline')

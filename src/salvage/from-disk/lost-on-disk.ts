@@ -16,7 +16,6 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import { counting, type OnCount } from '../../lib/counting.js'
-import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { SalvagedFile, SalvageManifest } from '../manifest.js'
@@ -84,7 +83,7 @@ export async function findRecordsOnlyOnDisk(
   const counted = counting(report.elected.length, onCount)
   const open = async (elected: ElectedPartition) => {
     const [found, warned]: [ReplicaFoundOnDisk[], string[]] = [[], []]
-    for (const [broker, copies] of groupBy(await findPartitionFolders(dirs, elected), ({ dir }) => dir.broker)) {
+    for (const [broker, copies] of Map.groupBy(await findPartitionFolders(dirs, elected), ({ dir }) => dir.broker)) {
       found.push(await openReplica(elected, broker, copies, depth, (text) => warned.push(text)))
     }
     counted()
@@ -160,7 +159,7 @@ function replicaLoss(elected: ElectedPartition, broker: number, logs: readonly S
 function lossOfDisks(elected: ElectedPartition, logs: readonly StoredLog[]): PartitionLoss {
   const { topic, partition, leader } = elected
   const { topicId, epochs } = elected.leaderLog
-  const byBroker = groupBy(logs, ({ log }) => log.broker)
+  const byBroker = Map.groupBy(logs, ({ log }) => log.broker)
   const state: PartitionState = {
     topic,
     topicId,

@@ -3,7 +3,6 @@ import { isResultKnown } from '../../election/files/report-file.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { ReplicaLoss } from '../../kafka/replication/loss.js'
 import { offsetsIn, within, withoutRanges } from '../../kafka/replication/ranges.js'
-import { groupBy } from '../../lib/groups.js'
 import type { MissingRecords } from '../manifest.js'
 import type { RecordsOnlyOnDisk, ReplicaFoundOnDisk } from './lost-on-disk.js'
 
@@ -23,7 +22,7 @@ export function checkReplicas(
   missing: readonly MissingRecords[],
 ): Promise<CheckedReplica[]> {
   const losses = new Map(plan.partitions.map((planned) => [partitionName(planned), planned.loss.perReplica]))
-  const holes = groupBy(missing, partitionName)
+  const holes = Map.groupBy(missing, partitionName)
   return Promise.all(
     replicas.map(async (replica) => {
       const { elected, broker, logs, unreadable, hasCurrent, isEmpty } = replica

@@ -1,5 +1,5 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
-import { addTo, groupBy } from '../../lib/groups.js'
+import { addTo } from '../../lib/groups.js'
 import { byPlace, countBefore, type Place, PlaceSet, placeOf, spanOf } from '../reading/places.js'
 import { type BatchHeader, controlKind, type TransactionOutcome } from '../reading/transactions.js'
 import { writtenSince } from './log-places.js'
@@ -20,7 +20,7 @@ const FIRST_WINDOW = 1000
 export async function firstTransactionOffset(target: Target, log: LeaderLog, { producers }: Survey): Promise<number> {
   const split = [...producers].filter(([, { mayBeginEarlier, hasMarker }]) => hasMarker && mayBeginEarlier)
   let offset = log.logEndOffset
-  for (const [cut, group] of groupBy(split, ([, { first }]) => writtenSince(log, first))) {
+  for (const [cut, group] of Map.groupBy(split, ([, { first }]) => writtenSince(log, first))) {
     const searched = new Set(group.map(([id]) => id))
     let end = cut
     for (let window = FIRST_WINDOW; searched.size > 0 && end > log.logStartOffset; window *= 2) {

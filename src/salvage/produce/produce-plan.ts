@@ -12,7 +12,6 @@ import { isReplayedOnRequest, systemTopic } from '../../kafka/cluster/system-top
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { type Clock, systemClock } from '../../lib/clock.js'
 import { counting, type OnCount } from '../../lib/counting.js'
-import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
@@ -274,7 +273,7 @@ async function refuseTargets(
  */
 function refuseUncreated(missing: PartitionsRead['missing']): void {
   const absent = missing.filter(({ code }) => code === 'unknownTopic' || code === 'unknownPartition')
-  const needs = [...groupBy(absent, ({ topic }) => topic)].map(
+  const needs = [...Map.groupBy(absent, ({ topic }) => topic)].map(
     ([topic, some]) =>
       `${topic} with at least ${counted(Math.max(...some.map(({ partition }) => partition)) + 1, 'partition')}`,
   )

@@ -1,5 +1,4 @@
 import type { Compression } from '../../kafka/records/batch.js'
-import { compressionFor } from '../../kafka/records/compress.js'
 import { draftBatch } from '../../kafka/records/encode-batch.js'
 import type { StoredRecord } from '../../kafka/records/stored-record.js'
 import { count } from '../../lib/text/wording.js'
@@ -83,8 +82,7 @@ export async function* readyBatches(
   const ready = (): ReadyBatch => new ReadyBatch(packed, compression, maxMessageBytes)
   for await (const records of chosen) {
     for (const next of records) {
-      const { record } = next
-      const codec = compressionFor(next.compression)
+      const { record, compression: codec } = next
       const bytes = recordBytes(record)
       const alone = BATCH_OVERHEAD + bytes
       // If the limit is unknown, the broker decides.

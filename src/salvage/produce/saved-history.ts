@@ -80,7 +80,7 @@ export function isHeldWhole({ batch: { baseOffset, lastOffset }, holders }: Hist
 export function decodable(batch: RecordBatch): StoredRecord[] {
   const records: StoredRecord[] = []
   try {
-    for (const next = recordCursor(batch); records.length < batch.records; ) records.push(next())
+    for (const next = recordCursor(batch); records.length < batch.records;) records.push(next())
   } catch (error) {
     if (!(error instanceof MalformedBatchError)) throw error
   }

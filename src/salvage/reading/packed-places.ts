@@ -35,7 +35,7 @@ class PackedSpans implements Iterable<Span> {
 
   *[Symbol.iterator](): Iterator<Span> {
     const reader = new RecordReader(this.bytes)
-    for (let to = this.start; reader.remaining > 0; ) {
+    for (let to = this.start; reader.remaining > 0;) {
       const epoch = reader.varint()
       const from = to + reader.varint()
       to = from + reader.varint()

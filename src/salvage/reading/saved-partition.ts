@@ -169,7 +169,7 @@ export async function* savedBatches(
       let rest: Buffer = Buffer.alloc(0)
       let pieceBytes = PIECE_BYTES
       // Bytes beyond the manifest's size are ignored, because an interrupted save may have left them incomplete.
-      for (let at = 0; at < bytes; ) {
+      for (let at = 0; at < bytes;) {
         const buffer = Buffer.allocUnsafe(rest.length + Math.min(pieceBytes, bytes - at))
         rest.copy(buffer)
         const bytesRead = await readPiece(file, buffer.subarray(rest.length), at)

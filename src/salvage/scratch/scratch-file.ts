@@ -22,7 +22,7 @@ export class ScratchFile {
   write(bytes: Buffer, position: number): void {
     if (this.failure !== null) throw this.failure
     try {
-      for (let at = 0; at < bytes.length; ) at += writeSync(this.opened(), bytes, at, bytes.length - at, position + at)
+      for (let at = 0; at < bytes.length;) at += writeSync(this.opened(), bytes, at, bytes.length - at, position + at)
     } catch (error) {
       const cause = folderFault(error)?.cause ?? errorText(error)
       this.failure = new ScratchError(

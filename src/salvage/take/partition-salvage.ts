@@ -4,7 +4,7 @@ import { mayHoldUnseen } from '../../kafka/cluster/replica-log.js'
 import type { ReplicaLoss } from '../../kafka/replication/loss.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { ascendingPart, commonRanges, withoutRanges } from '../../kafka/replication/ranges.js'
-import { addTo, groupBy } from '../../lib/groups.js'
+import { addTo } from '../../lib/groups.js'
 import { brokerList, count, offsetsText } from '../../lib/text/wording.js'
 import type { SalvagedPartition, UnsavedReplica } from '../events.js'
 import { type MissingRecords, NOT_READ_YET, type SalvagedFile } from '../manifest.js'
@@ -105,7 +105,7 @@ export class PartitionSalvage {
   }
 
   get files(): readonly SalvagedFile[] {
-    const reasons = groupBy(this.missing, ({ broker }) => broker)
+    const reasons = Map.groupBy(this.missing, ({ broker }) => broker)
     return this.saved.map((file) => {
       const reason =
         reasons

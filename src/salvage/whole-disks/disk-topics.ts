@@ -2,7 +2,6 @@ import { type InspectOptions, inspectDirs } from '../../disks/inspection/inspect
 import { type InspectedLog, inspectedLogsOf } from '../../disks/inspection/inspection.js'
 import type { MountedLogDir } from '../../disks/log-dir/mounted-log-dir.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 
 export interface DiskLog extends InspectedLog {
@@ -43,7 +42,7 @@ export async function topicsOn(
   const unknown = wanted?.find((word) => !all.some((log) => isNamed(log, word)))
   if (unknown !== undefined) throw new InputFileError(`--topic: these log directories hold no log of ${unknown}`)
   const chosen = all.filter((log) => wanted?.some((word) => isNamed(log, word)) ?? live.has(log.topicId))
-  const topics = [...groupBy(chosen, ({ topic }) => topic)].map(([topic, logs]) => topicOf(topic, logs))
+  const topics = [...Map.groupBy(chosen, ({ topic }) => topic)].map(([topic, logs]) => topicOf(topic, logs))
   return { clusterId: clusterOf(dirs, all), topics: topics.sort((a, b) => (a.topic < b.topic ? -1 : 1)) }
 }
 
@@ -54,7 +53,7 @@ export function mayHoldRecords({ offsets, damage }: DiskLog): boolean {
 function topicOf(topic: string, named: readonly DiskLog[]): DiskTopic {
   const sizeOf = (same: readonly DiskLog[]) =>
     same.reduce((sum, { offsets }) => sum + (offsets === null ? 1 : offsets.logEndOffset - offsets.logStartOffset), 0)
-  const byId = [...groupBy(named, (log) => log.topicId)].filter(([id]) => id !== null)
+  const byId = [...Map.groupBy(named, (log) => log.topicId)].filter(([id]) => id !== null)
   const topicId = byId.sort(([, a], [, b]) => sizeOf(b) - sizeOf(a))[0]?.[0] ?? null
   const isOwn = (log: DiskLog) => log.topicId === null || log.topicId === topicId
   const logs = named.filter(isOwn)

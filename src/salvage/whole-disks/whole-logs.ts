@@ -5,7 +5,6 @@ import { type ClusterSnapshot, isCompacted, partitionName, type TopicPartition }
 import { byEpoch, distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import { commonRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { rankOrder } from '../../kafka/replication/rank.js'
-import { groupBy } from '../../lib/groups.js'
 import { findRecordsOnlyOnDisk, type RecordsOnlyOnDisk } from '../from-disk/lost-on-disk.js'
 import type { SalvagedFile } from '../manifest.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
@@ -54,13 +53,13 @@ export async function wholeLogs(
   topics: readonly DiskTopic[],
 ): Promise<WholeLogs> {
   const filled = topics.map((topic) => ({ ...topic, logs: topic.logs.filter(mayHoldRecords) }))
-  const byDir = groupBy(
+  const byDir = Map.groupBy(
     filled.flatMap(({ logs }) => logs),
     ({ dir }) => dir,
   )
   const narrowed = dirs.map((dir) => {
     const names = (byDir.get(dir) ?? []).map(({ folder }) => folder)
-    return { ...dir, clusterId, folders: groupBy(names, withoutSuffix) }
+    return { ...dir, clusterId, folders: Map.groupBy(names, withoutSuffix) }
   })
   const elected = filled.flatMap(({ topic, topicId, isCompacted, logs }) =>
     [...new Set(logs.map(({ partition }) => partition))]

@@ -21,7 +21,7 @@ export function* storedBatches(
   const compression = compressionOf(partition.topic.config.get('compression.type'))
   for (const span of epochSpans(log)) {
     if (span.end <= from) continue
-    for (let at = Math.max(span.start, from); at < Math.min(span.end, end); ) {
+    for (let at = Math.max(span.start, from); at < Math.min(span.end, end);) {
       const { bytes, next } = batchAt(partition, span, at, Math.min(span.end, end), compression)
       yield bytes
       at = next

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { comparePartition } from '../../../src/assessment/comparison/comparison.js'
 import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
@@ -114,8 +114,8 @@ describe('one partition side by side', () => {
     }
   })
 
-  it('works for any partition: every replica once, every candidate as planned by hand, losses before any choice', () => {
-    fc.assert(
+  it('works for any partition: every replica once, every candidate as planned by hand, losses before any choice', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
         const compared = comparePartition(evidence, context, { brokers: [] })
         const { replicas } = evidence.state

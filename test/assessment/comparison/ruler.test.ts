@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { partingOf } from '../../../src/assessment/comparison/ruler.js'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
@@ -48,8 +48,8 @@ describe('where logs part', () => {
     expect(partingOf([best, log(2, 100, 100, [])])?.at).toBe(100)
   })
 
-  it('is found record by record', () => {
-    fc.assert(
+  it('is found record by record', async () => {
+    await fc.assert(
       fc.property(histories(), (simulated) => {
         const logs = simulated.map((one, broker) => toldLog(broker, one))
         const parting = partingOf(logs)

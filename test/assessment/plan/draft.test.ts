@@ -1,7 +1,7 @@
 import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { chooseLeader, type Draft, emptyDraft, takeOut } from '../../../src/assessment/plan/draft.js'
 import type { PlannedPartition } from '../../../src/assessment/plan/plan.js'
@@ -99,7 +99,7 @@ describe('a draft on disk', () => {
     const [name] = await readdir(folder)
     const whole = await readFile(join(folder, name!), 'utf8')
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 0, max: whole.length - 2 }), async (length) => {
+      fc.property(fc.integer({ min: 0, max: whole.length - 2 }), async (length) => {
         await writeFile(join(folder, name!), whole.slice(0, length))
         const loaded = await storage.load('here')
         expect(loaded.kind).toBe('damaged')

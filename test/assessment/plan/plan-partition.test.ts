@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { PlannedPartition, SkippedPartition } from '../../../src/assessment/plan/plan.js'
 import { isPlanned } from '../../../src/assessment/plan/plan.js'
@@ -56,8 +56,8 @@ it('does not know what is lost where the last leader came back with a new disk: 
 })
 
 describe('planning any partition', () => {
-  it('keeps the assignment to its members, the chosen one first where it re-orders', () => {
-    fc.assert(
+  it('keeps the assignment to its members, the chosen one first where it re-orders', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
         const decided = planPartition(evidence, { ...context, accepted: ALL })
         fc.pre(isPlanned(decided))
@@ -69,8 +69,8 @@ describe('planning any partition', () => {
     )
   })
 
-  it('never chooses a replica that another eligible one outranks, unless a person does', () => {
-    fc.assert(
+  it('never chooses a replica that another eligible one outranks, unless a person does', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
         const decided = planPartition(evidence, { ...context, accepted: ALL })
         fc.pre(isPlanned(decided))
@@ -79,8 +79,8 @@ describe('planning any partition', () => {
     )
   })
 
-  it('plans nothing that a stock controller would not do: re-ordering, election and whatever else touches it', () => {
-    fc.assert(
+  it('plans nothing that a stock controller would not do: re-ordering, election and whatever else touches it', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), fc.constantFrom('stock', 'unclean'), ({ evidence, context }, elections) => {
         const decided = planPartition(evidence, { ...context, elections, accepted: ALL })
         fc.pre(isPlanned(decided))
@@ -93,8 +93,8 @@ describe('planning any partition', () => {
     )
   })
 
-  it('elects the chosen one also where any other replica returns before the election', () => {
-    fc.assert(
+  it('elects the chosen one also where any other replica returns before the election', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
         const decided = planPartition(evidence, { ...context, accepted: ALL })
         fc.pre(isPlanned(decided))
@@ -106,8 +106,8 @@ describe('planning any partition', () => {
     )
   })
 
-  it('is blocked by nobody where the election names its leader', () => {
-    fc.assert(
+  it('is blocked by nobody where the election names its leader', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
         const decided = planPartition(evidence, { ...context, elections: 'designated', accepted: ALL })
         if (!isPlanned(decided)) expect(decided.code).toBe('noCandidate')
@@ -115,8 +115,8 @@ describe('planning any partition', () => {
     )
   })
 
-  it('overrules by hand what may be overruled, and nothing else', () => {
-    fc.assert(
+  it('overrules by hand what may be overruled, and nothing else', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), fc.nat(2), ({ evidence, context }, designatedLeader) => {
         const decided = planPartition(evidence, context, { designatedLeader, by: 'hand' })
         if (isPlanned(decided)) expect(decided).toMatchObject({ designatedLeader, byHand: true })
@@ -125,8 +125,8 @@ describe('planning any partition', () => {
     )
   })
 
-  it('names every doubt that it was told to overrule', () => {
-    fc.assert(
+  it('names every doubt that it was told to overrule', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
         const cautious = planPartition(evidence, context)
         const bold = planPartition(evidence, { ...context, accepted: ALL })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { comparePartition } from '../../../src/assessment/comparison/comparison.js'
 import type { ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
@@ -75,9 +75,9 @@ describe('why the first by rank is the first', () => {
     expect(said(log(1, 0, 10, [[1, 0]]), log(2, 0, 10, [[1, 0]]))).toMatch(/first in the assignment/)
   })
 
-  it('names the first two by rank, whatever the logs, and is silent where there is one', () => {
+  it('names the first two by rank, whatever the logs, and is silent where there is one', async () => {
     const any = fc.record({ end: fc.nat(4), epoch: fc.option(fc.nat(2)), inIsr: fc.boolean() })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(any, { maxLength: 3 }), (logs) => {
         const replicas = logs.map(({ end, epoch }, index) => log(index + 1, 0, end, epoch === null ? [] : [[epoch, 0]]))
         const isr = logs.flatMap(({ inIsr }, index) => (inIsr ? [index + 1] : []))

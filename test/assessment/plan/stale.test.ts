@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { PlannedPartition } from '../../../src/assessment/plan/plan.js'
 import { isPlanned } from '../../../src/assessment/plan/plan.js'
@@ -173,9 +173,9 @@ describe('changed since the plan', () => {
   })
 
   // Both ways: nothing that changes choice, winner or loss passes, and nothing else stops an election.
-  it('is exactly what changes the choice, the predicted winner or the loss, or brings back an unreadable log', () => {
+  it('is exactly what changes the choice, the predicted winner or the loss, or brings back an unreadable log', async () => {
     const seen = { held: 0, choice: 0, winner: 0, loss: 0, unread: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(offlinePartitions(), offlinePartitions(), fc.array(fc.boolean()), (then, other, kept) => {
         const planned = planPartition(then.evidence, { ...then.context, accepted: new Set(ACCEPTABLE_CODES) })
         if (!isPlanned(planned) || planned.byHand) return
@@ -192,8 +192,8 @@ describe('changed since the plan', () => {
     for (const [what, times] of Object.entries(seen)) expect(times, what).toBeGreaterThan(what === 'unread' ? 1 : 10)
   })
 
-  it('is nothing for any plan made of the same evidence, read without history', () => {
-    fc.assert(
+  it('is nothing for any plan made of the same evidence, read without history', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), fc.option(fc.nat(2)), ({ evidence, context }, byHand) => {
         const accepting = { ...context, accepted: new Set(ACCEPTABLE_CODES) }
         const choice = byHand === null ? undefined : ({ designatedLeader: byHand, by: 'hand' } as const)

@@ -24,7 +24,7 @@ export async function assessed({ declared = {}, mounted = [], ...outage }: Outag
       const own = mounted.includes(broker) ? world.disksOf(broker) : []
       await program.declare({ broker, disks, logDir: null, mounted: own })
     }
-    for (let left = mounted.length; left > 0; ) {
+    for (let left = mounted.length; left > 0;) {
       const step = (await program.steps()).find(({ state }) => state === 'ready')!
       await program.run(step, false)
       if (step.kind === 'inspect') left -= 1

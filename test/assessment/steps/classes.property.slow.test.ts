@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { risksOfPartition } from '../../../src/assessment/steps/findings.js'
 import { ElectOrWaitCosts, electOrWaitCostsOf } from '../../../src/assessment/steps/outlook.js'
@@ -100,7 +100,7 @@ function findingsIn(partition: Partition) {
   return { ...rest, touched: touched?.broker, holders }
 }
 
-test('partitions share findings and outlooks only if each would have the same alone', () => {
+test('partitions share findings and outlooks only if each would have the same alone', async () => {
   const shared = { classes: 0, outlooks: 0 }
   const property = fc.property(partitions, (generated) => {
     const view = { planning: { elections: 'stock' }, snapshot: {} }
@@ -122,7 +122,7 @@ test('partitions share findings and outlooks only if each would have the same al
     shared.classes += generated.length - world.classes.size
     shared.outlooks += outlooks.length - new Set(outlooks).size
   })
-  fc.assert(property, { numRuns: runs(300) })
+  await fc.assert(property, { numRuns: runs(300) })
   expect(shared.classes).toBeGreaterThan(0)
   expect(shared.outlooks).toBeGreaterThan(0)
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Replica, replicasBestFirst } from '../../../src/assessment/steps/partition.js'
 import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
@@ -21,7 +21,7 @@ function order(...logs: Log[]) {
 
 const offsets = fc.integer({ min: 1, max: 20 })
 
-test('a log stays the best if a kill has left it with a shortened epoch history and an old high watermark', () => {
+test('a log stays the best if a kill has left it with a shortened epoch history and an old high watermark', async () => {
   const incident = fc.record({
     shared: offsets,
     tail: fc.nat(20),
@@ -35,7 +35,7 @@ test('a log stays the best if a kill has left it with a shortened epoch history 
     const epochs: Log['epochs'] = [[3, Math.min(shared + deleted, end - 1)]]
     expect(order(older, { logEndOffset: end, highWatermark: Math.min(ofNewer, end), epochs })).toEqual([2, 1])
   })
-  fc.assert(property, { numRuns: runs(200) })
+  await fc.assert(property, { numRuns: runs(200) })
 })
 
 const refilled = (from: number): Log => ({ logEndOffset: 8, highWatermark: 8, epochs: [[5, from]] })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { addCosts, costFromHarms, isCheaper, type RecoveryCost, ZERO_COST } from '../../../src/assessment/steps/cost.js'
 import type { ElectOrWaitCosts } from '../../../src/assessment/steps/outlook.js'
@@ -48,16 +48,16 @@ function orders(brokers: readonly number[]): number[][] {
   return brokers.flatMap((id) => orders(brokers.filter((other) => other !== id)).map((rest) => [id, ...rest]))
 }
 
-test('no order of five brokers is cheaper than the one that is found', () => {
+test('no order of five brokers is cheaper than the one that is found', async () => {
   const property = fc.property(wishes(5), (all) => {
     const { brokers, cost } = search(all, ids(5))
     expect(cost).toEqual(total(all, brokers))
     expect(orders(ids(5)).filter((order) => isCheaper(total(all, order), cost))).toEqual([])
   })
-  fc.assert(property, { numRuns: runs(100) })
+  await fc.assert(property, { numRuns: runs(100) })
 })
 
-test('with many brokers the result is an order of them all, and never dearer than the given one', () => {
+test('with many brokers the result is an order of them all, and never dearer than the given one', async () => {
   const property = fc.property(wishes(30), fc.option(fc.constantFrom(...ids(30))), (all, first) => {
     const given = first === null ? ids(30) : [first, ...ids(30).filter((id) => id !== first)]
     const { brokers, cost, prices } = search(all, ids(30), first)
@@ -68,7 +68,7 @@ test('with many brokers the result is an order of them all, and never dearer tha
     // Three replicas have six orders.
     expect(prices).toBeLessThanOrEqual(6 * all.length)
   })
-  fc.assert(property, { numRuns: runs(100) })
+  await fc.assert(property, { numRuns: runs(100) })
 })
 
 test('many brokers that each have to start before the one with the next lower id are all turned round', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { quorumRecoverySteps } from '../../../src/assessment/steps/voter-rules.js'
 import { worldOf } from '../../../src/assessment/steps/world.js'
@@ -78,8 +78,8 @@ function follow(drawn: readonly Drawn[]) {
   throw new Error('the steps go in circles')
 }
 
-test('no majority of voters runs without the best metadata log', () => {
-  fc.assert(
+test('no majority of voters runs without the best metadata log', async () => {
+  await fc.assert(
     fc.property(voters, (drawn) => {
       const { all, needed, best, wholeAtFirst, accepted, obstacle } = follow(drawn)
       const running = all.filter(({ runs }) => runs).length

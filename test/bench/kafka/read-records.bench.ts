@@ -38,7 +38,7 @@ it('is measured beside kafka-consumer-perf-test', { timeout: 600_000 }, async ()
     const fetch = (offset: number) =>
       cluster.records.fetch(1, [{ topic: 'filled', partition: 0, offset }], { maxBytes: 8 << 20, timeoutMs: 60_000 })
     let records = 0
-    for (let next = fetch(0); ; ) {
+    for (let next = fetch(0); ;) {
       const [answer] = await next
       const batches = answer?.kind === 'records' ? [...batchesIn(answer.bytes)] : []
       const last = batches.at(-1)

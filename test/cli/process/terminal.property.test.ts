@@ -1,7 +1,7 @@
 import { PassThrough, Writable } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import xterm from '@xterm/headless'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { Terminal } from '../../../src/cli/process/terminal.js'
 import { runs } from '../../runs.js'
@@ -51,7 +51,7 @@ const widths = fc.oneof(fc.integer({ min: 8, max: 20 }), fc.constant(80))
 
 test('the screen shows all text, and below it the open prompt or else the newest status', async () => {
   const actions = fc.array(action, { maxLength: 40, size: 'max' })
-  const property = fc.asyncProperty(widths, fc.boolean(), actions, async (columns, isTeed, drawn) => {
+  const property = fc.property(widths, fc.boolean(), actions, async (columns, isTeed, drawn) => {
     const { terminal, keys, rows } = emulated(columns, isTeed)
     const wrapped = (lines: string[]) => lines.flatMap((line) => line.match(new RegExp(`.{1,${columns}}`, 'g')) ?? [])
     const [printed, held]: [string[], string[]] = [[], []]

@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { inspectDirs } from '../../../src/disks/inspection/inspect-dirs.js'
 import { inspectedLogsOf, inspectionFileJson } from '../../../src/disks/inspection/inspection.js'
@@ -241,24 +241,19 @@ it('finds the last index entry within a segment, however the entries are spread'
   const gaps = fc.array(fc.tuple(fc.integer({ min: 1, max: 1500 }), fc.constantFrom(1, 70, 4096, 200_000)), {
     maxLength: 5,
   })
-  const property = fc.asyncProperty(
-    gaps,
-    fc.nat(100),
-    fc.constantFrom(0, 8, 100_000),
-    async (spread, share, padding) => {
-      let position = 0
-      const entries = spread
-        .flatMap(([count, gap]) => offsets(0, count).map(() => gap))
-        .map((gap, offset) => {
-          position += gap
-          return [offset, position] as const
-        })
-      const bytes = Math.floor((position * share) / 90)
-      const path = join(madeDisk({ [INDEX]: index(entries, padding) }), LOG)
-      const found = await searchIndexBackwards(localFiles, path, bytes, async ({ offset }) => offset)
-      expect(found).toBe(entries.findLast(([, at]) => at < bytes)?.[0] ?? null)
-    },
-  )
+  const property = fc.property(gaps, fc.nat(100), fc.constantFrom(0, 8, 100_000), async (spread, share, padding) => {
+    let position = 0
+    const entries = spread
+      .flatMap(([count, gap]) => offsets(0, count).map(() => gap))
+      .map((gap, offset) => {
+        position += gap
+        return [offset, position] as const
+      })
+    const bytes = Math.floor((position * share) / 90)
+    const path = join(madeDisk({ [INDEX]: index(entries, padding) }), LOG)
+    const found = await searchIndexBackwards(localFiles, path, bytes, async ({ offset }) => offset)
+    expect(found).toBe(entries.findLast(([, at]) => at < bytes)?.[0] ?? null)
+  })
   await fc.assert(property, { numRuns: runs(400) })
 })
 

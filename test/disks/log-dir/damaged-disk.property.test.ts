@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { AT } from '../../../src/kafka/records/layout.js'
 import { runs } from '../../runs.js'
@@ -92,7 +92,9 @@ it.each(['whole', 'tail'] as const)(
   'a save under random damage has every intact batch, and reports any gap (%s)',
   async (depth) => {
     const files: DiskFiles = {}
-    const logs = fc.sample(played, { numRuns: PARTITIONS, unbiased: true }).map((log, index) => play(log, index, files))
+    const logs = (await fc.sample(fc.noBias(played), { numRuns: PARTITIONS })).map((log, index) =>
+      play(log, index, files),
+    )
     const ends = (some: typeof logs) => checkpoint(...some.map(({ partition, end }) => `t ${partition} ${end}`))
     files['replication-offset-checkpoint'] = ends(logs)
     files['cleaner-offset-checkpoint'] = ends(logs.filter(({ isCompacted }) => isCompacted))

@@ -62,7 +62,7 @@ describe.runIf(process.platform === 'linux')('undoing a remedy that has replaced
     const disks = hostsBehind(['env']).disks()
     const onHost = hostPath(1, dir)
     const folder = `${dir}-journal`
-    const user = { uid: process.getuid(), gid: process.getgid(), mode: 0o644 }
+    const user = { uid: process.getuid!(), gid: process.getgid!(), mode: 0o644 }
     const changes = replaceFileChanges(join(onHost, STATE), '{"leaderEpoch":2}\n', true, { user })
     const dirs = new Map([[onHost, `${onHost}.aside`]])
     const remedy: Remedy = { clusterId: 'played', broker: 1, name: 'remedy', faults: [], dirs, changes }

@@ -8,8 +8,8 @@ import {
   isTypeAliasDeclaration,
   isVariableDeclaration,
   type Node,
-} from 'typescript/unstable/ast'
-import { API, type Checker, SignatureKind, SymbolFlags, type Type, TypeFlags } from 'typescript/unstable/sync'
+} from 'typescript/ast'
+import { API, type Checker, SignatureKind, SymbolFlags, type Type, TypeFlags } from 'typescript/sync'
 import { root } from '../documents.js'
 import { type Field, type Shape, unionOf } from './shape.js'
 
@@ -25,7 +25,7 @@ export interface SourceTypes {
 export function openSourceTypes(): SourceTypes {
   const api = new API({ cwd: root })
   const { program, checker } = found(
-    api.updateSnapshot({ openProjects: [join(root, 'tsconfig.build.json')] }).getProjects()[0],
+    api.createSnapshot({ openProjects: [join(root, 'tsconfig.build.json')] }).getProjects()[0],
     'tsconfig.build.json',
   )
   const nodesOf = (path: string): Node[] => descendants(found(program.getSourceFile(join(root, path)), path))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
 import type { PartitionOutcome, RecoveryReport } from '../../../src/election/apply/outcome.js'
@@ -31,7 +31,7 @@ const anything = anyOutage(8)
 
 test('every partition ends in exactly one outcome, and the exit code is 0 only if all have a leader', async () => {
   await fc.assert(
-    fc.asyncProperty(anything, async (outage) => {
+    fc.property(anything, async (outage) => {
       const { plan, report, events } = await recover(outage)
       const asked = [...plan.partitions, ...plan.skipped].map(partitionName).sort()
       expect(report.outcome.map(partitionName)).toEqual(asked)
@@ -54,7 +54,7 @@ test('every partition ends in exactly one outcome, and the exit code is 0 only i
 
 test('nothing is ever sent for a partition that was shown with a leader, with other members, or naming nothing', async () => {
   await fc.assert(
-    fc.asyncProperty(anything, async (outage) => {
+    fc.property(anything, async (outage) => {
       const { fake } = await recover(outage)
       expect(fake.violations).toEqual([])
     }),
@@ -64,7 +64,7 @@ test('nothing is ever sent for a partition that was shown with a leader, with ot
 
 test('no partition is named by more election requests than allowed', async () => {
   await fc.assert(
-    fc.asyncProperty(anything, async (outage) => {
+    fc.property(anything, async (outage) => {
       const { fake, report } = await recover(outage)
       for (const outcome of report.outcome) {
         const name = partitionName(outcome)
@@ -121,7 +121,7 @@ function checkTruth(fake: FakeCluster, plan: Plan, outcome: PartitionOutcome, la
 
 test('what is told is true of the cluster', async () => {
   await fc.assert(
-    fc.asyncProperty(anything, async (outage) => {
+    fc.property(anything, async (outage) => {
       const { fake, plan, report } = await recover(outage)
       for (const outcome of report.outcome) checkTruth(fake, plan, outcome, outage.lagMs)
     }),
@@ -140,7 +140,7 @@ function checkOrders(fake: FakeCluster, outage: Outage, report: RecoveryReport):
 
 test('every order is as before, or said to be left, or in a journal that stays open; also when late requests have come', async () => {
   await fc.assert(
-    fc.asyncProperty(anything, async (outage) => {
+    fc.property(anything, async (outage) => {
       const { fake, report } = await recover(outage)
       checkOrders(fake, outage, report)
       fake.finishLate()
@@ -163,7 +163,7 @@ test('an order that comes late finds its journal open, or is waited for', async 
     }),
   })
   await fc.assert(
-    fc.asyncProperty(lateOrder, async ({ outage, late }) => {
+    fc.property(lateOrder, async ({ outage, late }) => {
       const faults = new Map<number, Fault>([
         ...outage.faults,
         ...late.map(([call, ms]) => [call, { kind: 'late', ms }] as const),
@@ -187,7 +187,7 @@ test('no order is called restored because the next broker still shows an earlier
     refused: fc.boolean(),
   })
   await fc.assert(
-    fc.asyncProperty(older, async ({ outage, changes, refused }) => {
+    fc.property(older, async ({ outage, changes, refused }) => {
       const refusal = { kind: 'error', mask: 7, name: 'POLICY_VIOLATION', retriable: false } as const
       const fake = new FakeCluster(
         new VirtualClock(),
@@ -216,7 +216,7 @@ test('an election elects the designated leader while that is up: also a late one
     returning: fc.record({ call: fc.integer({ min: 6, max: 14 }), broker: fc.integer({ min: 1, max: 4 }) }),
   })
   await fc.assert(
-    fc.asyncProperty(around, async ({ outage, call, late, returning }) => {
+    fc.property(around, async ({ outage, call, late, returning }) => {
       const faults = new Map<number, Fault>([
         ...outage.faults,
         [returning.call, { kind: 'event', happen: (cluster) => cluster.brokerUp(returning.broker) }],
@@ -238,7 +238,7 @@ test('an election elects the designated leader while that is up: also a late one
 
 test('it ends, within minutes, whatever happens', async () => {
   await fc.assert(
-    fc.asyncProperty(anyOutage(25), async (outage) => {
+    fc.property(anyOutage(25), async (outage) => {
       const { fake } = await recover(outage)
       expect(fake.clock.monotonicMs()).toBeLessThan(3 * 6 * 60_000)
       expect(fake.calls).toBeLessThan(2_000)
@@ -249,7 +249,7 @@ test('it ends, within minutes, whatever happens', async () => {
 
 test('without faults every planned partition is elected, and every order is as before', async () => {
   await fc.assert(
-    fc.asyncProperty(anyOutage(0), async (outage) => {
+    fc.property(anyOutage(0), async (outage) => {
       const { fake, plan, report } = await recover(outage)
       for (const planned of plan.partitions) {
         expect(outcomeFor(report, partitionName(planned))).toMatchObject({

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { FakeCluster, FakePartition, Fault } from './fake-cluster.js'
 import { offlinePartition } from './recovery-bench.js'
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runPlan } from '../../../src/election/apply/apply-plan.js'
 import { findUnfinished } from '../../../src/election/journal/found.js'
@@ -59,7 +59,7 @@ function leftByJournals(disk: ReadonlyMap<string, Uint8Array>): readonly TopicPa
 
 test('after a death at any step, every order is as before once restore has run, or it is named as left', async () => {
   await fc.assert(
-    fc.asyncProperty(anyCrash, async (crash) => {
+    fc.property(anyCrash, async (crash) => {
       const { fake, disk, processes } = await applyAndDie(crash)
       if (crash.cutRestoreAt > 0) {
         // The first attempt at restoring dies, too.
@@ -92,7 +92,7 @@ test('after a death at any step, every order is as before once restore has run, 
 
 test('restoring elects nobody: what leads after it led before, or came back by itself', async () => {
   await fc.assert(
-    fc.asyncProperty(anyCrash, async (crash) => {
+    fc.property(anyCrash, async (crash) => {
       const { fake, disk, processes } = await applyAndDie(crash)
       // Faults are for the run that died: here the cluster holds still, so that only we can make leaders.
       const ledBefore = new Map(NAMES.map((name) => [name, fake.leaders.get(name)?.length ?? 0]))
@@ -115,7 +115,7 @@ test('restoring elects nobody: what leads after it led before, or came back by i
 
 test('the preview says what restoring then does, when nothing moves in between', async () => {
   await fc.assert(
-    fc.asyncProperty(anyCrash, async (crash) => {
+    fc.property(anyCrash, async (crash) => {
       const { fake, disk, processes } = await applyAndDie(crash)
       const storage = new MemoryStorage(disk)
       fake.holdStill()
@@ -136,7 +136,7 @@ test('the preview says what restoring then does, when nothing moves in between',
 
 test('after a death, the next run is refused while something is left, and goes on once it has been restored', async () => {
   await fc.assert(
-    fc.asyncProperty(anyCrash, async (crash) => {
+    fc.property(anyCrash, async (crash) => {
       const { fake, plan, disk, processes } = await applyAndDie(crash)
       fake.holdStill()
       const storage = new MemoryStorage(disk)

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parsePartitionFile } from '../../../src/election/files/partition-file.js'
 
@@ -30,7 +30,7 @@ describe('the forms that are taken', () => {
     expect(() => parsePartitionFile(bytes, 'f.json')).toThrow(/f\.json: line 4, column \d+: not JSON/)
   })
 
-  test('where names need no quotes, any text without such names means the same, and places are those of the file', () => {
+  test('where names need no quotes, any text without such names means the same, and places are those of the file', async () => {
     const lenient = (text: string) => parsePartitionFile(Buffer.from(text), 'f.json', true)
     expect(names(lenient('{partitions:[{"topic":"a",partition : 3}]}'))).toEqual(['a-3'])
     // What looks like a name within a string stays as it is.
@@ -46,7 +46,7 @@ describe('the forms that are taken', () => {
     expect(() => lenient('{partitions: [{topic: a, partition: 0}]}')).toThrow('f.json: line 1, column 23: not JSON')
     expect(() => lenient("{'partitions': []}")).toThrow('f.json: line 1, column 2: not JSON')
     const written = fc.json()
-    fc.assert(
+    await fc.assert(
       fc.property(written, (text) => {
         const outcome = (leniently: boolean) => {
           try {
@@ -80,13 +80,13 @@ describe('the forms that are taken', () => {
     expect(file.extraFields).toEqual(['note', 'leader'])
   })
 
-  test('any list of distinct partitions comes back as it was', () => {
+  test('any list of distinct partitions comes back as it was', async () => {
     const topic = fc.stringMatching(/^[A-Za-z0-9_-][A-Za-z0-9._-]{0,30}$/)
     const partitions = fc.uniqueArray(fc.record({ topic, partition: fc.integer({ min: 0, max: 2 ** 31 - 1 }) }), {
       minLength: 1,
       selector: (p) => `${p.topic}-${p.partition}`,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(partitions, (list) => {
         const file = read(JSON.stringify({ partitions: list }))
         expect(file.partitions.map(({ topic, partition }) => ({ topic, partition }))).toEqual(list)
@@ -163,8 +163,8 @@ describe('what is malformed is refused with its place', () => {
     expect(() => read('{\r\n"partitions":\n[{"topic":"a",\n "partition":-5}]}')).toThrow('line 4, column 14')
   })
 
-  test('whatever the bytes: an answer or one line, never another error', () => {
-    fc.assert(
+  test('whatever the bytes: an answer or one line, never another error', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.uint8Array(),

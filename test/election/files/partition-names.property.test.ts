@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parsePartitionList } from '../../../src/election/files/partition-list.js'
 import { MAX_ID, type PartitionName, parseNames } from '../../../src/election/files/partition-names.js'
@@ -25,9 +25,9 @@ function parsed(text: string, of?: 'topics'): PartitionName[] {
 
 const listed = (text: string): PartitionName[] => plain(parsePartitionList(Buffer.from(text), 'list')?.names ?? [])
 
-test('every spelling of a list gives its partitions, in order', () => {
-  const spellings = fc.infiniteStream(fc.constantFrom('-', ':'))
-  fc.assert(
+test('every spelling of a list gives its partitions, in order', async () => {
+  const spellings = fc.iterator(fc.constantFrom('-', ':'), { minLength: Number.POSITIVE_INFINITY })
+  await fc.assert(
     fc.property(partitions, spellings, fc.constantFrom(',', ' ', ', '), (wanted, marks, separator) => {
       const text = wanted.map(({ topic, partition }) => `${topic}${marks.next().value}${partition}`).join(separator)
       expect(parsed(text)).toEqual(wanted)
@@ -36,9 +36,9 @@ test('every spelling of a list gives its partitions, in order', () => {
   )
 })
 
-test('numbers after TOPIC: belong to that topic', () => {
+test('numbers after TOPIC: belong to that topic', async () => {
   const groups = fc.array(fc.tuple(topics, fc.array(numbers, { minLength: 1 })), { minLength: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(groups, fc.constantFrom(undefined, 'topics' as const), (wanted, of) => {
       expect(parsed(wanted.map(([topic, some]) => `${topic}:${some.join(',')}`).join(','), of)).toEqual(
         wanted.flatMap(([topic, some]) => some.map((partition) => ({ topic, partition }))),
@@ -48,8 +48,8 @@ test('numbers after TOPIC: belong to that topic', () => {
   )
 })
 
-test('a word that the releases took keeps its meaning, and no other word is a partition', () => {
-  fc.assert(
+test('a word that the releases took keeps its meaning, and no other word is a partition', async () => {
+  await fc.assert(
     fc.property(topics, (word) => {
       const [, topic = '', digits] = /^(.*)-(\d{1,10})$/.exec(word) ?? []
       if (isTopicName(topic)) expect(parseNames(word)).toEqual([{ topic, partition: Number(digits), asTopic: word }])
@@ -60,8 +60,8 @@ test('a word that the releases took keeps its meaning, and no other word is a pa
   )
 })
 
-test('--topic reaches every topic, whatever its name looks like', () => {
-  fc.assert(
+test('--topic reaches every topic, whatever its name looks like', async () => {
+  await fc.assert(
     fc.property(fc.array(topics, { minLength: 1 }), (wanted) => {
       expect(parsed(wanted.join(','), 'topics')).toEqual(wanted.map((topic) => ({ topic, partition: null })))
     }),
@@ -72,9 +72,9 @@ test('--topic reaches every topic, whatever its name looks like', () => {
 const described = ({ topic, partition }: TopicPartition): string =>
   `\tTopic: ${topic}\tPartition: ${partition}\tLeader: none\tReplicas: 1,2,3\tIsr: 1\tElr: \tLastKnownElr: `
 
-test('describe output, names and two columns give the same partitions, with any line end', () => {
+test('describe output, names and two columns give the same partitions, with any line end', async () => {
   const heading = 'Topic: other\tTopicId: AAAA\tPartitionCount: 3\tReplicationFactor: 3\tConfigs: '
-  fc.assert(
+  await fc.assert(
     fc.property(
       partitions,
       fc.constantFrom('\n', '\r\n', '\r', '\n\n'),
@@ -89,8 +89,8 @@ test('describe output, names and two columns give the same partitions, with any 
   )
 })
 
-test('a broken line of describe output is refused or read right, never as another partition', () => {
-  fc.assert(
+test('a broken line of describe output is refused or read right, never as another partition', async () => {
+  await fc.assert(
     fc.property(partitions, topics, numbers, fc.nat(50), (before, topic, partition, at) => {
       const last = described({ topic, partition })
       const text = [...before.map(described), last.slice(0, at), last.slice(at)].join('\n')
@@ -105,8 +105,8 @@ test('a broken line of describe output is refused or read right, never as anothe
   )
 })
 
-test('any text gives valid names or a fault', () => {
-  fc.assert(
+test('any text gives valid names or a fault', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...'ab01-:,. =/\né') }), (text) => {
       const names = parseNames(text)
       if (!Array.isArray(names)) expect(text).toContain(names.item)

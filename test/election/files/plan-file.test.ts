@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
 import { parseElectFile } from '../../../src/election/files/elect-file.js'
@@ -154,7 +154,7 @@ const plan: fc.Arbitrary<Plan> = fc
 describe('a plan file', () => {
   test('is read back as the very plan that was written', async () => {
     await fc.assert(
-      fc.asyncProperty(plan, async (written) => {
+      fc.property(plan, async (written) => {
         const read = await parseElectFile(Buffer.from(planFileText(written)), 'plan.json')
         expect(read).toEqual({ kind: 'plan', plan: written })
       }),
@@ -164,7 +164,7 @@ describe('a plan file', () => {
 
   test('whose times have a zone offset names the same moments', async () => {
     const inZone = (utc: string) => new Date(Date.parse(utc) + 7_200_000).toISOString().replace('Z', '+02:00')
-    for (const written of fc.sample(plan, { numRuns: 10, seed: 7 })) {
+    for (const written of await fc.sample(plan, { numRuns: 10, seed: 7 })) {
       const rewritten = planFileText(written).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, inZone)
       expect(rewritten).toContain('+02:00')
       expect(await parseElectFile(Buffer.from(rewritten), 'plan.json')).toEqual({ kind: 'plan', plan: written })
@@ -172,11 +172,11 @@ describe('a plan file', () => {
   })
 
   test('that is long enough for the compiled schemas is read back too, and its faults are named', async () => {
-    const many = <Entry extends { topic: string; partition: number }>(entry: fc.Arbitrary<Entry>, seed: number) =>
-      fc.sample(entry, { numRuns: 250, seed }).sort(byTopicPartition)
-    const [head] = fc.sample(plan, { numRuns: 1, seed: 7 })
+    const many = async <Entry extends { topic: string; partition: number }>(entry: fc.Arbitrary<Entry>, seed: number) =>
+      (await fc.sample(entry, { numRuns: 250, seed })).sort(byTopicPartition)
+    const [head] = await fc.sample(plan, { numRuns: 1, seed: 7 })
     const withLogs = skipped.filter(({ evidence }) => evidence !== null)
-    const written = { ...head!, partitions: many(planned, 1), skipped: many(withLogs, 1_000) }
+    const written = { ...head!, partitions: await many(planned, 1), skipped: await many(withLogs, 1_000) }
     const fileText = planFileText(written)
     expect(await parseElectFile(Buffer.from(fileText), 'plan.json')).toEqual({ kind: 'plan', plan: written })
 
@@ -189,7 +189,7 @@ describe('a plan file', () => {
 
   test('that names a partition twice, planned or skipped, is malformed', async () => {
     await fc.assert(
-      fc.asyncProperty(plan, fc.nat(), async (written, at) => {
+      fc.property(plan, fc.nat(), async (written, at) => {
         const file = JSON.parse(planFileText(written))
         const named = [...file.partitions, ...file.skipped]
         fc.pre(named.length > 0)
@@ -212,8 +212,8 @@ describe('a plan file', () => {
     )
   })
 
-  test("is also a file in KIP-1275's form", () => {
-    fc.assert(
+  test("is also a file in KIP-1275's form", async () => {
+    await fc.assert(
       fc.property(plan, (written) => {
         fc.pre(written.partitions.length > 0)
         const { partitions } = parsePartitionFile(Buffer.from(planFileText(written)), 'plan.json')
@@ -225,8 +225,8 @@ describe('a plan file', () => {
     )
   })
 
-  test('the output of a manual recovery holds what the KIP names and nothing beside it', () => {
-    fc.assert(
+  test('the output of a manual recovery holds what the KIP names and nothing beside it', async () => {
+    await fc.assert(
       fc.property(plan, (written) => {
         expect(JSON.parse(designatedLeadersText(written))).toEqual({
           partitions: written.partitions.map(({ topic, partition, designatedLeader }) => ({
@@ -241,8 +241,8 @@ describe('a plan file', () => {
   })
 })
 
-describe('a plan file that was changed', () => {
-  const [sample] = fc.sample(
+describe('a plan file that was changed', async () => {
+  const [sample] = await fc.sample(
     plan.filter(({ partitions, skipped }) => partitions.length > 0 && skipped.length === 0),
     { numRuns: 1, seed: 7 },
   )

@@ -57,7 +57,7 @@ test('cut anywhere, the whole lines before the cut count, the cut one is said, a
     const contents = await contentsIn(bytes.subarray(0, length))
     expect(contents.damaged).toBe(false)
     let whole = 0
-    for (let end = 0; end + lines[whole]!.length - 1 <= length; ) {
+    for (let end = 0; end + lines[whole]!.length - 1 <= length;) {
       end += lines[whole]!.length
       whole += 1
       if (whole === lines.length) break

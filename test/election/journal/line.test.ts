@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { JournalEntry } from '../../../src/election/journal/entry.js'
 import { decodeLine, encodeLine, type JournalLine } from '../../../src/election/journal/line.js'
@@ -25,8 +25,8 @@ const anyLine: fc.Arbitrary<JournalLine> = fc.record({
   entry: anyEntry,
 })
 
-test('what is encoded is decoded, on one line, as JSON', () => {
-  fc.assert(
+test('what is encoded is decoded, on one line, as JSON', async () => {
+  await fc.assert(
     fc.property(anyLine, (line) => {
       const bytes = encodeLine(line)
       expect(bytes.indexOf(10)).toBe(bytes.length - 1)
@@ -36,8 +36,8 @@ test('what is encoded is decoded, on one line, as JSON', () => {
   )
 })
 
-test('a line with a flipped bit, or cut short, is unreadable; it is never another line', () => {
-  fc.assert(
+test('a line with a flipped bit, or cut short, is unreadable; it is never another line', async () => {
+  await fc.assert(
     fc.property(anyLine, fc.nat(), fc.integer({ min: 0, max: 7 }), (line, at, bit) => {
       const bytes = encodeLine(line).slice(0, -1)
       const position = at % bytes.length
@@ -50,6 +50,6 @@ test('a line with a flipped bit, or cut short, is unreadable; it is never anothe
   )
 })
 
-test('any bytes at all are read without an exception', () => {
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => decodeLine(bytes).kind === 'unreadable'))
+test('any bytes at all are read without an exception', async () => {
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => decodeLine(bytes).kind === 'unreadable'))
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { runPlan } from '../../../src/election/apply/apply-plan.js'
 import { findRestorable, findUnfinished } from '../../../src/election/journal/found.js'
@@ -323,7 +323,7 @@ describe('several runs have left their order on one partition', () => {
 
   test('the first original order is restored, and each step is previewed', async () => {
     await fc.assert(
-      fc.asyncProperty(ORDERS, async (orders) => {
+      fc.property(ORDERS, async (orders) => {
         const { fake, found, preview, restore } = await afterRuns(orders, false)
         fake.leaderAppears('t-0', 2)
         const { toRestore, left } = await preview()
@@ -341,7 +341,7 @@ describe('several runs have left their order on one partition', () => {
 
   test('while the last order has to stay, no journal of an earlier one is closed', async () => {
     await fc.assert(
-      fc.asyncProperty(ORDERS, async (orders) => {
+      fc.property(ORDERS, async (orders) => {
         const { fake, found, preview, restore } = await afterRuns(orders, true)
         for (const { left, toRestore } of [await preview(), { ...(await restore()), toRestore: [] }]) {
           expect(toRestore).toEqual([])

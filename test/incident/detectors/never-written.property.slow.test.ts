@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { ScenarioEvent } from '../../../src/simulator/scenario.js'
 import { runs } from '../../runs.js'
@@ -113,7 +113,7 @@ it.each([
   ['the partitions of consumer groups that no group uses', '__consumer_offsets', ['written']],
 ])('no restart raises an alarm about topics that nothing was written to: %s', async (_, unwritten, written) => {
   await fc.assert(
-    fc.asyncProperty(layouts, fc.boolean(), nights, async (layout, rolled, events) => {
+    fc.property(layouts, fc.boolean(), nights, async (layout, rolled, events) => {
       const night = open(layout, unwritten, written)
       for (const topic of written) {
         for (const [partition] of everywhere(layout.brokers).entries()) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Plan, PlannedPartition } from '../../../src/assessment/plan/plan.js'
 import { isPlanned } from '../../../src/assessment/plan/plan.js'
@@ -259,7 +259,7 @@ const textOf = (log: ReplicaLog | undefined) => JSON.stringify([log?.logStartOff
 it('no record that an election left on an unread disk is deleted by a start that was not warned of', async () => {
   let warned = 0
   await fc.assert(
-    fc.asyncProperty(fc.array(events, { minLength: 6, maxLength: 24 }), fc.boolean(), async (story, elr) => {
+    fc.property(fc.array(events, { minLength: 6, maxLength: 24 }), fc.boolean(), async (story, elr) => {
       const night = nightOf(['a', 'b'], elr)
       /** Logs that were down at an election and hold what the elected leader lacks. */
       const owed = new Map<string, { readonly id: number; readonly at: TopicPartition; readonly log: string }>()

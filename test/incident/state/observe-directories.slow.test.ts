@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
   nodeDirectoriesStore,
@@ -100,8 +100,8 @@ describe('what several failed directories of a broker held', () => {
     })
   }
 
-  test('is called exact only where it is, however often it is read; and nothing of it is left out', () => {
-    fc.assert(
+  test('is called exact only where it is, however often it is read; and nothing of it is left out', async () => {
+    await fc.assert(
       fc.property(placed, fc.array(look, { minLength: 1, maxLength: 5 }), (where, looks) => {
         let seen = NOTHING_SEEN
         let most = 1
@@ -167,8 +167,8 @@ describe('the file', () => {
   })
   afterAll(() => rm(folder, { recursive: true, force: true }))
 
-  test('any memory is read back as it was', () => {
-    fc.assert(
+  test('any memory is read back as it was', async () => {
+    await fc.assert(
       fc.property(seenClusters, (seen) => {
         const bytes = new TextEncoder().encode(seenPlacementsText('c', seen))
         expect(plain(seenPlacementsOf(bytes, 'c')!)).toEqual(plain(seen))

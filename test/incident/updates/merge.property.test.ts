@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   DECLARATION_LIFECYCLE,
@@ -81,8 +81,8 @@ function facts({ seenEmpty, wiped, unreadDisks, declarations = [] }: RememberedF
 }
 
 describe('safety facts', () => {
-  test('of both sides survive an import, and a second import changes nothing', () => {
-    fc.assert(
+  test('of both sides survive an import, and a second import changes nothing', async () => {
+    await fc.assert(
       fc.property(remembered, remembered, (local, imported) => {
         const merged = mergeRemembered(local, imported)
         expect(facts(merged)).toEqual(expect.arrayContaining([...facts(local), ...facts(imported)]))
@@ -135,8 +135,8 @@ const progress: fc.Arbitrary<Progress> = record({
 }).map((parts) => ({ ...SAMPLE_PROGRESS, ...parts }))
 
 describe('the progress', () => {
-  test('keeps local settings, entries and cut offsets, and a second import changes nothing', () => {
-    fc.assert(
+  test('keeps local settings, entries and cut offsets, and a second import changes nothing', async () => {
+    await fc.assert(
       fc.property(progress, progress, (local, imported) => {
         const merged = mergeProgress(local, imported)
         expect(merged.settings).toEqual(expect.arrayContaining([...local.settings]))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type EpochAnswer, EpochSearch, type KnownBefore } from '../../../src/kafka/cluster/epoch-search.js'
 
@@ -63,8 +63,8 @@ const logs = fc
   })
 
 describe('EpochSearch', () => {
-  it('finds exactly the epochs that hold records, whatever retention left and whoever never wrote', () => {
-    fc.assert(
+  it('finds exactly the epochs that hold records, whatever retention left and whoever never wrote', async () => {
+    await fc.assert(
       fc.property(logs, ({ log, written, leaderEpoch }) => {
         const found = run(log, leaderEpoch)
         expect(found.moved).toBe(false)
@@ -76,8 +76,8 @@ describe('EpochSearch', () => {
     )
   })
 
-  it("finds the epochs above the partition's, which controllers that were restored do not know", () => {
-    fc.assert(
+  it("finds the epochs above the partition's, which controllers that were restored do not know", async () => {
+    await fc.assert(
       fc.property(logs, fc.nat(), ({ log, written }, seed) => {
         const leaderEpoch = seed % ((log.cache.at(-1)?.epoch ?? 0) + 1)
         expect(run(log, leaderEpoch)).toMatchObject({ moved: false, epochs: written })
@@ -85,8 +85,8 @@ describe('EpochSearch', () => {
     )
   })
 
-  it('needs one more answer for each epoch, and to find the last one no more than a search by strides and halves', () => {
-    fc.assert(
+  it('needs one more answer for each epoch, and to find the last one no more than a search by strides and halves', async () => {
+    await fc.assert(
       fc.property(logs, ({ log, leaderEpoch }) => {
         const distance = leaderEpoch - (log.cache.at(-1)?.epoch ?? 0) + 2
         expect(run(log, leaderEpoch).probes).toBeLessThanOrEqual(
@@ -96,8 +96,8 @@ describe('EpochSearch', () => {
     )
   })
 
-  it('skips the search where the broker named the last written epoch (KIP-1275), and does not depend on it being right', () => {
-    fc.assert(
+  it('skips the search where the broker named the last written epoch (KIP-1275), and does not depend on it being right', async () => {
+    await fc.assert(
       fc.property(logs, fc.integer({ min: 0, max: 300 }), ({ log, written, leaderEpoch }, wrong) => {
         const last = written.at(-1)?.epoch
         if (last !== undefined) {
@@ -110,13 +110,13 @@ describe('EpochSearch', () => {
     )
   })
 
-  it('finds the same with a log of before, whatever has changed since: new records and epochs, a deleted start, a truncated end', () => {
+  it('finds the same with a log of before, whatever has changed since: new records and epochs, a deleted start, a truncated end', async () => {
     const changes = fc.record({
       deleted: fc.nat(300),
       cut: fc.nat(300),
       added: fc.nat(3).chain((n) => fc.array(fc.nat(40), { minLength: n, maxLength: n })),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(logs, changes, ({ log, written, leaderEpoch }, { deleted, cut, added }) => {
         const before = { epochs: written, logEndOffset: log.end }
         const end = Math.max(log.start, log.end - cut)
@@ -139,8 +139,8 @@ describe('EpochSearch', () => {
     )
   })
 
-  it('asks only for both ends of a log that is as it was, also after an election', () => {
-    fc.assert(
+  it('asks only for both ends of a log that is as it was, also after an election', async () => {
+    await fc.assert(
       fc.property(logs, ({ log, written, leaderEpoch }) => {
         const known = { log: { epochs: written, logEndOffset: log.end } }
         const most = log.start === 0 ? 1 : 2
@@ -173,8 +173,8 @@ describe('EpochSearch', () => {
     expect(found.epochCoverage).toBe('partial')
   })
 
-  it('takes no invented epoch for a real one where the log starts below its history, whichever epoch comes first', () => {
-    fc.assert(
+  it('takes no invented epoch for a real one where the log starts below its history, whichever epoch comes first', async () => {
+    await fc.assert(
       fc.property(logs, fc.integer({ min: 1, max: 500 }), ({ log, written, leaderEpoch }, gained) => {
         const start = log.start
         const returned = { ...log, start: start - gained, end: log.end }
@@ -243,8 +243,8 @@ describe('EpochSearch', () => {
     expect(run({ start: 10, end: 15, cache: [{ epoch: 40, startOffset: 10 }] }, 40).probes).toBe(2)
   })
 
-  it('tells segments that were removed by hand from those that Kafka has deleted', () => {
-    fc.assert(
+  it('tells segments that were removed by hand from those that Kafka has deleted', async () => {
+    await fc.assert(
       fc.property(logs, fc.nat(), ({ log, written, leaderEpoch }, pick) => {
         expect(run(log, leaderEpoch).beginsBelowStart).toBe(false)
         if (log.start === log.end) return
@@ -259,11 +259,11 @@ describe('EpochSearch', () => {
     )
   })
 
-  it('never joins answers from before and after the truncation of a follower', () => {
+  it('never joins answers from before and after the truncation of a follower', async () => {
     const epochAt = (epochs: readonly BrokerLog['cache'][number][], offset: number) =>
       epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch
     const moments = fc.record({ cutAt: fc.nat(), fetched: fc.nat(700), answersBefore: fc.nat(20) })
-    fc.assert(
+    await fc.assert(
       fc.property(logs, moments, ({ log, leaderEpoch: earlierEpoch }, { cutAt, fetched, answersBefore }) => {
         fc.pre(log.end > log.start + 1)
         const leaderEpoch = earlierEpoch + 1
@@ -293,9 +293,9 @@ describe('EpochSearch', () => {
     expect(search.moved).toBe(true)
   })
 
-  it('describes a log that grows before every answer as it was at one moment', () => {
+  it('describes a log that grows before every answer as it was at one moment', async () => {
     const written = logs.filter(({ log }) => log.end > log.start)
-    fc.assert(
+    await fc.assert(
       fc.property(written, fc.integer({ min: 1, max: 9 }), ({ log, leaderEpoch }, appended) => {
         const search = new EpochSearch(log.start, log.end, leaderEpoch, firstEpoch(log))
         const growing = { ...log }

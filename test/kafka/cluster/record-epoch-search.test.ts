@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type EpochStretch, RecordEpochSearch } from '../../../src/kafka/cluster/record-epoch-search.js'
 import { runs } from '../../runs.js'
@@ -50,8 +50,8 @@ const logs = fc
   })
 
 describe('the epochs of a log, by its records', () => {
-  it('are those of its batches, whatever fits into an answer and was compacted away', () => {
-    fc.assert(
+  it('are those of its batches, whatever fits into an answer and was compacted away', async () => {
+    await fc.assert(
       fc.property(logs, fc.integer({ min: 1, max: 5 }), (log, fits) => {
         const expected: { epoch: number; startOffset: number }[] = []
         let next = log.start
@@ -89,9 +89,9 @@ describe('the epochs of a log, by its records', () => {
     expect(run({ ...log, end: 900_000 }, 1, before).probes).toBeGreaterThan(10)
   })
 
-  it('are never joined from answers before and after a truncation', () => {
+  it('are never joined from answers before and after a truncation', async () => {
     const moments = fc.record({ cutAt: fc.nat(), fetched: fc.nat(200), answersBefore: fc.nat(12) })
-    fc.assert(
+    await fc.assert(
       fc.property(logs, moments, (log, { cutAt, fetched, answersBefore }) => {
         const kept = log.batches.slice(0, cutAt % Math.max(1, log.batches.length))
         const last = kept.at(-1)

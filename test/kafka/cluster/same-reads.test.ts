@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { PartitionMap } from '../../../src/kafka/cluster/partition-map.js'
 import { keepSame, sameState } from '../../../src/kafka/cluster/same-reads.js'
@@ -30,7 +30,7 @@ const states = fc
 describe('a snapshot after another', () => {
   it('says what was read, with the objects of before wherever nothing differs', async () => {
     await fc.assert(
-      fc.asyncProperty(states, states, async (before, read) => {
+      fc.property(states, states, async (before, read) => {
         const now = await keepSame(before, read)
         expect(now).toEqual(read)
         const known = new Map(before.map((one) => [partitionName(one), one]))
@@ -44,7 +44,7 @@ describe('a snapshot after another', () => {
 
   it('is the list of before where nothing differs at all', async () => {
     await fc.assert(
-      fc.asyncProperty(states, async (before) => {
+      fc.property(states, async (before) => {
         expect(await keepSame(before, structuredClone(before))).toBe(before)
       }),
     )
@@ -55,8 +55,8 @@ describe('a map of partitions', () => {
   const named = fc.record({ topic: fc.constantFrom('a', 'a-1', '__proto__'), partition: fc.nat(3) })
   const steps = fc.array(fc.record({ at: named, value: fc.option(fc.nat()) }), { maxLength: 30 })
 
-  it('does what a map by name does', () => {
-    fc.assert(
+  it('does what a map by name does', async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const map = new PartitionMap<number>()
         const model = new Map<string, number>()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   isSlowedByUs,
@@ -59,8 +59,8 @@ test('an entry that someone adds to a list after it was read stays', () => {
   expect(applied([{ ...list, value: '000:2,5:3' }], changes)).toContainEqual({ ...list, value: '5:3,001:2' })
 })
 
-test("wherever runs are killed, other people's throttles stay, and the next run removes all of ours", () => {
-  fc.assert(
+test("wherever runs are killed, other people's throttles stay, and the next run removes all of ours", async () => {
+  await fc.assert(
     fc.property(foreign, fc.array(fc.tuple(replicas, fc.nat(20)), { maxLength: 3 }), (theirs, runs) => {
       let settings = applied(theirs, [])
       for (const [slowed, killedAfter] of runs) {
@@ -74,8 +74,8 @@ test("wherever runs are killed, other people's throttles stay, and the next run 
   )
 })
 
-test('no throttle of ours slows an exempt replica, whatever other lists name', () => {
-  fc.assert(
+test('no throttle of ours slows an exempt replica, whatever other lists name', async () => {
+  await fc.assert(
     fc.property(foreign, replicas, fc.nat(3), (theirs, all, split) => {
       const wanted = { bytesPerSecond: 1_024, slowed: all.slice(split), exempt: all.slice(0, split) }
       const settings = applied(theirs, throttleChanges(theirs, wanted))

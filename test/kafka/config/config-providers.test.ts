@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { resolvePlaceholders } from '../../../src/kafka/config/config-providers.js'
 import { readJavaProperties } from '../../../src/kafka/config/java-properties.js'
@@ -130,7 +130,7 @@ describe('config providers', () => {
     expect(more.join()).not.toContain('geheim')
   })
 
-  test('either there is a problem, or no placeholder is left', () => {
+  test('either there is a problem, or no placeholder is left', async () => {
     const part = fc.constantFrom(
       `\${`,
       '}',
@@ -145,7 +145,7 @@ describe('config providers', () => {
       `\${env:p:A}`,
       `\${no:A}`,
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 12 }), (parts) => {
         const { value, problems } = resolved([...ENV, `client.id=${parts.join('')}`], '/', { A: 'v' })
         if (problems.length === 0) expect(value ?? '').not.toMatch(/\$\{[^}]*:[^}]*\}/)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseBootstrapServers, parseBrokerEndpoints } from '../../../src/kafka/config/bootstrap-servers.js'
 
@@ -10,8 +10,8 @@ const host = fc.oneof(
 )
 
 describe('bootstrap servers', () => {
-  test('any host and port is read back', () => {
-    fc.assert(
+  test('any host and port is read back', async () => {
+    await fc.assert(
       fc.property(host, port, ({ written, host }, port) => {
         expect(parseBootstrapServers(`${written}:${port}`, 'x')).toEqual([{ host, port }])
       }),

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseJaasConfig } from '../../../src/kafka/config/jaas.js'
 
@@ -26,8 +26,8 @@ describe('sasl.jaas.config', () => {
     for (const one of measured) expect(revealed(one.text)).toEqual(one)
   })
 
-  test('gives back any password that was quoted', () => {
-    fc.assert(
+  test('gives back any password that was quoted', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (password) => {
         // Octal is what StreamTokenizer has for line ends, which would close the quotes.
         const quoted = password.replace(/["\\]/g, '\\$&').replace(/\n/g, '\\n').replace(/\r/g, '\\r')

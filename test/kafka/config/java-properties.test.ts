@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ConfigError } from '../../../src/kafka/config/config-error.js'
 import { javaTrim, readJavaProperties } from '../../../src/kafka/config/java-properties.js'
@@ -26,10 +26,10 @@ describe('properties files', () => {
     }
   })
 
-  test('give back any key and value that was written with escapes', () => {
+  test('give back any key and value that was written with escapes', async () => {
     const escaped = (text: string) =>
       [...Array(text.length).keys()].map((i) => `\\u${text.charCodeAt(i).toString(16).padStart(4, '0')}`).join('')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ minLength: 1, unit: 'binary' }), fc.string({ unit: 'binary' }), (key, value) => {
         expect([...read(`${escaped(key)}=${escaped(value)}`).entries.values()]).toEqual([
           { key, value, line: 1, lastLine: 1 },

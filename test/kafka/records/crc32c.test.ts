@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { crc32 } from 'hash-wasm'
 import { expect, test } from 'vitest'
 import { crc32c, crc32cOfPieces } from '../../../src/kafka/records/crc32c.js'
@@ -10,7 +10,7 @@ test('the check value of CRC-32C', () => {
 
 test('it agrees with another implementation, at any alignment and in any pieces', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.uint8Array({ maxLength: 300, size: 'max' }), fc.nat(9), fc.nat(300), async (all, from, cut) => {
+    fc.property(fc.uint8Array({ maxLength: 300, size: 'max' }), fc.nat(9), fc.nat(300), async (all, from, cut) => {
       const bytes = Buffer.from(all).subarray(from)
       const expected = Number.parseInt(await crc32(bytes, 0x82f63b78), 16)
       expect(crc32c(bytes)).toBe(expected)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decompressBlock as decompressIndependently } from 'lz4js'
 import { expect, it } from 'vitest'
 import { compressBlock, compressBound, decompressBlock } from '../../../src/kafka/records/lz4-block.js'
@@ -14,8 +14,8 @@ function packed(bytes: Buffer): Buffer {
   return room.subarray(0, compressBlock(bytes, room))
 }
 
-it('a block decompresses to its input, here and in another implementation, and ends in literals', () => {
-  fc.assert(
+it('a block decompresses to its input, here and in another implementation, and ends in literals', async () => {
+  await fc.assert(
     fc.property(block, (bytes) => {
       const [compressed, ours, theirs] = [packed(bytes), Buffer.alloc(bytes.length), Buffer.alloc(bytes.length)]
       expect(decompressBlock(compressed, ours)).toBe(bytes.length)

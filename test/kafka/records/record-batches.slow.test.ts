@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Compression, KafkaRecord, RecordBatch } from '../../../src/kafka/records/batch.js'
 import { encodeBatch } from '../../../src/kafka/records/encode-batch.js'
@@ -52,8 +52,8 @@ const comparable = ({ key, value, headers, ...rest }: KafkaRecord) => ({
 })
 
 describe('record batches', () => {
-  it('come back as they were written, with every codec', () => {
-    fc.assert(
+  it('come back as they were written, with every codec', async () => {
+    await fc.assert(
       fc.property(batch, (written) => {
         const [read, ...others] = [...batchesIn(encodeBatch(written))]
         expect(others).toEqual([])
@@ -71,8 +71,8 @@ describe('record batches', () => {
     )
   })
 
-  it('cut off anywhere, come up to the last complete one', () => {
-    fc.assert(
+  it('cut off anywhere, come up to the last complete one', async () => {
+    await fc.assert(
       fc.property(fc.array(batch, { maxLength: 4 }), fc.double({ min: 0, max: 1, noNaN: true }), (written, share) => {
         const encoded = written.map(encodeBatch)
         const whole = Buffer.concat(encoded)
@@ -89,8 +89,8 @@ describe('record batches', () => {
     )
   })
 
-  it('with any byte changed are not intact, or no batch; reading them ends with a result or a typed error', () => {
-    fc.assert(
+  it('with any byte changed are not intact, or no batch; reading them ends with a result or a typed error', async () => {
+    await fc.assert(
       fc.property(batch, fc.nat(), fc.integer({ min: 1, max: 255 }), (written, place, change) => {
         const damaged = encodeBatch(written)
         const at = place % damaged.length

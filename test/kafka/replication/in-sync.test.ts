@@ -1,11 +1,11 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { costOfStopping } from '../../../src/incident/detectors/stopping-cost.js'
 import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import { ledStanding } from '../../../src/kafka/replication/in-sync.js'
 
-it('a partition is under min ISR only with fewer in sync than it can have, whatever is configured', () => {
-  fc.assert(
+it('a partition is under min ISR only with fewer in sync than it can have, whatever is configured', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 4 }), fc.nat(3), (count, minimum, out) => {
       const replicas = [1, 2, 3, 4].slice(0, count)
       const isr = replicas.slice(0, Math.max(1, count - out))

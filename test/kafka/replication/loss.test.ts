@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 import { committedLossAtLeast } from '../../../src/kafka/replication/committed.js'
@@ -36,8 +36,8 @@ function committedUnder(leader: ReplicaLog, logs: readonly ReplicaLog[]): number
 
 // Proves the interval arithmetic against logs that were really written, cut and copied, compared record by record.
 describe('loss against a record-by-record comparison', () => {
-  it('names exactly the records that a follower loses', () => {
-    fc.assert(
+  it('names exactly the records that a follower loses', async () => {
+    await fc.assert(
       fc.property(histories(), pair, (logs, [l, f]) => {
         const loss = lossOf(toldLog(l, logs[l]!), toldLog(f, logs[f]!))
         const lost = lostUnder(logs[l]!, logs[f]!)
@@ -48,8 +48,8 @@ describe('loss against a record-by-record comparison', () => {
     )
   })
 
-  it('names no record that the leader had until retention deleted it', () => {
-    fc.assert(
+  it('names no record that the leader had until retention deleted it', async () => {
+    await fc.assert(
       fc.property(histories(), pair, (logs, [l, f]) => {
         const { deleted, records: left } = logs[l]!
         fc.pre(left.length > 0)
@@ -60,8 +60,8 @@ describe('loss against a record-by-record comparison', () => {
     )
   })
 
-  it('counts each lost record once, however many replicas hold it', () => {
-    fc.assert(
+  it('counts each lost record once, however many replicas hold it', async () => {
+    await fc.assert(
       fc.property(histories(), fc.nat(REPLICAS - 1), (logs, l) => {
         const told = logs.map((log, broker) => toldLog(broker, log))
         const loss = lossUnder(told[l]!, told, [0, 1, 2])
@@ -77,8 +77,8 @@ describe('loss against a record-by-record comparison', () => {
     )
   })
 
-  it('agrees on the offset from which a follower is cut', () => {
-    fc.assert(
+  it('agrees on the offset from which a follower is cut', async () => {
+    await fc.assert(
       fc.property(histories(), pair, (logs, [l, f]) => {
         const kept = keptUnder(logs[l]!, logs[f]!)
         fc.pre(kept.size > 0)
@@ -88,8 +88,8 @@ describe('loss against a record-by-record comparison', () => {
     )
   })
 
-  it('counts as committed exactly the lost records that lie below the high watermark', () => {
-    fc.assert(
+  it('counts as committed exactly the lost records that lie below the high watermark', async () => {
+    await fc.assert(
       fc.property(histories(), pair, fc.nat(30), (logs, [l, f], lag) => {
         const leader = logs[l]!
         const follower = logs[f]!
@@ -118,8 +118,8 @@ function forgetful(broker: number, log: SimulatedLog, forgotten: number): Replic
 describe('loss where a history does not reach down to the log start', () => {
   const forgotten = fc.tuple(fc.nat(12), fc.nat(12))
 
-  it('is unknown or right, and names no record as lost that both hold', () => {
-    fc.assert(
+  it('is unknown or right, and names no record as lost that both hold', async () => {
+    await fc.assert(
       fc.property(histories(), pair, forgotten, (logs, [l, f], [ofLeader, ofFollower]) => {
         const told = [forgetful(l, logs[l]!, ofLeader), forgetful(f, logs[f]!, ofFollower)]
         const loss = lossOf(told[0]!, told[1]!)
@@ -137,8 +137,8 @@ describe('loss where a history does not reach down to the log start', () => {
     )
   })
 
-  it('stays known where the logs share a record of the epoch that they have forgotten', () => {
-    fc.assert(
+  it('stays known where the logs share a record of the epoch that they have forgotten', async () => {
+    await fc.assert(
       fc.property(histories(), pair, forgotten, (logs, [l, f], [ofLeader, ofFollower]) => {
         const [leader, follower] = [forgetful(l, logs[l]!, ofLeader), forgetful(f, logs[f]!, ofFollower)]
         const from = Math.max(leader.logStartOffset, follower.logStartOffset)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
@@ -77,8 +77,8 @@ describe('ranking', () => {
     ])
   })
 
-  it('does not depend on the order of the assignment but for replicas that are equal in everything else', () => {
-    fc.assert(
+  it('does not depend on the order of the assignment but for replicas that are equal in everything else', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), fc.nat(2), (partition, shift) => {
         const { replicas } = partition.evidence.state
         const turned = withOrder(partition, [...replicas.slice(shift), ...replicas.slice(0, shift)])

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
@@ -204,8 +204,8 @@ describe('the effect of a return', () => {
     expect(effectOfTouch(led, context)).toEqual({ kind: 'hasLeader' })
   })
 
-  it('is never an alarm for the best log, and always one for an empty log beside records', () => {
-    fc.assert(
+  it('is never an alarm for the best log, and always one for an empty log beside records', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
         const effect = effectOfTouch(evidence, context)
         fc.pre(effect.kind === 'leads')

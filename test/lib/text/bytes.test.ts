@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, test } from 'vitest'
 import { bytesText } from '../../../src/lib/text/bytes.js'
 
@@ -23,9 +23,9 @@ test.each([
 })
 
 describe('whatever the size', () => {
-  it('has at most three digits before the point, and is never told larger than it is', () => {
+  it('has at most three digits before the point, and is never told larger than it is', async () => {
     const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB']
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1024, max: 2 ** 52 }), (bytes) => {
         const [number = '', unit = ''] = bytesText(bytes).split(' ')
         expect(number).toMatch(/^(\d{2,3}|\d\.\d|0\.\d\d)$/)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { displayWidth } from '../../../src/lib/text/display-width.js'
 import { terminalJson, terminalText } from '../../../src/lib/text/terminal-text.js'
@@ -23,8 +23,8 @@ test.each([
   expect(terminalText(text)).toBe(shown)
 })
 
-test('nothing that a terminal acts on comes through, and what is safe stays as it is', () => {
-  fc.assert(
+test('nothing that a terminal acts on comes through, and what is safe stays as it is', async () => {
+  await fc.assert(
     fc.property(anyText, (text) => {
       const shown = terminalText(text)
       expect(shown).not.toMatch(ACTED_ON)
@@ -35,8 +35,8 @@ test('nothing that a terminal acts on comes through, and what is safe stays as i
   )
 })
 
-test('it takes its own width behind a blank, too: nothing in it acts on what stands before it', () => {
-  fc.assert(
+test('it takes its own width behind a blank, too: nothing in it acts on what stands before it', async () => {
+  await fc.assert(
     fc.property(fc.oneof(anyText, fc.string({ unit: 'grapheme', maxLength: 20 })), (text) => {
       const shown = terminalText(text)
       expect(displayWidth(` ${shown}`)).toBe(1 + displayWidth(shown))
@@ -44,8 +44,8 @@ test('it takes its own width behind a blank, too: nothing in it acts on what sta
   )
 })
 
-test('JSON means the same, whatever the text', () => {
-  fc.assert(
+test('JSON means the same, whatever the text', async () => {
+  await fc.assert(
     fc.property(fc.dictionary(anyText, anyText), (value) => {
       const text = terminalJson({ value })
       expect(text).not.toMatch(ACTED_ON)

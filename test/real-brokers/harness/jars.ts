@@ -112,8 +112,10 @@ export async function metadataDefinitions({ version }: KafkaJars): Promise<strin
   return join(folder, 'common', 'metadata')
 }
 
-const JDK_HINT =
-  'the tests with real brokers need a JDK, version 17 or newer (Debian: apt-get install openjdk-17-jdk-headless)'
+const JDK_HINT = 'the tests with real brokers need JDK 25'
+
+/** The programs also have to run on Java 17, in starts/jvm.ts. */
+const JAVAC_OPTIONS = ['-proc:none', '--release', '17']
 
 /** The arguments of `java` that run a program of java/ with this version's clients. */
 export async function javaProgram(
@@ -130,12 +132,13 @@ async function compiledJar(program: string, version: string, classpath: string):
   const source = fileURLToPath(new URL(`java/${program}.java`, import.meta.url))
   const hash = createHash('sha256')
     .update(await readFile(source))
+    .update(JAVAC_OPTIONS.join())
     .digest('hex')
     .slice(0, 16)
   const compiled = join(cacheFolder(), version, `${program}-${hash}`)
   if (!existsSync(compiled)) {
     await installAtomically(compiled, async (temporary) => {
-      await run('javac', ['-proc:none', '-cp', classpath, '-d', temporary, source], temporary, JDK_HINT)
+      await run('javac', [...JAVAC_OPTIONS, '-cp', classpath, '-d', temporary, source], temporary, JDK_HINT)
       const classes = (await readdir(temporary)).filter((name) => name.endsWith('.class'))
       await run('jar', ['--create', '--file', 'program.jar', ...classes], temporary, JDK_HINT)
     })

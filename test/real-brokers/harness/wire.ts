@@ -32,7 +32,7 @@ export class WireClient {
     private readonly socket: Socket,
     private readonly address: string,
   ) {
-    socket.on('data', (chunk) => this.#take(chunk))
+    socket.on('data', (chunk: Buffer) => this.#take(chunk))
     socket.on('error', (error) => this.#fail(error))
     socket.on('close', () => this.#fail(new Error(`${address} closed the connection`)))
   }

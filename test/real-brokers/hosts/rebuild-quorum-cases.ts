@@ -191,7 +191,7 @@ export function testRebuilds(version: string): void {
     const folder = join(site.metadataDirOf(100), METADATA)
     const snapshots = () => readdirSync(folder).filter((name) => name.endsWith('.checkpoint'))
     const addSnapshot = async () => {
-      for (const { length } = snapshots(); snapshots().length === length; )
+      for (const { length } = snapshots(); snapshots().length === length;)
         await site.addTopic(`${'long-name-'.repeat(20)}${randomUUID()}`)
     }
     await addSnapshot()

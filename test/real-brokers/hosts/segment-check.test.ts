@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { inspectDirs } from '../../../src/disks/inspection/inspect-dirs.js'
 import { hostSegmentCheck } from '../../../src/disks/log-dir/host-segment-check.js'
@@ -70,7 +70,7 @@ function countingReads(disks: Disks) {
 describe.each(SHELLS)('the check of segments on a host with %s', (_, prefix) => {
   test('finds what this machine finds, whatever the damage', async () => {
     const sizes = fc.array(fc.constantFrom(1, 700, 70_000, 1_100_000), { minLength: 1, maxLength: 6 })
-    const drawn = fc.sample(fc.tuple(sizes, fc.nat()), { numRuns: 150, seed: Number(process.env.FC_SEED ?? 1) })
+    const drawn = await fc.sample(fc.tuple(sizes, fc.nat()), { numRuns: 150, seed: Number(process.env.FC_SEED ?? 1) })
     const cases = drawn.map(([some, at], index) => {
       const [fault, damage] = Object.entries(FAULTS)[index % Object.keys(FAULTS).length]!
       const whole = segmentOf(some)

@@ -73,7 +73,7 @@ export class SegmentReader {
 
     const from = pieces.at(-1)?.end ?? 0
     const bytes = bytesOf(file, from, size - from)
-    for (let at = 0, intactTo = 0; at >= 0 && at + IDENTITY_BYTES <= bytes.length; ) {
+    for (let at = 0, intactTo = 0; at >= 0 && at + IDENTITY_BYTES <= bytes.length;) {
       const end = at + PREFIX_BYTES + bytes.readUInt32BE(at + 8)
       const records = end > bytes.length ? null : await this.#recordsOf(bytes.subarray(at, end))
       if (records === null) {

@@ -64,7 +64,7 @@ export function batchAt(bytes: Buffer, position: number): Batch | null {
 /** Every intact batch of a file, also behind damage. */
 function intactBatches(bytes: Buffer): Batch[] {
   const batches: Batch[] = []
-  for (let magic = bytes.indexOf(2, MAGIC_AT); magic >= 0; ) {
+  for (let magic = bytes.indexOf(2, MAGIC_AT); magic >= 0;) {
     const batch = batchAt(bytes, magic - MAGIC_AT)
     if (batch !== null) batches.push(batch)
     magic = bytes.indexOf(2, batch === null ? magic + 1 : batch.end + MAGIC_AT)

@@ -69,7 +69,7 @@ async function consume(client: WireClient, topic: string): Promise<Consumed> {
   const ending = (problem: string | null): Consumed => {
     return { isOnline: true, names: found.filter((name) => name !== null), count: found.length, problem }
   }
-  for (let offset = Number(start.offset); ; ) {
+  for (let offset = Number(start.offset); ;) {
     const topics = [{ topic, partitions: [{ partition: 0, fetchOffset: BigInt(offset), partitionMaxBytes: 1 << 20 }] }]
     const { responses } = await ask(client, FetchRecords, { maxWaitMs: 0, minBytes: 0, topics })
     const { errorCode, highWatermark, records } = responses[0]!.partitions[0]!

@@ -14,6 +14,9 @@ export const BROKER_OWNER = IS_ROOT
   ? { uid: 65_534, gid: 65_534 }
   : { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
 
+/** RestartedNodes kills a node with Thread.stop, which later long-term releases of Java refuse. */
+const JAVA_17 = process.env.JAVA_17 ?? `/usr/lib/jvm/java-17-openjdk-${process.arch.replace('x64', 'amd64')}/bin/java`
+
 const OPTIONS = [
   '-Xms400m',
   '-Xmx1500m',
@@ -57,7 +60,7 @@ export class Jvm {
   /** @param folder holds every file that the nodes open */
   constructor(classpath: string, folder: string) {
     const words = [...OPTIONS, `-Dnodes.folder=${folder}`, '-cp', classpath, 'RestartedNodes']
-    this.#child = spawn('java', words, { cwd: '/', ...(IS_ROOT && BROKER_OWNER) })
+    this.#child = spawn(JAVA_17, words, { cwd: '/', ...(IS_ROOT && BROKER_OWNER) })
     const { pid = 0, stdin, stdout, stderr } = this.#child
     if (pid > 0) noteStarted(pid)
     this.#ended = once(this.#child, 'close').finally(() => noteEnded(pid))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
@@ -60,8 +60,8 @@ describe('a row of the list', () => {
     })
   })
 
-  it('says why it is not elected, unless it is ready', () => {
-    fc.assert(
+  it('says why it is not elected, unless it is ready', async () => {
+    await fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
         const outage = outageOf([evidence], context)
         expect(/^elect\b/.test(cellsOf(outage.partitions[0]!, outage).verdict)).toBe('ready' in inGroups(outage))

@@ -9,7 +9,6 @@ import { NO_PROGRESS } from '../../../src/incident/state/record.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { byTopicPartition, partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
-import { groupBy } from '../../../src/lib/groups.js'
 import { assessedLogsOf, type Outage } from '../../../src/recovery/watch/outage.js'
 import { UNCLEAN_OFF } from '../../console/steps-on.js'
 
@@ -88,7 +87,7 @@ export function planOfAll(
 
 /** The names of the partitions, by the kind of their verdict. */
 export function inGroups({ partitions, assessment }: Outage): Record<string, string[]> {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     partitions,
     (one) => (assessedLogsOf(one.state, assessment) && assessment?.verdicts.of(one)?.kind) ?? 'reading',
   )

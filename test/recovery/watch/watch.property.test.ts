@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { Watched } from '../../../src/recovery/watch/watch.js'
@@ -70,7 +70,7 @@ function checkItself({ outage, steps }: Watched): void {
 describe('whatever happens', () => {
   it('all that is shown is right in itself, and the last is as if made from nothing', async () => {
     await fc.assert(
-      fc.asyncProperty(turns, async (happenings) => {
+      fc.property(turns, async (happenings) => {
         const night = new WatchedNight({ 1: 'up', 2: 'up', 9: 'down' }).add('a', 0, { 1: 100, 2: 90, 9: 100 })
         const live = night.watch()
         const published: Watched[] = []

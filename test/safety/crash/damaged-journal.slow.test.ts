@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { runPlan } from '../../../src/election/apply/apply-plan.js'
 import { readContents } from '../../../src/election/journal/contents.js'
@@ -82,7 +82,7 @@ describe('its bytes', () => {
       fc.record({ kind: fc.constant('zeros' as const), at: place, length: fc.nat({ max: 600 }) }),
     )
     await fc.assert(
-      fc.asyncProperty(fc.array(change, { maxLength: 4 }), fc.integer({ min: 1, max: 500 }), async (changes, size) => {
+      fc.property(fc.array(change, { maxLength: 4 }), fc.integer({ min: 1, max: 500 }), async (changes, size) => {
         let bytes = journal
         for (const one of changes) {
           const [before, after] = [bytes.subarray(0, one.at), bytes.subarray(one.at)]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Plan } from '../../../src/assessment/plan/plan.js'
 import { runPlan } from '../../../src/election/apply/apply-plan.js'
@@ -152,7 +152,7 @@ async function bothApply(
 test('on one machine: one of them writes at most, the other is refused and has sent nothing', async () => {
   const ends = new Map<string, number>()
   await fc.assert(
-    fc.asyncProperty(fc.scheduler(), anyMeeting, async (scheduler, meeting) => {
+    fc.property(fc.scheduler(), anyMeeting, async (scheduler, meeting) => {
       const fake = cluster()
       const disk = new Map<string, Uint8Array>()
       const machines = [machine(1, disk), machine(2, disk)]
@@ -179,7 +179,7 @@ test('on one machine: one of them writes at most, the other is refused and has s
 test('on two machines: no order of the other is overwritten, what is not as before is told, and the original stands in a journal', async () => {
   let met = 0
   await fc.assert(
-    fc.asyncProperty(fc.scheduler(), anyMeeting, async (scheduler, meeting) => {
+    fc.property(fc.scheduler(), anyMeeting, async (scheduler, meeting) => {
       const fake = cluster()
       const machines = [machine(1), machine(2)]
       await bothApply(scheduler, fake, machines, meeting)

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, expect, test, vi } from 'vitest'
 import { runs } from '../../runs.js'
 import { anyNight, type BadNight } from './bad-night.js'
@@ -33,11 +33,11 @@ async function spend(night: BadNight): Promise<void> {
 }
 
 test('a storm: up to 14 things go wrong in one night', async () => {
-  await fc.assert(fc.asyncProperty(anyNight(14), spend), { numRuns: runs(700), seed })
+  await fc.assert(fc.property(anyNight(14), spend), { numRuns: runs(700), seed })
 })
 
 test('two things go wrong, at every place of a run that otherwise comes to its end', async () => {
-  await fc.assert(fc.asyncProperty(anyNight(2), spend), { numRuns: runs(450), seed: seed + 1 })
+  await fc.assert(fc.property(anyNight(2), spend), { numRuns: runs(450), seed: seed + 1 })
   console.log(`campaign: ${JSON.stringify(Object.fromEntries([...seen].sort()))}`)
   // All of them were reached, else nothing was proven of them.
   for (const result of [
@@ -62,7 +62,7 @@ test('memory is bounded: a hundred nights more leave nothing more behind', async
     collectGarbage()
     return process.memoryUsage().heapUsed
   }
-  const nights = fc.sample(anyNight(14), { numRuns: 300, seed: seed + 2 })
+  const nights = await fc.sample(anyNight(14), { numRuns: 300, seed: seed + 2 })
   const warm = await heapAfter(nights.slice(0, 100))
   const grown = (await heapAfter(nights.slice(100))) - warm
   console.log(

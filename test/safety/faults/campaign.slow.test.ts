@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, expect, test, vi } from 'vitest'
 import { RUNS, runs } from '../../runs.js'
 import { anyNight } from './bad-night.js'
@@ -21,7 +21,7 @@ test(
   'whatever goes wrong, what is promised of a recovery holds',
   async () => {
     await fc.assert(
-      fc.asyncProperty(anyNight(14), async (night) => {
+      fc.property(anyNight(14), async (night) => {
         await spendNight(night)
       }),
       { numRuns: runs(25) },
@@ -34,7 +34,7 @@ test(
   'when nothing goes wrong, all that is planned is elected',
   async () => {
     await fc.assert(
-      fc.asyncProperty(anyNight(0), async (night) => {
+      fc.property(anyNight(0), async (night) => {
         const { plan, report } = await spendNight({ ...night, timeLimitMs: null })
         const planned = report?.outcome.filter(({ designatedLeader }) => designatedLeader !== null) ?? []
         expect(planned).toHaveLength(plan?.partitions.length ?? -1)

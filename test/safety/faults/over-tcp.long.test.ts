@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { anyNight } from './bad-night.js'
 import { spendNightsOverTcp } from './over-tcp.js'
@@ -11,6 +11,6 @@ test('120 nights over real TCP keep every promise, and leave no socket behind', 
   const sockets = () => process.getActiveResourcesInfo().filter((kind) => kind.startsWith('TCP')).length
   // Test files share a process.
   const before = sockets()
-  await spendNightsOverTcp(fc.sample(anyNight(8), { numRuns: 120, seed }), 6)
+  await spendNightsOverTcp(await fc.sample(anyNight(8), { numRuns: 120, seed }), 6)
   await expect.poll(sockets).toBeLessThanOrEqual(before)
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, it } from 'vitest'
 import { parseElectFile } from '../../../src/election/files/elect-file.js'
 import { parsePartitionFile } from '../../../src/election/files/partition-file.js'
@@ -222,23 +222,21 @@ const FILES: readonly {
 describe.each(FILES)('$name', ({ good, read, refusals }) => {
   it('damaged anywhere is read or refused', async () => {
     await fc.assert(
-      fc.asyncProperty(damagedBytes(good), (bytes) => readOrRefused(() => read(bytes), ...refusals)),
+      fc.property(damagedBytes(good), (bytes) => readOrRefused(() => read(bytes), ...refusals)),
       { numRuns: runs(120) },
     )
   })
 
   it('of any JSON, with keys that JavaScript has a use for, is read or refused', async () => {
     await fc.assert(
-      fc.asyncProperty(anyJson, (value) => readOrRefused(() => read(Buffer.from(jsonText(value))), ...refusals)),
+      fc.property(anyJson, (value) => readOrRefused(() => read(Buffer.from(jsonText(value))), ...refusals)),
       { numRuns: runs(80) },
     )
   })
 
   it('of any bytes is read or refused', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), (raw) =>
-        readOrRefused(() => read(Buffer.from(raw)), ...refusals),
-      ),
+      fc.property(fc.uint8Array({ maxLength: 200 }), (raw) => readOrRefused(() => read(Buffer.from(raw)), ...refusals)),
       { numRuns: runs(80) },
     )
   })

@@ -37,7 +37,7 @@ export async function hostileBroker({ onConnect, onRequest }: Behaviour): Promis
       sockets.delete(socket)
     })
     let waiting = Buffer.alloc(0)
-    socket.on('data', (piece) => {
+    socket.on('data', (piece: Buffer) => {
       waiting = Buffer.concat([waiting, piece])
       while (waiting.length >= 4 && waiting.length >= 4 + waiting.readInt32BE(0)) {
         const frame = waiting.subarray(4, 4 + waiting.readInt32BE(0))

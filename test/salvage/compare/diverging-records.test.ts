@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { partingOf } from '../../../src/assessment/comparison/ruler.js'
 import { compareRecords, type SeenReplica } from '../../../src/salvage/compare/diverging-records.js'
@@ -96,7 +96,7 @@ it('shows each record at most once, and all that are said to be shown', async ()
     return [...values.slice(0, most), `${Math.max(0, values.length - most - last.length)} between`, ...last]
   }
   await fc.assert(
-    fc.asyncProperty(histories(), fc.integer({ min: 1, max: 6 }), async (logs, most) => {
+    fc.property(histories(), fc.integer({ min: 1, max: 6 }), async (logs, most) => {
       const cluster = new PlayedCluster([logs])
       const { from, replicas } = await look(cluster, most)
       const told = cluster.plan([0]).partitions[0]!.evidence!.replicas

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { openLogDirs } from '../../../src/disks/log-dir/mounted-log-dir.js'
 import type { ElectionReport } from '../../../src/election/files/report-file.js'
@@ -31,7 +31,7 @@ function writeLog(folder: string, log: SimulatedLog, perSegment: number, isTorn:
 
 /** One disk with a partition of each history, and the report of what was elected. */
 const any = fc.tuple(histories(), fc.nat(REPLICAS - 1), fc.integer({ min: 1, max: 5 }), fc.boolean())
-type Played = ReturnType<typeof sampled>
+type Played = Awaited<ReturnType<typeof sampled>>
 const sampled = (seed: number) => fc.sample(any, { numRuns: PARTITIONS, seed })
 
 function diskOf(played: Played, broker: number): string {
@@ -62,7 +62,7 @@ async function takeFrom(disk: string, report: ElectionReport, folder: string): P
 }
 
 it('saves from a disk exactly what the leader that was elected without it does not have', async () => {
-  const played = sampled(11)
+  const played = await sampled(11)
   const folder = salvageFolder()
   await takeFrom(diskOf(played, DISK), reportOf(played), folder)
   const saved = await savedValues(folder)
@@ -76,7 +76,7 @@ it('saves from a disk exactly what the leader that was elected without it does n
 })
 
 it('keeps once in one folder what several disks hold', async () => {
-  const played = sampled(12)
+  const played = await sampled(12)
   const folder = salvageFolder()
   for (const broker of [2, 1]) await takeFrom(diskOf(played, broker), reportOf(played), folder)
   const saved = await savedValues(folder)
@@ -87,7 +87,7 @@ it('keeps once in one folder what several disks hold', async () => {
 })
 
 it('saves what any possible leader lacks, each record once, where the result is unknown', async () => {
-  const played = sampled(13)
+  const played = await sampled(13)
   const folder = salvageFolder()
   const report = reportOf(played)
   const elected = report.elected.map((one) => ({

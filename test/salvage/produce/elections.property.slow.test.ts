@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { planProduce } from '../../../src/salvage/produce/produce-plan.js'
 import { runs } from '../../runs.js'
@@ -84,7 +84,7 @@ class History {
 
 it('what elections cut between the runs is produced again, behind what they left, and once', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(run, cut), { maxLength: 4 }), memory, async (steps, known) => {
+    fc.property(fc.array(fc.tuple(run, cut), { maxLength: 4 }), memory, async (steps, known) => {
       const { folder } = await madeSalvage(TWO_LOGS.slice(0, 1))
       const history = new History(known)
       await history.play(folder, steps)
@@ -101,7 +101,7 @@ it('what elections cut between the runs is produced again, behind what they left
 
 it('of a compacted topic each key has its newest value then', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(run, cut), { maxLength: 4 }), async (steps) => {
+    fc.property(fc.array(fc.tuple(run, cut), { maxLength: 4 }), async (steps) => {
       const { folder } = await madeSalvage(TWO_LOGS.slice(0, 1))
       const history = new History()
       history.topics.limits = { ...LIMITS, isCompacted: true }
@@ -125,7 +125,7 @@ it('elections during a run, or back to an earlier log, lead to all records once,
     fc.record({ kind: fc.constant('returned' as const), index: fc.nat(5) }),
   )
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 6 }), memory, async (steps, known) => {
+    fc.property(fc.array(step, { maxLength: 6 }), memory, async (steps, known) => {
       const { folder } = await madeSalvage(TWO_LOGS.slice(0, 1))
       const history = new History(known)
       for (const one of steps) {

@@ -1,5 +1,5 @@
 import { cpSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { sealBatch } from '../../../src/kafka/records/encode-batch.js'
 import { AT, ATTRIBUTE } from '../../../src/kafka/records/layout.js'
@@ -40,7 +40,7 @@ describe('overlapping salvages on several machines', () => {
 
   it('bring each record back once, also among records that are equal', async () => {
     await fc.assert(
-      fc.asyncProperty(story, async ({ values, salvages, isStamped, to }) => {
+      fc.property(story, async ({ values, salvages, isStamped, to }) => {
         const topics = isStamped ? stampingTopics() : new PlayedTopics(['ledger-0', 'copy-0'])
         const batchAt = (offset: number): Buffer => {
           const value = values[offset]
@@ -68,7 +68,7 @@ describe('overlapping salvages on several machines', () => {
     const writes = fc.array(fc.constantFrom('a', 'b', 'c', 'd'), { minLength: 2, maxLength: 8 })
     const cases = fc.record({ saved: writes, since: fc.subarray(['a', 'b']), first: fc.nat(7), cleans: fc.boolean() })
     await fc.assert(
-      fc.asyncProperty(cases, async ({ saved, since, first, cleans }) => {
+      fc.property(cases, async ({ saved, since, first, cleans }) => {
         const incident = new Incident({ isCompacted: true }).write('a=old')
         for (const [index, key] of saved.entries()) incident.write(`${key}=${index}`)
         const cut = incident.elect(1)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { runs } from '../../runs.js'
 import { Incident, tableOf } from './incident.js'
@@ -68,7 +68,7 @@ async function play({ rounds, bumpsEpoch, order, together }: Story, { isCompacte
 
 it('a read_committed consumer gets each committed record once, in any order of folders', async () => {
   await fc.assert(
-    fc.asyncProperty(story, async (played) => {
+    fc.property(story, async (played) => {
       const { incident, folders } = await play(played, {})
       expect(incident.consumed.sort()).toEqual(incident.truth.sort())
       expect((await incident.produce(folders)).partitions).toEqual([])
@@ -79,7 +79,7 @@ it('a read_committed consumer gets each committed record once, in any order of f
 
 it('a compacted topic ends with the last committed value of each key, in any order of folders', async () => {
   await fc.assert(
-    fc.asyncProperty(story, async (played) => {
+    fc.property(story, async (played) => {
       const { incident } = await play(played, { isCompacted: true })
       expect(tableOf(incident.consumed)).toEqual(tableOf(incident.truth))
       const values = incident.consumed.filter((text) => text.includes('='))
@@ -91,7 +91,7 @@ it('a compacted topic ends with the last committed value of each key, in any ord
 
 it('no deleted key returns after its tombstone is cleaned, and the others come on request', async () => {
   await fc.assert(
-    fc.asyncProperty(story, async (played) => {
+    fc.property(story, async (played) => {
       const { incident, folders } = await play(played, { isCompacted: true, tombstones: true })
       expect(tableOf(incident.truth)).toMatchObject(tableOf(incident.consumed))
       await incident.produce(folders, { includeDeleted: true })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { recordsOf } from '../../../src/kafka/records/read-records.js'
 import { RUNS, runs } from '../../runs.js'
@@ -62,7 +62,7 @@ it.each([false, true])(
   'each key ends with its newest value or is reported (tombstones expire: %s)',
   async (expires) => {
     await fc.assert(
-      fc.asyncProperty(fc.noBias(fc.array(attempt, { minLength: 1, maxLength: 3 })), async (attempts) => {
+      fc.property(fc.noBias(fc.array(attempt, { minLength: 1, maxLength: 3 })), async (attempts) => {
         const { incident, run, unverified } = await race()
         const keyAt = new Map<number, string>()
         /** The offsets that were written just before a batch of the replay. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { PlaceBits, packSpans } from '../../../src/salvage/reading/packed-places.js'
 import { PlaceSet, toSpans } from '../../../src/salvage/reading/places.js'
@@ -6,8 +6,8 @@ import { PlaceSet, toSpans } from '../../../src/salvage/reading/places.js'
 const offset = fc.tuple(fc.constantFrom(0, 8185, 2 ** 32 - 5, 2 ** 45), fc.nat(12)).map(([base, more]) => base + more)
 const places = fc.array(fc.record({ epoch: fc.integer({ min: -1, max: 1 }), offset }), { size: 'medium' })
 
-it('packed spans and bits hold exactly the places that they were given', () => {
-  fc.assert(
+it('packed spans and bits hold exactly the places that they were given', async () => {
+  await fc.assert(
     fc.property(places, places, (given, others) => {
       const spans = toSpans(given)
       expect([...packSpans(spans)]).toEqual(spans)

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { hashOf } from '../../../src/salvage/scratch/bloom-filter.js'
 import { Scratch } from '../../../src/salvage/scratch/scratch.js'
@@ -14,14 +14,14 @@ afterEach(() => vi.unstubAllEnvs())
 /** Two keys of one length with the same hash in the first table and in a filter. */
 const COLLIDING = ['declinate', 'macallums'] as const
 
-it('tables answer as maps do, and a filter denies no key, whatever the bounds', () => {
+it('tables answer as maps do, and a filter denies no key, whatever the bounds', async () => {
   const key = fc.oneof(
     fc.constantFrom('', '\0', '\xff', 'k'.repeat(300), ...COLLIDING),
     fc.uint8Array({ maxLength: 20 }).map((bytes) => Buffer.from(bytes).toString('latin1')),
   )
   const bounds = fc.record({ mapBytes: fc.nat(800), buckets: fc.constantFrom(1, 4, 256), bufferBytes: fc.nat(400) })
   const writes = fc.array(fc.tuple(fc.nat(2), key, fc.maxSafeInteger()), { size: 'medium' })
-  fc.assert(
+  await fc.assert(
     fc.property(bounds, writes, (drawn, all) => {
       const scratch = new Scratch(drawn)
       const filter = scratch.filter()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { displayWidth } from '../../../src/lib/text/display-width.js'
 import { terminalText } from '../../../src/lib/text/terminal-text.js'
@@ -17,8 +17,8 @@ it.each([
   expect(contentText(content === null ? null : Buffer.from(content as string), 20)).toBe(text)
 })
 
-it('is safe for a terminal and bounded, whatever the bytes are', () => {
-  fc.assert(
+it('is safe for a terminal and bounded, whatever the bytes are', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 400 }), fc.string({ unit: 'binary' })), (content) => {
       const text = contentText(Buffer.from(content as string), 30)
       expect(terminalText(text)).toBe(text)

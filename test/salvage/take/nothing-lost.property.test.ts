@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { histories, REPLICAS } from '../../recovery/histories.js'
 import { lostUnder, type SimulatedLog } from '../../recovery/record-by-record.js'
@@ -14,7 +14,7 @@ const lostBy = (logs: readonly SimulatedLog[], leader: number) =>
   new Set(logs.flatMap((log) => lostUnder(logs[leader]!, log).map(contentOf)))
 
 it('every record of a replica is in the elected log or in the salvage, once, and nothing else is saved', async () => {
-  const played = fc.sample(fc.tuple(histories(), fc.nat(REPLICAS - 1)), { numRuns: PARTITIONS, seed: 7 })
+  const played = await fc.sample(fc.tuple(histories(), fc.nat(REPLICAS - 1)), { numRuns: PARTITIONS, seed: 7 })
   const cluster = new PlayedCluster(played.map(([logs]) => logs))
   const folder = salvageFolder()
   const { report } = await take(cluster, cluster.plan(played.map(([, leader]) => leader)), folder)

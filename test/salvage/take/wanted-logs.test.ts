@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { ReplicaLoss } from '../../../src/kafka/replication/loss.js'
 import { distinctOffsets } from '../../../src/kafka/replication/loss.js'
@@ -39,8 +39,8 @@ describe('what is read from which replica', () => {
     ])
   })
 
-  it('covers exactly what an election cuts, each record once', () => {
-    fc.assert(
+  it('covers exactly what an election cuts, each record once', async () => {
+    await fc.assert(
       fc.property(histories(), fc.nat(REPLICAS - 1), fc.nat(5), (logs, l, turn) => {
         const told = logs.map((log, broker) => toldLog(broker, log))
         const loss = lossUnder(told[l]!, told, [0, 1, 2])

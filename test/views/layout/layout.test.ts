@@ -20,8 +20,8 @@ const width = fc.integer({ min: 0, max: 100 })
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/
 
 describe('cutting', () => {
-  it('never gives more than the width, nor a control character', () => {
-    fc.assert(
+  it('never gives more than the width, nor a control character', async () => {
+    await fc.assert(
       fc.property(outside, width, fc.constantFrom('…', '...'), (text, columns, ellipsis) => {
         for (const cut of [cutEnd(text, columns, ellipsis), cutMiddle(text, columns, ellipsis)]) {
           expect(displayWidth(cut)).toBeLessThanOrEqual(columns)
@@ -50,8 +50,8 @@ describe('lines', () => {
     { maxLength: 5 },
   )
 
-  it('are drawn within the width, and hold no sequence but the theme’s', () => {
-    fc.assert(
+  it('are drawn within the width, and hold no sequence but the theme’s', async () => {
+    await fc.assert(
       fc.property(line, width, (spans, columns) => {
         expect(lineWidth(cutLine(spans, columns, '…'))).toBeLessThanOrEqual(columns)
         const drawn = plainText(cutLine(spans, columns, '…'))
@@ -78,8 +78,8 @@ describe('sentences', () => {
     expect(wrapSentence('! \u2e80', 3, '  ')).toEqual(['!', '\u2e80'])
   })
 
-  it('lose no word, and no line is too wide', () => {
-    fc.assert(
+  it('lose no word, and no line is too wide', async () => {
+    await fc.assert(
       fc.property(outside, fc.integer({ min: 2, max: 60 }), fc.constantFrom('', '  '), (text, columns, indent) => {
         const lines = wrapSentence(text, columns, indent)
         expect(lines.length).toBeGreaterThan(0)
@@ -113,8 +113,8 @@ describe('columns', () => {
     expect(widths[0]).toBeGreaterThan(60)
   })
 
-  it('stand in the same place in every row', () => {
-    fc.assert(
+  it('stand in the same place in every row', async () => {
+    await fc.assert(
       fc.property(
         fc.array(outside, { minLength: 4, maxLength: 4 }),
         fc.integer({ min: 22, max: 120 }),

@@ -1,5 +1,5 @@
 import type { HostSettings } from '../../../kafka/config/host-settings.js'
-import { groupBy, linkedGroups } from '../../../lib/groups.js'
+import { linkedGroups } from '../../../lib/groups.js'
 import { APACHE, imageLayoutOf, settingsInVariables } from '../../image-layouts.js'
 import { isLoopback, quorumAddressesIn } from '../../listeners.js'
 import { projectOf } from './compose-project.js'
@@ -44,7 +44,7 @@ export async function findClusters(
   const nodes = (await Promise.all(read)).filter(
     (one, _, others) => isNode(one, others) || one.container.name === wanted,
   )
-  const clusters = [...groupBy(nodes, ({ container }) => projectOf(container))].flatMap(([project, members]) =>
+  const clusters = [...Map.groupBy(nodes, ({ container }) => projectOf(container))].flatMap(([project, members]) =>
     byQuorum(members.filter((node) => !isJob(node, members))).map((group, _, { length }) => ({
       name: (length === 1 && project) || (group[0]?.container.name ?? ''),
       nodes: group.filter(hasId),

@@ -115,7 +115,7 @@ export function guardedConnection(
   })
   const queue = connection.requestQueue
   const schedule = queue.scheduleCheckPendingRequests.bind(queue)
-  // With nothing pending, kafkajs sets a timer with a negative delay at each response, and Node 24 warns of it.
+  // With nothing pending, kafkajs sets a timer with a negative delay at each response, and Node.js warns of it.
   queue.scheduleCheckPendingRequests = () => {
     if (queue.pending.length > 0) schedule()
   }

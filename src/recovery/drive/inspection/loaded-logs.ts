@@ -11,7 +11,6 @@ import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { logTruncatedTo, type ReplicaLog, replicaLogOf } from '../../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import { emptyLog } from '../../../kafka/replication/return-effect.js'
-import { groupBy } from '../../../lib/groups.js'
 import { count } from '../../../lib/text/wording.js'
 
 /** A partition's folder from an inspection, with the log directory that holds it. */
@@ -46,8 +45,8 @@ export function replicaFoldersIn(
   const all = directories.flatMap((directory) =>
     directory.logs.map((log): Folder => ({ ...log, directory, path: `${directory.path}/${log.folder}` })),
   )
-  const byFolder = groupBy(all, ({ folder }) => folder)
-  const folders = groupBy(byFolder.keys(), withoutSuffix)
+  const byFolder = Map.groupBy(all, ({ folder }) => folder)
+  const folders = Map.groupBy(byFolder.keys(), withoutSuffix)
   return states.map((state) => {
     const logs = foldersOf(folders, state).flatMap((folder) => byFolder.get(folder) ?? [])
     // A Kafka version that writes directory ids no longer assigns a topic id to a log that lacks one, and does not load it.
@@ -226,7 +225,7 @@ function surelyAbsentTest(
       ),
     ),
   ]
-  const counts = [...groupBy(seen, (dir) => dir.broker).values()].map(
+  const counts = [...Map.groupBy(seen, (dir) => dir.broker).values()].map(
     (dirs) => new Set(dirs.map(({ path }) => path)).size,
   )
   // A directory and an image of it have the same id, and count once.

@@ -124,7 +124,7 @@ export class NodeChanger {
     this.operator.progress({ type: 'reading', text: `Checking that node ${node} starts as a controller only.` })
     const disks = this.#disks()
     // A controller that exits during one reading can look like a broker, so two readings have to agree.
-    for (let seenAsBroker = 0; clock.monotonicMs() < deadlineMs; ) {
+    for (let seenAsBroker = 0; clock.monotonicMs() < deadlineMs;) {
       this.operator.stop.throwIfAborted()
       const process = await disks.processOf(node).catch(nullIfUnreadable)
       if (process === 'controller') return 'controller'

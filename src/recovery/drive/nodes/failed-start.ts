@@ -29,7 +29,7 @@ export async function holdAfterFailedStart<R extends { readonly assessment: Asse
   { read, take }: HoldPorts<R>,
 ): Promise<R> {
   if (node === null || first.assessment.reading.supervised?.has(node) !== true) return first
-  for (let readingsLeft = READINGS_FOR_A_RESTART; ; ) {
+  for (let readingsLeft = READINGS_FOR_A_RESTART; ;) {
     const assessed = await read()
     const { steps, reading } = assessed.assessment
     const hold = steps.find(

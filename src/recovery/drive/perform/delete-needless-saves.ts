@@ -7,7 +7,6 @@ import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../../../kafka/replication/ranges.js'
 import { untilStopped } from '../../../lib/deadline.js'
 import { lockFolder } from '../../../lib/files/folder-lock.js'
-import { groupBy } from '../../../lib/groups.js'
 import { bytesText } from '../../../lib/text/bytes.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { counted } from '../../../lib/text/wording.js'
@@ -41,7 +40,7 @@ export async function deleteNeedlessSaves(
   let hasChanged = false
   try {
     const needless = await untilStopped(heldInSync(precautions, ports), ports.stop)
-    for (const [folder, some] of groupBy(needless, ({ save }) => save.folder)) {
+    for (const [folder, some] of Map.groupBy(needless, ({ save }) => save.folder)) {
       hasChanged = (await deleteFrom(folder, some, ports)) || hasChanged
     }
   } catch (error) {
@@ -75,7 +74,7 @@ async function deleteFrom(
   const release = await lockFolder(folder, ports.journals.processes)
   try {
     const manifest = await readManifest(folder)
-    const filesOf = groupBy(manifest.files, partitionName)
+    const filesOf = Map.groupBy(manifest.files, partitionName)
     const proven = needless.filter(({ watched, save }) =>
       filesOf.get(partitionName(watched))?.every(({ ranges }) => withoutRanges(ranges, save.ranges).length === 0),
     )

@@ -14,7 +14,6 @@ import { mayHoldUnseen } from '../../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../../kafka/replication/loss.js'
 import { commonRanges } from '../../../kafka/replication/ranges.js'
-import { groupBy } from '../../../lib/groups.js'
 import { count, counted } from '../../../lib/text/wording.js'
 import type { SalvagedPartition, SalvageReport } from '../../../salvage/events.js'
 import { readManifest } from '../../../salvage/manifest-file.js'
@@ -118,7 +117,7 @@ async function savedForElection(
   )
   const [folder, ...otherFolders] = read.flat().map((salvage) => salvage.folder)
   if (folder === undefined) return null
-  const filesOf = groupBy(
+  const filesOf = Map.groupBy(
     read.flat().flatMap(({ files }) => files),
     partitionName,
   )

@@ -9,7 +9,6 @@ import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../../../kafka/replication/ranges.js'
 import { answeredWithin, untilStopped } from '../../../lib/deadline.js'
-import { groupBy } from '../../../lib/groups.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { brokerList, counted } from '../../../lib/text/wording.js'
 import type { PartitionLoss } from '../../../salvage/take/partition-salvage.js'
@@ -101,7 +100,7 @@ async function saveLinkedSegments(
   const wiped = new Map(incident.remembered.wiped.map((one) => [partitionName(one), one]))
   const logs = withEmptyLeadersIn(reading.snapshot, [...wiped.values()])
   const saves: SavedLogs[] = []
-  for (const ofOneWipe of groupBy(dirs, ({ path }) => basename(path)).values()) {
+  for (const ofOneWipe of Map.groupBy(dirs, ({ path }) => basename(path)).values()) {
     const save = await saveWholeLogs(assessment, ofOneWipe, logs, performer, unsavedOfWipes(assessment))
     if (save.folder !== null) await recordSalvage(performer, save.folder, { isOfStep: true })
     saves.push(save)
@@ -123,7 +122,7 @@ function followersOfWiped({ incident, reading }: Assessment): Map<number, string
       .filter((broker) => broker !== wiped.broker)
       .map((broker) => ({ broker, name: partitionName(wiped) })),
   )
-  const byBroker = groupBy(replicas, ({ broker }) => broker)
+  const byBroker = Map.groupBy(replicas, ({ broker }) => broker)
   return new Map([...byBroker].map(([broker, own]) => [broker, own.map(({ name }) => name)]))
 }
 

@@ -4,7 +4,6 @@ import { type PartitionAnswer, RequestFailedError } from '../../../kafka/cluster
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { type ClusterSnapshot, partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import { configuredStallMs } from '../../../kafka/config/hold-time.js'
-import { groupBy } from '../../../lib/groups.js'
 import { durationText, shareText } from '../../../lib/text/wording.js'
 import { readGroups } from '../../read/read-groups.js'
 import type { StepOutcome } from '../ports/operator.js'
@@ -28,7 +27,7 @@ export async function performRewind(
   const keyOf = (move: GroupMove): string => `${partitionName(move)} ${move.from.group}`
   const due = new Set(action.moves.map(keyOf))
   const shown = ports.shown?.kind === 'rewind' ? ports.shown : action
-  const groups = groupBy(
+  const groups = Map.groupBy(
     shown.moves.filter((move) => due.has(keyOf(move))),
     ({ from }) => from.group,
   )

@@ -1,7 +1,6 @@
 import { type IncidentStores, record } from '../../../incident/incident-stores.js'
 import type { IncidentEvent } from '../../../incident/state/event.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
-import { groupBy } from '../../../lib/groups.js'
 import { leftWrong } from '../../../salvage/produce/findings.js'
 import { findingsIn, type ProduceReport } from '../../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../../salvage/produce/produce-plan.js'
@@ -23,7 +22,7 @@ export function finishedReplays(plan: ProducePlan, report: ProduceReport): Reado
 /** The event that records a replay into the records' own topics, whichever command has made it. */
 export function replayedEvent(plan: ProducePlan, report: ProduceReport, at: Date): IncidentEvent {
   const stored = finishedReplays(plan, report)
-  const findingsOf = groupBy(findingsIn(plan, report), partitionName)
+  const findingsOf = Map.groupBy(findingsIn(plan, report), partitionName)
   const named = plan.folders.filter(({ isNamed }) => isNamed)
   const partitions = [...plan.routes, ...plan.finished].flatMap(({ to: { topic, partition }, expired }) => {
     const name = partitionName({ topic, partition })

@@ -6,7 +6,6 @@ import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../../kafka/replication/ranges.js'
 import { mergeRanges } from '../../../kafka/replication/ranges.js'
-import { groupBy } from '../../../lib/groups.js'
 import { SalvageFolderError } from '../../../salvage/folder/folder-error.js'
 import type { SalvageManifest } from '../../../salvage/manifest.js'
 import { readManifest } from '../../../salvage/manifest-file.js'
@@ -14,7 +13,7 @@ import { readManifest } from '../../../salvage/manifest-file.js'
 export function mergeRangesByPartition(
   entries: readonly { readonly topic: string; readonly partition: number; readonly ranges: readonly LostRange[] }[],
 ): PartitionRanges[] {
-  return [...groupBy(entries, partitionName).values()].flatMap((same) => {
+  return [...Map.groupBy(entries, partitionName).values()].flatMap((same) => {
     const [first] = same
     const ranges = mergeRanges(same.flatMap((entry) => entry.ranges))
     return first === undefined ? [] : [{ topic: first.topic, partition: first.partition, ranges }]

@@ -3,7 +3,6 @@ import { ListGroups } from '../../../kafka/protocol/rpc/list-groups.js'
 import { OffsetCommit } from '../../../kafka/protocol/rpc/offset-commit.js'
 import { MANY_GROUPS_FROM, OffsetFetch } from '../../../kafka/protocol/rpc/offset-fetch.js'
 import type { RequestOf } from '../../../kafka/protocol/schema/rpc.js'
-import { groupBy } from '../../../lib/groups.js'
 import { api, type RequestContext } from './api.js'
 import { coordinates } from './coordinator.js'
 
@@ -49,7 +48,7 @@ function committedOf({ groupId, topics: asked }: GroupAsked, context: RequestCon
   if (!coordinates(context, '__consumer_offsets', groupId)) return refusedGroup(groupId, ErrorCode.NOT_COORDINATOR)
   const group = context.cluster.groups.get(groupId)
   if (group?.refused === true) return refusedGroup(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED)
-  const committed = groupBy(group?.offsets ?? [], ({ topic }) => topic)
+  const committed = Map.groupBy(group?.offsets ?? [], ({ topic }) => topic)
   const names = asked === null ? [...committed.keys()] : asked.map(({ name }) => name)
   const topics = names.map((name) => {
     const known = committed.get(name) ?? []

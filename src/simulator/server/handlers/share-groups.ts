@@ -2,7 +2,6 @@ import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
 import { DescribeShareGroupOffsets } from '../../../kafka/protocol/rpc/describe-share-group-offsets.js'
 import type { RequestOf, ResponseInput } from '../../../kafka/protocol/schema/rpc.js'
 import { ZERO_UUID } from '../../../kafka/protocol/schema/types.js'
-import { groupBy } from '../../../lib/groups.js'
 import { api, type RequestContext } from './api.js'
 import { coordinates } from './coordinator.js'
 
@@ -23,7 +22,7 @@ function startOffsets({ groupId, topics: asked }: GroupAsked, context: RequestCo
   const group = context.cluster.groups.get(groupId)
   if (group?.refused === true) return refusal(ErrorCode.GROUP_AUTHORIZATION_FAILED)
   if (!coordinates(context, '__consumer_offsets', groupId)) return refusal(ErrorCode.NOT_COORDINATOR)
-  const stored = groupBy(group?.type === 'share' ? group.offsets : [], ({ topic }) => topic)
+  const stored = Map.groupBy(group?.type === 'share' ? group.offsets : [], ({ topic }) => topic)
   const wanted =
     asked ??
     [...stored].map(([topicName, offsets]) => ({ topicName, partitions: offsets.map(({ partition }) => partition) }))

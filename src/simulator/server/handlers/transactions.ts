@@ -4,7 +4,6 @@ import { DescribeTransactions } from '../../../kafka/protocol/rpc/describe-trans
 import { ListTransactions } from '../../../kafka/protocol/rpc/list-transactions.js'
 import { WriteTxnMarkers } from '../../../kafka/protocol/rpc/write-txn-markers.js'
 import type { RequestOf } from '../../../kafka/protocol/schema/rpc.js'
-import { groupBy } from '../../../lib/groups.js'
 import { api } from './api.js'
 import { coordinates } from './coordinator.js'
 import { localReplica } from './local-replica.js'
@@ -147,7 +146,7 @@ export const describeTransactions = api({
         ...refusedTransaction(transactionalId, ErrorCode.NONE),
         transactionState: found.state,
         producerId: BigInt(found.producerId),
-        topics: [...groupBy(open, ({ topic }) => topic)].map(([topic, some]) => ({
+        topics: [...Map.groupBy(open, ({ topic }) => topic)].map(([topic, some]) => ({
           topic,
           partitions: some.map(({ partition }) => partition),
         })),

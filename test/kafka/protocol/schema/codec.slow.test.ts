@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ALL_RPCS } from '../../../../src/kafka/protocol/rpc/all.js'
 import { ApiVersions } from '../../../../src/kafka/protocol/rpc/api-versions.js'
@@ -72,30 +72,33 @@ const encodings: ['request' | 'response', Codec][] = [
 ]
 
 describe.each(encodings)('every %s in every version', (side, { encode, decode }) => {
-  it.each(allVersions.map(({ rpc, version }) => [rpc.name, version, rpc] as const))('%s %i', (_name, version, rpc) => {
-    fc.assert(
-      fc.property(messageOf(rpc[side], version), (value) => {
-        expect(decode(rpc, version, encode(rpc, version, value as never))).toEqual(value)
-      }),
-      { numRuns: 25 },
-    )
-    // Cut anywhere, or with bytes changed: an error or another value of that kind, never a crash or a hang.
-    fc.assert(
-      fc.property(messageOf(rpc[side], version), fc.nat(), fc.nat(255), (value, at, byte) => {
-        const whole = encode(rpc, version, value as never)
-        const damaged = Buffer.from(whole)
-        if (damaged.length > 0) damaged[at % damaged.length] = byte
-        for (const input of [whole.subarray(0, at % (whole.length + 1)), damaged]) {
-          try {
-            decode(rpc, version, input)
-          } catch (error) {
-            expect(error).toBeInstanceOf(MalformedMessageError)
+  it.each(allVersions.map(({ rpc, version }) => [rpc.name, version, rpc] as const))(
+    '%s %i',
+    async (_name, version, rpc) => {
+      await fc.assert(
+        fc.property(messageOf(rpc[side], version), (value) => {
+          expect(decode(rpc, version, encode(rpc, version, value as never))).toEqual(value)
+        }),
+        { numRuns: 25 },
+      )
+      // Cut anywhere, or with bytes changed: an error or another value of that kind, never a crash or a hang.
+      await fc.assert(
+        fc.property(messageOf(rpc[side], version), fc.nat(), fc.nat(255), (value, at, byte) => {
+          const whole = encode(rpc, version, value as never)
+          const damaged = Buffer.from(whole)
+          if (damaged.length > 0) damaged[at % damaged.length] = byte
+          for (const input of [whole.subarray(0, at % (whole.length + 1)), damaged]) {
+            try {
+              decode(rpc, version, input)
+            } catch (error) {
+              expect(error).toBeInstanceOf(MalformedMessageError)
+            }
           }
-        }
-      }),
-      { numRuns: 25 },
-    )
-  })
+        }),
+        { numRuns: 25 },
+      )
+    },
+  )
 })
 
 describe('the codec', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DescribeTopicPartitions } from '../../../../src/kafka/protocol/rpc/describe-topic-partitions.js'
 import { decodeResponse, decodeResponseInSlices, encodeResponse } from '../../../../src/kafka/protocol/schema/rpc.js'
@@ -8,8 +8,8 @@ const ids = fc.oneof(fc.nat(40), fc.constantFrom(2 ** 17 - 1, 2 ** 17, 2 ** 31 -
 const lists = fc.array(fc.array(ids, { maxLength: 5 }), { maxLength: 200 })
 
 describe('shared lists', () => {
-  it('are one object where they are equal, and never where they are not', () => {
-    fc.assert(
+  it('are one object where they are equal, and never where they are not', async () => {
+    await fc.assert(
       fc.property(lists, fc.integer({ min: 1, max: 300 }), (all, most) => {
         const shared = new SharedLists<number>((id) => id, most)
         const kept = all.map((list) => shared.of(list))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { describeConnectFailure } from '../../../../src/kafka/protocol/transport/connect-failure.js'
 import type { TransportSettings } from '../../../../src/kafka/protocol/transport/settings.js'
@@ -50,13 +50,13 @@ describe('the cause by its code', () => {
   })
 })
 
-it('whatever it was: one line that begins with the address, nothing sent, no password', () => {
+it('whatever it was: one line that begins with the address, nothing sent, no password', async () => {
   const errors = fc.record({
     name: fc.constantFrom('Error', 'KafkaJSSASLAuthenticationError', 'KafkaJSProtocolError', 'FrameError'),
     message: fc.string({ unit: 'binary' }),
     code: fc.option(fc.oneof(fc.string(), fc.integer({ min: -1, max: 120 })), { nil: undefined }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(errors, fc.constantFrom(plain, overTls, mutual, login), ({ name, message, code }, settings) => {
       const error = Object.assign(new Error(message), { name }, code === undefined ? {} : { code })
       const failure = describeConnectFailure(error, null, 'host:1', settings)

@@ -26,7 +26,7 @@ export async function fakeBroker(behave: Behaviour, host = '127.0.0.1'): Promise
     socket.on('error', () => {})
     socket.on('close', () => sockets.delete(socket))
     let buffered = Buffer.alloc(0)
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       buffered = Buffer.concat([buffered, chunk])
       while (buffered.length >= 4 && buffered.length >= 4 + buffered.readInt32BE(0)) {
         const frame = buffered.subarray(4, 4 + buffered.readInt32BE(0))

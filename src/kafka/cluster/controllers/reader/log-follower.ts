@@ -125,7 +125,7 @@ async function readLog(requests: LogSource, cursor: Cursor, reading: LogReading)
 async function readSnapshot(requests: LogSource, id: LogPosition): Promise<Cursor> {
   const replay = new MetadataReplay()
   let rest: Buffer = Buffer.alloc(0)
-  for (let position = 0, size = 1; position < size; ) {
+  for (let position = 0, size = 1; position < size;) {
     const part = await requests.snapshotPart(id, position)
     if (part.bytes.length === 0 || rest.length > MAX_BATCH_BYTES) break
     size = part.size
@@ -197,7 +197,7 @@ async function addEarlierElections(requests: LogSource, cursor: Cursor, logStart
   cursor.isSearched = true
   let offset = Math.max(logStart + 1, cursor.position.offset - SEARCHED_OFFSETS)
   try {
-    for (let before = -1; before < offset && offset < cursor.start; ) {
+    for (let before = -1; before < offset && offset < cursor.start;) {
       before = offset
       for (const batch of batchesIn((await requests.fetch(offset, null)).records)) {
         if (batch.baseOffset >= cursor.start) return

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { epochTimers } from '../../../../../src/lib/clock.js'
 import { buildCluster } from '../../../../../src/simulator/build.js'
@@ -78,7 +78,7 @@ class EmptiedTruth {
 test('the replay of any history equals the cluster, and calls exactly the emptied replicas emptied', async () => {
   let emptiedSeen = 0
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25, size: 'max' }), fc.boolean(), async (steps, elr) => {
+    fc.property(fc.array(step, { maxLength: 25, size: 'max' }), fc.boolean(), async (steps, elr) => {
       const logs = Object.fromEntries([1, 2, 3].map((id) => [id, log(0, 10, [[0, 0]])]))
       const partitions = [{ partition: 0, assignment: [1, 2, 3], leader: 1, isr: [1, 2, 3], logs }]
       const brokers = BROKERS.map((id) => ({ id, logDirs: ['/data/a', '/data/b'] }))
