@@ -215,6 +215,7 @@ async function checkLog(
     ...(offsets === null || damage.length === 0 ? {} : { loaded, ...(isEndIntact && { isEndIntact }) }),
     ...(offsets !== null &&
       (damage.length > 0 || (await stored.endsInsideBatch())) && { formerEndOffset: stored.log.logEndOffset }),
+    ...((await stored.hasDroppedEpoch()) && { hasDroppedEpoch: true }),
     ...(flaws.length > 0 && { flaws: [...flaws] }),
     ...(unreadBytes > 0 && { unreadBytes, ...(isRecoveryChecked && { isRecoveryChecked }) }),
   }

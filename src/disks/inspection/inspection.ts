@@ -64,6 +64,8 @@ const log = z.strictObject({
   isEndIntact: z.literal(true).exactOptional(),
   /** For a log that is damaged or ends inside a batch: the end offset that it had at least reached. */
   formerEndOffset: whole.exactOptional(),
+  /** Set if Kafka has removed the leader epoch of the newest batches from leader-epoch-checkpoint. */
+  hasDroppedEpoch: z.literal(true).exactOptional(),
   /** One message for each normal effect of a crash that was found. Kafka repairs these by itself. */
   warnings: lines,
   /** Whether Kafka will serve the log after a start. Absent if that is unknown. */

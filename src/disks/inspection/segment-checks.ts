@@ -96,6 +96,28 @@ export const SEGMENT_CHECKS = {
       writeEpochs,
     ),
   },
+  // A follower that has copied such batches asks the leader where their epoch ends. The leader knows no such epoch, so
+  // the follower truncates them, fetches them again, and never joins the ISR.
+  droppedEpoch: {
+    reactions: sameReactionInAllKafkaVariants('starts'),
+    is: 'lacks the leader epoch of the newest batches, so followers may never copy them',
+    remedy: WRITE_EPOCHS,
+    risk: "No checksum covers a batch's leader epoch, so the batch may be wrong instead of the file.",
+    find: faultInEachLogWhere(
+      (log, facts, dir) =>
+        log.hasDroppedEpoch === true &&
+        log.role === 'current' &&
+        hasRemoteEpochs(log, facts) === false &&
+        !isLedByOtherBroker(log, facts) &&
+        mayBeAssignedToBroker(log, facts) &&
+        mayWriteEpochs(log, facts, dir),
+      EPOCH_CHECKPOINT,
+      (log, facts) => {
+        const remedy = writeEpochs(log, facts)
+        return remedy && remedyAutomaticIfProven(false, remedy.changes)
+      },
+    ),
+  },
   segmentEnd: {
     reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'ends with bytes that are no batch, although the broker stopped cleanly',

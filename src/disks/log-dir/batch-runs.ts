@@ -118,7 +118,7 @@ export function fitsEpochs({ from, to, epoch }: Extent, epochs: readonly EpochSt
  * below a new leader's. Example: offset 1 has epoch 4, and controllers that were restored from a backup elect the broker
  * in epoch 3. The checkpoint then has epoch 0 from offset 0 on, and epoch 3 from offset 2 on.
  */
-function isLastEpochDropped({ to, epoch }: Extent, epochs: readonly EpochStart[]): boolean {
+export function isLastEpochDropped({ to, epoch }: Extent, epochs: readonly EpochStart[]): boolean {
   const last = epochs.at(-1)
   // If the checkpoint has only one entry, DeleteRecords may have moved that entry to the log end instead.
   return epochs.length > 1 && last?.startOffset === to + 1 && last.epoch <= epoch

@@ -3,7 +3,7 @@ import { type EpochStart, logTruncatedTo, type ReplicaLog, replicaLogOf } from '
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { epochAt } from '../../kafka/replication/truncation.js'
 import { count } from '../../lib/text/wording.js'
-import { appendAscending, fitsEpochs, type Run } from './batch-runs.js'
+import { appendAscending, fitsEpochs, isLastEpochDropped, type Run } from './batch-runs.js'
 import type { Warn } from './checkpoints.js'
 import { NO_EPOCH } from './intact-batches.js'
 import { type LogFiles, listLogFiles } from './log-files.js'
@@ -127,6 +127,12 @@ export class StoredLog {
   /** Whether the log ends inside a batch, as after a power loss. Nothing then shows how many batches were lost. */
   async endsInsideBatch(): Promise<boolean> {
     return (await this.segments.at(-1)?.ending())?.tail === 'torn'
+  }
+
+  /** Whether Kafka has removed the leader epoch of the newest batches from the epoch checkpoint. */
+  async hasDroppedEpoch(): Promise<boolean> {
+    const last = (await newestRuns(this.segments)).at(-1)
+    return last !== undefined && !fitsEpochs(last, this.files.epochs) && isLastEpochDropped(last, this.files.epochs)
   }
 
   /** Lists the damage that was skipped in the segments that have been read so far. */

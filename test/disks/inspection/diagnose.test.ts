@@ -90,6 +90,13 @@ describe('leader epochs', () => {
       { b: { ...KILLED, [EPOCHS]: null, 'recovery-point-offset-checkpoint': null } },
       'starts',
     ],
+    [
+      'of the newest batches, which a leader has dropped, are written at a risk',
+      { b: { [EPOCHS]: checkpoint('0 0', '3 30') } },
+      'starts',
+      'droppedEpoch: starts: unprovenRemedy',
+    ],
+    ['of a leader without batches are no fault', { b: { [EPOCHS]: checkpoint('5 0', '6 30') } }, 'starts'],
     ['that are missing are written too', { b: { [EPOCHS]: null } }, 'starts', 'noEpochs: starts: automatic'],
     ...[zeros(), '', null, '0\n1\n5 0'].map(
       (text): Row => [
@@ -468,8 +475,10 @@ describe('the metadata log', () => {
     const a = { [at(0)]: joined(...batches), '__cluster_metadata-0/quorum-state': zeros() }
     const config = { isController: true, voters: null }
     const { findings } = await judged({ a, config, state: null, expected: { quorumEpochs } })
-    const written = findings.flatMap(({ changes }) => changes.flatMap(({ text }) => (text ? JSON.parse(text) : [])))
-    const state = { leaderEpoch: batches.at(-1).readInt32BE(12) + 1, leaderId: -1, votedId: -1 }
+    const written = findings.flatMap(({ changes }) =>
+      changes.flatMap((one) => ('text' in one ? JSON.parse(one.text) : [])),
+    )
+    const state = { leaderEpoch: batches.at(-1)!.readInt32BE(12) + 1, leaderId: -1, votedId: -1 }
     expect(findings.map(({ code }) => code)).toEqual(['quorumState'])
     expect(written).toMatchObject(isRaised ? [state] : [])
   })
