@@ -19,8 +19,6 @@ const version = versionOf(fileURLToPath(new URL('..', import.meta.url)))
 
 // What a program asks of its environment when it starts, and a bundle knows beforehand, by the file that asks.
 const SETTLED = new Map([
-  // Ink loads React's developer tools from here, which are not installed.
-  ['/ink/build/devtools.js', 'export {}'],
   // From sources it is read from package.json, which a single file does not have beside it.
   ['/lib/files/package-version.js', `export const packageVersion = () => '${version}'`],
 ])
@@ -51,8 +49,7 @@ const { output } = await build({
   resolve: { mainFields: ['module', 'main'] },
   transform: {
     target: `node${EMBEDDED_NODE}`,
-    // With DEV=true Ink would look for React's developer tools, and for a package.json beside itself.
-    define: { 'process.env.NODE_ENV': '"production"', 'process.env.DEV': 'undefined' },
+    define: { 'process.env.NODE_ENV': '"production"' },
   },
   plugins: [
     {

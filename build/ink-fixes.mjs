@@ -7,4 +7,10 @@ export const INK_FIXES = [
     what: /if \(endIndex === -1\) \{/,
     instead: "$& if (input.endsWith('\\x03')) return { events: [...events, '\\x03'], pending: '' };",
   },
+  // With DEV=true in the environment, Ink would look for React's developer tools, and for a package.json beside itself.
+  ...['/ink/build/reconciler.js', '/ink/build/ink.js'].map((file) => ({
+    file,
+    what: /process\.env\['DEV'\] === 'true'/g,
+    instead: 'false',
+  })),
 ]

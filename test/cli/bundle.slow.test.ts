@@ -44,7 +44,9 @@ describe('the bundle', () => {
     expect(texts.size).toBeGreaterThan(20)
     expect(await load([...texts.keys()])).toBe('')
     // What a CommonJS package asks for only when it is used.
-    const required = [...texts.values()].flatMap((text) => [...text.matchAll(/\b__require\(["']([^"']+)["']\)/g)])
+    const required = [...texts.values()].flatMap((text) => [
+      ...text.matchAll(/\b__require\(\)\)?\(["']([^"']+)["']\)/g),
+    ])
     const names = required.map(([, name]) => name!.replace(/^node:/, ''))
     expect(names).toContain('crypto')
     expect(names.filter((name) => !builtinModules.includes(name))).toEqual([])
