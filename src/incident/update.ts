@@ -263,8 +263,13 @@ export function* observing(
   }
 }
 
-/** Controllers that allow unclean elections leave no partition offline beside a live replica. */
+/**
+ * Whether the reading shows that the controllers hold no unclean election by default. The voters' settings show it while
+ * their hosts are read. So does a partition that stays offline beside a live replica.
+ */
 function showsUncleanOff({ snapshot, planning }: Reading): boolean {
+  const voters = snapshot.nodes?.filter(({ isVoter }) => isVoter) ?? []
+  if (voters.length > 0 && voters.every(({ hasUncleanOff }) => hasUncleanOff)) return true
   return snapshot.partitions.some(
     ({ topic, leader, replicas, offlineReplicas }) =>
       leader === null &&

@@ -56,9 +56,7 @@ export interface Progress extends NodeRecords {
   readonly settings: readonly { readonly topic: string; readonly before: boolean | null }[]
   /** The repairs of differing replicas that have begun, and are not finished. */
   readonly repairs?: readonly ReplicaRepair[]
-  /**
-   * Set once a partition stayed offline despite a live replica: the controllers' default allows no unclean election.
-   */
+  /** Set once a reading has shown that the controllers' default allows no unclean election. */
   readonly isUncleanOffByDefault?: true
   /**
    * Set if no broker has answered since the cluster was read on its hosts. The incident state alone cannot then order
