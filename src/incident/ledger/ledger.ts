@@ -203,7 +203,8 @@ export function seenRangesLackedBy(
  * A log's records of dropped epochs (`rangesOfDroppedEpochs`), with the epoch under which its broker has reported them.
  * Example: the batch at offset 1 has epoch 4, and was seen as epoch 0. A disk that shows it with epoch 4 lacks nothing.
  */
-function asOnceReported(log: ReplicaLog, dropped: readonly LostRange[]): LostRange[] {
+export function asOnceReported(log: ReplicaLog, dropped: readonly LostRange[]): readonly LostRange[] {
+  if (dropped.length === 0) return NONE
   const own = rangesOf(log)
   const others = withoutRanges(own, dropped)
   return commonRanges(own, dropped).flatMap((range) => {

@@ -23,7 +23,7 @@ import { withWipedPartitions } from '../detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from '../detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from '../detectors/unread-disks.js'
 import { withDeletions } from '../ledger/deletions.js'
-import { ofThisIncident, securedRangesOf } from '../ledger/ledger.js'
+import { asOnceReported, ofThisIncident, securedRangesOf } from '../ledger/ledger.js'
 import { brokersWithHarmlessDamage, brokersWithHarmlessTears } from '../losses/torn-logs.js'
 import { totalLossOf, unseenWipe } from '../losses/total-losses.js'
 import { leaderShortenedByCommits, passedOver } from '../losses/unknown-losses.js'
@@ -280,7 +280,9 @@ function withLogs(
   const leaderLog = read.find(({ broker }) => broker === state.leader)
   const takeover = takeoverOf(watched, state)
   const dropped = withEpochsDroppedAtTakeover(watched, takeover, leaderLog)
-  const secured = dropped.concat(securedRangesOf(watched, knowledge.missingFolders))
+  // A leader has its dropped epochs back once its checkpoint is rebuilt from the batches, by Kafka or by a remedy.
+  const relabelled = leaderLog === undefined ? NONE : asOnceReported(leaderLog, dropped)
+  const secured = dropped.concat(relabelled, securedRangesOf(watched, knowledge.missingFolders))
   const hasLeaderShrunk = leaderLog !== undefined && hasShrunk(leaderLog, earlier(leaderLog.broker), secured, state)
   const logs = state.replicas.map((broker): SeenLog | undefined => {
     const before = earlier(broker)
@@ -309,12 +311,12 @@ function withLogs(
       : rangesOf(log)
   const lastSeen = state.leader === null && watched.state?.leader !== null ? watched.logs.map(({ log }) => log) : []
   const known = logsSeenIn(watched).concat(read)
-  const seenHeld = mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted)))
+  const seenHeld = mergeRanges(watched.held.concat(relabelled, ...[...read, ...lastSeen].map(counted)))
   const everHeld = ofThisIncident(watched, dropped.length === 0 ? seenHeld : withoutRanges(seenHeld, dropped))
   const held =
     leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))
   // A follower that is read after its leader may be ahead of it in the present epoch.
-  const older = olderThan(state.leaderEpoch, held)
+  const older = olderThan(state.leaderEpoch, relabelled.length === 0 ? held : withoutRanges(held, relabelled))
   const cutBefore = ofThisIncident(watched, withCutOfTakeover(watched, takeover, leaderLog))
   const cut = leaderLog === undefined ? cutBefore : cutFrom(leaderLog, known, older, cutBefore)
   const isFirstWholeRead = (broker: number): boolean =>

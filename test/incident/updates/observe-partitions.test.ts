@@ -139,7 +139,19 @@ describe('broker 1 has offsets 1-2 in epoch 4, and restored controllers elect it
     expect(cutAfter([3, relabelled], [4, relabelled], [5, relabelled, whole(2)])).toEqual([])
   })
 
+  test('the offsets are not truncated once the leader has its epochs back, as after a kill or a remedy', () => {
+    expect(cutAfter([3, relabelled], [4, relabelled], [5, whole(1)], [5, whole(1), whole(2)])).toEqual([])
+  })
+
   test.each([
+    [
+      'after the leader had its epochs back',
+      [
+        [3, relabelled],
+        [5, whole(1)],
+      ],
+      0,
+    ],
     ['at the election', [[3, logOf(1, 1, [0, 0])]], 4],
     ['and overwritten', [[3, logOf(1, 3, [0, 0], [3, 1])]], 4],
     ['later', [[3, relabelled]], 0],
