@@ -13,8 +13,9 @@ export async function start(program) {
   const main = new URL('../dist/bundle/main.js', import.meta.url)
   const missing = whatIsMissing(main)
   if (missing === null) {
-    // Compiled code is kept in a folder for temporary files: less to do at the next start.
-    module.enableCompileCache()
+    // Compiled code is kept for the next start, if this user may write beside the bundle. In Node's default folder,
+    // below /tmp, another user of the machine could replace that code.
+    module.enableCompileCache(fileURLToPath(new URL('../dist/compile-cache', import.meta.url)))
     const { main: run } = await import(main.href)
     await run(program, process.argv.slice(2))
     return
