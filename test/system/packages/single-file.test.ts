@@ -1,5 +1,5 @@
 import { copyFile, mkdir, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { ownFolder } from '../../cli/harness.js'
@@ -17,8 +17,10 @@ const root = () => folder.path('root')
 beforeAll(async () => {
   const { stdout } = await execa('ldd', [executable])
   for (const [library] of stdout.matchAll(/\/\S+/g)) {
-    await mkdir(join(root(), dirname(library)), { recursive: true })
-    await copyFile(library, join(root(), library))
+    // Without this machine's ld.so.cache, the loader finds libraries only in its default folders.
+    const path = basename(library).startsWith('ld-') ? library : join('/usr/lib', basename(library))
+    await mkdir(join(root(), dirname(path)), { recursive: true })
+    await copyFile(library, join(root(), path))
   }
   for (const name of ['proc', 'tmp', 'dev']) await mkdir(join(root(), name))
   // Node opens it for a child process without input and output.
