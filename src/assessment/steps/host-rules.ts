@@ -126,7 +126,7 @@ function isToLookAt(world: World, { id, disks, isAssumedRead }: BrokerWithDisks)
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
   if (isAssumedRead || isGone || isReadElsewhere || world.reading.foundHosts?.get(id) === null) return false
   const last = lastLook(world, id, null)
-  const isSettled = !areRolesOpen(world.reading.snapshot)
+  const isSettled = !areRolesOpen(world.reading.snapshot, id)
   return last === undefined || (last.isProvisional === true && isSettled) || pending.some(({ at }) => at > last.at)
 }
 

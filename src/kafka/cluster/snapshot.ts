@@ -296,9 +296,16 @@ export function isZookeeperBlackout({
   return usesZookeeper === true && nodes !== undefined
 }
 
-/** Whether the replicas' roles are unknown or about to change, so that inspecting a host can only find faults. */
-export function areRolesOpen(snapshot: Pick<ClusterSnapshot, 'nodes' | 'usesZookeeper'>): boolean {
-  return awaitsFencing(snapshot.nodes) || isZookeeperBlackout(snapshot)
+/**
+ * Whether the roles of a stopped broker's replicas are unknown or about to change, so that inspecting its host can only
+ * find faults. A broker that is still listed, as 'unreachable', keeps its roles only until a quorum fences it.
+ */
+export function areRolesOpen(
+  snapshot: Pick<ClusterSnapshot, 'nodes' | 'usesZookeeper' | 'brokers'>,
+  broker: number,
+): boolean {
+  const isStillListed = snapshot.brokers.some(({ id, state }) => id === broker && state === 'unreachable')
+  return isStillListed || awaitsFencing(snapshot.nodes) || isZookeeperBlackout(snapshot)
 }
 
 /**

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { inspectStoppedNode } from '../../../src/assessment/steps/host-rules.js'
 import { quorumRecoverySteps } from '../../../src/assessment/steps/voter-rules.js'
 import { blackoutOf } from './blackout-world.js'
 
@@ -35,4 +36,15 @@ test.each(['down', 'unreachable'] as const)('a stopped voter whose broker is %s 
   const reading = { ...world.reading, hostsVia: VIA }
   const steps = quorumRecoverySteps({ ...world, hosts, reading }, reading.snapshot.nodes!)
   expect(steps.map(({ action }) => action)).toMatchObject([1, 2, 3].map((broker) => ({ kind: 'inspect', broker })))
+})
+
+test.each([
+  ['unreachable', null],
+  ['down', 'inspect'],
+] as const)('a voter that was inspected while it was still listed, and is now %s, gets: %s', (state, kind) => {
+  const looks = [{ broker: 1, logDir: null, faults: [], via: VIA, at: new Date(1), isProvisional: true }]
+  const world = blackoutOf({ looks }, 'held', 'controller', 'controller')
+  const brokers = world.reading.snapshot.brokers.map((one) => (one.id === 1 ? { ...one, state } : one))
+  const reading = { ...world.reading, hostsVia: VIA, snapshot: { ...world.reading.snapshot, brokers } }
+  expect(inspectStoppedNode({ ...world, reading }, world.hosts.get(1)!)?.action.kind ?? null).toBe(kind)
 })

@@ -95,7 +95,7 @@ export async function inspectAndDeclareHostDisks(
   const via = performer.hosts?.key ?? null
   // Until the controller has fenced the stopped brokers, their roles can change and a supervisor may restart this one. So only
   // the faults are recorded for now.
-  const isProvisional = areRolesOpen(assessment.reading.snapshot)
+  const isProvisional = areRolesOpen(assessment.reading.snapshot, broker)
   const at = performer.clock.now()
   const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
   const node = nodeNameOf(assessment, broker)
