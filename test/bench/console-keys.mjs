@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { stripVTControlCharacters } from 'node:util'
 import * as pty from '@lydell/node-pty'
+import xterm from '@xterm/headless'
 import { bin, startLargeCluster } from './simulated-cluster.mjs'
 
 const FRAMES = Number(process.env.BENCH_FRAMES ?? 50_000)
@@ -25,9 +25,15 @@ const terminal = pty.spawn(process.execPath, [bin, '--bootstrap-server', servers
     SOAK_PROBE_FILE: samples,
   },
 })
-let [output, clears, lineFreeMs] = ['', 0, 0]
+// Ink sends only the changed end of a line, so the text of a frame has to be read from a terminal.
+const screen = new xterm.Terminal({ cols: 120, rows: 40, allowProposedApi: true })
+const screenText = () =>
+  Array.from({ length: screen.rows }, (_, row) => screen.buffer.active.getLine(row).translateToString()).join('\n')
+let [frame, clears, lineFreeMs] = ['', 0, 0]
 terminal.onData((data) => {
-  output = (output + data).slice(-50_000)
+  screen.write(data, () => {
+    if (data.includes(FRAME_END)) frame = screenText()
+  })
   clears += data.split(CLEAR).length - 1
   // When a slow line with endless buffers would have delivered this.
   lineFreeMs = Math.max(lineFreeMs, performance.now()) + Buffer.byteLength(data) / LINE_BYTES_PER_MS
@@ -36,18 +42,17 @@ terminal.onData((data) => {
 async function until(holds) {
   const end = performance.now() + 300_000
   while (!holds()) {
-    if (performance.now() > end) throw new Error(`timed out:\n${stripVTControlCharacters(output.slice(-8_000))}`)
+    if (performance.now() > end) throw new Error(`timed out:\n${frame}`)
     await sleep(1)
   }
 }
 
 /** Sends keys, and returns the ms until the frame with this row under the cursor is whole. */
 async function press(keys, row) {
-  const position = `${row.toLocaleString('en-US')} of `
+  const position = ` ${row.toLocaleString('en-US')} of `
   const begun = performance.now()
-  output = ''
   terminal.write(keys)
-  await until(() => output.includes(FRAME_END, output.indexOf(position) + 1) && output.includes(position))
+  await until(() => frame.includes(position))
   return performance.now() - begun
 }
 
@@ -60,7 +65,7 @@ async function heapMb() {
 }
 
 try {
-  await until(() => output.includes('IF ELECTED'))
+  await until(() => frame.includes('IF ELECTED'))
   await sleep(10_000)
   const times = []
   for (let row = 2; row < 302; row += 1) {
