@@ -387,7 +387,9 @@ function undecidedText({ steps, totals, assessment }: DryRun): string | null {
   const difference = differing === 0 ? '' : `; the logs that were read differ by ${offsetsText(differing)}`
   if (actions.some((action) => action.kind === 'declare' && action.question in DISK_STATE_ANSWERS))
     return `not known until the disks are declared${difference}`
-  if (actions.some(({ kind }) => kind === 'inspect')) return `not known until the disks are read${difference}`
+  // A dedicated controller's disk has no partitions.
+  if (actions.some((action) => action.kind === 'inspect' && !action.isController))
+    return `not known until the disks are read${difference}`
   if (isZookeeperBlackout(assessment.reading.snapshot) && actions.some(startsOnEmptiedDisk))
     return 'not known until a broker runs'
   const hasUnreadLeader = ({ recovers, leader, unknownOn }: PartitionEffect): boolean =>

@@ -8,7 +8,7 @@ import type { ClusterSnapshot } from '../kafka/cluster/snapshot.js'
 import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { capitalized, count, counted } from '../lib/text/wording.js'
-import { failedControllerTexts } from './voters.js'
+import { failedControllerTexts, formerControllerTexts } from './voters.js'
 
 /** The most faults that are shown, and likewise the most notes. */
 const SHOWN = 3
@@ -52,13 +52,22 @@ function silentLeaderAdvice(assessment: Assessment, broker: number): string {
 }
 
 /** The brokers' own errors, what is at risk, and what could not be checked. */
-export function serviceNoteTexts({ reading: { service, throttles }, incident }: Assessment): string[] {
+export function serviceNoteTexts(assessment: Assessment): string[] {
+  const {
+    reading: { service, throttles },
+    incident,
+    steps,
+  } = assessment
   const { notes = [], notChecked: ofService = [] } = service ?? {}
   // A user who only monitors may lack DescribeConfigs. That is reported only once a recovery may have set throttles.
   const unread = throttles?.unread.filter(({ isRefused }) => !isRefused || incident.progress.id !== null) ?? []
   const why = unread.some(({ isRefused }) => isRefused) ? 'needs DescribeConfigs' : 'a broker has not answered'
   const notChecked = unread.length === 0 ? ofService : [...ofService, `whether a replication throttle is left (${why})`]
-  return [...first(notes), ...(notChecked.length === 0 ? [] : [`Not checked: ${notChecked.join('; ')}.`])]
+  return [
+    ...first(notes),
+    ...(steps.length === 0 ? formerControllerTexts(assessment) : []),
+    ...(notChecked.length === 0 ? [] : [`Not checked: ${notChecked.join('; ')}.`]),
+  ]
 }
 
 /** Why a step that only waits may wait in vain. Empty for any other step, which has its own reason. */

@@ -1,5 +1,5 @@
 import type { Assessment } from '../assessment/assessment.js'
-import { DISK_STATE_ANSWERS } from '../assessment/steps/declare-text.js'
+import { answersTo } from '../assessment/steps/declare-text.js'
 import { lastKnownHostname } from '../assessment/steps/inspect-rules.js'
 import { CONTROLLER_ONLY_INSTRUCTIONS } from '../assessment/steps/node-text.js'
 import type { Action, Step } from '../assessment/steps/step.js'
@@ -226,7 +226,5 @@ function leadToCommand(step: Step, assessment: Assessment): string {
 /** The possible answers to a `declare` step, one line each. */
 export function answerLines({ action }: Step): string[] {
   if (action.kind !== 'declare' || action.question === 'mount' || action.question === 'copy') return []
-  return Object.entries(DISK_STATE_ANSWERS[action.question]).map(
-    ([state, meaning]) => `  ${state.padEnd(10)}${meaning}`,
-  )
+  return Object.entries(answersTo(action.question, action)).map(([state, meaning]) => `  ${state.padEnd(10)}${meaning}`)
 }

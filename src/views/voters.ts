@@ -1,4 +1,5 @@
 import type { Assessment } from '../assessment/assessment.js'
+import { formerVotersOf, isController } from '../incident/nodes/node-state.js'
 import { byLogEnd, type NodeOnHost } from '../kafka/cluster/nodes.js'
 import { type ClusterSnapshot, isDedicatedController, type QuorumVoter } from '../kafka/cluster/snapshot.js'
 import { isDynamic, majorityAmong } from '../kafka/cluster/voter-set.js'
@@ -42,7 +43,7 @@ function comparedNodes(nodes: readonly NodeOnHost[]): NodeOnHost[] {
 export function votersTable(nodes: readonly NodeOnHost[] = []): Document {
   return table<NodeOnHost>(
     [
-      { title: 'VOTER', align: 'right', cell: ({ id, isVoter }) => (isVoter ? String(id) : `(${id})`) },
+      { title: 'VOTER', align: 'right', cell: ({ id, isVoter }) => (isVoter ? String(id) : `${id}, no vote`) },
       { title: 'HOST', cut: 'middle', drop: 1, cell: ({ host }) => host ?? '?' },
       { title: 'PROCESS', cell: ({ process }) => (process === null ? '?' : PROCESSES[process]) },
       { title: 'METADATA LOG', cell: (node) => verdictOf(node, nodes) },
@@ -107,12 +108,24 @@ export function failedControllerTexts({ reading: { snapshot } }: Assessment): st
   return failedVotersOf(snapshot).flatMap(({ id, directoryId, isFetching }) => {
     if (!isDedicatedController(id, snapshot)) return []
     if (isFetching) return `Controller ${id} is still copying the metadata log.`
-    const replace =
-      directoryId == null
-        ? 'the same node.id and address, format it with the id of this cluster, and start it'
-        : 'the same node.id and address, format it with --no-initial-controllers, start it, and run recover'
-    return `Controller ${id} does not vote. If it runs, read its log. To replace it, set up a machine with ${replace}.`
+    return `Controller ${id} does not vote. If it runs, read its log. ${howToReplace(directoryId != null)}`
   })
+}
+
+/** What to do about each controller that a recovery has taken out of the voters, while the rest survive no failure. */
+export function formerControllerTexts(assessment: Assessment): string[] {
+  const { quorum } = assessment.reading.snapshot
+  if (quorum === null || majorityAmong(quorum.voters.length) < quorum.voters.length) return []
+  return formerVotersOf(assessment.incident.progress)
+    .filter(({ id }) => isController(assessment, id))
+    .map(({ id }) => `Controller ${id} no longer votes, so one failure ends the quorum. ${howToReplace(true)}`)
+}
+
+function howToReplace(isDynamicQuorum: boolean): string {
+  const steps = isDynamicQuorum
+    ? 'format it with --no-initial-controllers, start it, and run recover'
+    : 'format it with the id of this cluster, and start it'
+  return `To replace it, set up a machine with the same node.id and address, ${steps}.`
 }
 
 /** The table in one line, for a screen that has no room for it: "node 1 best, node 2 behind, node 3 EMPTY". */

@@ -204,7 +204,7 @@ test('a static quorum is rebuilt on the one host that is reached, and the step o
   for (const node of [2, 3]) await run('declare', '--broker', String(node), '--disks', 'emptied')
   renameSync(dirOf(2), join(folder, 'copy'))
   const { stdout } = await run('recover', '--yes', '--accept', 'staleMetadata', '--metadata-copy', join(folder, 'copy'))
-  expect(unwrapped(stdout)).toMatch(/from that of node 2.+start node 1 yourself, and then 1 of them/)
+  expect(unwrapped(stdout)).toMatch(/from the copy of node 2.+start node 1 yourself, and then 1 of them/)
   expect((await logOf(1)).end!.offset).toBe(end!.offset + 1)
 })
 
@@ -246,7 +246,7 @@ test('the old disk of a voter that is declared readable is compared, and can hav
   for (const node of [2, 3]) rmSync(settingsOf(node))
   await gone(2)
   await run('declare', '--broker', '3', '--disks', 'readable', '--log-dir', dirOf(3))
-  expect(await next()).toMatchObject({ kind: 'rebuildQuorum', reason: expect.stringContaining('that of node 3') })
+  expect(await next()).toMatchObject({ kind: 'rebuildQuorum', reason: expect.stringContaining('the copy of node 3') })
 })
 
 test('a node that would elect itself is named by inspect, and its copy is moved out before any start', async () => {
@@ -394,7 +394,7 @@ test("with every broker down, a broker's copy that is ahead of the named control
   const { steps } = JSON.parse((await onHosts('recover', '--yes', '--json')).stdout)
   expect(steps.find(({ state }: { state: string }) => state === 'ready')).toMatchObject({
     kind: 'rebuildQuorum',
-    reason: expect.stringContaining('that of node 1 '),
+    reason: expect.stringContaining('the copy of node 1 '),
   })
 })
 

@@ -73,3 +73,17 @@ export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Reco
     emptied: 'it runs on a replaced or formatted disk',
   },
 }
+
+const CONTROLLER_ANSWERS: Partial<Record<DiskAnswer, string>> = {
+  ...DISK_STATE_ANSWERS.down,
+  emptied: 'it, or a new controller with its id, will start with an empty disk',
+  gone: 'it will not return, so the quorum goes on without it',
+}
+
+/** The possible answers to this question, in words that fit its node. */
+export function answersTo(
+  question: DiskStateQuestion,
+  { ofQuorum }: ActionOf<'declare'>,
+): Partial<Record<DiskAnswer, string>> {
+  return question === 'down' && ofQuorum === 'controller' ? CONTROLLER_ANSWERS : DISK_STATE_ANSWERS[question]
+}

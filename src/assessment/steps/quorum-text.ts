@@ -104,13 +104,14 @@ export function rebuildWords(target: number, rebuild: QuorumRebuild): Words {
   const { epoch, offset } = source.end
   const reasons = [
     REBUILD_CAUSES[cause],
-    `All copies are saved, and node ${target} ${source.id === target ? 'keeps its own, which is the best' : `gets that of node ${source.id}`} (epoch ${count(epoch)}, offset ${count(offset)}).`,
+    `All copies are saved, and node ${target} ${source.id === target ? 'keeps its own, which is the best' : `gets the copy of node ${source.id}`} (epoch ${count(epoch)}, offset ${count(offset)}).`,
     isAlone && `Node ${target} becomes the only voter, and later steps add the others.`,
     cleared.length > 0 && `The copy of ${brokerList(cleared, 'node')} is moved out.`,
     formatted.length > 0 && `The blank disks of ${brokerList(formatted, 'node')} are formatted.`,
     ...bootstrapAdvice(rebuild),
   ]
-  return { title: `Rebuild the quorum on node ${target}.`, reason: reasons.filter(Boolean).join(' ') }
+  const from = source.id === target ? '' : `, from the copy of node ${source.id}`
+  return { title: `Rebuild the quorum on node ${target}${from}.`, reason: reasons.filter(Boolean).join(' ') }
 }
 
 /** What the operator has to do if the brokers would not find the rebuilt quorum. */

@@ -1,10 +1,11 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import { DISK_STATE_ANSWERS } from '../../../assessment/steps/declare-text.js'
+import { answersTo } from '../../../assessment/steps/declare-text.js'
 import type { DiskQuestion, DiskStateQuestion, Step } from '../../../assessment/steps/step.js'
 import { DISK_ANSWERS, type DiskAnswer } from '../../../incident/detectors/declarations.js'
 import { brokerDisksLookup } from '../../../incident/disks/disks.js'
 import { lookAt } from '../../../incident/disks/host-reads.js'
 import type { IncidentStores } from '../../../incident/incident-stores.js'
+import { isController } from '../../../incident/nodes/node-state.js'
 import { faultCausesText } from '../../../incident/state/start-faults.js'
 import { someNames } from '../../../kafka/cluster/snapshot.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
@@ -39,6 +40,13 @@ const HOW_TO_MOUNT = [
   'If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.',
 ]
 
+const HOW_TO_CHECK_CONTROLLER =
+  'Not sure? On the host, run "ls -l" in metadata.log.dir: an original disk has a folder __cluster_metadata-0 from before the outage.'
+
+const HOW_TO_MOUNT_CONTROLLER = [
+  'If its disk has survived, mount or copy it here, read-only, and say readable. It may have the newest metadata.',
+]
+
 const HOST_PREFIX_OFFER = "With --host-prefix 'ssh {host}', the program reads the disks itself"
 
 /** Suggests --host-prefix where it would spare the operator the question about a broker that is down. Null elsewhere. */
@@ -68,10 +76,11 @@ const ADVICE: Readonly<Record<Exclude<DiskStateQuestion, 'down'>, Advice>> = {
 function downAdvice(step: Step, broker: number, assessment: Assessment): Advice {
   const { faults = [] } = lookAt(assessment.incident.progress, broker, null) ?? {}
   if (faults.length > 0) return { state: [`Its disks show: ${faultCausesText(faults)}`], paths: [] }
-  return {
-    state: [HOW_TO_CHECK, 'If the host does not answer and you cannot wait, say gone.'],
-    paths: HOW_TO_MOUNT.concat(suggestHostPrefixOption(step, assessment, 'short') ?? []),
-  }
+  const offer = suggestHostPrefixOption(step, assessment, 'short') ?? []
+  const [state, paths] = isController(assessment, broker)
+    ? [HOW_TO_CHECK_CONTROLLER, HOW_TO_MOUNT_CONTROLLER]
+    : [HOW_TO_CHECK, HOW_TO_MOUNT]
+  return { state: [state, 'If the host does not answer and you cannot wait, say gone.'], paths: paths.concat(offer) }
 }
 
 /** Builds the question that a `declare` step asks. Null for any other kind of step. */
@@ -115,7 +124,7 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
         ...asked,
         subject:
           logDir === null ? `${capitalized(action.ofQuorum ?? 'broker')} ${broker}` : `${logDir} on broker ${broker}`,
-        choices: DISK_STATE_ANSWERS[question],
+        choices: answersTo(question, action),
         paths: paths[question],
         advice: question === 'down' ? downAdvice(step, broker, assessment) : ADVICE[question],
       }

@@ -62,7 +62,7 @@ export async function performRebuild(
   ])
   for (const node of nodes.filter(({ id }) => action.cleared.includes(id)))
     await changeMetadata(rebuild, node, saved, (path) => [{ kind: 'aside', path }])
-  const copy = action.source.id === target.id ? 'its own copy' : `that of node ${action.source.id}`
+  const copy = action.source.id === target.id ? 'its own copy' : `the copy of node ${action.source.id}`
   return {
     isDone: true,
     text: `Saved ${counted(saved.size, 'copy', 'copies')} of the metadata log in ${folder}, and rebuilt the quorum on node ${target.id} from ${copy}. Until node ${target.id} starts, undo-remedy can reverse all of it.`,
