@@ -191,16 +191,17 @@ function restoreAssignments({ reading }: World): ProposedStep | null {
 }
 
 function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] {
-  return nodeStatesOf({ reading, incident })
-    .filter(
-      ({ silentSince: since }) => since !== null && reading.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS,
-    )
-    .map(({ id: broker }) => {
-      const unread = partitions.filter(({ replicas }) =>
-        replicas.some((replica) => replica.broker === broker && replica.access === 'silent'),
-      )
-      return { action: { kind: 'wait', until: 'answers', broker }, partitions: unread.map(({ state }) => state) }
-    })
+  const silent = nodeStatesOf({ reading, incident }).filter(
+    ({ silentSince: since }) => since !== null && reading.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS,
+  )
+  if (silent.length === 0) return []
+  const unread = new Map<number, ProposedStep['partitions'][number][]>()
+  for (const { state, replicas } of partitions)
+    for (const { broker, access } of replicas) if (access === 'silent') addTo(unread, broker, state)
+  return silent.map(({ id: broker }) => ({
+    action: { kind: 'wait', until: 'answers', broker },
+    partitions: unread.get(broker) ?? [],
+  }))
 }
 
 /** Waits while the metadata lags behind the controller, because stale metadata cannot prove that the recovery is complete. */

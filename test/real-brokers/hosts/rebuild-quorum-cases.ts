@@ -30,10 +30,9 @@ export function testRebuilds(version: string): void {
     await site.addTopic('unknown-to-the-survivor')
     const findAgain = await site.lose(101, 102)
     await controller(100).launch('start')
-    expect(await site.recover('lost majority')).toMatch(
-      /rebuilt the quorum on node 100 from the copy of node [12]\..+Controller 101 no longer votes/,
-    )
+    expect(await site.recover('lost majority')).toMatch(/rebuilt the quorum on node 100 from the copy of node [12]\./)
     await site.expectWhole([100])
+    await site.untilStatusSays(/Controller 101 no longer votes/)
 
     // The former voters return while the only voter is down, and form a second quorum.
     await site.kill(100)
