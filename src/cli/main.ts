@@ -28,12 +28,11 @@ export async function main(
     process.stdout.write(`${packageVersion()}\n`)
     return
   }
-  const [{ listenForSignals }, { keepMemoryLow, optimiseLate }] = await Promise.all([
+  const [{ listenForSignals }, { keepMemoryLow }] = await Promise.all([
     import('./process/interruption.js'),
     import('./tasks/v8-settings.js'),
   ])
   keepMemoryLow(argv)
-  optimiseLate()
   const exit = await runCommandLine(program, argv, process, listenForSignals(), firstUncaught()).catch((error) => {
     // The code that reports errors could not be loaded. `firstUncaught` would swallow this one, and Node.js would exit with 0.
     process.stderr.write(

@@ -11,12 +11,3 @@ import { setFlagsFromString } from 'node:v8'
 export function keepMemoryLow([command, subcommand]: readonly string[]): void {
   setFlagsFromString(`--heap-growing-percent=${command === 'salvage' && subcommand === 'produce' ? 150 : 50}`)
 }
-
-/**
- * Makes V8 wait 15 times as long before it optimises a function. On a large cluster, thousands of functions become hot
- * for a few passes over the partitions, and compiling them takes 40% of a recovery's processor time. Loops over records
- * still get there within milliseconds.
- */
-export function optimiseLate(): void {
-  setFlagsFromString('--invocation-count-for-turbofan=45000')
-}
