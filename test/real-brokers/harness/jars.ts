@@ -115,7 +115,7 @@ export async function metadataDefinitions({ version }: KafkaJars): Promise<strin
 const JDK_HINT = 'the tests with real brokers need JDK 25'
 
 /** The programs also have to run on Java 17, in starts/jvm.ts. */
-const JAVAC_OPTIONS = ['-proc:none', '--release', '17']
+export const JAVAC_OPTIONS = ['-proc:none', '--release', '17']
 
 /** The arguments of `java` that run a program of java/ with this version's clients. */
 export async function javaProgram(

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import { kafkaJars } from '../harness/jars.js'
+import { JAVAC_OPTIONS, kafkaJars } from '../harness/jars.js'
 import { noteEnded, noteStarted } from '../harness/leftovers.js'
 import type { Setup } from './setups.js'
 
@@ -45,7 +45,7 @@ export async function installKafka({ version, isTiered }: Setup, folder: string)
   const names = ['RestartedNodes', 'DiskWorkload', ...(isTiered ? ['RemoteFiles', 'DeletingRemoteFiles'] : [])]
   const sources = names.map((name) => fileURLToPath(new URL(`../harness/java/${name}.java`, import.meta.url)))
   const classes = join(folder, 'classes')
-  await execa('javac', ['-J-XX:TieredStopAtLevel=1', '-proc:none', '-cp', classpath, '-d', classes, ...sources])
+  await execa('javac', ['-J-XX:TieredStopAtLevel=1', ...JAVAC_OPTIONS, '-cp', classpath, '-d', classes, ...sources])
   await execa('chmod', ['-R', 'a+rX', folder])
   return `${classes}:${classpath}`
 }
