@@ -24,7 +24,7 @@ import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { allIsWellText, STATE_WORDS, shownOutcomeLines } from './outcome.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } from './service.js'
-import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
+import { labelled, nextStepLines, offerCountLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
 import { allSupervisedSentences, exitSentences, supervisedSummary } from './supervised-nodes.js'
 import { quorumSummary, voterLines, votersText } from './voters.js'
 
@@ -62,8 +62,11 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   const voters = snapshot.nodes === undefined ? [] : voterLines(snapshot, width)
   const fits = voters.length === 0 || rowsBelow([...above, ...voters]) >= LEAST_ROWS
   const top = [...above, ...(fits ? voters : labelled('Metadata', votersText(snapshot), LABEL_WIDTH, width))]
-  if (assessment.steps.length === 0)
-    return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width)), ...next]
+  if (assessment.steps.length === 0) {
+    const ended = [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
+    const hasRoom = rowsOf([...options.above, ...ended, ...next], width) < SCREEN.rows
+    return [...ended, ...(hasRoom ? next : offerCountLines(assessment, width))]
+  }
   const [head, rows] = [[...top, '', title], rowsBelow(top)]
   const [hostHint] = assessment.steps.flatMap((step) => suggestHostPrefixOption(step, assessment, 'long') ?? [])
   const hint = hostHint === undefined ? [] : labelled('', hostHint, 2, width)

@@ -181,10 +181,22 @@ export function nodeAdvice(
   ]
 }
 
+function offersOf(assessment: Assessment): { readonly title: string; readonly words: readonly string[] }[] {
+  const steps = (assessment.offers ?? []).map(({ id, title }) => ({ title, words: ['recover', '--step', id] }))
+  return [...steps, ...outcomeOffers(assessment)]
+}
+
+/** Takes the place of `offerLines` on a screen that has no room for their commands. */
+export function offerCountLines(assessment: Assessment, width: number): string[] {
+  const { length } = offersOf(assessment)
+  return length === 0
+    ? []
+    : labelled('', `Optional: status --all shows ${counted(length, 'step')}, with commands.`, 0, width)
+}
+
 /** The optional steps that run only on request, each with its command. */
 export function offerLines(assessment: Assessment, connection: ConnectionOptions, width: number): string[] {
-  const steps = (assessment.offers ?? []).map(({ id, title }) => ({ title, words: ['recover', '--step', id] }))
-  return [...steps, ...outcomeOffers(assessment)].flatMap(({ title, words }) => [
+  return offersOf(assessment).flatMap(({ title, words }) => [
     ...labelled('', `Optional: ${title}`, 0, width),
     ...formatCommand(connection, words, width),
   ])

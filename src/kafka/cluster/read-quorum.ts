@@ -35,7 +35,7 @@ export async function readQuorum(link: BrokerLink, timeoutMs: number): Promise<Q
   const errorCode = body.errorCode !== 0 ? body.errorCode : (partition?.errorCode ?? 0)
   if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return { kind: 'notAllowed' }
   if (errorCode !== 0 || partition === undefined || partition.leaderId < 0) {
-    return { kind: 'noQuorum', text: `the controller quorum has no leader (DescribeQuorum answered ${errorCode})` }
+    return { kind: 'noQuorum', text: `no voter leads: DescribeQuorum answered ${errorCode}` }
   }
   // A new leader knows its high watermark only once a majority has fetched from it.
   const highWatermark = knownOffsetFromWire(partition.highWatermark)

@@ -30,12 +30,13 @@ export async function expectOneScreenThroughout(name: string, ...connection: rea
     return stdout
   }
   const seen = new Set<string>()
-  await walk(async ({ id, kind, title }) => {
+  await walk(async ({ id, kind, title, action }) => {
     if (seen.has(id)) return true
     seen.add(id)
     const text = unwrapped(await screen())
-    // A wait can end between the two readings.
-    if (kind !== 'wait') {
+    // A wait can end between the two readings, and so can moves that Kafka has begun.
+    const isUnderWay = action.kind === 'replicate' && action.moves.every(({ isBegun }) => isBegun)
+    if (kind !== 'wait' && !isUnderWay) {
       expect(text).toContain(`DO NOW ${title}`)
       expect(text.replaceAll(folder, '')).toMatch(/DO NOW .*kafka-recovery\.js \\ recover [^A-Z]*$/)
     }
