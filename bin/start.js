@@ -1,9 +1,6 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import * as module from 'node:module'
 import { fileURLToPath } from 'node:url'
-
-/** As `engines` in package.json has it. */
-const OLDEST_NODE = 26
 
 /**
  * Starts one of the programs. What is missing for that is one line (with --json a document), not a stack trace: this file has to load in any Node.js
@@ -26,8 +23,10 @@ export async function start(program) {
 }
 
 function whatIsMissing(main) {
-  if (Number.parseInt(process.versions.node, 10) < OLDEST_NODE) {
-    return `needs Node.js ${OLDEST_NODE} or newer, this is ${process.versions.node}`
+  const { engines } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'))
+  const oldest = Number(engines.node.replace('>=', ''))
+  if (Number.parseInt(process.versions.node, 10) < oldest) {
+    return `needs Node.js ${oldest} or newer, this is ${process.versions.node}`
   }
   // npm ci --ignore-scripts builds nothing, NODE_ENV=production leaves out what the build needs.
   if (existsSync(main)) return null

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
-import { cp, mkdir, mkdtemp, rename, rm, symlink, utimes } from 'node:fs/promises'
+import { cp, mkdir, mkdtemp, rename, rm, symlink, utimes, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -28,7 +28,11 @@ export default async function setup({ provide }: TestProject): Promise<() => Pro
   const dist = join(await currentBuild(), 'dist')
   const packageRoot = await mkdtemp(join(tmpdir(), 'kafka-recovery-built-'))
   await cp(dist, join(packageRoot, 'dist'), { recursive: true })
-  for (const name of ['bin', 'package.json']) await cp(join(root, name), join(packageRoot, name), { recursive: true })
+  await cp(join(root, 'bin'), join(packageRoot, 'bin'), { recursive: true })
+  // The standalone executable does not ask for the package's Node.js, so neither does this copy in on-embedded-node.mjs.
+  const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  if (process.env.TEST_EMBEDDED_NODE) manifest.engines.node = '>=0'
+  await writeFile(join(packageRoot, 'package.json'), JSON.stringify(manifest, null, 2))
   await symlink(join(root, 'node_modules'), join(packageRoot, 'node_modules'))
   provide('packageRoot', packageRoot)
   return () => rm(packageRoot, { recursive: true, force: true })
