@@ -81,10 +81,11 @@ function offeredSteps(assessment: Assessment, proposals: readonly ProposedStep[]
  * so a decision about those need not hold them up.
  */
 function withReplication(assessment: Assessment, steps: readonly Step[]): readonly Step[] {
-  const moving = replaceGoneReplicas(assessment, steps)
+  const [moving, ...following] = replaceGoneReplicas(assessment, steps)
   const isReady =
     moving?.action.kind === 'replicate' && moving.action.moves.length > 0 && steps.every(concernsOnlyItsPartitions)
-  const replicate = offeredSteps(assessment, moving ? [moving] : [], isReady ? [] : steps)
+  const firstMoves = offeredSteps(assessment, moving ? [moving] : [], isReady ? [] : steps)
+  const replicate = [...firstMoves, ...offeredSteps(assessment, following, [...steps, ...firstMoves])]
   const removal = removeOwnThrottles(assessment)
   if (removal?.action.kind !== 'unthrottle') return [...steps, ...replicate]
   // The moves remove the throttles themselves, but a partition that refuses writes cannot wait for them.

@@ -19,23 +19,29 @@ function addsCopy(move: PlannedMove, { topicConfigs }: ClusterSnapshot): boolean
 }
 
 /**
- * Replaces the replicas on brokers that will not return. The moves that keep the number of replicas go first, since they
- * need no acknowledgement. A run that goes on from another machine keeps the rate that the cluster shows.
+ * Replaces the replicas on brokers that will not return, in at most two steps. The moves that keep the number of replicas
+ * go first, since they need no acknowledgement. A run that goes on from another machine keeps the rate that the cluster shows.
  */
 export function replaceGoneReplicas(
   { replacements = [], reading, choices }: Assessment,
   before: readonly Step[],
-): ProposedStep | null {
+): ProposedStep[] {
   const useful = replacements.filter((move) => addsCopy(move, reading.snapshot))
-  const whole = useful.filter(({ lacking }) => lacking === 0)
-  const all = whole.length > 0 ? whole : useful
-  if (all.length === 0) return null
+  if (useful.length === 0) return []
   const busy = new Set(before.flatMap(({ partitions }) => partitions.map(partitionName)))
-  const [moves = [], later = []] = [false, true].map((is) => all.filter((move) => busy.has(partitionName(move)) === is))
   const [own] = ratesIn(throttlesBy('us', reading.throttles?.settings ?? []))
   const bytesPerSecond = choices.moveRate ?? own?.bytesPerSecond ?? DEFAULT_MOVE_RATE
-  const accept = whole.length > 0 ? [] : (['fewerReplicas'] as const)
-  return { action: { kind: 'replicate', moves, later, bytesPerSecond }, partitions: all, accept }
+  const stepsOf = (all: readonly PlannedMove[], accept: readonly 'fewerReplicas'[]): ProposedStep[] => {
+    const [moves = [], later = []] = [false, true].map((is) =>
+      all.filter((move) => busy.has(partitionName(move)) === is),
+    )
+    return all.length === 0
+      ? []
+      : [{ action: { kind: 'replicate', moves, later, bytesPerSecond }, partitions: all, accept }]
+  }
+  const whole = useful.filter(({ lacking }) => lacking === 0)
+  const reduced = useful.filter(({ lacking }) => lacking > 0)
+  return [...stepsOf(whole, []), ...stepsOf(reduced, ['fewerReplicas'])]
 }
 
 /** Removes all throttles of this program. */

@@ -107,7 +107,7 @@ function withSupervisorRisk({ reading: { supervisorRisk } }: World, proposed: Pr
 
 /** Completes a step that no rule proposes. It is ready unless it has to wait for the steps `before`. */
 export function stepAfter(done: readonly StepSummary[], before: readonly Step[], proposed: ProposedStep): Step {
-  const id = freeId(proposed.action, new Set(done.map((step) => step.id)))
+  const id = freeId(proposed.action, new Set([...done, ...before].map((step) => step.id)))
   return stepOf(proposed, id, before.length === 0 ? 'ready' : 'blocked')
 }
 
