@@ -39,7 +39,7 @@ describe('salvage show', () => {
     expect(ran).toMatchObject({ exit: 0, stderr: '' })
     expect(ran.stdout.replaceAll(/ +$/gm, '')).toMatchInlineSnapshot(`
       "made-cluster  saved 2026-12-01 03:00:00 UTC  plan plan-1
-      5 records of 2 partitions, 385 B
+      5 records of 2 partitions, 382 B
 
       ledger-0, broker 3 (the same on broker 2): offsets 121 to 124, 4 records, 293 B, 02:11:07 to 02:11:07 UTC
       OFFSET  EPOCH  TIME (UTC)               KEY         VALUE         HEADERS         NOTES
@@ -48,7 +48,7 @@ describe('salvage show', () => {
          123      5  2026-12-01 02:11:07.246  (null)      \\x00\\xff      trace=\\x1b[31m  transaction ABORTED
          124      5  2026-12-01 02:11:07.247                                            marker: aborts a transaction
 
-      orders-4, broker 1: offset 9, 1 record, 92 B, 02:11:07 to 02:11:07 UTC
+      orders-4, broker 1: offset 9, 1 record, 89 B, 02:11:07 to 02:11:07 UTC
       OFFSET  EPOCH  TIME (UTC)               KEY         VALUE
            9      5  2026-12-01 02:11:07.132  key-9       value-9"
     `)
