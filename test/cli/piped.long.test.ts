@@ -80,15 +80,13 @@ test('status and an election that saves records run in 8 GiB of address space', 
   expect(JSON.parse(readFileSync(folder.path('saved/manifest.json'), 'utf8'))).toHaveProperty('files')
 })
 
-test('in that space the console names the setting that lets it start, and starts with it', async () => {
+test('the console starts in that space too', async () => {
   const { server } = await simulated('three-lags')
-  const setting = 'NODE_OPTIONS=--disable-wasm-trap-handler'
-  const terminal = spawn('bash', script(`ulimit -v 8388608; k || ${setting} k`, server), { cols: 200, rows: 40 })
+  const terminal = spawn('bash', script('ulimit -v 8388608; k', server), { cols: 200, rows: 40 })
   onTestFinished(() => void process.kill(-terminal.pid, 'SIGKILL'))
   let screen = ''
   terminal.onData((data) => {
     screen += data
   })
   await expect.poll(() => screen, { timeout: 120_000 }).toContain('SIMULATED')
-  expect(screen).toContain(`raise ulimit -v, or set ${setting}`)
 })

@@ -42,16 +42,6 @@ export interface ConsoleFolders {
 
 const REFRESH_MS = 2_000
 
-declare const WebAssembly: { readonly Memory: new (limits: { readonly initial: number }) => object }
-
-/**
- * Fails before Ink is loaded if WebAssembly cannot reserve its address space. Ink's layout library also loads Node's
- * HTTP client, whose own failure cannot be caught, and would end the program with a stack trace.
- */
-function requireWebAssembly(): void {
-  void new WebAssembly.Memory({ initial: 1 })
-}
-
 /** Opens the console on the terminal. If the options name no cluster, it offers the saved profiles. */
 export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context, options) => {
   if (!namesCluster(options)) return pick(context, options)
@@ -153,7 +143,6 @@ function ownFolders(): ConsoleFolders {
 
 /** Fails before Ink is loaded if the console could not run on this terminal. */
 function requireTerminal(): void {
-  requireWebAssembly()
   const stream = process.stdin.isTTY !== true ? 'stdin' : process.stdout.isTTY !== true ? 'stdout' : null
   if (stream !== null) throw new CliError(EXIT.usage, `${stream} is not a terminal: the console needs one; see --help`)
   if (process.env.TERM === 'dumb' && !isSpoken(process.env))

@@ -1,4 +1,4 @@
-import { errorText, lacksAddressSpace } from '../../lib/text/error-text.js'
+import { errorText } from '../../lib/text/error-text.js'
 /** The exit codes that scripts rely on (docs/reference/scripts.md, "Exit codes"). */
 export const EXIT = {
   done: 0,
@@ -52,9 +52,6 @@ export function exitOfError(error: unknown): number {
 
 /** Describes any thrown value in one line, without a stack trace. */
 export function messageOf(error: unknown): string {
-  if (lacksAddressSpace(error)) {
-    return 'not enough address space for WebAssembly: raise ulimit -v, or set NODE_OPTIONS=--disable-wasm-trap-handler'
-  }
   // A ConfigError has one line for each problem.
   return (
     errorText(error)

@@ -1,5 +1,3 @@
-// No WebAssembly here: each of its memories reserves 10 GiB of address space, which fails under `ulimit -v`.
-
 /** Castagnoli's polynomial, reflected. */
 const POLYNOMIAL = 0x82f63b78
 

@@ -35,19 +35,14 @@ export function onInternalError(describe: (error: Error) => string): void {
   describeInternalError = describe
 }
 
-/** V8 gives this failure no code, and the console's layout library passes on only its text. */
-export function lacksAddressSpace(error: unknown): boolean {
-  return /WebAssembly\.\w+\(\): (Out of memory|could not allocate)/.test(String(error))
-}
-
 /** Whether the error is a bug of this program, and not a failure of its input, the cluster or the machine. */
 function isInternalError(error: Error): boolean {
-  if (!MISTAKES.has(error.constructor) || lacksAddressSpace(error)) return false
+  if (!MISTAKES.has(error.constructor)) return false
   return !('code' in error) || WRONG_CALLS.has(error.code)
 }
 
 /** Wraps what no code has caught. Whatever its class, the missing handler is an internal error. */
 export function uncaughtError(cause: unknown): unknown {
-  if (lacksAddressSpace(cause) || (cause instanceof Error && isInternalError(cause))) return cause
+  if (cause instanceof Error && isInternalError(cause)) return cause
   return new TypeError(errorText(cause), { cause })
 }
