@@ -16,7 +16,7 @@ export function makeFolder(folder: string): void {
  * itself.
  */
 export function makeAnyFolder(folder: string): void {
-  // Node's `recursive` never returns if the kernel reports an existing parent as missing, as in /proc (Node 20.20).
+  // One level at a time, so that the error names the parent that is in the way. Node's `recursive` names the whole path.
   const parent = dirname(folder)
   if (parent !== folder && !existsSync(parent)) makeAnyFolder(parent)
   try {
