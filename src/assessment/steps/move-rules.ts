@@ -1,6 +1,6 @@
 import { declaresAllDisksLost } from '../../incident/detectors/declarations.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
+import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { reachabilityOf } from '../../kafka/replication/reachability.js'
 import { movesOffGoneBrokers, replicaReturns, targetOf } from './placement.js'
@@ -9,21 +9,26 @@ import { runsWithoutGoneDirs, type World } from './world.js'
 
 /**
  * The partitions that have a leader in this world, and a replica on a broker or disk that will not return. The operator's
- * choice comes first, and then those with the fewest copies.
+ * choice comes first, and then those with the fewest copies. `isWanted` narrows them before they are ordered.
  */
-function partitionsOnGoneBrokers(world: World): PartitionState[] {
+function partitionsOnGoneBrokers(world: World, isWanted = (_: PartitionState): boolean => true): PartitionState[] {
   const { hosts, partitions, reading, isFirst } = world
   if ([...hosts.values()].every((host) => host.disks.returns && !runsWithoutGoneDirs(host))) return []
-  const rank = (state: PartitionState): number => Number(isFirst?.(state) !== true)
-  const leaders = new Map(partitions.map(({ state }) => [partitionName(state), state.leader]))
-  const copiesOf = (state: PartitionState): number =>
-    state.replicas.filter((id) => replicaReturns(world, state, id)).length
-  return reading.snapshot.partitions
-    .filter((state) => copiesOf(state) < state.replicas.length)
-    .filter((state) => (leaders.has(partitionName(state)) ? leaders.get(partitionName(state)) : state.leader) !== null)
-    .map((state) => ({ state, rank: rank(state), copies: copiesOf(state) }))
+  const copiesOf = (state: PartitionState): number => countReturning(world, state, state.replicas)
+  const found = reading.snapshot.partitions.filter(
+    (state) => copiesOf(state) < state.replicas.length && isWanted(state),
+  )
+  if (found.length === 0) return []
+  const atRisk = byPartition(partitions)
+  return found
+    .filter((state) => (atRisk.get(state)?.state ?? state).leader !== null)
+    .map((state) => ({ state, rank: Number(isFirst?.(state) !== true), copies: copiesOf(state) }))
     .sort((a, b) => a.rank - b.rank || a.copies - b.copies)
     .map(({ state }) => state)
+}
+
+function countReturning(world: World, state: PartitionState, replicas: readonly number[]): number {
+  return replicas.reduce((sum, id) => sum + Number(replicaReturns(world, state, id)), 0)
 }
 
 /** Whether every replica of the target can copy or serve. Kafka accepts any other target too, and never completes it. */
@@ -39,10 +44,10 @@ function isUsable({ hosts, reading }: World, move: PlannedMove): boolean {
 function movesForWrites(world: World): PlannedMove[] {
   const { reading, isFirst } = world
   if (reading.areMovesUnknown) return []
-  const stuck = partitionsOnGoneBrokers(world).filter((state) => {
+  const stuck = partitionsOnGoneBrokers(world, (state) => {
     const replicas = targetOf(world, state)
     const needed = neededInSync({ topic: state.topic, replicas }, reading.snapshot.topicConfigs) ?? 1
-    return replicas.filter((id) => replicaReturns(world, state, id)).length < needed
+    return countReturning(world, state, replicas) < needed
   })
   if (isFirst === undefined) return movesOffGoneBrokers(world, stuck)
   // These copies have no throttle and share the network, so the others begin once the chosen partitions take writes.
