@@ -4,11 +4,12 @@ import { isDynamic } from './voter-set.js'
 
 /**
  * Marks the running brokers that look for a static quorum only at its former addresses. A broker keeps the
- * controller.quorum.voters with which it started. Its disk does not show those once the settings are edited, so the broker
- * is asked. One that does not answer is not marked.
+ * controller.quorum.voters with which it started. Its disk does not show those once the settings are edited, so the
+ * broker is asked. One that does not answer is not marked. Example: the controller moves from host a to host b, and
+ * every server.properties is edited. Broker 2 was not restarted, still reports the voter at host a, and is marked.
  *
- * A broker may also know the same controllers by other names, such as aliases in DNS. So other addresses count only if
- * the settings of all nodes have the controllers' own by now, or if the controllers have fenced that broker.
+ * A different address may also be a DNS alias of the same controller. So a broker is checked only if the controllers
+ * have fenced it, or if the settings of all nodes now name a controller by its own address.
  */
 export async function withAddressesInUse(
   nodes: readonly NodeOnHost[],

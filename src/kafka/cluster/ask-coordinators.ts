@@ -40,8 +40,10 @@ const COORDINATORS: readonly Coordinator[] = [
 ]
 
 /**
- * Finds the partitions of internal topics that their leaders have not loaded (`Cluster.unloadedCoordinators`). Each of
- * `brokers` gets one request for each kind of coordinator.
+ * Finds the partitions of __consumer_offsets and __transaction_state that their leaders have not loaded, which the
+ * metadata does not show. Each of `brokers` is asked about an unused group id or transactional id for each partition
+ * that it leads. A retriable error, such as COORDINATOR_LOAD_IN_PROGRESS, means that the partition is not loaded.
+ * @param partitions all partitions of these topics, since their count decides which partition stores an id
  */
 export async function askCoordinators(
   session: ClusterSession,

@@ -21,13 +21,14 @@ import type {
 /** A leader answers from memory. One that takes longer must not delay the snapshot. */
 const ANSWER_MS = 3_000
 /**
- * A healthy broker returns these briefly while a partition is created, moved or deleted. One without the log always
- * does.
+ * A healthy broker returns these errors briefly while a partition is created, moved or deleted. A leader that lacks the
+ * partition's log returns them for good.
  */
 const IN_TRANSIT = ['UNKNOWN_TOPIC_OR_PARTITION', 'NOT_LEADER_OR_FOLLOWER']
 /**
- * Partitions with such errors are asked for again every `ms`. The errors count if none clears for `quiet` rounds in a
- * row. They are dropped once some have cleared in `progress` rounds, since the leader is then catching up.
+ * Partitions with such errors are asked for again every `ms`. If no error clears for `quiet` rounds in a row, the
+ * errors are reported. Once `progress` rounds have each cleared some, the leader is catching up, and the remaining ones
+ * are dropped.
  */
 const ROUNDS = { ms: 500, quiet: 6, progress: 3 }
 
@@ -39,7 +40,9 @@ const ANSWER_PER_LISTING = 3
 
 /**
  * Asks each leader about the partitions that it leads, because the metadata does not show whether it serves them. Only
- * brokers that have reported their directories, within `listingMs`, are asked.
+ * brokers that have reported their log directories are asked, and `listingMs` is how long those reports took. The
+ * result lists the partitions that were refused, and the leaders that did not answer in time.
+ * @param view the link to the broker from which metadata is read
  */
 export async function askLeaders(
   session: ClusterSession,

@@ -6,7 +6,8 @@ import { refuseTopLevelError, write } from './write.js'
 
 /**
  * Makes a node a voter of a dynamic quorum. Kafka takes each id only once, so an entry with its former directory is
- * removed first. A controller with auto-join does the same by itself, and a change that is made already is no error.
+ * removed first. A controller with auto-join may do both by itself, so neither a missing old entry nor an existing new
+ * one is an error.
  * @throws RequestFailedError
  */
 export async function addVoter(

@@ -15,7 +15,8 @@ import type { VoterChange } from './voter-set.js'
 export interface Cluster {
   readonly records: ClusterRecords
   /**
-   * Reads the brokers, all partitions, and whatever else `options` asks for. Fails only if no broker can be reached.
+   * Reads the brokers, all partitions, and whatever else `options` asks for. A broker that is down only adds an entry
+   * to `problems`. It fails if no broker returns the metadata, or if another cluster answers.
    */
   snapshot(options: SnapshotOptions): Promise<ClusterSnapshot>
   /** Cheaply refreshes the unhealthy parts of a snapshot, for watching. */
@@ -43,7 +44,10 @@ export interface Cluster {
   lastRecordTimes(broker: number, partitions: readonly TopicPartition[]): Promise<LastRecordTime[]>
   /** Reads the consumer groups' committed offsets for these partitions, within `durationMs`. Never fails as a whole. */
   groupOffsets(partitions: readonly TopicPartition[], durationMs: number): Promise<GroupOffsetsRead>
-  /** Asks these brokers whether they coordinate what they lead. `partitions` has the whole internal topics. Never fails. */
+  /**
+   * Finds the partitions of __consumer_offsets and __transaction_state that these brokers lead but have not loaded.
+   * `partitions` must include every partition of both topics. Never fails.
+   */
   unloadedCoordinators(
     partitions: readonly PartitionState[],
     brokers: readonly number[],
@@ -125,9 +129,9 @@ export interface SnapshotOptions {
   readonly placements?: boolean
   /** With `logDirs`, keeps `offlinePlacements`, for reading the logs right afterwards. */
   readonly offlinePlacements?: boolean
-  /** Reads the ELR of unhealthy topics (DescribeTopicPartitions), if the brokers support it. */
+  /** Reads the ELR of offline partitions (DescribeTopicPartitions), if the brokers support it. */
   readonly elr: boolean
-  /** Reads the configuration of unhealthy topics (DescribeConfigs). */
+  /** Reads the settings of the topics that have an offline or under-replicated partition (DescribeConfigs). */
   readonly configs: boolean
   /** Reads the controller quorum (DescribeQuorum). */
   readonly quorum: boolean

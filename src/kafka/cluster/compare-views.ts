@@ -6,6 +6,9 @@ import type { QuorumRead } from './read-quorum.js'
 import type { ClusterSession } from './session.js'
 import type { Broker, ReadProblem } from './snapshot.js'
 
+// Each broker answers Metadata from its own copy of the cluster's metadata, its view. A broker that is cut off from the
+// controller keeps serving an old view. This file compares the views, and picks the source: the broker to read from.
+
 /** A broker answers Metadata from memory. The first choice of a source waits less, since it also asks dead brokers. */
 const ANSWER_MS = { choice: 500, comparison: 3_000 }
 /** A view that is behind counts as stale once it has not changed for `unchanged` rounds of `ms` each. */
@@ -28,6 +31,10 @@ export async function chooseSourceInZookeeperMode(session: ClusterSession): Prom
 /**
  * Names the brokers whose view is stale. If `source`, which gave `metadata`, is one of them, the session reads from
  * another broker from now on. While the views agree, this costs one small request for each broker.
+ *
+ * A healthy broker lags too for a moment after each change. So a broker that is behind is asked again, and is cleared
+ * as soon as its view changes. There is no wait for one that was stale before, or that is fenced and lags in the
+ * quorum.
  */
 export async function compareViews(
   session: ClusterSession,

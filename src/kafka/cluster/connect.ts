@@ -32,15 +32,18 @@ export interface FoundCluster {
   readonly id: string
   /** `network` means that a broker or a controller answered. */
   readonly source: 'network' | 'disks'
-  /** The ports that its brokers have registered, if nothing ties them to the bootstrap servers. Otherwise null. */
+  /**
+   * The ports that the cluster's brokers have registered. They are given only if no broker has answered, and nothing
+   * shows that the bootstrap servers belong to this cluster. Otherwise null.
+   */
   readonly otherPorts: readonly number[] | null
 }
 
 export interface ConnectedCluster extends Cluster {
   readonly found: FoundCluster
   /**
-   * The same cluster for one job of reading that takes at most `timeMs` in all, however many brokers are silent: what has not
-   * answered by then is a problem in what was read.
+   * Returns the same cluster with a deadline of `timeMs` for all its reads together, however many brokers are silent.
+   * Whatever has not answered by then is reported as a problem of the result.
    */
   within(timeMs: number): Cluster
 }
@@ -123,6 +126,7 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
   return cluster
 }
 
+/** Adds a `mixedClusters` problem if one of the servers that the operator has named belongs to another cluster. */
 async function withMixture(session: ClusterSession, snapshot: ClusterSnapshot): Promise<ClusterSnapshot> {
   const mixture = await session.mixture()
   if (mixture === null) return snapshot

@@ -12,9 +12,10 @@ export type CoordinatorLogsCluster = BatchesCluster & Pick<Cluster, 'readPartiti
 const TOPIC = '__transaction_state'
 
 /**
- * Reads the last entry of each transactional id from a coordinator's logs. Returns null unless they were read
- * completely. A coordinator logs a transaction's partition before the producer may write to it, so its logs can replace
- * its answer.
+ * Reads the latest state of each transactional id from the partitions of __transaction_state that one broker leads.
+ * This replaces ListTransactions, which brokers before Kafka 3.0 lack. The logs miss no open transaction, because a
+ * coordinator logs a transaction's partition before the producer may write to it. Returns null unless every log was
+ * read to its end.
  */
 export async function readLoggedTransactions(
   cluster: CoordinatorLogsCluster,

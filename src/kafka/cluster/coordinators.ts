@@ -26,7 +26,10 @@ export interface LedPartitions {
   readonly total: number
 }
 
-/** An unused group id or transactional id for each of these partitions. */
+/**
+ * Makes up one group id or transactional id that hashes to each of these partitions. No client uses these ids, and a
+ * request about one shows whether the coordinator has loaded its partition.
+ */
 export function probeIdsOf({ indexes, total }: Omit<LedPartitions, 'leader'>): string[] {
   const left = new Set(indexes.filter((index) => index >= 0 && index < total))
   const probes: string[] = []

@@ -144,8 +144,9 @@ export class EpochSearch {
   }
 
   /**
-   * A re-check that needs no history may stop here. Without an epoch at the log start it goes on, because only the
-   * oldest epoch shows whether the history is whole.
+   * Whether the epoch of the last record is known, so that a caller that needs no history may stop. If ListOffsets gave
+   * no epoch for the log start, the search has to finish, since only the oldest epoch shows whether the history is
+   * whole.
    */
   get lastWrittenKnown(): boolean {
     if (this.#phase === 'walk down') return this.#first !== null && this.#lastWrittenIndex() !== null
@@ -276,7 +277,10 @@ export class EpochSearch {
     } else this.#probe = epoch - 1
   }
 
-  /** Below epoch 1, the walk asks for E = 0 itself. That answer is the same whether or not the log has an epoch 0. */
+  /**
+   * Drops an epoch 0 that directly follows epoch 1 in the walk. It came from asking for E = 0 itself, and a broker
+   * gives that answer whether or not the log has an epoch 0.
+   */
   #dropUnconfirmed(): void {
     const [newer, lowest] = this.#ends.slice(-2)
     if (newer?.epoch !== 1 || lowest === undefined) return

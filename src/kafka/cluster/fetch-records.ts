@@ -13,7 +13,11 @@ const CONSUMER_REPLICA_ID = -1
 /** Before Kafka 3.8, the request's maximum wait also limits a read from tiered storage. */
 const REMOTE_WAIT_MS = 5_000
 
-/** ClusterRecords.fetch over one connection. @throws TransportError */
+/**
+ * Fetches record batches from one broker's own logs, leader or not, even above the high watermark. Offsets that are
+ * only in tiered storage are fetched again as a consumer. A partition that had no room in the response is missing from
+ * the result, and the caller must ask for it again. @throws TransportError
+ */
 export async function fetchRecords(
   link: BrokerLink,
   wanted: readonly WantedRecords[],

@@ -19,8 +19,9 @@ export function stretchLimits(timeoutMs: number): FetchLimits {
 }
 
 /**
- * Fetches a few batches from one offset of each log of a broker. A log that had no room in an answer is left out, so
- * the caller asks for it again. `stretches` is empty unless the answer has records.
+ * Fetches a few batches from one offset of each log of a broker, to learn their leader epochs. Each batch gives one
+ * stretch: its offsets and its epoch. `stretches` is empty unless the answer has records. A log that had no room in an
+ * answer is left out, so the caller asks for it again.
  */
 export async function* fetchStretches<Wanted extends WantedRecords>(
   wanted: readonly Wanted[],

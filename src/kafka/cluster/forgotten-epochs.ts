@@ -12,7 +12,7 @@ interface ShortHistory extends ShortLog {
   readonly state: PartitionState
   /** Names the replica. */
   readonly key: string
-  /** While this stays the same, so do the records below the history. */
+  /** The topic id, the log start and the history's first entry. While they stay the same, so do the older records. */
   readonly version: string
 }
 
@@ -24,10 +24,13 @@ interface ShortHistory extends ShortLog {
  * "epoch 2 from 890". Its batches show that epoch 2 began at 300, so a replica with epoch 0 up to 500 has diverged.
  */
 export class ForgottenEpochs {
-  /** A search reads segments, so it is made once. */
+  /** Each replica's result is kept, because a search makes the broker read segments. */
   readonly #found = new Map<string, OlderEpochs & { readonly version: string }>()
 
-  /** Completes these logs in `results`. One whose batches cannot be read in half of the remaining time stays as it is. */
+  /**
+   * Adds the dropped epochs to these logs in `results`. A log stays as it is if its batches cannot be read in half of
+   * the remaining time, or if its broker has a failed log directory.
+   */
   async complete(
     link: BrokerLink,
     states: readonly PartitionState[],

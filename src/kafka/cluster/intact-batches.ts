@@ -19,7 +19,11 @@ export interface BatchSearch {
   readonly until?: number
 }
 
-/** Reads batches from `offset` on. Returns where the intact ones end, and whether damage follows them. */
+/**
+ * Fetches a replica's batches from `offset` on, and verifies their checksums. Returns where the intact ones end, and
+ * whether a damaged batch follows them. A log that could not be read does not count as damaged, so only `end` shows how
+ * far it was checked. A broker with a failed log directory is not read, since a read error may take another offline.
+ */
 export async function intactPart(
   cluster: BatchCluster,
   broker: number,

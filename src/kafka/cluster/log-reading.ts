@@ -6,6 +6,10 @@ import type { NotReadCause, ReplicaLog, ReplicaNotRead } from './replica-log.js'
 import type { ReplicaLogInfo } from './replica-log-info.js'
 import type { PartitionState, TopicPartition } from './snapshot.js'
 
+// The state that is shared while the offsets and leader epochs of one broker's logs are read (read-replica-logs.ts).
+// Each log has its own search for its epochs. A probe is the next question of a search, and each round of requests
+// carries one probe for every log.
+
 export interface ReplicaLogFailure {
   readonly cause: NotReadCause
   readonly reason: string

@@ -2,7 +2,10 @@ import { type QuorumEpochs, reusesEpoch } from './controllers/quorum-epochs.js'
 import { byLogEnd, type LogEnd, type NodeOnHost } from './nodes.js'
 import type { VoterEntry } from './voter-set.js'
 
-/** `internal` is a topic that exists, and that Kafka creates by itself in any new cluster. */
+// Every KRaft node has a copy of the metadata log on its disk. This file compares the copies, to choose the one from
+// which a lost quorum continues, and to find those that belong to another history.
+
+/** A topic's last state in a copy. `internal` is an existing topic that Kafka creates by itself in any cluster. */
 export type TopicFate = 'exists' | 'internal' | 'deleted'
 
 /** The offsets from `from` up to, but without, `to` are known to be of this leader epoch. */
@@ -45,7 +48,12 @@ interface Parting {
   readonly isForeign: boolean
 }
 
-/** Where two copies part. Null if one is a prefix of the other, as far as both reach back. */
+/**
+ * Finds where two copies diverge. Returns null if one is a prefix of the other, as far as both reach back.
+ *
+ * An uncommitted end cannot explain the difference if the copies began one epoch at different times, if they differ
+ * from offset 0, or if the copy that would lose an election has the differing records in a snapshot.
+ */
 function partingOf(a: MetadataLineage, b: MetadataLineage): Parting | null {
   const offsets: number[] = []
   let isForeign = false
@@ -128,12 +136,13 @@ function isCoveredBy({ isWhole, log }: MetadataCopy, other: MetadataLineage): bo
 }
 
 /**
- * How a copy relates to the best one, whose cluster has these voters.
+ * Classifies a copy against the best one, whose cluster has these voters. A `rival` has another history or voter set,
+ * and no topic of its own. A `fork` may have topics that the best copy lacks, so the operator has to choose.
  *
- * The steps move a rival's copy out, so it must be proven to have no topic of its own. Example: two voters were formatted
- * again and have elected each other, and the third has a damaged batch. The empty history is then the only whole one, and
- * so the best. The third voter's copy is a fork, even if the damage comes before its first topic. If it is
- * in the first batch, the histories cannot be compared, and only the lack of topics gives the empty one away.
+ * The recovery moves a rival's copy out of its directory, so a rival must be proven to have no such topic. Example: two
+ * voters were formatted again and have elected each other, and the third has a damaged batch. The empty history is then
+ * the only whole one, and so the best. The third voter's copy is a fork, even if the damage comes before its first
+ * topic. A copy with a damaged first batch cannot be compared at all. It is a fork if the best copy has no user topics.
  */
 export function standingOf(
   copy: MetadataCopy,

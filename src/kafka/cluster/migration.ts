@@ -13,7 +13,7 @@ export function isInSync(broker: number, partitions: readonly PartitionState[]):
   return partitions.some(({ leader, isr }) => leader !== null && isr.includes(broker))
 }
 
-/** The metadata as a KRaft broker would give it. */
+/** The metadata as a KRaft broker would give it: fenced brokers are not listed, and their replicas are offline. */
 export function withoutFenced(metadata: MetadataRead, fenced: ReadonlySet<number>): MetadataRead {
   if (fenced.size === 0) return metadata
   const brokers = metadata.brokers.filter(({ id }) => !fenced.has(id))

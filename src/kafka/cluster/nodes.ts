@@ -1,13 +1,19 @@
 import { formatAddress } from '../protocol/transport/address.js'
 import { majorityAmong, type VoterEntry, type VoterListener } from './voter-set.js'
 
-/** The end of a metadata log. `epoch`: of the controller that wrote its last batch. */
+// What the hosts of a cluster show of its nodes while the brokers cannot answer or have no quorum, and what follows for
+// that quorum. A node's copy is its own copy of the KRaft metadata log.
+
+/** The end of a metadata log. `epoch` is the quorum's leader epoch in its last batch. */
 export interface LogEnd {
   readonly epoch: number
   readonly offset: number
 }
 
-/** starting: it runs with the broker role, and its port is still closed. serving: that port is open. */
+/**
+ * What runs on a node. `controller` is a process without the broker role. `starting` has that role, but its broker port
+ * is still closed. `serving` means that the port is open.
+ */
 export type NodeProcess = 'stopped' | 'controller' | 'starting' | 'serving'
 
 export interface ControllerOnHost {
@@ -15,7 +21,7 @@ export interface ControllerOnHost {
   readonly listener: VoterListener | null
   /** Its address in its own controller.quorum.voters, which may be another name for the listener. */
   readonly listedAs?: VoterListener
-  /** Set if the settings of the other nodes name one of those addresses, so that they would find it as the only voter. */
+  /** Set if the settings of every node that was read name one of those addresses, so that each would find it. */
   readonly isBootstrap?: true
   /** The address at which a dynamic quorum looks for it, if that is another. */
   readonly movedFrom?: VoterListener
@@ -50,11 +56,11 @@ export interface NodeOnHost {
   readonly standing?: 'best' | 'rival' | 'fork'
   /** The offset from which its copy differs from the best one. */
   readonly partsAt?: number
-  /** Set on the best copy if it has topics that no voter knows. `betterCopyOf` says what that means. */
+  /** Set on the best copy if it has topics that no voter knows, as after the voters were restored from a backup. */
   readonly hasNewerTopics?: true
   /** Set if its disk is not formatted and has no metadata log, or is of another cluster. A wrong mount looks the same. */
   readonly disk?: 'blank' | 'foreign'
-  /** The directories of a blank disk that do not exist, as `hostPath` gives them. Absent if there is none. */
+  /** The directories of a blank disk that do not exist, such as `broker-3:/data/a`. Absent if there is none. */
   readonly missingDirs?: readonly string[]
   /**
    * Set if no controller on the hosts has an address at which it looks for the voters. Those of a dynamic quorum are in its
@@ -69,7 +75,7 @@ export interface NodeOnHost {
   readonly controller?: ControllerOnHost
   /** Why its host cannot be read, or why its vote does not count, as a clause. */
   readonly problem: string | null
-  /** As `hostPath` gives it. Null: unknown. */
+  /** The directory of its metadata log, such as `broker-3:/data/a`. Null if it is unknown. */
   readonly metadataDir: string | null
   /** The server.properties in which its roles can be changed. Null: none is known, or its command line overrides them. */
   readonly rolesFile: string | null
@@ -91,7 +97,10 @@ export function isRunning({ process }: Pick<NodeOnHost, 'process'>): boolean {
   return process !== null && process !== 'stopped'
 }
 
-/** Whether its host cannot be read. A copy of its log stands in for a broker, but not for a voter, which may still vote. */
+/**
+ * Whether a node counts as unread because its host cannot be read. A broker whose metadata log is known anyway does not
+ * count. A voter always does, since it may still run and vote.
+ */
 export function isUnread({ process, isVoter, log }: NodeOnHost): boolean {
   return process === null && (isVoter || log === null)
 }
@@ -169,11 +178,15 @@ function hasWholeMajority(nodes: readonly ComparedNode[]): boolean {
 }
 
 /**
- * The node with the best copy, if the voters have lost changes that it has. A quorum without them would end that node.
+ * The node with the best copy, if the voters have lost changes that it has. That node would exit under a quorum that
+ * lacks them.
  *
- * A majority with whole logs has every committed record, unless those logs are from a backup. A copy that is merely longer
- * can also have an uncommitted end from a leader that was not read, or have been read later beside a working quorum. So
- * beside such a majority, it counts only if neither explains it, or if it has topics that no voter knows.
+ * If no majority of the voters has whole logs, a copy that is longer than all of those logs counts. Such a majority has
+ * every committed record, unless it was restored from a backup. Beside it, a longer copy may be harmless:
+ * - While the majority runs, the copy may only have been read later. It counts only if its node does not run, and it
+ *   has topics that no voter knows.
+ * - Otherwise it may have an uncommitted end from a voter that was not read. It counts only if the host of every voter
+ *   was read, or if it has such topics.
  */
 export function betterCopyOf<Node extends ComparedNode>(nodes: readonly Node[]): Node | undefined {
   const best = nodes.find(({ standing }) => standing === 'best')
@@ -205,8 +218,8 @@ export function brokersToFence(nodes: readonly NodeOnHost[] = []): NodeOnHost[] 
 }
 
 /**
- * Whether a quorum is about to fence them. It does so one by one, and the last one stays a partition's last leader. No
- * one can foresee that order, so no start is forecast before.
+ * Whether a quorum is about to fence brokers that do not run. It fences them one by one, and the last one stays a
+ * partition's last leader. That order cannot be predicted, so the effect of a broker's start is unknown until then.
  */
 export function awaitsFencing(nodes?: readonly NodeOnHost[]): boolean {
   return brokersToFence(nodes).some(({ isFencedSoon }) => isFencedSoon)

@@ -1,10 +1,10 @@
 import { type EpochStretch, RecordEpochSearch } from './record-epoch-search.js'
 import type { EpochStart, ReplicaLog } from './replica-log.js'
 
-// DeleteRecords cuts a log's leader epoch history at once, but the new log start is written to disk only later. After a
-// kill, the deleted records are back, and the history does not cover them. Example: the history begins with epoch 3 at
-// offset 500, and the log starts at 0 again. This file reads the epochs of offsets 0-499 from their batches, and notes
-// that records below 500 had been deleted.
+// DeleteRecords shortens a log's leader epoch history at once, but the new log start is written to disk only later.
+// After a kill, the deleted records are back, and the history does not cover them. Example: the history begins with
+// epoch 3 at offset 500, and the log starts at 0 again. This file reads the epochs of offsets 0-499 from their batches,
+// and notes that records below 500 had been deleted.
 
 /** A log that starts below its epoch history, and the first entry of that history. */
 export interface ShortLog {
@@ -61,9 +61,10 @@ export class OlderEpochSearch {
 
 /**
  * Adds the older epochs to a log, and sets `historyStart`, the offset below which records were deleted. It is null if
- * that offset is hidden, and absent if nothing shows a deletion. A history that
- * starts somewhere in epoch 0 is no such evidence if the log begins with a gap: the follower of a compacted log starts
- * epoch 0 at its first batch.
+ * that offset lies somewhere in epoch 0, and absent if nothing shows a deletion.
+ *
+ * A history that starts within epoch 0 shows no deletion if the log begins with a gap. The follower of a compacted log
+ * starts epoch 0 at its first batch, which may lie above its log start.
  */
 export function withOlderEpochs({ log, first }: ShortLog, { epochs: older, beginsWithGap }: OlderEpochs): ReplicaLog {
   const last = older.at(-1)
@@ -75,8 +76,8 @@ export function withOlderEpochs({ log, first }: ShortLog, { epochs: older, begin
 }
 
 /**
- * OffsetsForLeaderEpoch gives only the end of an epoch, so nothing says where epoch 0 starts. Below epoch 1, the answer
- * is the same whether or not the history has epoch 0.
+ * Whether the broker's history may start anywhere in epoch 0. A broker reports only the end of an epoch, so nothing
+ * says where epoch 0 starts. Below epoch 1, its answer is the same whether or not the history has epoch 0.
  */
 function isStartHidden(older: { readonly epoch: number }, first: EpochStart): boolean {
   return older.epoch === 0 && first.epoch <= 1

@@ -31,7 +31,8 @@ interface BrokerAnswer {
 }
 
 /**
- * Reads every replica of these partitions, from all brokers at once and within the duration. Never fails as a whole.
+ * Reads the evidence on which a leader is chosen: the offsets and leader epochs of every replica of these partitions.
+ * All brokers are asked at once, within the duration. It never fails as a whole: a replica that was not read says why.
  * Results that equal `options.expected`, and epochs that equal another replica's, share their objects.
  */
 export async function readEvidence(

@@ -87,7 +87,10 @@ function showsNoTopics({ partitions, problems }: ClusterSnapshot): boolean {
   return partitions.length === 0 && !problems.some(({ code }) => code === 'hiddenTopics')
 }
 
-/** `mayRepeat`: if the source's own view turns out to be stale, the cluster is read again from another broker. */
+/**
+ * Takes one snapshot. The source is the broker whose Metadata response it is based on.
+ * @param mayRepeat whether to read again from another broker if the source's metadata turns out to be stale
+ */
 async function readFromSource(
   session: ClusterSession,
   options: SnapshotOptions,
@@ -202,6 +205,7 @@ function offlineAmong(states: readonly PartitionState[]): PartitionMap<Partition
   return offline
 }
 
+/** Finds the logs of offline partitions on brokers to which those partitions are not assigned. */
 function strayLogsOf(
   brokers: readonly Broker[],
   logDirs: readonly LogDir[],
@@ -261,7 +265,7 @@ function quorumProblems(read: QuorumRead, stale: string | null): ReadProblem[] {
   return [{ code: read.kind === 'notAllowed' ? 'permission' : 'staleView', broker: null, text: stale }]
 }
 
-/** Topics of which something is not as it should be: a partition without a leader, or with fewer in-sync replicas. */
+/** The topics that have an offline or under-replicated partition. */
 function unhealthyTopics(metadata: MetadataRead): string[] {
   return metadata.topics
     .filter((topic) => topic.partitions.some((p) => p.leader === null || p.isr.length < p.replicas.length))

@@ -37,8 +37,9 @@ export async function refreshSnapshot(session: ClusterSession, previous: Cluster
 }
 
 /**
- * `found` has part of the partitions, in their order. A full read has no ELR of partitions with a leader, so it is left
- * out here too: else each of them would seem to change twice between two full reads.
+ * Replaces the partitions that were read again. `found` must be in the order of `partitions`. A full read has no ELR
+ * for a partition with a leader, so that ELR is dropped here too. Otherwise the partition would seem to change at the
+ * refresh, and again at the next full read.
  */
 async function withRead(
   partitions: readonly PartitionState[],

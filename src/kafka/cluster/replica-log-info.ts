@@ -27,9 +27,11 @@ interface KnownBroker {
 type Answers = ReadonlyMap<string, ReadonlyMap<number, number>>
 
 /**
- * Sends GetReplicaLogInfo over separate connections. A broker that uses its API key for another request closes the
- * connection, which must not affect other requests. An advertised key proves nothing: 4.4.0 released key 93 as
- * StreamsGroupTopologyDescriptionUpdate.
+ * Asks brokers for the last written leader epoch of their logs with GetReplicaLogInfo (KIP-1275). No Kafka release has
+ * that request, so the operator configures its API key, and each broker has to prove it with a valid answer. An
+ * advertised key proves nothing: 4.4.0 released the draft's key 93 as StreamsGroupTopologyDescriptionUpdate.
+ *
+ * A broker that uses the key for another request closes the connection, so the request gets connections of its own.
  */
 export class ReplicaLogInfo {
   readonly #rpc: typeof GetReplicaLogInfo | null

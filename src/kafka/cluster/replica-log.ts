@@ -110,9 +110,7 @@ export interface ReplicaNotRead {
    * The log that a fenced broker reported anyway. It cannot be elected, but an election truncates it like any other.
    */
   readonly shown?: ReplicaLog
-  /**
-   * The log on the broker's disk, from the incident state (recovery/comparison/disk-logs.ts). Never set with `shown`.
-   */
+  /** The log as read earlier from the broker's disk (assessment/comparison/disk-logs.ts). Never set with `shown`. */
   readonly onDisk?: LogOnDisk
 }
 
@@ -178,8 +176,8 @@ export interface PartitionEvidence {
   /** Added by the assessment (assessment/steps/assessed-evidence.ts). Without it, the logs alone decide the ranking. */
   readonly standing?: ReplicaStanding
   /**
-   * Added by the assessment: the offsets that none of these logs has, and that a salvage, a stopped replica or a commit
-   * shows.
+   * Added by the assessment: the offsets that none of these logs has, but that are known to have existed. They were
+   * saved to a file, or seen on a replica that has since stopped, or a consumer group has committed past them.
    */
   readonly elsewhere?: readonly { readonly from: number; readonly to: number; readonly epoch: number | null }[]
   /**
@@ -188,8 +186,10 @@ export interface PartitionEvidence {
    */
   readonly committedEarlier?: NonNullable<PartitionEvidence['elsewhere']>
   /**
-   * Added by the assessment: why the loss is unknown under a leader, where the logs alone suggest something else. An
-   * emptied last leader is listed although it was read. Ask `unknownLossesOf`.
+   * Added by the assessment: for a candidate leader, the replicas whose loss under it is unknown. A candidate has an
+   * entry only if its list differs from what the logs alone suggest. For example, a last leader that has returned with
+   * an empty log is listed although it was read. Read this through `unknownLossesOf`, which covers the other
+   * candidates.
    */
   readonly unknownOn?: readonly { readonly leader: number; readonly replicas: readonly UnknownLoss[] }[]
   /**

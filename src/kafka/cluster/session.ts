@@ -78,7 +78,7 @@ interface SessionState {
   hasAwaitedServers: boolean
   readonly quorum: ClusterQuorum
   readonly views: ComparedViews
-  /** The leaders that still owe the answer to an earlier request. */
+  /** The leaders that have not answered an earlier ListOffsets, as with a stuck disk. No second one is sent. */
   readonly openRequests: Set<number>
   /**
    * Brokers that count as fenced, although Metadata lists them during a migration from ZooKeeper (see migration.ts).

@@ -60,7 +60,8 @@ export interface PartitionState {
   readonly isr: readonly number[]
   /**
    * Null if it was not reported: in ZooKeeper mode, if not asked for, or if not permitted. A cluster with the ELR
-   * feature off (the default up to 4.0) reports empty lists, which is accurate.
+   * feature off (the default up to 4.0) reports empty lists, which is accurate. A snapshot asks the brokers only for
+   * the ELR of offline partitions.
    */
   readonly elr: readonly number[] | null
   readonly lastKnownElr: readonly number[] | null
@@ -191,8 +192,11 @@ export interface ReadProblem {
     | 'mixedClusters'
     | 'unreadable'
     | 'unsupported'
+    // Something that the controllers or their metadata log should have added is missing or in doubt.
     | 'controllers'
+    // No broker answered, so the snapshot comes from the controllers or the nodes' disks.
     | 'fromControllers'
+    // Only the nodes' disks were read, and they do not show the partitions.
     | 'noMetadata'
   readonly broker: number | null
   /** One line that says what failed, where, and what to do. */
@@ -297,8 +301,9 @@ export function isZookeeperBlackout({
 }
 
 /**
- * Whether the roles of a stopped broker's replicas are unknown or about to change, so that inspecting its host can only
- * find faults. A broker that is still listed, as 'unreachable', keeps its roles only until a quorum fences it.
+ * Whether the roles of a stopped broker's replicas (leader, ISR, ELR) are unknown or about to change. An inspection of
+ * its host then records only the faults, and is repeated later. A broker that is still listed, as 'unreachable', keeps
+ * its roles only until a quorum fences it.
  */
 export function areRolesOpen(
   snapshot: Pick<ClusterSnapshot, 'nodes' | 'usesZookeeper' | 'brokers'>,
@@ -316,7 +321,7 @@ export function fromControllersText({ problems }: Pick<ClusterSnapshot, 'problem
   return problems.find(({ code }) => code === 'fromControllers')?.text ?? null
 }
 
-/** Unlike `isBlackout`, this also holds once the controllers answer, and the hosts are no longer read. */
+/** Whether no broker is up. Unlike `isBlackout`, it also holds once the controllers answer, and no host is read. */
 export function isNoBrokerUp({ brokers }: Pick<ClusterSnapshot, 'brokers'>): boolean {
   return brokers.every(({ state }) => state !== 'up')
 }

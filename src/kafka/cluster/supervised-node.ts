@@ -1,7 +1,10 @@
 import { counted } from '../../lib/text/wording.js'
 import type { SupervisedState } from './supervision.js'
 
-/** A start that comes later than this after a failure is not attributed to an unknown supervisor. */
+/**
+ * The longest pause that a supervisor, such as systemd or Docker, is assumed to make before it restarts a failed node.
+ * If the supervisor is unknown, a start after a longer pause does not count as its restart.
+ */
 export const LONGEST_PAUSE_MS = 60_000
 
 /** The restarts of a node that has exited, and does not serve again yet. */

@@ -1,3 +1,5 @@
+// A supervisor is whatever restarts a node's process: systemd, Docker or Kubernetes. These types are what it reports.
+
 /** How a node's last process ended, as its supervisor recorded it. */
 export interface NodeExit {
   /** By the host's clock. Null if it is not recorded. */
@@ -15,7 +17,11 @@ export const LAUNCH_MS = 300_000
 
 /** A temporary change by this program. It is marked where it was made, so that it is found without the state folder. */
 export interface NodeMark {
-  /** A `leftover` is the rest of a hold that something else has undone. */
+  /**
+   * - held: the node is stopped, and its supervisor is kept from restarting it. This is called a hold.
+   * - controllerOnly: a combined node is set to run without its broker role.
+   * - leftover: something else has undone a hold, and a part of that hold remains.
+   */
   readonly kind: 'held' | 'controllerOnly' | 'leftover'
   /** A sentence that says how to undo the change by hand. */
   readonly undo: string

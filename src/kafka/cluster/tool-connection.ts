@@ -24,9 +24,10 @@ export function connectionTo(brokers: readonly Broker[]): ToolConnection {
 }
 
 /**
- * The broker addresses that a printed command needs beside `given`, so that one server answers after the stops and
- * starts of a recovery. Two brokers suffice if no step stops one of them. Without such a broker, those that are down
- * are listed too, because a step starts one of them.
+ * Chooses the addresses to add to the `given` bootstrap servers of a command that is printed for the operator. The
+ * command may be run after the recovery has stopped and started brokers, and one server must answer then. Two servers
+ * suffice if one of them runs and no step is expected to stop it. Otherwise brokers that are down are added too,
+ * because a step starts one of them.
  *
  * @param redirected brokers that have a --broker-endpoint: their advertised address may lead anywhere
  */

@@ -20,7 +20,7 @@ export function failedVotersOf({ quorum }: Pick<ClusterSnapshot, 'quorum'>): Quo
   return quorum?.voters.filter(({ id, caughtUp }) => caughtUp === false && id !== quorum.leader) ?? []
 }
 
-/** Whether a working quorum reports that the node has its metadata, as a voter or as one that it can add. */
+/** Whether the quorum's leader reports the node as caught up: as a voter, or as an observer that could become one. */
 export function followsQuorum(node: number, { quorum }: Pick<ClusterSnapshot, 'quorum'>): boolean {
   return (
     typeof quorum?.leader === 'number' && (isCaughtUpVoter(node, { quorum }) || quorum.joinable?.has(node) === true)

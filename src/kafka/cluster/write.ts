@@ -238,6 +238,7 @@ async function writingLink(session: ClusterSession): Promise<BrokerLink> {
   return id === null ? link : identified(session, id, link)
 }
 
+/** Returns `link` for a write, unless its server may be another broker than `id`. @throws RequestFailedError */
 export async function identified(session: ClusterSession, id: number, link: BrokerLink): Promise<BrokerLink> {
   const doubt = await identityDoubt(session, id, link)
   if (doubt === null) return link

@@ -24,7 +24,8 @@ import { withRegisteredAddresses } from './registered-address.js'
 import { type HasDisputedCopy, type Outage, Sources } from './sources.js'
 
 /**
- * Connects to a cluster whose controllers are named, or whose hosts are reached. `brokers` may have no bootstrap server.
+ * Connects to a cluster that can be read even while no broker answers: through the KRaft controllers that the operator
+ * has named, or from the metadata logs on the nodes' hosts. `brokers` may have no bootstrap server.
  * @throws NoBrokerReachableError if neither a broker nor the metadata log answers, MixedClustersError
  */
 export async function connectWithControllers(
@@ -246,7 +247,8 @@ export function withOwnUnclean(
 }
 
 /**
- * A broker whose disks belong to another cluster never registers, so no step can name it. This text advises instead.
+ * The advice for controllers that know no broker. They may have been formatted again with a new cluster id. The brokers
+ * then never register, so no recovery step can name them.
  */
 const NO_BROKER =
   'The controllers know no broker. If they were formatted again, bring the old controllers back before any broker starts. Do not edit a cluster id or format a disk; inspect --broker ID compares the ids.'

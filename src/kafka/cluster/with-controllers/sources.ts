@@ -38,7 +38,7 @@ const ASK_HUNG_BROKERS_MS = 3_000
 const UNFORWARDED =
   "the controllers have a quorum, but the brokers' requests do not reach its leader yet, so their metadata may be stale"
 
-/** What the controllers show while no broker answers. */
+/** What the controllers, or else the nodes' disks, show while no broker answers. */
 export interface Outage {
   readonly clusterId: string
   readonly read: ControllersRead | ReadOnDisks
@@ -216,7 +216,11 @@ export class Sources {
     return this.#checked(await this.reads.readPromptly(await session.clusterId(), session.timeLeftMs))
   }
 
-  /** Describes the cluster without its brokers. Returns null if a broker answers again. */
+  /**
+   * Describes the cluster from the controllers or the disks. It first tries the brokers again, also at the addresses
+   * that they have registered, and returns null if one answers.
+   * @throws NoBrokerReachableError if the metadata was not read, or no registered address fits the given settings
+   */
   async #outage(session: ClusterSession, before: Silence): Promise<Outage | null> {
     const answer = this.#checked(await this.#answer(session))
     const image = typeof answer === 'string' ? null : answer.image

@@ -41,7 +41,7 @@ export interface ControllersRead {
   readonly authorizedOperations: number | null
   readonly image: MetadataImage | null
   readonly facts: ControllerFacts
-  /** See `ClusterSnapshot.uncleanElections`. */
+  /** The unclean elections near the end of the metadata log, in no order. Absent if that log was not read. */
   readonly uncleanElections?: readonly UncleanElection[]
   readonly problems: readonly ReadProblem[]
 }
@@ -57,9 +57,9 @@ export interface Controllers {
   read(expectedClusterId?: string): Promise<ControllersRead>
   /** Resolves to null if the login may not ask for the id. @throws NoControllerReachableError */
   clusterId(): Promise<string | null>
-  /** Like `Cluster.uncleanOverrides`. @throws NoControllerReachableError, TransportError */
+  /** Reads each topic's own unclean.leader.election.enable. @throws NoControllerReachableError, TransportError */
   uncleanOverrides(topics: readonly string[]): Promise<ReadonlyMap<string, OverrideRead>>
-  /** Like `Cluster.alterUncleanOverrides`. @throws RequestFailedError */
+  /** Sets that override by topic on the active controller. Null deletes it. @throws RequestFailedError */
   alterUncleanOverrides(values: ReadonlyMap<string, boolean | null>, timeoutMs: number): Promise<TopicAnswer[]>
   close(): Promise<void>
 }
@@ -176,6 +176,7 @@ class ControllerReader implements Controllers {
     }
   }
 
+  /** Whether any of these controllers has unclean election on by default. If that is unknown, it adds a problem. */
   async #uncleanOf(
     ids: readonly number[],
     replay: MetadataReplay | null,

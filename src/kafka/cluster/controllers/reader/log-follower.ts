@@ -73,6 +73,7 @@ export class LogFollower {
   }
 }
 
+/** A cursor's position while a batch is being applied. If it remains after an error, the replay has to start over. */
 const HALF_APPLIED: LogPosition = { offset: -1, epoch: -1 }
 
 function emptyCursor(position: LogPosition): Cursor {

@@ -17,8 +17,8 @@ export interface MetadataImage {
   /** Whether the feature eligible.leader.replicas.version is above 0. */
   readonly elr: boolean
   /**
-   * Whether the features show Kafka 4.0 or later. Older controllers fence a dead broker only after another broker has
-   * registered.
+   * Whether the controllers fence a dead broker even while no broker runs. They do from Kafka 4.0 on, which the feature
+   * levels show. Older controllers fence it only after another broker has registered.
    */
   readonly fencesUnasked: boolean
   /** The reassignments in progress, keyed by `partitionName`. */

@@ -187,6 +187,12 @@ export class MetadataReplay {
     }
   }
 
+  /**
+   * Applies a broker's registration, and notes each replica whose log directory the broker has started without.
+   *
+   * Example: broker 1 had the directories A and B. If it registers with A and a new C, then C replaces B, and the
+   * replicas of B begin again as empty logs. If it registers with A alone, B may only have failed, and still hold them.
+   */
   #register(record: RecordData<'RegisterBroker'>, at: number | null): void {
     const { brokerId: id, logDirs } = record
     const broker = this.#broker(id)

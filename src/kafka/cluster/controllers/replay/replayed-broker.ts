@@ -75,6 +75,7 @@ export class ReplayedBroker {
     this.earlyReports.take()
   }
 
+  /** Notes that the broker reported a replica in another directory. `EarlyReports` decides whether that was a move. */
   noteReport(report: DirectoryReport): void {
     const hasStopped = this.#hasServed && this.registration?.fenced !== false
     this.earlyReports.note(report, hasStopped || !this.history.directories.includes(report.to))

@@ -156,6 +156,10 @@ export class ReplayedPartition {
     return broker === null || broker < 0 ? null : { broker, leaderEpoch: null }
   }
 
+  /**
+   * Notes the replicas whose log directory changes. If the broker started without the old directory, it cannot have
+   * moved the log from there. Otherwise the change is a move, unless the broker's next registration shows a new disk.
+   */
   #noteReassigned(replicas: readonly number[], directories: readonly string[], at: Date, brokers: Brokers): void {
     const { leaderEpoch } = this.state
     for (const [index, id] of replicas.entries()) {
@@ -172,6 +176,7 @@ export class ReplayedPartition {
     }
   }
 
+  /** Updates the history of each replica that is in the ISR, and drops the histories that are no longer needed. */
   #settlePasts(): void {
     const { leader, isr, replicas } = this.state
     for (const past of this.#pasts) {
