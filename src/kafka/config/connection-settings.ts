@@ -34,12 +34,12 @@ export interface ConnectionSettings {
   readonly security: SecuritySettings
   /** Addresses that replace the brokers' advertised ones, by broker id. */
   readonly brokerEndpoints: ReadonlyMap<number, Endpoint>
-  /** Set if the servers were chosen from the brokers' own settings and published ports. */
+  /** Set if the servers were not named, but found through Docker or Kubernetes. Their ports may be forwarded ones. */
   readonly hasPublishedPorts?: true
   readonly tunnel?: Tunnel
   /** Whether every request that writes is refused. */
   readonly readOnly: boolean
-  /** The API key of GetReplicaLogInfo (KIP-1275), if a broker uses another than the KIP's branch did. */
+  /** The configured API key of GetReplicaLogInfo (KIP-1275). No Kafka release has one, so null disables the request. */
   readonly replicaLogInfoApiKey: number | null
 }
 

@@ -1,7 +1,8 @@
 import { ConfigError } from './config-error.js'
 
 /**
- * How long a broker must show no sign of life before its protective stop counts as lasting. Null means the default.
+ * How long a broker that was stopped to protect records must stay down before its stop counts as confirmed. The wait
+ * shows whether a supervisor such as systemd restarts it. Null means the default.
  * @throws ConfigError
  */
 export function configuredHoldMs(env: Readonly<Record<string, string | undefined>> = process.env): number | null {

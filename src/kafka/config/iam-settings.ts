@@ -15,7 +15,7 @@ export interface AssumedRole {
   readonly arn: string
   readonly sessionName: string
   readonly externalId: Secret | null
-  /** If null, the SDK chooses the region. */
+  /** The region of the STS endpoint. If null, the region of the broker's login is used. */
   readonly stsRegion: string | null
   readonly useFips: boolean
   /** The keys for assuming the role. If null, the SDK's default credentials are used. */

@@ -36,7 +36,7 @@ export interface TokenEndpoint {
   readonly form: Readonly<Record<string, string | Secret | TokenFile | null>>
   /** The names of the settings, for error messages. */
   readonly names: { readonly url: string; readonly credentials: string; readonly trust: string }
-  /** Null means no limit, like 0 in Kafka. */
+  /** Null if it is not set, or is 0. This program's default then applies, and likewise for `readTimeoutMs`. */
   readonly connectTimeoutMs: number | null
   readonly readTimeoutMs: number | null
   /** The wait between retries grows from this value to `retryBackoffMaxMs`. */

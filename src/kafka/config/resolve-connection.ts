@@ -13,7 +13,10 @@ const NO_LOGIN = { protocol: 'PLAINTEXT' } as const
 /** Kafka's own default of 30 s is too long for an operator who is waiting. */
 export const DEFAULT_REQUEST_TIMEOUT_MS = 10_000
 
-/** The connection options of the command line. The supervisor's `Routes` are used only where no server is named. */
+/**
+ * The connection options of the command line. The `Routes` find the nodes through Docker or Kubernetes, and are used
+ * only where no server is named.
+ */
 export interface ConnectionOptions extends Partial<Routes> {
   readonly bootstrapServer?: string
   readonly commandConfigFile?: string

@@ -49,7 +49,7 @@ export function stateFolders(env: Readonly<Record<string, string | undefined>> =
   }
 }
 
-/** The path of an entry in the state folder, beside the journals and reports. @throws ConfigError as stateFolders */
+/** The path of an entry in the state folder, beside the journals. @throws ConfigError if that folder is not known */
 export function inStateFolder(
   name: 'drafts' | 'errors' | 'names.json' | 'salvage-index' | 'salvages' | 'seen',
 ): string {
@@ -72,8 +72,8 @@ function systemFolders(env: Readonly<Record<string, string | undefined>>): {
   if (process.platform === 'darwin') {
     const library = join(knownHome(), 'Library')
     const [data, logs] = [join(library, 'Application Support', NAME), join(library, 'Logs', NAME)]
-    // Cleaning tools empty Logs, and saved records may be the only copy. Earlier releases kept everything there. Their
-    // state stays in use, since it holds the safety facts and absolute paths, but new saves go beside the other data.
+    // Saved records may be the only copy, and cleaning tools empty Logs, so they go to Application Support. State that
+    // an earlier release left in Logs stays in use there, since it holds facts about incidents, and absolute paths.
     const isInLogs = existsSync(logs) && !existsSync(join(data, 'seen'))
     return { state: isInLogs ? logs : data, data, config: join(library, 'Preferences', NAME) }
   }

@@ -3,8 +3,8 @@ import { MalformedBatchError } from './malformed-batch-error.js'
 import { RecordReader } from './varint.js'
 
 /**
- * A validated record that points into its decompressed batch. A replay visits each record several times, and creating
- * buffers for keys and values would cost more than all the rest of that work.
+ * A validated record that points into its decompressed batch. Producing saved records visits each one several times,
+ * and creating buffers for keys and values would cost more than all the rest of that work.
  */
 export class StoredRecord {
   // The fields are only declared, because defining them as undefined first makes each record slower to build.

@@ -27,7 +27,7 @@ import { AddRaftVoter, RemoveRaftVoter } from './raft-voters.js'
 import { UnregisterBroker } from './unregister-broker.js'
 import { WriteTxnMarkers } from './write-txn-markers.js'
 
-/** Every RPC that this program sends to brokers. */
+/** The RPCs of brokers that this program has a schema for. A broker's capabilities list its versions of each. */
 export const ALL_RPCS: readonly AnyRpc[] = [
   AddRaftVoter,
   AlterPartitionReassignments,

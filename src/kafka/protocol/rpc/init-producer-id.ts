@@ -1,7 +1,7 @@
 import { rpc } from '../schema/rpc.js'
 import { int16, int32, int64, nullable, optional, since, string } from '../schema/types.js'
 
-/** Gives a producer the id by which brokers recognise its batches (KIP-98). */
+/** Gives a producer the id by which brokers recognise its batches (KIP-98). Only the simulator uses this schema. */
 export const InitProducerId = rpc({
   name: 'InitProducerId',
   apiKey: 22,

@@ -43,7 +43,10 @@ export interface TransportSettings {
   /** Null: no TLS. `servername` is set for each connection. */
   readonly tls: ConnectionOptions | null
   readonly sasl: SaslLogin | null
-  /** The ports are published by a proxy, and their listeners are known to have this security protocol. */
+  /**
+   * Set if Docker or Kubernetes may forward the ports, and their listeners are known to have this security protocol. A
+   * connection that closes at once then means that no broker listens, not that the protocol is wrong.
+   */
   readonly hasPublishedPorts?: true
   readonly tunnel?: Tunnel
   /** If set, the transport refuses every RPC that writes, whichever code sends it. */
