@@ -17,7 +17,10 @@ export function committedIn(state: PartitionState, logs: readonly ReplicaLog[]):
   return first === undefined || others.length === 0 ? below : below.concat(others.reduce(commonRanges, first))
 }
 
-/** The committed offsets, and every log whose high watermark is unknown, as after the loss of its checkpoint. */
+/**
+ * The offsets that have to be treated as committed. Beside those of `committedIn`, they are all offsets of a log whose
+ * high watermark is unknown, as after the loss of its checkpoint.
+ */
 export function presumedCommittedIn(state: PartitionState, logs: readonly ReplicaLog[]): readonly LostRange[] {
   return committedIn(state, logs).concat(logs.flatMap((log) => (log.highWatermark === null ? allRangesOf(log) : [])))
 }

@@ -4,6 +4,8 @@ import { byEpoch, lossOf, rangesOf } from './loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from './ranges.js'
 import { epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
 
+// Compares the logs of one partition by ranges of offsets. A record is identified by its offset and its leader epoch.
+
 /** The offsets of `other` that `leader` lacks. A log without any epoch can only be compared by its end offset. */
 export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
   return hasUnknownEpochs(leader) || hasUnknownEpochs(other)
@@ -91,12 +93,14 @@ export function compactedGaps(
 }
 
 /**
- * The offsets that are truncated under `leader`: those of `held` that it lacks, and some of those that were truncated
- * `before`.
- *
- * An earlier truncation still counts if epochs cannot disprove it, as when retention has since passed those offsets. It
- * also counts if a log that equals the leader's lacks the offsets. The leader then has only a compacted gap there,
- * which it assigns to the epoch of the truncated records.
+ * The offsets that count as truncated under `leader`. They are those of `held` that it lacks, and those of `before`
+ * that its epochs cannot show to be back:
+ * - offsets below its epoch history, as when retention has since passed them, and offsets without a known epoch;
+ * - offsets that one of the `known` logs lacks, although it equals the leader's log beyond them. The leader then has
+ *   only a compacted gap there, which it assigns to the epoch of the truncated records.
+ * @param known the replicas' logs as they were read
+ * @param held the offsets that any replica was seen to hold
+ * @param before the offsets that counted as truncated until now
  */
 export function cutFrom(
   leader: ReplicaLog,

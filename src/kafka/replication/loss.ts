@@ -72,7 +72,10 @@ function mayHaveDiverged({ logStartOffset, epochs: [first] }: EpochHistory, foll
   return isBelow && first !== undefined && (follower.epochs[0]?.epoch ?? 0) > first.epoch
 }
 
-/** The differing offsets that a follower may keep, because Kafka detects no divergence below an epoch history. */
+/**
+ * The parts of `lacked` below the start of one of these logs' epoch histories. Kafka detects no divergence there, so a
+ * follower may keep those records although its leader lacks them.
+ */
 export function rangesBelowHistories(lacked: readonly LostRange[], logs: readonly ReplicaLog[]): LostRange[] {
   return within(lacked, 0, Math.max(0, ...logs.map(({ historyStart }) => historyStart ?? 0)))
 }
@@ -176,12 +179,12 @@ export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[
   return markTotalLoss({ known, atLeast, perReplica }, leader, evidence)
 }
 
-/** The offsets that a leader lacks, and that only a salvage or an earlier reading shows. */
+/** The offsets that a leader lacks, and that only saved records, an earlier reading or a group's commit show. */
 export function lackedElsewhere(leader: EpochHistory, { elsewhere }: PartitionEvidence): readonly LostRange[] {
   return elsewhere === undefined ? NONE : within(elsewhere, epochsKnownFrom(leader), Number.POSITIVE_INFINITY)
 }
 
-/** A leader with an empty log loses everything, unless the partition seems to have held nothing. */
+/** Marks the loss as total if the leader's log is empty, unless nothing is lost or the partition seems unwritten. */
 export function markTotalLoss(loss: Loss, leader: ReplicaLog, { seemsUnwritten }: PartitionEvidence): Loss {
   return leader.logEndOffset <= leader.logStartOffset && loss.known !== 0 && !seemsUnwritten
     ? { ...loss, all: true }

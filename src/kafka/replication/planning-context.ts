@@ -21,9 +21,16 @@ export interface PlanningContext {
   readonly emptyBrokers: ReadonlySet<number>
 }
 
+/** How replicas are compared. `rank` puts the last leader epoch before the log end, and `longest-log` the end first. */
 export type Strategy = 'rank' | 'longest-log'
 
-/** The objections that the operator can overrule, as with --accept. noCandidate, blocked and reassigning are final. */
+/**
+ * The objections to an election that the operator can overrule, as with --accept.
+ * - empty: the new leader's log is empty, and other replicas have or may have records.
+ * - unread: a replica is alive and online, but its log could not be read.
+ * - unknownEpoch: a longer log has no leader epochs, so its loss is unknown.
+ * - contested: a replica would lose more of its log than it keeps.
+ */
 export type AcceptableCode = 'empty' | 'unread' | 'unknownEpoch' | 'contested'
 
 export const ACCEPTABLE_CODES: readonly AcceptableCode[] = ['empty', 'unread', 'unknownEpoch', 'contested']

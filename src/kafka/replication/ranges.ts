@@ -1,3 +1,6 @@
+// Set operations on ranges of offsets. The same offset in two leader epochs stands for two different records. Despite
+// its name, a `LostRange` is any such range, whether its records are lost or not.
+
 /** The parts of `ranges` that no range of `others` has with the same epoch, in order. */
 export function withoutRanges(ranges: readonly LostRange[], others: readonly LostRange[]): readonly LostRange[] {
   if (ranges.length === 0 || others.length === 0) return ranges

@@ -78,7 +78,10 @@ function whyNotEligible(
   return replica === undefined ? `broker ${broker} was not asked for its log` : null
 }
 
-/** Without a `standing`, the logs are ranked by the rule of KIP-1275. */
+/**
+ * `standing` is what the incident shows beyond the logs, and feeds the criteria `harm` and `origin`. Without it, the
+ * logs are ranked by the rule of KIP-1275.
+ */
 type RankFacts = Pick<PartitionEvidence, 'state' | 'standing'>
 
 type Comparison = (a: ReplicaLog, b: ReplicaLog) => number

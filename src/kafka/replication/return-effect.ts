@@ -12,6 +12,9 @@ import {
 } from './predicted-winner.js'
 import { eligibleLogs, isEmptyLog, rankOrder } from './rank.js'
 
+// Predicts which replica Kafka itself makes the leader of an offline partition, now or when a broker returns, and
+// whether that truncates the records of other replicas.
+
 /**
  * How a broker stopped. `unclean` is a kill, a crash or a power loss. It is seldom known, so both cases are predicted.
  */

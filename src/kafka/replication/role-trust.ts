@@ -25,8 +25,8 @@ export function hasAllCommitted(
 }
 
 /**
- * Whether an unread replica may hold more than the partition's next leader. `copied` are further replicas of which the
- * leader is known to have every record.
+ * Whether an unread replica may hold more than the partition's next leader. `outage` is the partition's state while it
+ * is offline. `copied` are further replicas of which the leader is known to have every record.
  *
  * If the leader has no trusted log, every replica may. Otherwise only these may:
  * - the last leader, which can have taken records without acknowledging them;

@@ -1,5 +1,7 @@
 import type { UnknownLoss } from '../cluster/replica-log.js'
 
+// An unknown loss names a replica that may hold, or have held, more records than were counted, and says why.
+
 export function isDiskLost({ cause }: UnknownLoss): boolean {
   return cause === 'diskLost'
 }
