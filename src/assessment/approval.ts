@@ -7,6 +7,10 @@ import { CUT_SHORT_UNTIL } from './steps/forecast-end.js'
 import type { ForecastCut, PlannedMove, Step, StepRiskCode } from './steps/step.js'
 import { isRiskyAsProposed } from './steps/traits.js'
 
+// The operator approves a dry run once, but each step is worked out again from a fresh reading just before it runs.
+// This file decides whether such a fresh step stays within what was approved. Example: the dry run showed that the
+// offline orders-0 truncates 5 offsets. If its election now truncates 8, the operator has to confirm again.
+
 /** Whether a step can cost records or take a broker down, so that it is confirmed with a typed phrase. */
 export function isRisky({ step, totals, risks }: ForecastStep): boolean {
   return isRiskyAsProposed(step) || risks.length + totals.truncated + totals.lostEntirely.length > 0
@@ -148,7 +152,8 @@ export class Approval {
       const wasShown = alike.some((approved) => approved.step.id === step.id)
       return wasShown ? 'it has changed since the dry run' : 'the dry run did not have this step'
     }
-    // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.
+    // 'committedLoss' may have been shown at any step. The dry run counts offsets at the step that gives a partition
+    // its leader, but a replica that is down truncates them only at its own start.
     const isShown = (code: StepRiskCode): boolean =>
       code === 'committedLoss'
         ? this.#hasCommittedLoss ||
@@ -156,7 +161,8 @@ export class Approval {
             effects.every((one) => !one.risksCommitted || this.#allowanceOf(one).isUnknown))
         : // A forecast does not know whether an election is contested, and the amounts below limit that.
           (code === 'contested' && this.#hasCommittedLoss) || alike.some((approved) => approved.risks.includes(code))
-    // Where Kafka was expected to elect these very replicas, their election has no risk that the start had not.
+    // If the dry run expected Kafka to elect these very replicas when a broker starts, a step that elects them instead
+    // adds no risk.
     const isAsExpected =
       action.kind === 'elect' && action.leaders.every((at) => this.#allowanceOf(at).unaided.has(at.leader))
     if (!isAsExpected && !risks.every(isShown)) return 'it has a new risk'
@@ -183,7 +189,7 @@ export class Approval {
     return records <= allowance.replayed || mayGrow(allowance)
   }
 
-  /** Takes a step that is being done out of the approval. */
+  /** Uses up the approval of a stop or a start. Other kinds of step stay approved. */
   spend(done: Step): void {
     if (done.kind !== 'start' && done.kind !== 'stop') return
     this.#lastDone.set(done.broker, done.kind)
@@ -202,6 +208,7 @@ export class Approval {
     return alike.length > 0 && scopeOf(step).every((key) => shown.has(key))
   }
 
+  /** Says how an effect exceeds what was approved for its partition, or returns null. */
   #beyond(effect: PartitionEffect): string | null {
     const allowance = this.#allowanceOf(effect)
     const { truncated, lost, isUnknown, isLostEntirely } = allowance

@@ -18,6 +18,11 @@ import { type Assessment, assessing } from './assessment.js'
 import { offsetRangesToSave } from './steps/save-rules.js'
 import { STEP_RISK_CODES, type Step, type StepEffect, type StepRiskCode } from './steps/step.js'
 
+// A dry run adds up what the forecast steps do to the records, without performing any. The ledger is the incident's
+// list of the offsets that were truncated, saved or given up. An offset is truncated if a log loses it, and lost if it
+// is truncated without being saved. Entering each step into a copy of the ledger counts an offset only once, however
+// many replicas truncate it.
+
 /** Counts of the offsets that are removed from a log. Unread replicas may add to each count. */
 interface Amounts extends LedgerDifference {
   /** The committed part of `truncated`. */
@@ -104,7 +109,8 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
   for (const step of assessment.steps) {
     const effects = step.effects.flatMap((change) => {
       const effect = entered(step, change, ledgers, assessment)
-      // A follower that loses only what an earlier step has counted must not read as losing nothing.
+      // Drop the effect on a follower that truncates only what an earlier step has counted. Its zeros would suggest
+      // that it truncates nothing.
       const isRepeated =
         !effect.recovers && change.lacked.length > 0 && effect.truncated + effect.unknownOn.length === 0
       return isRepeated ? [] : effect
@@ -196,6 +202,10 @@ function plannedSaves({ action }: Step): PartitionRanges[] {
   return action.kind === 'save' && !action.isDamaged ? offsetRangesToSave(action) : []
 }
 
+/**
+ * Enters one effect into `ledgers`, which it changes, and returns the effect with its amounts. A new leader is also
+ * charged with the offsets that no present log has, but that were seen earlier or that a group has consumed.
+ */
 function entered(
   step: Step,
   effect: StepEffect,

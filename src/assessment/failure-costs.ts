@@ -17,7 +17,10 @@ import { acceptableAsLeader, predictedWinner } from '../kafka/replication/predic
 import { addTo } from '../lib/groups.js'
 import { stopEndsQuorum, type VoterRunModes } from './steps/quorum-rules.js'
 
-/** One part of a cluster that can fail. A log directory `stopsBroker` if the broker exits with it. Null: unknown. */
+/**
+ * One part of a cluster that can fail. `stopsBroker` says whether the broker exits if that log directory fails, and is
+ * null if that is unknown.
+ */
 export type Failure =
   | { readonly kind: 'broker'; readonly broker: number }
   | { readonly kind: 'controller'; readonly controller: number }
@@ -143,10 +146,10 @@ function rackCosts(brokers: readonly Broker[], withoutRack: readonly number[], f
 function logDirCosts(broker: number, facts: Facts): FailureCost[] {
   const dirs = facts.snapshot.logDirs?.filter((dir) => dir.broker === broker && dir.state !== 'offline') ?? []
   const metadataDir = facts.metadataDirs.get(broker)
-  // In a sound cluster no partition depends on one replica, and the directories of 200,000 need not be looked up.
   const ifOnlyReplicasFail = quorumWithout([], facts)
   const inSync = facts.inSyncOn.get(broker) ?? []
   const atRisk = affectedBy(costOf(ifOnlyReplicasFail, [broker], dirs.length > 1 ? inSync : [], facts))
+  // Indexing the directories of all replicas is slow in a large cluster, so it is done only if a partition is at risk.
   const dirOf = replicaDirs(atRisk.length > 0 ? dirs : [])
   const atRiskIn = Map.groupBy(atRisk, (state) => dirOf.get(state))
   return dirs.map(({ path }): FailureCost => {

@@ -56,7 +56,10 @@ export function leftBrokersText(assessment: Assessment): string | null {
   return sentences.length === 0 ? null : sentences.join(' ')
 }
 
-/** Kafka reports a directory as failed until its broker starts without it. */
+/**
+ * Advice about the running brokers whose failed log directories are declared gone. Kafka goes on reporting such a
+ * directory as failed until its broker starts without it.
+ */
 function goneDirTexts({ reading, incident, choices, steps, replacements }: Assessment): string[] {
   if (steps.length > 0 || incident.progress.failedDirs.length === 0) return []
   const brokers = [...lazyWorldOf(reading, incident, choices).world.hosts.values()]

@@ -80,7 +80,10 @@ export function savedPlanOf(
   }
 }
 
-/** An earlier version's plan does not say why a loss is unknown although every log was read. The incident does. */
+/**
+ * The evidence to plan from. A plan file of an earlier version can have an unknown loss without its cause, although
+ * every log was read. The causes are then taken from the present assessment.
+ */
 function evidenceOf(saved: PlannedPartition, assessment: Assessment): PartitionEvidence {
   const { evidence, loss } = saved
   if (loss.known !== null || unknownLossesOf(saved).length > 0) return evidence

@@ -5,8 +5,9 @@ import type { Step } from './steps/step.js'
 import { stepTitleAndReason } from './steps/text.js'
 
 /**
- * Whether a start step has nothing left to do but wait. In a restart, the process may still be the old one, so only the
- * loading of logs counts. Whatever runs on a held node, its start is unfinished until the hold is removed.
+ * Whether a start step has nothing left to do but wait. If the step restarts a controller with both roles, the running
+ * process may still be the old one, so only the loading of logs counts. A node with a hold, which keeps its supervisor
+ * from starting it, never counts, because the step still has to remove that hold.
  */
 export function isStartUnderWay({ action }: Step, assessment: Assessment): boolean {
   if (action.kind !== 'start') return false

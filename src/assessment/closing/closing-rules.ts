@@ -9,14 +9,23 @@ import { movesOffGoneBrokers } from '../steps/placement.js'
 import type { ProposedStep } from '../steps/step.js'
 import { lazyWorldOf } from '../steps/world.js'
 
-/** Deletes the records again that a leader serves although another replica had deleted them. Proven ones come first. */
+// The rules for what an outage can leave behind in a partition that has a leader again: deleted records that have come
+// back, transactions without an end marker, and replicas whose records differ. A replay sends saved records again.
+
+/**
+ * Repeats a deletion that the new leader has missed. Example: broker 1 had moved its log start to 100, and broker 2,
+ * which was down then, now leads and serves offsets 0-99 again.
+ *
+ * A deletion is proven if a running broker has reported that log start. Otherwise it is only likely, because lost files
+ * look the same, and the operator has to accept it. The proven ones come first, in a step of their own.
+ */
 export function repeatDeletions(assessment: Assessment): ProposedStep | null {
   const { snapshot } = assessment.reading
   const serving = assessment.incident.progress.partitions.filter((watched) => {
     const state = watched.servedAgain && findPartition(snapshot.partitions, watched)
     return typeof state?.leader === 'number' && sameTopic(state, watched.state?.topicId ?? null)
   })
-  // One that needs the operator's decision must not hold up the replay.
+  // An unproven deletion is not proposed while a replay is due, so that the operator's decision does not hold that up.
   for (const isProven of assessment.steps.some(({ kind }) => kind === 'produce') ? [true] : [true, false]) {
     const deletions = serving.flatMap((watched) => {
       const { topic, partition, servedAgain } = watched
@@ -32,8 +41,9 @@ export function repeatDeletions(assessment: Assessment): ProposedStep | null {
 }
 
 /**
- * Whether the replay has to come first. It leaves out what lies below the leader's log start, and in a compacted topic
- * the keys whose tombstones may have. Example: offsets 5-7 of another branch are saved, and the deletion reaches 12.
+ * Whether the replay has to come before a deletion up to `offset`. A replay leaves out the records below the leader's
+ * log start, and in a compacted topic the keys whose tombstones may have been there. Example: the truncated offsets 5-7
+ * are saved, and the deletion moves the log start to 12. After it, they would not be replayed.
  */
 function awaitsReplay({ steps, reading }: Assessment, watched: WatchedPartition, offset: number): boolean {
   const replay = steps.find(({ kind }) => kind === 'produce')

@@ -19,9 +19,12 @@ import {
   unregisterBrokers,
 } from './replication-rules.js'
 
-// A closing step undoes what an outage has done to the clients of a partition that has a leader again. It follows from
-// checks that no forecast can anticipate, and may wait for an application's owner for hours. So it is no rule of the
-// recovery: an incident is finished with or without it, and a later outage begins a new one.
+// A closing step undoes what an outage has done to the clients of a partition that has a leader again. It repeats a
+// deletion, aborts a hanging transaction, repairs a differing replica, or moves a consumer group back.
+//
+// These steps are added after the rules of the recovery have run, for two reasons. They follow from checks that no
+// forecast can anticipate. And they may wait for an application's owner for hours, which must not keep the incident
+// open: it is finished with or without them, and a later outage begins a new one.
 
 export function isClosingStep({ kind }: Pick<Step, 'kind'>): boolean {
   return STEP_TRAITS[kind].phase === 'replay' && kind !== 'produce'
@@ -51,7 +54,10 @@ type ClosingRule = (assessment: Assessment) => ProposedStep | null
 const BEFORE_REPLAY: readonly ClosingRule[] = [repeatDeletions, abortHangingTransactions]
 const LAST: readonly ClosingRule[] = [repairDifferingReplicas, moveGroupsBack]
 
-/** Adds the closing steps to those of the rules, and then the steps that make the cluster whole. None waits for another one. */
+/**
+ * Adds the closing steps to those of the rules, and then the moves that restore full replication. A closing step waits
+ * for the rules' steps before it, but not for another closing step.
+ */
 export function withClosingSteps(assessment: Assessment): Assessment {
   if (!hasBroker(assessment)) return assessment
   const { steps } = assessment

@@ -6,6 +6,9 @@ import { ledStanding, neededInSync, replicasAwaitedByWrites } from '../../kafka/
 import type { Assessment } from '../assessment.js'
 import type { PlannedMove, ProposedStep, Step } from '../steps/step.js'
 
+// The last steps after brokers are lost for good: copy their replicas to other brokers under a throttle, remove that
+// throttle, elect the preferred leaders, and unregister the lost brokers. A move is the reassignment of one partition.
+
 /** The bytes per second that each broker sends, and receives, for the moves. It leaves most of a 1 Gbit/s link to clients. */
 const DEFAULT_MOVE_RATE = 50 * 2 ** 20
 
@@ -19,8 +22,9 @@ function addsCopy(move: PlannedMove, { topicConfigs }: ClusterSnapshot): boolean
 }
 
 /**
- * Replaces the replicas on brokers that will not return, in at most two steps. The moves that keep the number of replicas
- * go first, since they need no acknowledgement. A run that goes on from another machine keeps the rate that the cluster shows.
+ * Replaces the replicas on brokers that will not return, in at most two steps. The moves that keep the number of
+ * replicas go first, since they need no acknowledgement. Unless the operator names a rate, a throttle that this program
+ * has left on the cluster keeps its rate, so a run on another machine continues at the same speed.
  */
 export function replaceGoneReplicas(
   { replacements = [], reading, choices }: Assessment,
@@ -77,7 +81,10 @@ export function electPreferredLeaders({ incident, reading }: Assessment): Propos
   return moves.length === 0 ? null : { action: { kind: 'preferLeaders', moves }, partitions: moves }
 }
 
-/** Only KRaft keeps a broker registered while it is down. A hidden topic may still have a replica on it. */
+/**
+ * Unregisters the `replaced` brokers. Only KRaft keeps a broker registered while it is down. Nothing is proposed if
+ * topics may be hidden from this user, because one of them may still have a replica on such a broker.
+ */
 export function unregisterBrokers(
   { reading: { snapshot }, done }: Assessment,
   replaced: readonly number[],

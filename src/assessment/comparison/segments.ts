@@ -4,10 +4,13 @@ import { agreement, epochsKnownFrom } from '../../kafka/replication/truncation.j
 import { partingOf } from './ruler.js'
 
 /**
- * shared: another log holds the same records. branch: another log holds the same records, but a third has diverged from both.
- * kept: no other log holds them, and they stay.
- * truncated: the leader lacks them. expired: the leader has deleted them by retention, which is no loss.
- * unknown: leader epochs are missing, so they may differ from another log's records.
+ * What a range of a log's records has in common with the other logs, and what an election does to it.
+ * - shared: another log holds the same records.
+ * - branch: another log holds the same records, but a third has diverged from both.
+ * - kept: no other log holds them, and they stay.
+ * - truncated: the leader lacks them.
+ * - expired: the leader has deleted them by retention, which is no loss.
+ * - unknown: leader epochs are missing, so they may differ from another log's records.
  */
 export type SegmentKind = 'shared' | 'branch' | 'kept' | 'truncated' | 'expired' | 'unknown'
 

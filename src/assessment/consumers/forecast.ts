@@ -20,7 +20,15 @@ function electionsThatMayLoseRecords({ steps }: DryRun): PartitionEffect[] {
     )
 }
 
-/** What the truncations so far and those of the dry run mean for consumers. `progress` has their latest commits. */
+/**
+ * Reports what the truncations so far and those of the dry run mean for consumer groups. `progress` has the groups'
+ * latest commits. `ifKilled` is the other dry run, for the case that the stopped brokers were killed.
+ *
+ * For each election, it finds the first offset at which the new leader's log differs from the one that was consumed,
+ * and compares each commit with that offset. Example: the log is truncated to 100, and a group has committed 120. New
+ * records then get the offsets 100-119, and the group may skip them. If that offset cannot be known yet, or only
+ * `ifKilled` truncates the partition, the report says that the effect is unknown.
+ */
 export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progress: Progress): ConsumerReport {
   const replayed = new PartitionMap<number>()
   for (const replay of dryRun.steps.flatMap(({ replays }) => replays)) replayed.set(replay, replay.offsets)

@@ -28,6 +28,7 @@ export interface UnendedTransactions {
   readonly stuck: readonly (ProducerInLog & { readonly transactionalId: string })[]
 }
 
+/** Reads the leaders' logs and the transaction coordinators, and returns the transactions that will not end. */
 export async function unendedTransactions(
   cluster: TransactionsCluster,
   partitions: readonly TopicPartition[],

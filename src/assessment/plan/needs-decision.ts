@@ -30,6 +30,11 @@ export function doubtsAbout(
   ]
 }
 
+/**
+ * An empty leader makes every other replica truncate its whole log, so electing one is in doubt, with two exceptions:
+ * the partition seems never to have been written to, or all its logs were read and are empty. Even those empty logs are
+ * in doubt if they suggest an unmounted disk, as on a broker that has no record of any partition.
+ */
 function emptyDoubt(
   chosen: ReplicaLog,
   evidence: PartitionEvidence,
@@ -115,6 +120,7 @@ function unknownEpochDoubt(chosen: ReplicaLog, { eligible }: Ranking): Doubt[] {
       ]
 }
 
+/** An election is contested if an eligible replica would lose more than half of its offsets. */
 function contestedDoubt(chosen: ReplicaLog, { eligible }: Ranking, { perReplica }: Loss): Doubt[] {
   const wiped = perReplica.flatMap(({ broker, offsets }) => {
     const log = eligible.find((candidate) => candidate.broker === broker)

@@ -3,10 +3,16 @@ import type { Loss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES, type AcceptableCode, type Strategy } from '../../kafka/replication/planning-context.js'
 import type { RankedReplica } from '../../kafka/replication/rank.js'
 
-/**
- * The types of an election plan, with the evidence that it rests on. A plan is plain data, and can be saved to a file.
- */
+// The types of an election plan, with the evidence (the replicas' logs) that it rests on. A plan is plain data, and can
+// be saved to a file. Each of its partitions is either planned, with the replica to elect (the designated leader), or
+// skipped, with a code that says why.
 
+/**
+ * How a replica is made the leader.
+ * - designated: ElectLeaders names it (KIP-1275).
+ * - reorder: it is moved to the front of the assignment, and an unclean election then picks it.
+ * - unclean: an unclean election picks it with the assignment as it is.
+ */
 export type ElectionMethod = 'designated' | 'reorder' | 'unclean'
 
 /** The codes of partitions that were planned, but then refused or not acknowledged (election-policy.ts). */
@@ -175,9 +181,10 @@ export function rankedLogs({ ranking, evidence }: Pick<PlannedPartition, 'rankin
 }
 
 /**
- * ready: a step elects it, and no broker has to start first.
- * waiting: it gets its leader, or a replica to elect, from the start of a broker.
- * undecided: the operator has to overrule a doubt about its logs, answer a question about them, or give it up.
- * held: a protective stop or a copy comes first, it was taken out by hand, or no step can give it a leader.
+ * What the recovery steps do with an offline partition.
+ * - ready: a step elects it, and no broker has to start first.
+ * - waiting: it gets its leader, or a replica to elect, from the start of a broker.
+ * - undecided: the operator has to overrule a doubt about its logs, answer a question about them, or give it up.
+ * - held: a protective stop or a copy comes first, it was taken out by hand, or no step can give it a leader.
  */
 export type VerdictKind = 'ready' | 'waiting' | 'undecided' | 'held'

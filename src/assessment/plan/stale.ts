@@ -17,25 +17,23 @@ import { plannedDuringMove } from './warnings.js'
  * needs no epoch history.
  *
  * KIP-1275 asks for best effort, so a change that cannot affect one of those three does not stop an election. For
- * example, one frozen broker must not stop 400 elections. In the table, x marks what an input can affect.
+ * example, one frozen broker must not stop 400 elections.
  *
- * | input that changed | choice | winner | loss | result |
- * | --- | --- | --- | --- | --- |
- * | leader | x | x | x | needs no election |
- * | topic id | x | x | x | changed: another topic of that name |
- * | a reassignment began | | | | changed: someone else is at work, and the preview did not show it |
- * | leader epoch | x | x | x | changed: a leader came and went, and unread logs may have changed with it |
- * | members of the assignment | x | x | x | changed |
- * | order of the assignment | | x | | the caller's: the order may be our own |
- * | ISR, ELR, last known ELR | x | x | | ranked and predicted again: changed if someone else ranks higher or wins |
- * | offline replicas, states of brokers | x | x | | the same; a replica that is gone takes nothing from what was read of it |
- * | chosen log: unread or unavailable | x | | | changed |
- * | chosen log: end, last epoch | x | | x | changed |
- * | other log: unread now | | | | holds: without a leader no log grows, so what was read before counts |
- * | other log: never read, its replica down, fenced or offline then, and up and online now | x | | x | changed: it could be read now, and may hold more; late alone holds |
- * | other log: end, last epoch; or read now for the first time | x | | x | ranked again; holds if it lost nothing and loses nothing |
- * | log starts | | | | holds: each replica's retention moves its own, which is no loss of the election |
- * | high watermarks, sizes, directories, topic configuration | | | | holds: none of the three depends on them |
+ * The plan is stale if:
+ * - The partition has a leader, another topic id, or other members in its assignment.
+ * - A reassignment has begun. Someone else is then at work, and the preview did not show that.
+ * - The leader epoch has changed. A leader came and went, and unread logs may have changed with it.
+ * - The chosen replica cannot be elected now, or its log has another end offset or last epoch.
+ * - Another replica newly ranks higher, or would win, as after a change of the ISR, the ELR or a broker's state.
+ * - Another log has changed, unless it loses nothing both in the plan and now.
+ * - A log that the plan had not read would lose records.
+ * - A replica was unavailable and unread for the plan, and is back but still unread. A mere timeout does not count.
+ *
+ * The plan still holds if:
+ * - Another log was read for the plan, and cannot be read now. No log grows without a leader.
+ * - The assignment has another order and the winner is the same. This program may have reordered it itself.
+ * - Log start offsets, high watermarks, sizes, directories or the topic's configuration have changed. Each replica's
+ *   retention moves its own log start, which is no loss by the election.
  */
 export function changedSince(
   planned: PlannedPartition,

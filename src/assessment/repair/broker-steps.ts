@@ -2,6 +2,9 @@ import type { Assessment } from '../assessment.js'
 import { CUT_SHORT_UNTIL } from '../steps/forecast-end.js'
 import type { Step } from '../steps/step.js'
 
+// The `repair` command runs one step for one broker: its stop, its start, or an election that has to precede that
+// start. It has no steps of its own, so these functions find the named step among those of the whole recovery.
+
 /** The kinds of step that a repair can be asked to run. */
 export type RepairStepKind = 'stop' | 'elect' | 'start'
 

@@ -197,6 +197,10 @@ function freeId(action: Action, used: ReadonlySet<string>): string {
   return id
 }
 
+/**
+ * The base of a step's id. The incident state remembers a skipped step by its id, and the rules look it up by its
+ * `stepKey`, so the two are equal for the steps that are listed here.
+ */
 function idWithoutNumber(action: Action): string {
   if (
     ['wait', 'remedy', 'fix', 'returnLogs'].includes(action.kind) ||

@@ -138,7 +138,11 @@ function replacedVotersOf(world: World): number[] {
   )
 }
 
-/** Whether the controller is down, or a step has begun to deal with it. One whose hold was skipped is left alone. */
+/**
+ * Whether a dedicated controller needs a start: it is down or held, or a step's start of it has not succeeded yet. The
+ * quorum may report a stopped voter as caught up for `STALE_CAUGHT_UP_MS`, so right after a step's stop that report is
+ * ignored. If the operator has skipped the controller's hold, it is left alone.
+ */
 function awaitsStart(world: World, id: number): boolean {
   const { reading, incident, settled } = world
   if (settled.has(restartHoldId(id))) return !skippedStepBaseIds(incident).has(restartHoldId(id))

@@ -5,6 +5,10 @@ import { type ActionOf, partitionsText, type Words } from './words.js'
 
 export const BEST = 'the best replica'
 
+/**
+ * The title and the reason of an election step. `leader` is a text such as "broker 2", or `BEST` if the leaders differ
+ * or are not known yet. `names` is the text for the step's partitions.
+ */
 export function electWords(action: ActionOf<'elect'>, leader: string, names: string): Words {
   const { leaders, choices = [], choicesProblem, passedOver } = action
   const followed = choices.filter(({ change }) => change === null)

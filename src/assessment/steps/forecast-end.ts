@@ -7,7 +7,7 @@ import type { World } from './world.js'
 /** Why a forecast ends. It is `complete` after the start of an only broker, which is the whole recovery. */
 export type ForecastEnd = ForecastCut | 'complete'
 
-/** The clause that follows "until" or "once". */
+/** What has to happen before a forecast can go on, as a clause that follows "until" or "once". */
 export const CUT_SHORT_UNTIL: Readonly<Record<ForecastCut, string>> = {
   quorum: 'the controllers have a quorum',
   firstBroker: 'a broker runs',

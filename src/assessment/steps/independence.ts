@@ -6,8 +6,8 @@ import { nodesChangedBy, type Step } from './step.js'
 import { isRiskyAsProposed, STEP_TRAITS } from './traits.js'
 import type { World } from './world.js'
 
-// A step that can destroy records may wait for its owner's decision for hours. The harmless steps after it that do not
-// depend on it are ready meanwhile. They keep their place in the list, because the earlier step ends an outage.
+// A step that can destroy records may wait for the operator's decision for hours. The harmless steps after it that do
+// not depend on it are ready meanwhile. They keep their place in the list, because the earlier step ends an outage.
 //
 // Example: the election of orders-0 needs --accept. The start of broker 3, which has no replica of orders-0, is ready
 // beside it. That start stays blocked if it would make Kafka elect a running replica of orders-0 by itself.

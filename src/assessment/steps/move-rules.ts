@@ -7,6 +7,10 @@ import { movesOffGoneBrokers, replicaReturns, targetOf } from './placement.js'
 import type { PlannedMove, ProposedStep } from './step.js'
 import { runsWithoutGoneDirs, type World } from './world.js'
 
+// The rules that replace the replicas on brokers and disks that are gone, which means that they will not return. A move
+// is the reassignment of one partition. If too few replicas are left for min ISR, the move is part of ending the
+// outage. All other moves (`replacementsOf`) only restore full replication, and come after it.
+
 /**
  * The partitions that have a leader in this world, and a replica on a broker or disk that will not return. The operator's
  * choice comes first, and then those with the fewest copies. `isWanted` narrows them before they are ordered.
@@ -62,8 +66,8 @@ function reassignStep(moves: readonly PlannedMove[]): ProposedStep | null {
 }
 
 /**
- * Restores writes where no other step can change the move: it keeps the number of replicas, and takes no broker out of
- * the assignment whose disk may still be read.
+ * Proposes those moves for min ISR that need not wait for the elections and starts. Such a move keeps the number of
+ * replicas, has only running brokers in its target, and removes no gone broker whose disk may still be read.
  */
 export function reassignWhereNothingIsAtStake(world: World): ProposedStep | null {
   const moves = movesForWrites(world)

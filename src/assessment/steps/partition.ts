@@ -241,7 +241,7 @@ export interface PartitionRisks {
   readonly unsaved: readonly UnsavedOffsets[]
   /**
    * The brokers with the best live log, from one of which the precautionary save reads the newest records. Empty unless
-   * the partition is watched, that log has records, and an unread replica may become leader.
+   * the partition is offline, that log has records, and a replica with an unread or partly checked log may lead.
    */
   readonly exposed: readonly number[]
   readonly starts: readonly StartEffect[]

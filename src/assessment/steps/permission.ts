@@ -23,7 +23,10 @@ export interface Need extends Permission {
   readonly optional?: true
 }
 
-/** What the requests of this program need (KIP-11 and the API documentation; READ for Fetch as a consumer does it). */
+/**
+ * The ACLs that this program's requests need, according to KIP-11 and Kafka's API documentation. Fetch needs only READ,
+ * because the program fetches as a consumer does.
+ */
 export const NEEDS: readonly Need[] = [
   {
     resource: 'Topic',

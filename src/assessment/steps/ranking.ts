@@ -10,7 +10,7 @@ import type { World } from './world.js'
  * command and screen ranks this evidence, so they all name the same leader. It is the given object if there is nothing
  * to add.
  *
- * Example: broker 1 has 1,200 records of epoch 0, and the emptied broker 2 has 4 of epoch 5. The KIP prefers the newer
+ * Example: broker 1 has 1,200 records of epoch 0, and the emptied broker 2 has 4 of epoch 5. KIP-1275 prefers the newer
  * epoch, which would truncate all 1,200. The steps prefer broker 1.
  */
 export function withStanding(world: World, partition: Partition, evidence: PartitionEvidence): PartitionEvidence {

@@ -42,12 +42,12 @@ export function rebuildSteps(
   const source = nodes.find(({ standing }) => standing === 'best')
   const cause = source && causeOfRebuild(world, nodes, source)
   if (source?.log == null || cause == null) return []
-  const silent = nodes.filter(
-    (node) => (node.isVoter || cause !== 'moved') && isSilent(node) && !isAccountedFor(world, node),
+  const inDoubt = nodes.filter(
+    (node) => (node.isVoter || cause !== 'moved') && isDiskInDoubt(node) && !isAccountedFor(world, node),
   )
-  const questions = silent.flatMap((node) => questionAbout(world, node) ?? [])
+  const questions = inDoubt.flatMap((node) => questionAbout(world, node) ?? [])
   if (questions.length > 0) return questions
-  if (silent.length > 0) return silent.some(({ process }) => process === null) ? 'unreadVoter' : []
+  if (inDoubt.length > 0) return inDoubt.some(({ process }) => process === null) ? 'unreadVoter' : []
   const rivals = nodes.filter(({ standing, process }) => standing === 'rival' && process !== null)
   const hasParted = nodes.some((node) => node.partsAt !== undefined && !rivals.includes(node))
   if (hasParted || unusableLongerCopies(nodes).length > 0) return 'forked'
@@ -121,7 +121,7 @@ function hasUnusableLog({ log, standing }: NodeOnHost): boolean {
   return log?.isDamaged === true || standing === 'rival'
 }
 
-function isSilent(node: NodeOnHost): boolean {
+function isDiskInDoubt(node: NodeOnHost): boolean {
   return isUnread(node) || (node.disk !== undefined && (node.isVoter || node.process === null))
 }
 

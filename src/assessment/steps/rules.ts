@@ -36,6 +36,10 @@ import { stepKey } from './step-key.js'
 import type { World } from './world.js'
 import { awaitBrokerWithOpenPort, startFirstBroker } from './zookeeper-rules.js'
 
+// Lists the rules in the order in which they are tried, and defines the small ones. A rule looks at a `World`, which is
+// the cluster as it was read or as a forecast expects it, and proposes the next steps. `settled` has the keys of the
+// steps that were skipped or are already in the forecast, and these are not proposed again.
+
 /** A rule returns its next step, or several that may be done in any order. It returns null or [] if it has none. */
 type Rule = (world: World) => ProposedStep | readonly ProposedStep[] | null
 
@@ -132,6 +136,7 @@ function saveReadableRecordsFirst(world: World): ProposedStep | null {
   return stepsOfFirstRule(world, inquiries).length > 0 ? null : step
 }
 
+/** Asks the operator to repair the incident state (the "record") if it cannot be read or written. */
 function fixRecord(world: World): ProposedStep | null {
   const alarm = findActiveAlarm(world, 'memoryFails')
   return alarm === undefined ? null : { action: { kind: 'fixRecord', problem: alarm.text }, partitions: [] }
@@ -190,6 +195,10 @@ function restoreAssignments({ reading }: World): ProposedStep | null {
     : { action: { kind: 'restoreAssignments' }, partitions: ordersLeft }
 }
 
+/**
+ * Waits up to `SILENCE_MS` for each broker that does not report its logs. By then a dead broker has been fenced, so the
+ * later rules do not have to guess whether it runs.
+ */
 function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] {
   const silent = nodeStatesOf({ reading, incident }).filter(
     ({ silentSince: since }) => since !== null && reading.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS,

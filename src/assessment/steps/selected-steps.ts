@@ -6,12 +6,13 @@ import type { OperatorChoices } from './choices.js'
 import type { RecoveryAdvice, Step } from './step.js'
 
 /**
- * The steps that bring the selected partitions online, with all that has to precede them. Without a selection, the
- * same holds for the partitions that come first, as long as one of them is offline. Otherwise, all steps.
+ * Narrows a recovery to the steps that bring some partitions online, with all that has to precede them. These are the
+ * partitions in `choices.selection`, or else the offline ones that the operator wants first (`choices.isFirst`). If
+ * there are neither, it returns all steps.
  *
- * The other offline partitions are taken out of the elections, unless a selected one needs them. Example: orders-0 waits
- * for broker 1, which has an empty log of audit-0 and would lead it. Broker 1 may start only after audit-0 has another
- * leader, so that election stays.
+ * The other offline partitions are left out of the elections, unless a selected one cannot come online without them.
+ * Example: orders-0 waits for broker 1, which has an empty log of audit-0 and would lead it. Broker 1 may start only
+ * after audit-0 has another leader, so the steps are worked out again with every election.
  */
 export function* adviseSelectedSteps(
   advise: (choices: OperatorChoices) => Generator<void, RecoveryAdvice>,
@@ -38,7 +39,7 @@ function orWhole(advice: RecoveryAdvice, selected: readonly PartitionState[]): R
   return upToLastLeader(advice, selected) ?? advice
 }
 
-/** Null if the steps leave one of the partitions offline. */
+/** The steps up to the one that gives the last selected partition a leader. Null if one of them stays offline. */
 function upToLastLeader({ done, steps }: RecoveryAdvice, selected: readonly PartitionState[]): RecoveryAdvice | null {
   const offline = new Set(selected.map(partitionName))
   const needed: Step[] = []

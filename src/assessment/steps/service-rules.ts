@@ -4,6 +4,9 @@ import { isUnderMinIsr } from '../../kafka/replication/in-sync.js'
 import type { AssignmentChange, ProposedStep } from './step.js'
 import type { World } from './world.js'
 
+// The rules for partitions that have a leader and still need work: the leader's log is damaged, a reassignment can
+// never complete, or a coordinator is still loading them. `reading.service` has the faults that clients would meet.
+
 function changeOf({ topic, partition, topicId, replicas }: PartitionState, to: readonly number[]): AssignmentChange {
   return { topic, partition, topicId, from: replicas, to }
 }

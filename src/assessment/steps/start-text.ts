@@ -6,6 +6,7 @@ import type { Blocker } from './check-start.js'
 import { type LogDirChangedSinceLastRun, type Step, startsOnEmptiedDisk } from './step.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
+/** The title and the reason of a step that starts a broker: what the start brings online, and what it risks. */
 export function startWords(action: ActionOf<'start'>, state: Step['state'], effects: Step['effects']): Words {
   const { broker, changed, isFenced, recovers, electable, emptied, unread, givenUp } = action
   const truncates = effects.some((effect) => effect.recovers && effect.lacked.length > 0)

@@ -127,6 +127,7 @@ export interface StopOutage {
  * - forked: the nodes' metadata logs have diverged, and the operator has to choose.
  * - noElection: a majority of the voters keeps logging an error about their election, which no start would cure.
  * - tooFewVoters: not enough voters can start to form a majority with the best log.
+ * - missingDirectory: a rebuild needs a directory that does not exist, and whose volume may not be mounted yet.
  */
 export type QuorumRestoreBlocker =
   | 'metadataLost'
@@ -168,6 +169,10 @@ type VoterToStart =
 
 /** What a step does, with all its parameters. Front ends display and perform an action, and decide nothing themselves. */
 export type Action =
+  /**
+   * The operator has to resolve `problem`. With fixRecord, the incident state cannot be read or written. With
+   * chooseLeader, no other step can bring the step's partitions online.
+   */
   | { readonly kind: 'fixRecord' | 'chooseLeader'; readonly problem: string }
   | {
       readonly kind: 'restoreQuorum'
@@ -241,7 +246,7 @@ export type Action =
       readonly restarts?: NodeRestarts
       /** Set if the directory has failed although a step has started this broker. */
       readonly hasFailedAgain?: boolean
-      /** As in `NodeState`. */
+      /** A sentence with the proof that the node hangs. Absent if it does not hang. */
       readonly hang?: string
       /** Set if this broker is held because the votes of other restarting nodes could make it leader. */
       readonly awaitsQuorum?: boolean
@@ -370,6 +375,7 @@ export type Action =
       readonly alternative?: { readonly brokers: readonly number[]; readonly extra: RecoveryCost } | null
     }
   | ({ readonly kind: 'returnLogs' } & Omit<StrayHolder, 'partitions'>)
+  /** Moves consumer groups back, so that they do not skip the records that now have the truncated offsets. */
   | { readonly kind: 'rewind'; readonly moves: readonly GroupMove[] }
   /** Each leader's log start goes from `from` to `offset`. */
   | {
@@ -380,6 +386,7 @@ export type Action =
   /** Each transaction is named by its first offset. */
   | { readonly kind: 'abortTransactions'; readonly transactions: readonly PartitionOffset[] }
   | { readonly kind: 'repairReplicas'; readonly repairs: readonly ReplicaRepair[]; readonly isResumed: boolean }
+  /** Assigns partitions to new, empty replicas, because none of their brokers will return. */
   | { readonly kind: 'recreate'; readonly moves: readonly AssignmentChange[]; readonly strays: StrayLogsLeftOut }
   | { readonly kind: 'cancelMoves' | 'preferLeaders'; readonly moves: readonly AssignmentChange[] }
   /** Begins the moves of partitions that refuse writes, all at once and without a throttle. A wait follows. */
@@ -403,6 +410,7 @@ export type Action =
     }
   | {
       readonly kind: 'wait'
+      /** What the step waits for. wait-text.ts has the title and the reason of each value. */
       readonly until:
         | 'answers'
         | 'caughtUp'
@@ -420,6 +428,7 @@ export type Action =
       readonly problem?: string
     }
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }
+  /** Replays the records that are saved in `folders`. `offsets` is 0 if only the forecast expects a replay. */
   | { readonly kind: 'produce'; readonly folders: readonly string[]; readonly offsets: number }
 
 /** What a step does to one partition. It refers to no `Partition`, so that the forecast's states can be freed. */

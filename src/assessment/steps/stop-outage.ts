@@ -13,6 +13,7 @@ const WAIT_KEY = 'wait-caughtUp'
 export function outageOfStop(world: World, broker: number, isUrgent: boolean): StopOutage {
   const followsWait = !isUrgent && !skippedStepBaseIds(world.incident).has(WAIT_KEY)
   const states = onlinePartitionsOf(world, broker).map((state) => stateAtStop(world, state, broker, followsWait))
+  // Every partition begins as unknown, and stays so only if its min.insync.replicas is needed and was not read.
   return withEffectsDecided(world.reading, broker, { offline: [], unwritable: [], minIsrUnknown: states })
 }
 

@@ -3,6 +3,10 @@ import { brokerList, offsetsText } from '../../lib/text/wording.js'
 import { KILL_AFTER_SECONDS } from './step.js'
 import { type ActionOf, nodeText, type Words } from './words.js'
 
+/**
+ * The title and the reason of a step that stops a node. `names` is the text for the step's partitions. To hold a node
+ * is to stop it so that its supervisor, such as systemd, cannot start it again.
+ */
 export function stopWords(action: ActionOf<'stop'>, names: string): Words {
   const { broker, cause, endangered, restarts, hang, awaitsQuorum, hasFailedAgain, quorumReason } = action
   if (quorumReason !== undefined) return { title: `Stop node ${broker}.`, reason: quorumReason }

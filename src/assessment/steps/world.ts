@@ -75,8 +75,11 @@ export interface World {
   readonly settled: ReadonlySet<string>
   /** Why the operator's saved choices of leaders could not be read. Null if they could. */
   readonly choicesProblem: string | null
+  /** Whether the operator wants a partition recovered before the others. */
   readonly isFirst: OperatorChoices['isFirst']
+  /** The topics whose unclean.leader.election.enable a step has switched off, with their earlier values. */
   readonly settings: Progress['settings']
+  /** The brokers that the operator has named to receive logs from a dead broker's disk. */
   readonly copies: readonly CopyTarget[]
   /** The topics of the saves that the forecast expects to be truncated, so that they need a replay. */
   readonly topicsWithSavedTruncation: ReadonlySet<string>
