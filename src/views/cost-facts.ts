@@ -18,7 +18,9 @@ import type { Fact } from './document.js'
 import { factSentence } from './figures.js'
 import { differenceFacts, servedAgainFacts, transactionFacts } from './replica-findings.js'
 
-// The statements about an incident's cost, which the summary and the state of the cluster share.
+// The statements about what an incident has cost, which its summary and the state of the cluster share. Each is a
+// `Fact`: a label, a text and a style. In the totals, `cut` counts truncated offsets, and `produced` replayed records.
+// A salvage is a folder of saved records. A doubt is a possible loss whose size is unknown.
 
 export const LOST_ENTIRELY = 'LOST ENTIRELY'
 

@@ -50,8 +50,9 @@ export interface Confirmable {
 }
 
 /**
- * A dry run for display. Its summary has the head, the table and the risks. A `title` is "13 steps bring 25 partitions
- * online", for example.
+ * A dry run for display. A terminal prints `summary`, which has the figures, the table of steps and the risks. The
+ * console draws the steps itself, and so takes the same contents in parts: `head`, `brief` and `remarks`. `title` is
+ * such as "13 steps bring 25 partitions online".
  */
 export interface DryRunView extends Confirmable {
   readonly title: string
@@ -59,7 +60,7 @@ export interface DryRunView extends Confirmable {
   readonly head: Document
   /** The risks and the commands, which the console shows below its list of the steps before it asks. */
   readonly brief: Document
-  /** The doubts and asides, which follow `brief` in the console. */
+  /** What follows `brief` in the console: the outages of stops, why losses are unknown, and lesser notes. */
   readonly remarks: Document
   /** The end of the summary, after the losses and risks: commands and remarks, which a later dry run need not repeat. */
   readonly notes: Document
@@ -152,7 +153,8 @@ export function dryRunView(path: DryRunPreview): DryRunView {
       totals.unreadOn.length + totals.unknownOn.length === 0 ? null : cost.unread,
     )
   const toSave = totals.savedBySteps > 0 && !isBlocked ? relabelled('Will be saved', cost.saved) : cost.saved
-  // Beside done steps, "Lost: nothing" would deny what those have lost.
+  // The console shows these figures beside the steps that are done. If those may have lost records, "Lost: nothing"
+  // would be misread, so the figures then distinguish "Lost so far" from "Further loss".
   const past = hasPastCosts ? incidentSummaryOf(assessment.incident.progress, assessment.reading.missingFolders) : null
   const liveFigures =
     past === null

@@ -39,7 +39,11 @@ export interface RecordFigures {
 
 export type RecordFacts = Readonly<Record<'truncated' | 'saved' | 'lost' | 'unread', Fact>>
 
-/** The figures with which every dry run and summary begins, in their order. A missing fact never reads as "nothing". */
+/**
+ * The four figures with which every dry run and summary begins, in their order. What is unknown must not read as
+ * "nothing". So with no known truncation, the first figure is "not known yet" while the leaders are undecided,
+ * "unknown" if a loss is suspected, and "nothing in the logs that were read" if other logs are merely unread.
+ */
 export function recordFacts(figures: RecordFigures): RecordFacts {
   const { truncated, truncatedIn, saved, lost, savedLater, lostEntirely, unknown, unread, isUndecided, isOpen } =
     figures

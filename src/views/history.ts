@@ -55,7 +55,10 @@ const HISTORY_COLUMNS: readonly Column<HistoryRow>[] = [
   },
 ]
 
-/** `program` is the command that starts this program. */
+/**
+ * The output of `history`: one row for each election that was run on this machine, then advice on the interrupted ones.
+ * `program` is the command that starts this program.
+ */
 export function historyView(history: History, program: readonly string[]): Document {
   return [
     ...table([{ title: 'RUN', cell: ({ name }) => name }, ...HISTORY_COLUMNS], historyRows(history)),

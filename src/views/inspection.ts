@@ -25,6 +25,9 @@ import { EXAMPLES, listsEach } from './grouping.js'
 import type { CellRoom, Column } from './layout/columns.js'
 import { nextCommand, programOn } from './program.js'
 
+// The output of `inspect`, which reads a stopped broker's log directories. It says whether Kafka will start on them,
+// and lists their logs and faults. A remedy is the fix of a fault, and an automatic one is also shown file by file.
+
 /** The number of a log's newest leader epochs that its row shows. */
 const EPOCHS_SHOWN = 3
 

@@ -8,6 +8,10 @@ import type { Cell, CellRoom, Column } from './layout/columns.js'
 import type { Glyphs } from './layout/glyphs.js'
 import { plainText, type Span, span, spansOf, type Token, textOf } from './layout/line.js'
 
+// Draws the logs of one partition as horizontal bars on a common scale of offsets, one table row for each replica. Each
+// sign shows what an election does to those records. Example: "#####xx" is a log whose first part another log shares,
+// and whose end the new leader lacks.
+
 /** One replica's bar, showing what electing `leader` would do to it. `leader` is null if no election is shown. */
 export interface BarRow {
   readonly comparison: Comparison

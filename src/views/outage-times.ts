@@ -8,7 +8,13 @@ import { EXAMPLES, listText } from './grouping.js'
 import type { IncidentSummary } from './incident-summary.js'
 import type { Column } from './layout/columns.js'
 
-/** A change between two readings that are at most this far apart is given without "before". ms */
+// The times in an incident's summary. A period is the time for which a topic was offline or refused writes. A window is
+// the time in which the truncated records were written, so that producers know what to send again.
+
+/**
+ * An outage is known only from readings. If the one before its beginning is at most this much older, the text says
+ * "since 14:02:10". Otherwise it says "since before 14:02:10".
+ */
 const WATCHED_MS = 5_000
 const TOPICS_NAMED = 3
 
@@ -85,7 +91,7 @@ export function timeSections({ startedAt, outages, recordWindows }: Times, all: 
 const BOUNDS =
   'A loss lies between the last record that was kept and the outage. Producers have to send those records again.'
 
-/** Producers that sent a whole topic again would duplicate the records of its other partitions. */
+/** A window is named by its partitions, because sending the whole topic again would duplicate the other ones. */
 function partitionNames({ topic, partitions }: RecordWindow): string[] {
   return partitions.map((partition) => partitionName({ topic, partition }))
 }

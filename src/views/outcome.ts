@@ -12,6 +12,10 @@ import { skippingGroupsText } from './consumers.js'
 import { earlierIncidentLine, outcomeLines } from './cost-facts.js'
 import { consumedUnseenText } from './figures.js'
 
+// What the state of a cluster says about its incidents. An outcome is what an incident has come to, such as lost
+// records, a doubt, or saved records that await a replay. The cluster can be healthy despite that, so the outcomes are
+// printed above its state, and qualify the words "all is well".
+
 /** Each state of a cluster, to follow "The cluster is". */
 export const STATE_WORDS: Readonly<Record<ClusterState, string>> = {
   offline: 'not fully online',

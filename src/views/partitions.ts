@@ -12,6 +12,9 @@ import { type Span, span } from './layout/line.js'
 import { notReadWords } from './log-bars.js'
 import { stepNumbers } from './step-numbers.js'
 
+// The cells and sentences about one partition, which `status`, `replicas` and the console share. A verdict is what the
+// recovery steps do with an offline partition.
+
 export type OfflineRow = TopicPartition & Pick<OfflinePartition, 'state'>
 
 /** An online partition's row is just its state, which saves memory in a list of 200,000. */

@@ -289,6 +289,9 @@ export function kipPlanView(plan: Plan, all: boolean): Document {
   return [...planView(plan, undefined, all, columns), ...sentences([totals])]
 }
 
+/**
+ * The skipped partitions that still need something: they are offline or unknown, or have another leader than wanted.
+ */
 export function leftOf({ skipped }: Plan): SkippedPartition[] {
   return skipped.filter((partition) => !isLedAsWanted(partition))
 }

@@ -17,6 +17,9 @@ import { nextCommand, programOn } from './program.js'
 import { duplicateOutputText } from './recovery-costs.js'
 import { documentText } from './render.js'
 
+// The texts before and after a replay, which produces saved records to Kafka again (`salvage produce`). A route is one
+// saved partition with the partition that receives its records. A salvage is a folder of saved records.
+
 /** Why records are left out of a replay. Each text follows a count, such as "3 records". */
 const LEFT_OUT: Readonly<Record<keyof LeftOut, string>> = {
   markers: 'of transactions',

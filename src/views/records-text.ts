@@ -8,6 +8,9 @@ import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
 import { documentText } from './render.js'
 
+// Tables of single records: the saved ones for `salvage show`, and for `replicas` those from the offset at which the
+// logs of a partition diverge. A `SeenPartition` has the latter, and its `parts` says whether the logs do diverge.
+
 interface RecordRow {
   readonly cells: RecordCells
   /** The broker that holds the record. Absent if all rows come from one log. */

@@ -9,6 +9,9 @@ import { transactionalTopicsToReplay } from '../recovery/drive/approval/prefligh
 import type { DryRunPreview, Preflight } from '../recovery/drive/ports/operator.js'
 import { type Document, type Fact, section, sentences, table } from './document.js'
 
+// The parts of a dry run about its costs other than truncation: the partitions that its stops take offline, the disk
+// space for its saves, and the duplicates that a replay of saved records can cause.
+
 /**
  * How many partitions the stops among these steps take offline or may make unwritable, or null if none.
  * `outageSentences` names them.

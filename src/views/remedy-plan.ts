@@ -7,6 +7,9 @@ import { type Document, sentences } from './document.js'
 import { changesTable } from './inspection.js'
 import { riskSentences } from './risks.js'
 
+// The preview of a remedy, which changes files in a stopped broker's log directories so that it can start. A remedy
+// deletes nothing: what is in the way is moved to the folders in `asides`.
+
 export function remedySummary({ findings, changes, asides }: RemedyPlan, subject = 'The remedy'): Document {
   const why = asides.some(isInsideLogDir)
     ? ' That new folder holds no metadata: its name only makes Kafka ignore it.'

@@ -3,6 +3,9 @@ import { groupByTopic, partitionName, someNames } from '../kafka/cluster/snapsho
 import { count, counted } from '../lib/text/wording.js'
 import type { Fact } from './document.js'
 
+// The statements about what the checks after a recovery have found: deleted records that are served again, replicas
+// whose records differ, and transactions that have lost their end marker.
+
 /** Maximum partitions that one statement names with their offsets. */
 const LISTED = 8
 

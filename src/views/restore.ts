@@ -8,6 +8,9 @@ import { namesText } from './grouping.js'
 import type { Column } from './layout/columns.js'
 import { listed } from './plan.js'
 
+// The output of `restore`, which undoes the reordering of assignments that an interrupted election has left. `inPlace`
+// have their original order already, `left` are not restored, and `gone` belong to deleted topics.
+
 const COLUMNS: readonly Column<RestorePreview['toRestore'][number]>[] = [
   { title: 'PARTITION', cut: 'middle', cell: partitionName },
   { title: 'PRESENT ORDER', cell: ({ present }) => present.join(',') },

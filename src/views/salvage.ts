@@ -7,6 +7,8 @@ import { timesText } from '../salvage/report.js'
 import { type Document, sentences } from './document.js'
 import { namesText, reasonLines } from './grouping.js'
 
+// The summaries that `salvage show` prints. A salvage is a folder of saved records, which its manifest describes.
+
 interface SavedAmounts {
   readonly partitions: number
   readonly records: number

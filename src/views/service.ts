@@ -10,6 +10,9 @@ import { bytesText } from '../lib/text/bytes.js'
 import { capitalized, count, counted } from '../lib/text/wording.js'
 import { failedControllerTexts, formerControllerTexts } from './voters.js'
 
+// Advice on the problems that a cluster can have although its partitions have leaders: a leader that does not answer or
+// serve, a controller that does not vote, or a disk that is nearly full.
+
 /** The most faults that are shown, and likewise the most notes. */
 const SHOWN = 3
 

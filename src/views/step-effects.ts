@@ -10,6 +10,9 @@ import { consumedUnseenText, factSentence, type RecordFacts, recordFacts } from 
 import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 
+// Shows what steps do to the records, for the dry run and for the preview of one step: the totals, the notes that
+// explain them, and a table by partition. "+ ?" marks a number that is only a lower bound.
+
 interface TotalWords {
   /** When the steps save what is not saved yet. Omit it if the table shows that. */
   readonly savedLater?: string

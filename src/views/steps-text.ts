@@ -20,6 +20,9 @@ import { wrapLine } from './lines.js'
 import { outcomeOffers } from './outcome.js'
 import { stepNumbers } from './step-numbers.js'
 
+// The recovery steps as plain lines for the command line: their list (the path), the next step with its command, and
+// what the operator has to do on a node's host for it.
+
 /** The steps are laid out for a terminal of this size, also in a pipe. */
 export const SCREEN = { columns: 80, rows: 24 } as const
 

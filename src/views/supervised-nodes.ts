@@ -8,6 +8,9 @@ import { counted } from '../lib/text/wording.js'
 import type { ReleaseOffer } from '../recovery/drive/ports/operator.js'
 import { type Document, sentences } from './document.js'
 
+// Describes nodes as their supervisor (systemd, Docker or Kubernetes) shows them. A mark is a temporary change that
+// this program has made there. One kind is a hold, which keeps the node from starting until it is released.
+
 const MARK_WORDS: Readonly<Record<NodeMark['kind'], { readonly label: string; readonly text: string }>> = {
   held: { label: 'held', text: 'has a hold by this program' },
   controllerOnly: { label: 'controller only', text: 'was set to run as a controller only by this program' },

@@ -18,6 +18,10 @@ const PROCESSES = {
   serving: 'running',
 } as const
 
+/**
+ * How a node's copy of the metadata log compares with the others, in a word or two. The voters with the newest log are
+ * "best", unless a node without a vote has a newer one. They are then "behind".
+ */
 function verdictOf(
   { process, problem, log, isCurrent, standing, partsAt }: NodeOnHost,
   nodes: readonly NodeOnHost[],
