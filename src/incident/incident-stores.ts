@@ -18,9 +18,11 @@ import { update, updateFacts } from './update.js'
 
 /** The stores of the three parts of the incident state. */
 export interface IncidentStores {
+  /** The safety facts, which decide the alarms: emptied logs, unread disks, and what was declared about disks. */
   readonly memory: ClusterStore<RememberedFacts>
+  /** The course of the incident: its steps, and what became of each partition's records. */
   readonly progress: ClusterStore<Progress>
-  /** Absent: log directories are not recorded. */
+  /** The replicas that each log directory held. If this store is absent, they are not recorded. */
   readonly directories?: ClusterStore<SeenCluster>
 }
 
@@ -62,8 +64,10 @@ export async function recordApplied(
   events: readonly IncidentEvent[],
   applied: { readonly before: Incident; readonly after: Incident },
 ): Promise<Incident> {
-  const isOfFacts = events.some(({ type }) => type !== 'directoriesRead')
-  const incident = isOfFacts ? await writeFacts(stores, clusterId, events, applied) : applied.after
+  const changesFactsOrProgress = events.some(({ type }) => type !== 'directoriesRead')
+  const incident = changesFactsOrProgress
+    ? await writeFactsAndProgress(stores, clusterId, events, applied)
+    : applied.after
   const reads = events.filter(({ type }) => type === 'directoriesRead' || type === 'imported')
   if (reads.length === 0 || stores.directories === undefined) return incident
   const directories = await stores.directories.update(clusterId, (kept) => {
@@ -78,7 +82,7 @@ function unlessSame<T>(kept: T, next: T): T {
   return isDeepStrictEqual(kept, next) ? kept : next
 }
 
-async function writeFacts(
+async function writeFactsAndProgress(
   stores: IncidentStores,
   clusterId: string,
   events: readonly IncidentEvent[],

@@ -47,14 +47,18 @@ import { observeSave } from './updates/observe-save.js'
 import { observeService } from './updates/observe-service.js'
 import { withoutOutdatedDiskReads } from './updates/outdated-reads.js'
 
-/** How often the time at which a step was asked for is renewed: each renewal is a write. */
+/** The interval at which `asked.at` is renewed while the same stop or start stays advised. Each renewal is a write. */
 const RENEW_ASKED_MS = 600_000
 /** Maximum partitions that the timeline names for one step. */
 const NAMED_IN_TIMELINE = 200
 
 type EventOf<Type extends IncidentEvent['type']> = IncidentEvent & { readonly type: Type }
 
-/** The record after an event. Pure. */
+/**
+ * Returns the incident state after an event, without side effects. The incident state is what this machine remembers of
+ * an outage between runs: the safety facts behind the alarms (`remembered`), the steps and losses (`progress`), and
+ * what each log directory held (`directories`).
+ */
 export function update(incident: Incident, event: IncidentEvent): Incident {
   const { remembered, progress } = incident
   const withProgress = (changes: Partial<Progress>): Incident => ({ remembered, progress: { ...progress, ...changes } })
@@ -325,7 +329,8 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
   const disks = progress.disks.map((disk) => ({ ...disk, read: disk.read.filter((path) => !mounts.has(path)) }))
   // The steps look at the target of a copy on its host once it has stopped, which must not take the copy back.
   const isSeenOnHost = declarations.every((fact) => fact.disks === 'intact' && fact.mounts.some(parseHostPath))
-  // A broker that has returned while its partitions were offline passed for read, but its old disk never was.
+  // A broker that is declared emptied counts as unread unless its disk was read. It may have lost that mark by
+  // returning while its partitions were offline, but that return showed only its new disk.
   const lost = declarations
     .flatMap((fact) => (fact.disks === 'emptied' ? fact.broker : []))
     .filter((id) => progress.partitions.some(({ state }) => state?.replicas.includes(id)))

@@ -35,7 +35,11 @@ export function concernsGroups(topic: string): boolean {
   return topic === OFFSETS_TOPIC || !INTERNAL_TOPICS.has(topic)
 }
 
-/** Brings the groups of the watched partitions up to date. The reading may be older than the last one of the cluster. */
+/**
+ * Updates what each truncation means for the consumer groups, from their committed offsets. A group that had committed
+ * beyond a truncation can skip the new records that reuse those offsets. The commits may have been read before the last
+ * poll of the cluster.
+ */
 export function observeGroups(progress: Progress, reading: GroupsReading): Progress {
   const isWhole = reading.notRead.length === 0
   const coordinatedBy = ({ topic, partition }: TopicPartition): readonly string[] =>
@@ -72,6 +76,10 @@ function byGroup<Entry extends Commit>(entries: readonly Entry[]): Map<string, E
   return new Map(entries.map((entry) => [entry.group, entry]))
 }
 
+/**
+ * Decides each group's outcome for one truncation. `isWhole` means that all groups could be read. `withLostCommits` are
+ * the groups whose partition of __consumer_offsets may have been truncated, which can undo a move by this program.
+ */
 function withCommits(
   truncation: Truncation,
   { cut }: WatchedPartition,

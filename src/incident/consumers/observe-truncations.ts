@@ -27,8 +27,10 @@ export function truncationOffset(leader: ReplicaLog, leaderEpoch: number, lacked
 }
 
 /**
- * Adds the truncations that a reading shows, whatever has caused them. `before` and `after` are the partition without
- * and with that reading. `elections` are the leader epochs after which Kafka has passed over a replica.
+ * Adds the truncations that one poll of the cluster (a reading) shows, whatever has caused them. A truncation is the
+ * offset from which a partition reuses offsets for other records, so that a group which had committed beyond it may
+ * skip some. `before` and `after` are the partition's incident state without and with that reading.
+ * @param elections the leader epochs after which Kafka has elected a leader while a replica may have held more
  */
 export function withTruncations(
   before: WatchedPartition,
@@ -126,6 +128,7 @@ function truncationAtLeaderChange(
   return [{ leaderEpoch, offset: null, isUnclean, isChecked: false, groups: NONE }]
 }
 
+/** The offsets that the leader lacks (`cut`), and that none of these truncations accounts for. */
 function unexplained(cut: readonly LostRange[], truncations: readonly Point[]): LostRange[] {
   return cut.filter(
     ({ from, epoch }) =>

@@ -16,6 +16,9 @@ import {
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { PartitionAtEpoch, ReplicaLogEnd } from './seen-partition.js'
 
+// The helpers with which the detectors examine replica logs. An emptied log began again at offset 0 on a new disk.
+// Leader epochs show that: it has no record from before the epoch in which it was seen empty.
+
 /** Access to the replica logs that one reading of the cluster has fetched. */
 export interface ReplicaLogLookup {
   /** Returns undefined if the partition's logs were not read. */

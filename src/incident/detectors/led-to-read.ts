@@ -9,6 +9,10 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { type BrokerSeenEmpty, seenEmptyPartitionNames } from './seen-empty.js'
 
+// Selects the online partitions whose logs must be read, because their leader may have been emptied: its log began
+// again at offset 0 on a new disk. Reading every log would take too long. So the metadata narrows the partitions down
+// first, and then the epoch of each leader's first record does.
+
 /**
  * The lowest leader epoch in which an emptied log can lead. The partition must lose its first leader and get one again,
  * and each change raises the epoch. In epochs 0 and 1, an empty log has simply never been written to.

@@ -29,7 +29,10 @@ const FATES: Readonly<Record<DiskState, ReplicaDataFate>> = {
 
 /** What the incident state knows about one broker's disks. Without a declaration, they are assumed to be intact. */
 export interface BrokerDisks {
-  /** The declarations that describe the disks with which the broker will next start. */
+  /**
+   * The declarations about the disks with which the broker will next start. A declaration says that all disks, or one
+   * log directory, are intact, emptied, readable or gone.
+   */
   readonly pending: readonly Declaration[]
   /** Whether the broker can start again, with or without its data. */
   readonly returns: boolean
@@ -40,6 +43,7 @@ export interface BrokerDisks {
   /** Whether the broker flushed all records when it stopped, even if the controller counts the stop as unclean. */
   readonly isFlushed: boolean
   readonly failedDirs: readonly string[]
+  /** The paths at which this program can read the broker's log directories. */
   readonly mounts: readonly string[]
   readonly unreadMounts: readonly string[]
   /**
@@ -60,7 +64,7 @@ export interface BrokerDisks {
   fateOf(partition: TopicPartition, seen: SeenLog | undefined): ReplicaDataFate
 }
 
-/** Whether the broker is down, and neither the operator nor a look at its disks has said what became of them. */
+/** Whether the broker is down, and nothing is declared about the disks with which it will start. */
 export function areDisksUndeclared(state: BrokerState | undefined, { pending }: BrokerDisks): boolean {
   return state === 'down' && pending.length === 0
 }

@@ -2,7 +2,10 @@ import type { IncidentEvent } from '../state/event.js'
 import { type NodeRecord, nodeRecordOf } from '../state/node-records.js'
 import type { HostRead, Progress } from '../state/record.js'
 
-/** The last inspection of a broker's disks on its host, unless the broker has run since. */
+/**
+ * The last inspection (look) of a broker's disks on its host, unless the broker has run since. `logDir` is the
+ * inspected directory, or null for an inspection of all of them.
+ */
 export function lookAt(progress: Progress, broker: number, logDir: string | null): HostRead | undefined {
   const last = lastLookAt(progress, broker, logDir)
   return last === undefined || hasRunSince(nodeRecordOf(progress, broker), last) ? undefined : last

@@ -2,8 +2,9 @@ import { hasStayedDown, isUntruncated, type Progress, type WatchedPartition } fr
 import { isUnknownOn } from '../state/unknown-loss-list.js'
 
 /**
- * The partitions that have continued without this broker's log, in this incident or an earlier one. Empty once the
- * broker has truncated its logs, because its disk can then no longer show what they held.
+ * The partitions, of this incident or an earlier one, for which this broker's disk may still hold records that no one
+ * has counted. Either its log has an unknown loss, or the partition was lost entirely with its disk. The list is empty
+ * once the broker has returned and truncated its logs, because its disk then no longer shows what they held.
  */
 export function partitionsWithUnseenLogOn(progress: Progress, broker: number): WatchedPartition[] {
   if (!isUntruncated(progress, broker)) return []

@@ -4,6 +4,8 @@ import { isoTime } from '../../lib/iso-time.js'
 import { jsonChecksum } from '../../lib/json-checksum.js'
 import { isJsonObject, readStrictJson } from '../../lib/strict-json.js'
 
+// The file that `incident export` writes, with which a colleague continues the incident on another machine.
+
 const KIND = 'kafka-recovery incident'
 const EXPORT_FORMAT = 1
 

@@ -11,7 +11,10 @@ const MAX_UNPACKED_BYTES = 256 * 1024 * 1024
 
 type Encoding = (partitions: readonly object[]) => string
 
-/** Keeps the text of the last list that began with each partition. Most writes change few partitions, and a step's beginning changes none. */
+/**
+ * Caches the text of each list of partitions under its first partition, and reuses it while the list is unchanged. Most
+ * writes of the incident state change few partitions, or none.
+ */
 function reusingTexts(encode: Encoding): Encoding {
   const lists = new WeakMap<object, { readonly partitions: readonly object[]; readonly text: string }>()
   return (partitions) => {

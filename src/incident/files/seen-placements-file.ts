@@ -5,10 +5,8 @@ import { isoTime } from '../../lib/iso-time.js'
 import { runAtOnce, runInSlices, sharedSlices } from '../../lib/slices.js'
 import { NOTHING_SEEN, type SeenCluster, type SeenDirectory, type SeenReplica } from '../state/seen-placements.js'
 
-/**
- * The format number of the file that stores one cluster's log directories. Replicas are grouped by topic to keep it
- * small.
- */
+// The file that remembers which replicas each log directory of a cluster held, since a failed directory reports none.
+// Replicas are grouped by topic to keep the file small.
 
 const PLACEMENTS_FORMAT = 1
 

@@ -8,7 +8,8 @@ import { type SavedRanges, type SeenLog, type WatchedPartition, WITHHELD_CAUSES 
 import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from '../state/truncation.js'
 import { lossesOfKeys, lossListOf, type UnknownLossKeys } from '../state/unknown-loss-list.js'
 
-// One watched partition, as the file of an incident stores it.
+// The schema with which the incident file stores a partition whose records may be truncated (a watched partition). The
+// types that the schemas name explain the fields.
 
 /** A schema for every field of T. Zod drops unknown keys, so a forgotten optional field has to be a type error. */
 export type Fields<T> = Record<keyof T, z.ZodType>

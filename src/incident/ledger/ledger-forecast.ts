@@ -15,7 +15,7 @@ export interface LedgerDifference {
   readonly countedBefore: number
   /** The part of `truncated` that a salvage holds, or will hold by then. */
   readonly saved: number
-  /** The part of `saved` that a step of this path saves. */
+  /** The part of `saved` that only the planned steps save. */
   readonly savedBySteps: number
   /** The rest of `truncated`. */
   readonly lost: number
@@ -25,7 +25,7 @@ const NO_DIFFERENCE = { ranges: NONE, truncated: 0, countedBefore: 0, saved: 0, 
 
 interface Forecast {
   readonly now: WatchedPartition
-  /** The partition with the saves of the whole path, and only the truncations of the steps so far. */
+  /** The partition with all planned saves, and with only the truncations of the steps that were applied so far. */
   later: WatchedPartition
 }
 
@@ -71,7 +71,10 @@ export class LedgerForecast {
     return { ranges, truncated, countedBefore, saved, savedBySteps: saved - savedIn(now), lost: truncated - saved }
   }
 
-  /** `seenRangesLackedBy` with the saves of the whole path. */
+  /**
+   * The offsets that were once seen or saved, or that a planned step saves, and that neither `leader` nor any of `logs`
+   * has. Those that already count as truncated are left out.
+   */
   seenOutside(partition: TopicPartition, leader: ReplicaLog, logs: readonly ReplicaLog[]): readonly LostRange[] {
     const now = this.#recorded.get(partition)
     if (now === undefined) return NONE

@@ -135,7 +135,8 @@ export function ofThisIncident({ earlier }: WatchedPartition, ranges: readonly L
 }
 
 /**
- * The end of a stopped replica's log without the tail that an earlier incident has truncated, and saved or given up.
+ * The end offset of a stopped replica's log, not counting a tail that an earlier incident has dealt with. Example: the
+ * disk has 0-14, and an earlier incident has truncated and saved 10-14. The result is 10.
  */
 export function endOfUnsettled(
   log: ReplicaLog,

@@ -124,6 +124,7 @@ export function rangesShownOnlyByCommits(watched: WatchedPartition | undefined):
   return offsets === 0 ? NONE : [{ from: offset, to: offset + offsets - 1, epoch: null }]
 }
 
+/** How many offsets the furthest group had committed beyond the truncation and all offsets known to be lost by it. */
 function unseenOffsetsOf(truncation: Truncation, { truncations = NONE, cut }: WatchedPartition): number {
   const seenEnd = cut.reduce((end, { to }) => Math.max(end, to + 1), truncation.offset ?? Number.POSITIVE_INFINITY)
   return groupsFirstAffectedBy(truncation, truncations).reduce(

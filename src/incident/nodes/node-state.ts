@@ -47,11 +47,14 @@ export interface NodeState {
   readonly phase: NodePhase
   /** The time of the oldest evidence for the phase: the cluster snapshot, or an earlier answer of its host. */
   readonly seenAt: Date
-  /** These five are as in `NodeRecord`. */
+  /** Since when the node has left requests unanswered, although it counts as alive or its process runs. */
   readonly silentSince: Date | null
+  /** Since when the node has used the controllers' former addresses, while a quorum works elsewhere. */
   readonly strandedSince: Date | null
+  /** The node has run after this time, so earlier inspections of its disks are outdated. */
   readonly ranAfter: Date | null
   readonly voter: Voter | null
+  /** Set if the steps have advised to stop the broker and keep it down, in order to protect records. */
   readonly hold: Hold | null
   /** Whether the step that the operator was last given is to start this node as a broker. */
   readonly isAskedToStart: boolean
@@ -59,6 +62,7 @@ export interface NodeState {
    * Whether a step asked for the node's current or next start. Once the broker has run, any start is its supervisor's.
    */
   readonly isStartedByStep: boolean
+  /** Whether this program has stopped the node in such a way that its supervisor cannot restart it. */
   readonly isHeld: boolean
   /** Whether the node is known to be loading its logs, which a restart would begin again. */
   readonly isLoading: boolean

@@ -43,6 +43,11 @@ export function observeNodes(progress: Progress, reading: Reading, at: Date): No
   })
 }
 
+/**
+ * Updates a hold, which is the advice that a broker stays down. `quietSince` begins again at each sign of life: the
+ * broker runs while fenced, or has fetched further in the metadata log. If a stopped broker counts as alive again, the
+ * hold ends where a step has asked for that start. Otherwise it stays, and counts one more of its `returns`.
+ */
 function observeHold(
   { id, hold, voter }: NodeRecord,
   { snapshot }: Reading,
@@ -60,6 +65,10 @@ function observeHold(
   return state === 'fenced' || hold.quietSince === null ? { ...hold, quietSince: at } : hold
 }
 
+/**
+ * Tracks since when a voter has run as a controller only (`aloneSince`): it keeps up with the quorum while its broker
+ * is down. `isAsked` means that a step has asked for that.
+ */
 function observeVoter(
   { id: node, voter = {} }: NodeRecord,
   reading: Reading,
@@ -67,18 +76,18 @@ function observeVoter(
   at: Date,
 ): Voter {
   const { snapshot } = reading
-  const { aloneSince = at, ...silent } = voter
+  const { aloneSince = at, ...notAlone } = voter
   const state = snapshot.brokers.find(({ id }) => id === node)?.state
   if (state === 'up') return {}
-  if (voter.isAsked !== true && isShownNotToRunAlone(node, reading)) return silent
-  if (snapshot.quorum === null) return hasNoQuorum(snapshot) ? silent : voter
+  if (voter.isAsked !== true && isShownNotToRunAlone(node, reading)) return notAlone
+  if (snapshot.quorum === null) return hasNoQuorum(snapshot) ? notAlone : voter
   const votes = isCaughtUpVoter(node, snapshot)
   // The quorum works without this node, and a step now asks for its broker, so the request for a controller has lapsed.
   // Otherwise the vote of the starting node would pass for a run as a controller only, which a step would then undo.
   if (!votes && isAskedToStart && snapshot.nodes === undefined) return {}
   // A combined node votes before its broker answers, too.
   const isBooting = isAskedToStart && voter.isAsked !== true && voter.aloneSince === undefined
-  return votes && state === 'down' && !isBooting ? { ...voter, aloneSince } : silent
+  return votes && state === 'down' && !isBooting ? { ...voter, aloneSince } : notAlone
 }
 
 /**
@@ -125,7 +134,10 @@ export function advisedNodes(progress: Progress, { toHold, controllerOnly }: Adv
   return { nodes }
 }
 
-/** The steps that start a voter, by a command or by hand, and whose effect the view shows for the first time. */
+/**
+ * The timeline entries for voters that a step has started as controllers only, by a command or by hand, and that this
+ * snapshot is the first to show running.
+ */
 export function startedVoters(
   progress: Progress,
   { nodes, quorum }: ClusterSnapshot,

@@ -6,7 +6,10 @@ import type { Reading } from '../state/reading.js'
 import type { Incident } from '../state/record.js'
 import { LogOrigins } from './log-origin.js'
 
-/** What the incident state and a reading say about the disks behind the logs. */
+/**
+ * The lookups that the rules about lost records share: what became of each broker's disks, and whether a log is the
+ * original one. They are built for one poll of the cluster (a reading) and the incident state.
+ */
 export interface Knowledge extends Pick<Reading, 'missingFolders'> {
   readonly disks: (broker: number) => BrokerDisks
   readonly origins: LogOrigins

@@ -99,7 +99,10 @@ export class LogOrigins {
     return leadsWithoutOldRecords(log, state, watched, signs) ? 'suspect' : 'original'
   }
 
-  /** The leader or last leader, if its present log may not be the one with which it led, which may have held more. */
+  /**
+   * The id of the leader or last leader, if its log may not be the one with which it led, and null otherwise. The
+   * earlier log may have held records that no follower has.
+   */
   doubtedLeaderOf(
     watched: WatchedPartition | undefined,
     state: PartitionState,
@@ -170,7 +173,7 @@ export class LogOrigins {
     return this.#signs.isInLostDir(log) || this.#signs.wasReplaced(log.broker, state)
   }
 
-  /** The leader epoch from which the log began again. Undefined: it was not seen emptied. */
+  /** The leader epoch from which the log began again at offset 0, or undefined if it was not seen emptied. */
   emptiedIn(broker: number, state: PartitionState): number | undefined {
     return this.#signs.seenEmptyIn(broker, state)
   }

@@ -23,7 +23,7 @@ export interface OriginSigns {
   leaderLogOf(state: PartitionState): ReplicaLog | null
   /** Whether `judgeReading` cannot tell if its leader, or the replica that would lead, was emptied. */
   isDoubted(partition: TopicPartition): boolean
-  /** The leader epoch from which the log began again. Undefined: it was not seen emptied. */
+  /** The leader epoch from which the log began again at offset 0, or undefined if it was not seen emptied. */
   seenEmptyIn(broker: number, partition: TopicPartition): number | undefined
   /** The brokers that are declared to have lost the data of some log directory. */
   readonly declaredEmptied: ReadonlySet<number>

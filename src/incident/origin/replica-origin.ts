@@ -51,10 +51,12 @@ interface ReadReplica {
 }
 
 /**
- * A replica's origin at the start of a forecast. It is a `WHOLE_LOG` unless its disk is not kept, its log was emptied
- * or has shrunk, or it is the leader or last leader and may have held more. That last doubt comes from the unknown
- * losses in the incident state, if there is one for the partition, so that the dry run agrees with the incident
- * summary.
+ * A replica's origin before the first forecast step. It is `WHOLE_LOG` unless one of these holds:
+ * - Its records are not certain to return with its broker, or its log was emptied or has shrunk.
+ * - It is the leader or last leader, and may have held more records than it has now.
+ *
+ * If the incident state tracks the partition (`watched`), its recorded unknown losses decide the second case. The dry
+ * run then agrees with the incident summary.
  */
 export function replicaOriginOf(
   { broker, fate, log, isOnDisk }: ReadReplica,

@@ -31,7 +31,7 @@ export function isUnwritten(
   evidence: PartitionEvidence | undefined,
   { signs: { isInOriginalDir, hasHistory, isInLostDir }, disks, progress, isLost }: Evidence,
 ): boolean {
-  const { state: before, isUnwritten: was, held, logs } = watched
+  const { state: before, isUnwritten: wasUnwritten, held, logs } = watched
   if (held.length > 0 || anyLogHasRecords(evidence === undefined ? [] : [evidence])) return false
   const onDiskOf = (id: number): ReplicaLog | undefined =>
     logs.find(({ log, source }) => log.broker === id && source === 'disk')?.log
@@ -43,7 +43,7 @@ export function isUnwritten(
     const hasStayedOffline =
       state.leader === null && before?.leader === null && before.leaderEpoch === state.leaderEpoch
     return (
-      was === true &&
+      wasUnwritten === true &&
       hasStayedOffline &&
       brokersUnknownIn(watched).length === 0 &&
       !logs.some((seen) => isInLostDir(seen.log))
@@ -55,12 +55,13 @@ export function isUnwritten(
   // not declared it intact yet.
   if (brokersUnknownIn(watched).some((id) => id !== log.broker || !isOnDisk || !isUntruncated(progress, id)))
     return false
-  const changes = was === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
+  const changes = wasUnwritten === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
   const last = before?.leader === null ? lastLeader(before) : null
   const isHandedOver = changes === 2 && state.leader === state.replicas[0] && last !== null && state.isr.includes(last)
   if ((changes === 1 && state.leader !== null) || isHandedOver) return true
   if (changes === 0 && (state.isr.length > 1 || !isInLostDir(log))) return true
-  // A stale replica that was elected is empty whatever was written.
+  // A replica that has lost its log, or was elected from outside the ISR and ELR, can be empty although records were
+  // written.
   if (isLost(log) || (before !== null && !hasRole(log.broker, before))) return false
   if (isOnDisk) {
     return (

@@ -98,7 +98,8 @@ function inheritedPartition(watched: WatchedPartition, missingFolders: ReadonlyS
 }
 
 /**
- * Keeps only the brokers that have stayed down to the end of `last`. Only their disks can still settle an unknown loss.
+ * Keeps in an earlier incident only the brokers that were still down, with untouched logs, when the latest incident
+ * (`last`) ended. Only their disks can still show what the earlier one has lost.
  */
 export function withBrokersStillDown(incident: EarlierIncident, last: Progress): EarlierIncident {
   return { ...incident, brokers: incident.brokers.filter(({ id }) => hasStayedDown(last, id)) }

@@ -23,7 +23,8 @@ import type {
 import type { Progress, WatchedPartition } from '../state/record.js'
 import { mayReplicasDiffer } from '../state/record.js'
 
-// Kafka calls a replica in sync by its end offset alone. After a recovery, the batches show whether it has the same records.
+// Kafka calls a replica in sync by its end offset alone. After an unclean election, such a replica can still hold
+// records that the leader never had. These functions choose the batches to compare, judge them, and track the repairs.
 
 /** Maximum partitions that are compared although their epochs leave no doubt. */
 const SAMPLED_PARTITIONS = 100

@@ -131,7 +131,10 @@ function totalLossesOf(watched: Progress['partitions'], missingFolders: Readonly
     })
 }
 
-/** The partitions that have lost records which no one gave up. A total loss has an acknowledgement of its own. */
+/**
+ * The partitions whose leaders lack records that are neither saved nor given up. Those that have lost their whole log
+ * are left out, because such a loss has an acknowledgement of its own.
+ */
 export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals): PartitionTotals[] {
   const acknowledged = new Set(lostEntirely.map(partitionName))
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
@@ -155,7 +158,10 @@ export function isInTotals(watched: WatchedPartition, missingFolders: ReadonlySe
   return mayLackRecords(watched) || watched.producedRecords > 0 || isLostEntirely(watched, missingFolders)
 }
 
-/** `missingFolders` are the salvage folders that this machine cannot open. */
+/**
+ * Adds up what an incident has cost, for the incident summary and the exit code. `missingFolders` are the salvages
+ * (folders of saved records) that this machine cannot open.
+ */
 export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
   const { partitions: watched } = progress
   const unreadBrokers = nodesWith(progress, 'isUnread')

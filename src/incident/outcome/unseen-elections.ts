@@ -38,25 +38,27 @@ function newElectionsIn(
 }
 
 /**
- * Notes the unclean elections of the metadata log whose cost no reading has seen.
+ * Notes the unclean elections in the metadata log that happened while this program was not watching. Their cost is
+ * recorded as unknown.
  *
  * Once every replica has truncated to the new leader, nothing else shows such an election. Example: broker 1 returns
  * with an empty disk and leads, brokers 2 and 3 follow, and the program first runs after that. All is in sync, and
- * every record is gone. Each election is judged once, because a partition that has lost nothing leaves the ledger.
+ * every record is gone. Each election is judged only once: the incident state soon drops a partition that has lost
+ * nothing, and its election would then look unseen.
  */
 export function withUnseenElections(progress: Progress, snapshot: ClusterSnapshot): Progress {
   const elections = newElectionsIn(snapshot, progress)
   if (elections.length === 0) return progress
   const watched = new Map(progress.partitions.map((one) => [partitionName(one), one]))
   const ledAt = timesLedAgain(progress)
-  const isInLedger = (election: Election): boolean => {
+  const isAccountedFor = (election: Election): boolean => {
     const name = partitionName(election)
     const entry = watched.get(name)
     if (entry !== undefined && unseenElectionOf(entry) !== undefined) return false
     const wasWatched = entry !== undefined || election.at.getTime() <= (ledAt.get(name)?.getTime() ?? 0) + CLOCK_SKEW_MS
     return (wasWatched && isDuring(progress, election.at)) || (entry !== undefined && mayLackRecords(entry))
   }
-  const unseen = elections.filter((election) => !isInLedger(election))
+  const unseen = elections.filter((election) => !isAccountedFor(election))
   return {
     ...progress,
     electionsJudgedUntil: new Date(elections.reduce((latest, { at }) => Math.max(latest, at.getTime()), 0)),

@@ -4,6 +4,8 @@ import { NONE } from '../../lib/shared-lists.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { withUnknownLossOn } from './unknown-loss-list.js'
 
+// The incident state tracks (watches) each partition whose records may be truncated. These helpers change that list.
+
 export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
   return {
     topic,

@@ -35,7 +35,7 @@ export interface ElectionFacts extends TopicPartition {
   readonly cut: readonly LostRange[]
   /** The offsets that running replicas truncate. The operator has confirmed that. */
   readonly confirmed: readonly LostRange[]
-  /** As in `WatchedPartition`. */
+  /** Whether replicas may keep different records below the start of an epoch history, where Kafka truncates nothing. */
   readonly mayDiffer: boolean
 }
 
@@ -47,16 +47,17 @@ export interface DiskLog {
   readonly matters: boolean
   /** The leader's log that `log` was compared with. The incident state keeps none once all replicas are in sync. */
   readonly leaderLog?: ReplicaLog
-  /** As in `WatchedPartition`. */
+  /** The offsets below the leader's log start, which the leader has either deleted or never had. */
   readonly ofUnknownBranch?: readonly LostRange[]
   /** Set if `log` is only what the disk still shows of a damaged log. */
   readonly isDamaged?: true
-  /** As in `SeenLog`. */
+  /** Set if the broker was killed, and part of the log was not checked for damage. */
   readonly isPartlyChecked?: true
   /** What can be saved from the disk, where the broker would load less. */
   readonly salvageable?: ReplicaLog
-  /** As in `SeenLog`. */
+  /** The end offset that the log had at least reached before it lost its end, as its indexes and checkpoints show. */
   readonly formerEnd?: number
+  /** Set if the damage lies before the last batch, and nothing suggests that the log has held more. */
   readonly isEndIntact?: true
   /** Set if the broker would find nothing to load, and create an empty log. */
   readonly isRecreated?: true
@@ -103,7 +104,10 @@ export type FactEvent =
   /** `path` is that of the election report that the mounted disk was compared with. */
   | { readonly type: 'logsSaved'; readonly broker: number; readonly path: string; readonly saved: readonly SavedLog[] }
 
-/** The events of an incident's course. */
+/**
+ * The events of an incident's course. The function `update` applies them to the incident state, which is what this
+ * machine remembers of an outage between runs.
+ */
 export type IncidentEvent = { readonly at: Date } & (
   | {
       readonly type: 'observed'
@@ -114,7 +118,7 @@ export type IncidentEvent = { readonly at: Date } & (
   /** Another machine's incident state for the same cluster. */
   | { readonly type: 'imported'; readonly incident: Required<Incident> }
   | ({ readonly type: 'directoriesRead' } & DirectoriesRead)
-  /** `next` is null if no step is left. */
+  /** The program has planned the recovery, and `next` is its next step. Null means that none is left. */
   | {
       readonly type: 'advised'
       readonly next: StepSummary | null
@@ -189,7 +193,7 @@ export type IncidentEvent = { readonly at: Date } & (
   | { readonly type: 'repairsAdvanced'; readonly repairs: readonly ReplicaRepair[] }
   /** Nothing more is to be sent for the repairs of these partitions. */
   | { readonly type: 'repairsEnded'; readonly partitions: readonly TopicPartition[] }
-  /** The leaders of these partitions serve no record below these offsets any more. */
+  /** The leaders' log starts have moved up to these offsets, so deleted records below them are no longer served. */
   | { readonly type: 'deletedAgain'; readonly partitions: readonly (TopicPartition & { readonly offset: number })[] }
   | {
       readonly type: 'transactionsChecked'

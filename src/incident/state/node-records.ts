@@ -23,7 +23,7 @@ export interface NodeRecord {
   readonly voter?: Voter
   /** Present if a step has removed the node from a dynamic quorum, which it is to rejoin with these listeners. */
   readonly formerVoter?: Pick<VoterEntry, 'listeners'>
-  /** Present if a protective stop was advised. */
+  /** Present if the steps have advised to stop the broker and keep it down, in order to protect records. */
   readonly hold?: Hold
 }
 

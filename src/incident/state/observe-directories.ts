@@ -27,7 +27,12 @@ export interface DirectoriesRead {
 
 type SeenNow = Omit<DirectoriesRead, 'snapshot'>
 
-/** Updates the remembered log directories from a snapshot. A snapshot without log directories changes nothing. */
+/**
+ * Updates what is remembered of each log directory from a snapshot. One without log directories changes nothing.
+ *
+ * A failed directory reports no replicas, so each directory's replicas are noted while it is online. When it fails,
+ * disappears or is found emptied, they are kept as `lost` until they are in sync again on that broker.
+ */
 export function observeDirectories(before: SeenCluster, snapshot: ClusterSnapshot, now: SeenNow = {}): SeenCluster {
   if (snapshot.logDirs === null) return before
   const states = new Map(snapshot.partitions.map((state) => [partitionName(state), state]))

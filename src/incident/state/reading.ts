@@ -48,7 +48,7 @@ export interface Reading {
    * Whether the online partitions serve their clients. Absent if that was not checked, because other steps come first.
    */
   readonly service?: Service
-  /** Partitions that an interrupted election left reordered. */
+  /** The partitions whose replica order an interrupted election has changed and not restored. */
   readonly ordersLeft: readonly TopicPartition[]
   /** Whether an interrupted election has left a journal. No other election may then begin. */
   readonly hasUnfinishedJournal: boolean
@@ -76,7 +76,10 @@ export interface Reading {
     number,
     readonly { readonly path: string; readonly partitions: readonly TopicPartition[] }[]
   >
-  /** The nodes that do not serve or have a mark, as their supervisors and hosts show them. Absent if none was asked. */
+  /**
+   * What the supervisors (systemd, Docker or Kubernetes) and hosts show of the nodes that do not serve, or that this
+   * program has changed temporarily. Absent if none was asked.
+   */
   readonly supervised?: SupervisedNodes
   /** When each of those hosts answered. A slow host is not asked at each reading. */
   readonly supervisedAt?: ReadonlyMap<number, Date>

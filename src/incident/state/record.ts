@@ -70,9 +70,9 @@ export interface Progress extends NodeRecords {
   readonly ledAgain?: readonly {
     readonly at: Date
     readonly partitions: readonly string[]
-    /** As in `WatchedPartition`. */
+    /** Only in files of earlier releases. Nothing reads it. */
     readonly wasAcknowledgedRead?: true
-    /** The broker that has their only replicas, and whose disk was not read. See unwitnessed-logs.ts. */
+    /** The broker with their only replicas, if it returned before its disk was read. Nothing shows what they held. */
     readonly unwitnessedOn?: number
   }[]
   /** When a reading last found a partition newly offline, unless a step's stop caused that. */
@@ -178,6 +178,7 @@ export function isSameDir(a: Pick<FailedDir, 'broker' | 'path'>, b: Pick<FailedD
   return a.broker === b.broker && a.path === b.path
 }
 
+/** What the recovery has done with the disks of an unavailable broker: which logs it has read or given up. */
 export interface HandledDisk {
   readonly broker: number
   /** Mounted paths whose logs were read. */
@@ -264,7 +265,10 @@ export interface SeenLog {
   readonly isEndIntact?: true
 }
 
-/** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */
+/**
+ * Whether a log cannot have grown between its read and `leaderEpoch`, the epoch in which the partition is offline. That
+ * holds if it was read from a stopped broker's disk, or from a running broker in that same epoch.
+ */
 export function isExact(seen: SeenLog | undefined, leaderEpoch: number): boolean {
   return seen !== undefined && (seen.source === 'disk' || seen.leaderEpoch === leaderEpoch)
 }
@@ -296,7 +300,7 @@ export interface SalvageMaker {
   readonly isOfStep?: true
 }
 
-/** What one salvage holds of a partition. */
+/** What one salvage, which is a folder of saved records, holds of a partition. */
 export interface SavedRanges extends SalvageMaker {
   readonly folder: string
   /** The partition's leader epoch at the time of the save. */

@@ -6,6 +6,9 @@ import { isoDate } from '../../lib/iso-time.js'
 import { parseJson } from '../../lib/json.js'
 import type { ReadonlyData } from '../../lib/readonly-data.js'
 
+// Earlier releases logged each command that they ran to repair a log directory, in `repairs-<cluster>.jsonl`. The
+// incident summary and the export still read that file. Only the import of an export adds to it.
+
 const end = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('exited'), code: z.int() }),
   z.object({ kind: z.literal('signal'), signal: z.string() }),
@@ -14,7 +17,7 @@ const end = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('notStarted'), reason: z.string() }),
   z.object({ kind: z.literal('notSeen') }),
 ])
-/** A profile's command that an earlier release has run for a repair. The timeline now has such commands as steps. */
+/** One run of a repair command from the operator's profile. `path` is the log directory. */
 const line = z.object({
   broker: z.int(),
   path: z.string(),

@@ -57,7 +57,7 @@ export interface Room {
 
 export interface LostReplicas {
   readonly since: Date
-  /** False: several directories of the broker failed, and some of these may have been in another one. */
+  /** False if several directories of the broker failed, so that some of these replicas may have been in another. */
   readonly exact: boolean
   readonly replicas: readonly SeenReplica[]
 }

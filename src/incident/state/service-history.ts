@@ -63,7 +63,13 @@ interface ServiceReading {
   readonly previousAt?: Date
 }
 
-/** Adds what a reading shows. The same list is returned if nothing has changed. */
+/**
+ * Adds to the histories which partitions are offline, refuse writes or serve in one poll of the cluster (a reading).
+ * The same list is returned if nothing has changed.
+ *
+ * Partitions with the same past share one history, which splits when they part. Example: orders-0 and orders-1 went
+ * offline together. If only orders-0 has a leader now, it gets a history of its own that ends with 'serving'.
+ */
 export function withService(
   histories: readonly ServiceHistory[],
   { snapshot, isLive, previousAt }: ServiceReading,

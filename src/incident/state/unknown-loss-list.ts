@@ -3,6 +3,10 @@ import { brokersOf, isDiskLost } from '../../kafka/replication/unknown-losses.js
 import { NONE, orNone, SharedLists } from '../../lib/shared-lists.js'
 import type { RecordedLoss, UnseenElection, WatchedPartition } from './record.js'
 
+// A partition's `unknownLosses` say why it may have lost more records than were counted. Most entries name one broker's
+// log, for example one that was not read before an election. An entry without a broker stands for an unclean election
+// that the program saw only afterwards.
+
 type WithLosses = Pick<WatchedPartition, 'unknownLosses'>
 
 const lists = new SharedLists<UnknownLoss>(
@@ -12,6 +16,7 @@ const lists = new SharedLists<UnknownLoss>(
 /** The causes of an unknown loss that the incident state can hold, the gravest first. */
 export const RECORDED_CAUSES = [...UNKNOWN_LOSS_CAUSES, 'unseenElection'] as const
 
+/** Whether the loss belongs to one broker's log, and not to an unclean election that was seen only afterwards. */
 export function isOfLog(loss: RecordedLoss): loss is UnknownLoss {
   return loss.broker !== null
 }

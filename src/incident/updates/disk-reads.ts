@@ -246,6 +246,7 @@ export function withoutUnknownLossOnBroker(
   return { ...watched, unknownLosses: lossesLeftBy(watched, (id) => id === broker) }
 }
 
+/** Takes these logs of the broker off the list of unread logs that must be saved before it starts. */
 export function withLogsMarkedRead(
   { remembered }: Incident,
   broker: number,

@@ -72,8 +72,9 @@ function givenUpForGood({ givenUp, logs }: WatchedPartition): WatchedPartition['
 }
 
 /**
- * The given-up logs of a broker that may hold more than their leaders, listed as unread before the last election, so
- * that the steps ask to read them again.
+ * The given-up logs of a broker that may hold more than their leaders, as entries of the list of unread logs. Each gets
+ * the leader epoch before the present one. It then counts as left unread by the last election, so that the steps ask to
+ * read it before the broker starts.
  */
 function givenUpLogsAsUnread(incident: Incident, broker: number): UnreadDisk {
   const { isGivenUp } = brokerDisksLookup(incident)(broker)

@@ -236,7 +236,10 @@ function isLater(log: SeenLog, other: SeenLog): boolean {
   return order > 0
 }
 
-/** A reader that never saw the earlier log could not notice that committed records are missing. */
+/**
+ * Returns the later of two reads of a log. It is marked `hasShrunk` if it lacks committed records of the earlier read,
+ * and the machine that made it never saw those records, and so could not notice the loss. An earlier mark stays.
+ */
 function laterLog(later: SeenLog, { held }: WatchedPartition, earlier: SeenLog): SeenLog {
   const committedEnd = earlier.log.highWatermark ?? earlier.log.logEndOffset
   const isUnnoticed = later.log.logEndOffset < committedEnd && held.every(({ to }) => to + 1 < committedEnd)

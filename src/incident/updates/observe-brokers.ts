@@ -159,6 +159,7 @@ function tornLogsOfStarted(progress: Progress, states: ReadonlyMap<number, Broke
     )
 }
 
+/** Disks that were read while no broker answered are read again, now that the partitions and leaders are known. */
 function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {
   return isProvisional ? { ...disk, read: [] } : disk
 }
@@ -366,8 +367,12 @@ export function isUneventful({ remembered, progress }: Incident, reading: Readin
 }
 
 /**
- * Marks the brokers that may have lost records unseen. A broker is not marked if it leaves and returns while the
- * cluster is calm and nothing is declared about it, because every rolling restart looks like that.
+ * Builds the rule that marks the brokers which may have lost records unseen.
+ * - `isUnread` is set when a broker goes down, unless a step stopped it, or when one of its log directories fails.
+ * - `hasTruncated` is set when an unread broker runs again, because it then truncates its logs to match its leaders.
+ *
+ * A return clears `isUnread` instead if the broker cannot have followed another leader. So does a routine restart: the
+ * broker leaves and returns while the cluster is calm and nothing is declared about it, as in every rolling restart.
  */
 function unreadBrokerRule(
   progress: Progress,

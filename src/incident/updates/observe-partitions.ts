@@ -68,8 +68,8 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const name = partitionName(state)
     const evidence = reading.logs.get(name)
     const unwritten = knowledge.origins.isUnwritten(kept, state, evidence)
-    // The incident state shows an election that follows an outage which it has seen, and the controllers show any
-    // other.
+    // Collect the replicas that an election has passed over. The incident state shows them if it has seen the outage
+    // before the election. The controllers' history shows those of any other election.
     const seenEpoch = kept.state?.leaderEpoch ?? -1
     const elections = [
       ...passedOver(kept, state, evidence, knowledge).map((broker) => ({ broker, leaderEpoch: seenEpoch })),
@@ -236,6 +236,7 @@ function isSameSeen(a: SeenLog, b: SeenLog): boolean {
   return isSameRead && a.isGrowing === b.isGrowing && a.hasShrunk === b.hasShrunk
 }
 
+/** Whether the incident summary has something to report about the partition, which must then stay watched. */
 function isInSummary({
   cut,
   saved,
