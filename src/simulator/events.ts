@@ -23,12 +23,13 @@ type UnknownDirectory = (partition: SimulatedPartition, broker: number) => boole
 export class Events {
   readonly #controller: Controller
   readonly #ports: BrokerPorts
+  /** How often each topic has been created, so that a recreated topic gets another id. */
   readonly #generations = new Map<string, number>()
   /**
-   * By broker id, the replicas that got a new directory while the broker was down. Until it has started, the controller
-   * does not know their directory.
+   * By broker id, the replicas whose new directory the controller does not know yet when it next unfences the broker.
+   * It cannot elect them at that moment.
    */
-  readonly #unknown = new Map<number, Set<SimulatedPartition>>()
+  readonly #unelectableAtStart = new Map<number, Set<SimulatedPartition>>()
 
   /** Replicas in a new directory that their broker has not reported to the controller yet. */
   readonly #unreported = new Map<number, SimulatedPartition[]>()
@@ -249,11 +250,11 @@ export class Events {
     await this.#ports.open(broker)
     this.#controller.whenLed(() => {
       if (isNewProcess) this.#register(broker)
-      const unknown = this.#unknown.get(broker.id)
+      const unknown = this.#unelectableAtStart.get(broker.id)
       if (unknown === undefined) this.#reportDirectories(broker)
       this.#cluster.setBrokerState(broker, 'up')
       this.#controller.replication.deleteUnassignedLogs(broker.id)
-      this.#unknown.delete(broker.id)
+      this.#unelectableAtStart.delete(broker.id)
       const unknownDirectory: UnknownDirectory = (partition, id) => id === broker.id && unknown?.has(partition) === true
       this.#controller.brokerUnfenced(broker, unknownDirectory)
       this.#reportDirectories(broker)
@@ -365,7 +366,8 @@ export class Events {
     }
     broker.formatLogDir(path)
     this.#unreported.set(broker.id, [...(this.#unreported.get(broker.id) ?? []), ...renewed])
-    if (!electedAtOnce) this.#unknown.set(broker.id, new Set([...(this.#unknown.get(broker.id) ?? []), ...renewed]))
+    if (!electedAtOnce)
+      this.#unelectableAtStart.set(broker.id, new Set([...(this.#unelectableAtStart.get(broker.id) ?? []), ...renewed]))
     if (state === 'up') await this.#start(broker)
     else if (state === 'fenced') await this.#fence(broker)
   }

@@ -14,7 +14,7 @@ const STEP_MS = 100
  */
 export class Replication {
   readonly #cluster: SimulatedCluster
-  /** Offsets a second for each replica; null: at once. */
+  /** How many offsets each follower copies in a second. With null, followers catch up at once. */
   readonly #offsetsPerSecond: number | null
   readonly #joinIsr: (partition: SimulatedPartition, broker: number) => void
   readonly #quotas: Quotas

@@ -43,7 +43,7 @@ export class SimulatedBroker {
   readonly notOnListener: boolean
   /** False from an UnregisterBroker request until the broker's next start. */
   isRegistered = true
-  /** The size of each of its disks. Null: one that has room for whatever it may have to hold. */
+  /** The size of each of its disks in bytes. With null, they are large enough for whatever they may have to hold. */
   readonly diskBytes: number | null
   /** The metadata offset of the broker's registration. */
   brokerEpoch: number

@@ -59,7 +59,7 @@ export class SimulatedCluster {
   readonly metadataLog: MetadataLog
   /** The broker that is the controller in ZooKeeper mode. Null in KRaft mode, or if no broker is up. */
   controllerBroker: number | null = null
-  /** End of the metadata log; every change of a registration is one record. */
+  /** The end offset of the metadata log, with its recent past for brokers whose metadata lags. */
   readonly metadataEnd: History<number>
   readonly #keepMs: number
   #producerIds = 0n

@@ -7,7 +7,9 @@ interface Place {
 export interface SimulatedGroup {
   readonly id: string
   readonly type?: 'classic' | 'consumer' | 'share' | 'streams' | undefined
+  /** Whether the user may not access the group (GROUP_AUTHORIZATION_FAILED). */
   readonly refused?: boolean | undefined
+  /** Whether the group has members, so that an administrator cannot set its offsets. */
   readonly active?: boolean | undefined
   readonly offsets: readonly (Place & {
     readonly offset: number

@@ -4,7 +4,7 @@ import { HOST, type SimulatedBroker } from './broker.js'
 import type { SimulatedPartition, SimulatedTopic } from './partition.js'
 import { type Registration, sameList } from './registration.js'
 
-// The model's changes as the records that Kafka 4.4 writes for them.
+// Builds the records that a Kafka 4.4 controller writes to its metadata log, for the changes of a simulated cluster.
 
 export const UNASSIGNED_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAQ'
 const PLAINTEXT = 0

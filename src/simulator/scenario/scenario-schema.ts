@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { CLUSTER_OPERATIONS, TOPIC_OPERATIONS } from '../model/authorizer.js'
 import { PERSONALITIES } from '../model/cluster.js'
 
-/**
- * The form of a scenario file. docs/reference/scenarios.md is the overview.
- */
+// The schema of a scenario file, which describes a simulated cluster: its brokers and logs at the start, the events
+// that follow, and the faults to inject into requests. docs/reference/scenarios.md gives an overview.
+
 const MAX_ID = 2 ** 31 - 1
 const id = z.int().min(0).max(MAX_ID)
 const offset = z.int().min(0)
@@ -283,5 +283,5 @@ export type ScenarioTopic = Scenario['topics'][number]
 export type ScenarioPartition = NonNullable<ScenarioTopic['partitions']>[number]
 export type ScenarioLog = z.output<typeof log>
 export type ScenarioFault = z.output<typeof fault>
-/** Something that happens to a simulated cluster; see eventSchema. */
+/** Something that happens to a simulated cluster, such as a broker's stop or a directory's failure. */
 export type ScenarioEvent = z.output<typeof eventSchema>

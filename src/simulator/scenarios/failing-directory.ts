@@ -10,9 +10,12 @@ const onB = (end: number) => log(0, end, EPOCHS, { logDir: '/data/b' })
 const onA = (end: number) => log(0, end, EPOCHS)
 
 /**
- * The cluster starts healthy, and then /data/b of broker 1 fails. That directory holds the only in-sync replica of
- * clicks-0, which the followers have almost completely, a follower of clicks-1, and the leader of pages-0, which moves
- * to broker 2. The broker's other directory holds the only replica of audit-0.
+ * Every partition has a leader at first, and then /data/b of broker 1 fails. That directory holds three replicas:
+ * - the only in-sync replica of clicks-0, which goes offline while its followers lack the newest records
+ * - a follower of clicks-1
+ * - the leader of pages-0, which broker 2 then leads
+ *
+ * The broker's other directory holds the only replica of audit-0, so a stop of the broker takes that offline too.
  */
 export const failingDirectory: NamedScenario = {
   clusterId: 'SIMULATED-failing-directory',

@@ -33,7 +33,7 @@ const ADVERTISED_ONLY: ReadonlyMap<number, string> = new Map([
   [94, 'UnregisterController'],
 ])
 
-/** Requests of a controller to brokers: brokers in ZooKeeper mode advertise them. */
+/** The requests that a controller sends to brokers in ZooKeeper mode. Simulated brokers only advertise them. */
 const CONTROL_REQUESTS: ReadonlyMap<number, string> = new Map([
   [4, 'LeaderAndIsr'],
   [5, 'StopReplica'],

@@ -12,8 +12,9 @@ const STRANGE_TOPIC = 'never-asked-for'
 type Struct = Readonly<Record<string, unknown>>
 
 /**
- * Changes which partitions a response lists, for any RPC. A list of partitions is recognized by its index field, and a
- * topic by containing such a list.
+ * Injects the fault `answered`, which tests how a client copes with a response that does not match its request. The
+ * response omits every second partition (`fewer`), lists each `twice`, or adds a partition and a topic (`strangers`).
+ * This works for any RPC: a list of partitions is recognized by its index field, and a topic by having such a list.
  */
 export function reshapeAnswer(response: AnyResponse, how: AnsweredFault): AnyResponse {
   return mapLists(response as Struct, how) as AnyResponse

@@ -1,4 +1,6 @@
-/** Settings that simulated brokers report, with Kafka 4.4's defaults: those that decide about recovery, and some that tools show. */
+// The configs that simulated brokers report, with the defaults of Kafka 4.4 (`fallback`). The lists have only those
+// that matter for a recovery, and some that tools show.
+
 export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'LONG' | 'DOUBLE' | 'LIST'
 
 export interface KnownConfig {

@@ -14,7 +14,7 @@ import {
 } from './cluster.js'
 import { incrementalAlterConfigs } from './configs.js'
 
-// Where a controller's listener answers differently from a broker's (measured on 4.4.0).
+// The handlers of the requests that a controller's listener answers differently from a broker's (measured on 4.4.0).
 
 export const describeControllers = api({
   rpc: DescribeCluster,

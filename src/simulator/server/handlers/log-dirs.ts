@@ -6,8 +6,8 @@ import type { SimulatedCluster } from '../../model/cluster.js'
 import { api } from './api.js'
 
 /**
- * A disk size in bytes, since scenarios give none: the power of two that leaves the broker's fullest disk at least half
- * free, also with the replicas of the brokers that are down.
+ * The disk size in bytes for a broker whose scenario gives none: a power of two that leaves its fullest disk at least
+ * half free. The caller adds the replicas of the brokers that are down to `used`, so that those can be moved here.
  */
 function diskSize(used: Iterable<number>): number {
   return 2 ** Math.ceil(Math.log2(2 * Math.max(LEAST_USED, ...used)))

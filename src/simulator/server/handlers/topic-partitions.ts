@@ -7,7 +7,10 @@ import { describePartition, isInternal, NO_OPERATIONS_REPORTED, visibleTopics } 
 /** Kafka's default max.request.partition.size.limit. */
 const MAX_PARTITIONS = 2000
 
-/** Topics in name order, from the cursor on, as many partitions as the limit allows; the next cursor says where to continue. */
+/**
+ * Serves one page of partitions, with the topics in name order. The page begins at the request's cursor, and
+ * `nextCursor` says where the next one begins.
+ */
 export const describeTopicPartitions = api({
   rpc: DescribeTopicPartitions,
   needs: { topic: 'DESCRIBE' },

@@ -10,6 +10,8 @@ import { type ApiError, apiError, REQUEST_LIMIT_REACHED } from '../../model/erro
 import { isReassigning } from '../../model/registration.js'
 import { api, type RequestContext } from './api.js'
 
+// The handlers of the requests that a broker forwards to the controller: elections, reassignments and UnregisterBroker.
+
 /** KIP-1275's version of ElectLeaders. */
 const DESIGNATED_SINCE = 3
 
