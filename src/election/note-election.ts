@@ -7,6 +7,10 @@ import { isAway } from '../kafka/cluster/replica-log.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import type { RecoveryReport } from './apply/outcome.js'
 
+// A replica that is down during an election cannot be read, and may hold records that the new leader lacks. Its broker
+// truncates them when it starts. This file records such "unread disks" in the incident state, so that they are saved
+// before that start.
+
 /** The disks that an election left unread. `problem` says why they could not be recorded, or is null. */
 export interface KeptDisks {
   readonly disks: readonly UnreadDisk[]

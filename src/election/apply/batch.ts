@@ -23,8 +23,11 @@ export interface BatchResult {
 }
 
 /**
- * Runs one batch: reads it again, drops the partitions that have changed, reorders, elects, and restores the orders. It
- * never rejects. Whatever fails in between, the orders are restored as far as that is possible and safe.
+ * Elects the planned leaders of one batch of offline partitions. It never rejects.
+ *
+ * It reads the partitions again and drops those that have changed. Where needed, it moves the planned leader to the
+ * front of the assignment, because an unclean election takes the first live replica. It then elects, and restores the
+ * original replica orders. Whatever fails in between, the orders are restored as far as that is possible and safe.
  */
 export async function runBatch(run: Run, planned: readonly PlannedPartition[], batch: number): Promise<BatchResult> {
   const candidates = planned.map((partition) => new Candidate(partition))

@@ -24,7 +24,10 @@ export interface ReplicaMove extends TopicPartition {
   /** All replicas that the partition had when the move was previewed, those of a pending reassignment included. */
   readonly from: readonly number[]
   readonly to: readonly number[]
-  /** The target that the plan started from. If given, another one that is pending by now is not replaced. */
+  /**
+   * The target of the reassignment that was pending when the move was planned, or else the assignment. If it is given
+   * and the partition has another target by now, the move fails, so that it overwrites no other client's reassignment.
+   */
   readonly replaces?: readonly number[]
 }
 
@@ -38,6 +41,7 @@ export interface MoveOptions {
   readonly onProgress?: (done: number) => void
 }
 
+/** `problem` is null if the move has succeeded. */
 export type MoveResult = TopicPartition & { readonly problem: string | null }
 export type ClusterToMove = Pick<Cluster, 'readPartitions' | 'pendingMoves' | 'reorder' | 'cancelMoves' | 'elect'>
 
@@ -71,8 +75,9 @@ interface Progress {
 const MAX_WRITES = 5 + STEP_RETRIES.retries
 
 /**
- * Reads, asks the rule, and sends one request, until each move has a result. Each write follows from the state read right
- * before it, so a killed run can be repeated. Never rejects.
+ * Changes the replicas or leaders of partitions, in batches. It reads a batch's states, asks `rule` for each
+ * partition's next write, sends one request, and repeats that until each move has a result. Each write follows from the
+ * state that was read right before it, so a killed run can be repeated. Never rejects.
  */
 export async function runMoves(
   cluster: ClusterToMove,

@@ -7,6 +7,11 @@ import type { OrdersOfCluster } from './ports.js'
 import { type FreshStates, isOlder } from './reading.js'
 import { judgeRestore, type RestoreVerdict, reassignmentJson, showsElectionOrder } from './restore-guard.js'
 
+// To elect a chosen replica, this program moves it to the front of the partition's assignment. That is the "election
+// order", or "our order". This file decides, one read at a time, when the original order may be sent again and when it
+// counts as restored. Example: [1, 2, 3] was changed to [3, 2, 1] and the response was lost. A broker that shows [1, 2,
+// 3] proves nothing yet, because the request may still be applied, so the partition is read again.
+
 /** What is known about the reordering that is to be undone. */
 export type Reordering =
   /** The request succeeded, so the election order is visible or will be soon. */

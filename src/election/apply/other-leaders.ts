@@ -52,9 +52,11 @@ export async function ledWithoutLoss(
 }
 
 /**
- * Clears the failure `otherLeader` if the unplanned leader has lost no record, in two cases. It led before this run
- * sent any write (`touched`). Or the planned replica may have been elected, and a pending reassignment (`target`) has
- * removed that replica before a read showed it leading. It never rejects.
+ * Clears the failure `otherLeader` if the unplanned leader has all records of the planned one. It never rejects. Only
+ * two cases qualify:
+ * - The leader appeared before this run sent any write, and the planned one was not chosen by hand.
+ * - An election was sent while a reassignment was removing the planned replica. That replica may have been elected, and
+ *   have handed the leadership over before any read showed it.
  */
 export async function judgeOtherLeaders(run: Run, candidates: readonly Candidate[]): Promise<void> {
   const doubts = candidates.flatMap((candidate) => {

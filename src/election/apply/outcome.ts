@@ -12,8 +12,11 @@ const result = z.enum([
   'elected',
   'alreadyHasLeader',
   'failed',
+  // The plan leaves it out, and it needs the operator's decision.
   'skipped',
+  // It has changed since the plan was made, or could not be checked again. No election was sent.
   'stale',
+  // The run stopped before it sent anything for this partition.
   'notAttempted',
   // A request was sent, and its effect could not be confirmed.
   'unknown',
@@ -117,7 +120,7 @@ export type RecoveryReport = ReadonlyData<z.output<typeof reportFromJson>>
 
 type WritePurpose = 're-order' | 'elect' | 'restore'
 
-/** What apply() reports while it runs; front ends only render it. */
+/** The events that `runPlan` emits while it applies a plan. Front ends only render them. */
 export type RecoveryEvent =
   /** `batchSize` is the number of partitions in each batch but the last. */
   | { readonly type: 'started'; readonly total: number; readonly batches: number; readonly batchSize: number }

@@ -60,17 +60,19 @@ function decideIfReordered(candidate: Candidate): void {
   candidate.decide({ kind: 'stale', code: 'replicas', text })
 }
 
-/** Reads the states, and retries while some partition is neither reported nor known to be gone. */
+/** Reads the states, and retries while some partition is unreported for a reason that may pass. */
 async function readReported(run: Run, candidates: readonly Candidate[]) {
   for (let tries = 1; ; tries += 1) {
     const reading = await readNow(run, candidates)
-    const reported = candidates.every(({ name }) => reading.states.has(name) || isGone(reading.missing.get(name)?.code))
+    const reported = candidates.every(
+      ({ name }) => reading.states.has(name) || isGoneOrDenied(reading.missing.get(name)?.code),
+    )
     if (reported || tries > run.policy.retries) return reading
     await run.ports.clock.sleep(delayBeforeRetry(run.policy, tries))
   }
 }
 
-function isGone(code: string | undefined): boolean {
+function isGoneOrDenied(code: string | undefined): boolean {
   return code === 'unknownTopic' || code === 'unknownPartition' || code === 'permission'
 }
 

@@ -7,8 +7,11 @@ import { enterPhase, noteInJournal, pauseBeforeRetry, type Run, readNow } from '
 import { sendWrite, type WriteResult } from './write.js'
 
 /**
- * Re-orders the assignments of these offline partitions so that the designated leader comes first. Afterwards each
- * candidate has a verdict, or its `reordering` is `done` or `unsure`. Throws ClusterLostError.
+ * Re-orders the assignments of these offline partitions so that the designated leader comes first. An unclean election
+ * cannot name a leader, and takes the first live replica. Example: to elect broker 3, [1, 2, 3] becomes [3, 2, 1]. The
+ * original order is journalled first, so that it can be restored even after a crash.
+ *
+ * Afterwards each candidate has a verdict, or its `reordering` is `done` or `unsure`. Throws ClusterLostError.
  */
 export async function reorderStep(run: Run, candidates: readonly Candidate[], batch: number): Promise<void> {
   if (candidates.length === 0) return

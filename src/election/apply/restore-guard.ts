@@ -11,6 +11,9 @@ import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/pre
 import { brokerList } from '../../lib/text/wording.js'
 import type { JournalledOrder } from '../journal/entry.js'
 
+// To elect a chosen replica, this program moves it to the front of the partition's assignment: `original` [1, 2, 3]
+// becomes `election` [3, 2, 1], which is called "our order". This file checks whether that change may be undone.
+
 export type RestoreVerdict =
   /** The original order is in place. */
   | { readonly kind: 'original' }

@@ -10,8 +10,9 @@ interface ThrottlePorts {
 }
 
 /**
- * Makes this program's throttles on these brokers and topics the wanted ones, and reads until that shows. Returns the
- * last reading. Throttles are removed as far as they can be read. The caller journals it first, and may run it again.
+ * Sets the replication throttles that this program owns on these brokers and topics, and polls until the brokers report
+ * them. Returns the last read. If some settings cannot be read, slowing a replica fails, but a removal goes on with the
+ * others. The caller journals it first, and may run it again.
  * @throws RequestFailedError, which is retriable if a broker has not answered
  */
 export async function setThrottles(
@@ -24,7 +25,8 @@ export async function setThrottles(
   for (let look = 1; ; look += 1) {
     const read = await cluster.throttles(brokers, topics)
     if (read.unread.length > 0 && wanted.slowed.length > 0) throw unreadThrottlesError(read)
-    // The rates are how a later run finds our entries in the lists that were not read.
+    // A later run searches the topics for our throttled replicas only if a broker has a rate. So the brokers' rates
+    // stay while some topic could not be read.
     const keepsRates = read.unread.some(({ of }) => of === 'topic')
     const changes = throttleChanges(read.settings, wanted).filter(({ of }) => of === 'topic' || !keepsRates)
     if (changes.length === 0) return read

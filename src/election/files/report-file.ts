@@ -33,7 +33,7 @@ export interface ElectedPartition extends TopicPartition {
   readonly isTiered?: true
 }
 
-/** Whether `leader` is taken for the one that was elected. */
+/** Whether `leader` is known to have been elected. If not, it is only the planned leader. */
 export function isResultKnown({ possibleLeaders }: ElectedPartition): boolean {
   return possibleLeaders === undefined
 }

@@ -29,9 +29,9 @@ export interface JournalContents extends LinesRead {
   /** The folder in which the truncated records were saved. Null if there is none, or no readable line names it. */
   readonly salvage: string | null
   readonly state: 'open' | 'suspended' | 'closed'
-  /** The number of partitions that it has begun to elect. */
+  /** The number of partitions for which an election was journalled. */
   readonly elections: number
-  /** When `restore` first took it over; null: never. */
+  /** When `restore` first continued this journal in place of its writer, or null if it never has. */
   readonly takenOverAt: Date | null
   readonly left: readonly LeftOrder[]
 }

@@ -91,24 +91,24 @@ class NodeJournalFile implements JournalFile {
   constructor(
     private readonly handle: FileHandle,
     private length: number,
-    private cut = false,
+    private endsMidLine = false,
   ) {}
 
   async append(bytes: Uint8Array): Promise<void> {
-    const whole = this.cut ? Buffer.concat([Buffer.of(NEWLINE), bytes]) : bytes
+    const whole = this.endsMidLine ? Buffer.concat([Buffer.of(NEWLINE), bytes]) : bytes
     try {
       await this.handle.appendFile(whole)
       await this.handle.sync()
     } catch (error) {
       // Half a line would look like damage later. Truncate it, or else start the next append with a newline.
-      this.cut = await this.handle.truncate(this.length).then(
-        () => this.cut,
+      this.endsMidLine = await this.handle.truncate(this.length).then(
+        () => this.endsMidLine,
         () => true,
       )
       throw error
     }
     this.length += whole.length
-    this.cut = false
+    this.endsMidLine = false
   }
 
   close(): Promise<void> {

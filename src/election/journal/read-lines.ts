@@ -32,8 +32,11 @@ const EMPTY = new Uint8Array()
 const NONE = { count: 0, first: 0, beginning: false }
 
 /**
- * Splits a journal into its lines, whatever its size and whatever is in it, and hands on those that can be read, in their order.
- * Memory is bounded by MAX_LINE_BYTES.
+ * Splits a journal into lines, and passes the readable ones on in order. Memory is bounded by MAX_LINE_BYTES.
+ *
+ * An unreadable line is either a write that a crash interrupted, whose request was never sent, or damage to an entry
+ * that was synced. The sequence numbers tell which, because an interrupted write uses up no number. Example: garbage
+ * between entries 4 and 5 is harmless, but garbage between entries 4 and 6 means that entry 5 is lost.
  */
 export class LineReader {
   readonly #onLine: (line: JournalLine) => void

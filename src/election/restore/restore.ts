@@ -59,8 +59,9 @@ export interface RestoreReport {
 }
 
 /**
- * Restores what interrupted runs have left re-ordered on this cluster, under the guards of restore-guard.ts, and closes their journals
- * when everything in them is settled or reported. Throws RefusedError before anything is sent; never rejects after that.
+ * Restores the replica orders that interrupted elections have changed on this cluster, where `judgeRestore` finds that
+ * safe. A journal is closed once each of its orders is restored, or reported as not restored. Throws RefusedError
+ * before anything is sent, and never rejects after that.
  */
 export async function restoreReplicaOrder(
   cluster: OrdersOfCluster,
