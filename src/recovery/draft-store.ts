@@ -18,7 +18,10 @@ import { firstIssue } from '../lib/schema-issue.js'
 import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import { errorText } from '../lib/text/error-text.js'
 
-/** Stores the operator's draft of an election in a folder, as one file for each cluster. Only this user can read it. */
+/**
+ * Stores the draft of an election: the leaders that the operator has chosen, the risks that they have accepted, and the
+ * partitions that they have taken out. The folder has one file for each cluster, which only this user can read.
+ */
 export function nodeDraftStorage(folder: string): DraftStorage {
   return {
     async load(clusterId) {

@@ -80,7 +80,11 @@ export async function beginOnHost<R extends AssessedCluster>(
   return 'next'
 }
 
-/** A reading records only its first step as requested. Without that record, the broker's return would pass for a restart. */
+/**
+ * Records that the operator was asked to start a broker by hand. A reading of the cluster records that only for its
+ * first step, so a later step needs this. Without it, the broker's return would count as a restart that no one asked
+ * for.
+ */
 async function recordRequest<R extends AssessedCluster>(run: DriveRun<R>, next: Step, assessed: R): Promise<void> {
   const ports = run.session.portsAt(assessed)
   const { snapshot, missingFolders } = assessed.assessment.reading
@@ -88,9 +92,9 @@ async function recordRequest<R extends AssessedCluster>(run: DriveRun<R>, next: 
 }
 
 /**
- * In a blackout, tests that all the nodes can be recovered before the first one is held down. Outside a blackout, no
- * hold depends on another, so each tests only its own node. A step that the operator names skips this test, which lets
- * them go on after a refusal.
+ * While all brokers are down (a blackout), tests that all nodes can be recovered before the first one is held, which
+ * means stopped so that its supervisor cannot restart it. Outside a blackout no hold depends on another, so each tests
+ * only its own node. A step that the operator names skips this test, which lets them go on after a refusal.
  */
 async function verifyBeforeFirstHold<R extends AssessedCluster>(
   run: DriveRun<R>,

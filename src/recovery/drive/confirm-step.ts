@@ -39,10 +39,14 @@ export async function previewStep<R extends AssessedCluster>(
 }
 
 /**
- * Asks the operator to confirm a previewed step. If Auto's approval covers the step, it asks only if manual work must
- * be confirmed. If `changes` is set or the operator is interactive (`takesTimeToAnswer`), the cluster is then read
- * again, and the step must not exceed what its preview showed. The step's own reading is that check if it is still
- * fresh and no person was asked. Returns the step to perform, or a `StepAttemptResult` if the step must not run.
+ * Has a previewed step confirmed, and checks that it is still due. Returns the step to perform, or a
+ * `StepAttemptResult` if it must not run.
+ *
+ * The operator is not asked if an approved dry run covers the step, unless manual work on a host has to be confirmed.
+ * The cluster is read again after a person has answered. It is also read again if the reading is no longer fresh,
+ * except for an unattended step that changes nothing. The step must then not exceed the losses and risks of its
+ * preview.
+ * @param changes whether the step writes or runs a command
  */
 export async function confirmAndRecheck<R extends AssessedCluster>(
   run: DriveRun<R>,

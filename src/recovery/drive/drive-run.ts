@@ -51,14 +51,17 @@ export class DriveRun<R extends AssessedCluster> {
   }
 
   /**
-   * Whether this run has just made the reading, so that a second one would only prolong the outage. That holds for as
-   * long as the reading took. A front end's own reading may have any age, and is never fresh.
+   * Whether this run has just made the reading, so that a second one would only prolong the outage. A reading stays
+   * fresh for as long as it took to make. One that a front end has passed in may have any age, and is never fresh.
    */
   isFresh(assessed: R): boolean {
     return assessed === this.lastAssessed && performance.now() < this.#freshUntilMs
   }
 
-  /** Whether a wait has stalled or reached its time limit. A person ends a wait by themselves. */
+  /**
+   * Whether an unattended run gives up a wait: at its time limit, or without one, once the wait has stalled. It is
+   * always false if a person answers, since they can interrupt the wait.
+   */
   readonly isWaitOver = ({ stall }: WaitProgress, waitedMs: number): boolean => {
     const { timeLimitMs } = this.session
     return !this.operator.takesTimeToAnswer && (timeLimitMs === undefined ? stall !== null : waitedMs > timeLimitMs)

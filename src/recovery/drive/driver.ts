@@ -90,7 +90,7 @@ export class Driver<R extends AssessedCluster> {
     const turnAt: Turn<R> = async (step, assessed) => {
       const turn = await this.#attempt(step, assessed)
       const last = this.performed.at(-1)
-      // One that was not done is tried again like any other step, and then fails the run.
+      // An offer counts as asked once it is declined or done. A failed one is retried like any other step.
       if (turn === 'decision' || (last?.step.id === step.id && last.outcome.isDone)) asked.add(stepKey(step.action))
       return turn === 'decision' ? 'next' : turn
     }
@@ -114,7 +114,10 @@ export class Driver<R extends AssessedCluster> {
     return this.#offeringRelease(take())
   }
 
-  /** Awaits a whole run. A failed step or an error leaves its nodes held, so the operator may then release them. */
+  /**
+   * Awaits a whole run. After a failed step or an error, the nodes that it has stopped are still held, so that their
+   * supervisors cannot restart them. The operator is then offered to release them.
+   */
   async #offeringRelease(work: Promise<DriverResult<R>>): Promise<DriverResult<R>> {
     const run = this.#run
     const result = await run.saves.during(work).catch(async (error: unknown) => {
@@ -181,8 +184,9 @@ export class Driver<R extends AssessedCluster> {
     const inquiries = diskStepsDueNow(assessment)
     const [inquiry] = inquiries
     if (inquiry?.kind === 'declare') return this.#ask(inquiry, inquiries, assessed)
-    // After a power loss most nodes need a remedy, so the dry run shows them all, unless a question depends on them. So
-    // it does for dedicated controllers, whose remedies change no forecast.
+    // A remedy (a fix of files on a node's disks) normally runs before the dry run. It becomes part of the dry run if
+    // only remedies are due, in two cases. No broker is up, as after a power loss, when most nodes need one. Or the
+    // remedy is on a dedicated controller, where it changes no forecast.
     const areRemediesInDryRun = inquiries.every(
       ({ kind, action }) => kind === 'remedy' && (isNoBrokerUp(assessment.reading.snapshot) || isOnController(action)),
     )
@@ -210,6 +214,7 @@ export class Driver<R extends AssessedCluster> {
       for (const { text } of obstacles) this.#run.note(text)
       if (obstacles.length > 0 && !isNamed && !operator.takesTimeToAnswer) return 'decision'
     }
+    // Only a step that this program performs itself has `args`. Any other happens on a host, or is a wait.
     if (step.args !== null) return performOwnStep(this.#run, step, assessed, isNamed)
     if (this.#run.awaited.shouldBegin(step, assessment, isNamed, session.timeLimitMs))
       return beginOnHost(this.#run, step, assessed, isNamed)

@@ -21,7 +21,7 @@ export async function performOwnStep<R extends AssessedCluster>(
   const preview = await previewStep(run, shown, first)
   const { replay } = preview
   if (writesToClusterOrBrokerDisk(shown) && session.readOnly) {
-    // Under-replication alone fails no run.
+    // Once the outage is over, the steps that are left only restore replication. They do not fail a read-only run.
     if (!isNamed && isOutageOver(first.assessment)) return 'decision'
     throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
   }

@@ -6,7 +6,10 @@ import type { AssessedCluster } from './drive-session.js'
 import { offerRelease, readMarkedNodes } from './nodes/release-holds.js'
 import { brokerDiskAccess } from './ports/performing.js'
 
-/** Offers to release the holds of this run and of earlier ones. Returns whether the operator has accepted. */
+/**
+ * After a run has failed, offers to release the nodes that this run and earlier ones hold down. A hold is a stop that
+ * systemd, Docker or Kubernetes cannot undo by a restart. Returns whether the operator has accepted.
+ */
 export async function offerReleaseOfRun<R extends AssessedCluster>(
   { session, operator, performed }: DriveRun<R>,
   last: R,

@@ -10,7 +10,10 @@ import type { KeptRun } from './kept-run.js'
 
 type Run = Pick<KeptRun, 'plan' | 'report' | 'salvage' | 'endedAt'>
 
-/** What a run says about each partition that it has elected, or may have. */
+/**
+ * Derives from an election's report, for each partition that it has elected or may have, which offsets were truncated,
+ * which of them were saved, and which replicas were not compared with the new leader.
+ */
 export function reportedElectionsOf({ plan, report, salvage, endedAt }: Run): ReportedElection[] {
   const salvaged = new Map((salvage?.partitions ?? []).map((entry) => [partitionName(entry), entry.saved]))
   const asPlanned = new Set(

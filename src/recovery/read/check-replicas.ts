@@ -52,6 +52,10 @@ export async function withCheckedReplicas(
   return { ...assessment, incident: after }
 }
 
+/**
+ * Checks the partitions whose leader serves deleted records again. If a log start has advanced since, the deletion was
+ * repeated, and the event records how far.
+ */
 async function findRepeatedDeletions(
   cluster: CheckedCluster,
   { reading: { snapshot }, incident }: Assessment,
@@ -78,6 +82,10 @@ interface Sample extends TopicPartition {
   readonly batches: Map<number, readonly EpochStretch[]>
 }
 
+/**
+ * Compares the leader epochs of the replicas' batches at sampled offsets, to find replicas that hold different records
+ * at the same offset.
+ */
 async function compareReplicas(
   cluster: CheckedCluster,
   { reading: { snapshot }, incident }: Assessment,

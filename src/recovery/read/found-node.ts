@@ -22,8 +22,8 @@ export interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir' | 
 }
 
 /**
- * The voters of a static quorum are in the settings, so a copied metadata directory gets those of the nodes that were
- * found.
+ * Gives a copied metadata directory the controller.quorum.voters of the nodes that were found on hosts. A copy has no
+ * settings of its own, and a static quorum names its voters only there.
  */
 export function withVotersOf(found: readonly Found[], copy: Found): Found {
   const voters = found.flatMap(({ settings }) => [...settings.values].filter(([key]) => key === VOTERS_SETTING))

@@ -23,7 +23,7 @@ const DRY_RUN_WAIT_MS = 500
 /** How long an election waits for committed offsets, which may prove a loss that the operator has to accept. */
 const ELECTION_WAIT_MS = 2_000
 /** The kinds of step that come after the elections, and give no partition a leader. */
-const CLOSING_STEPS: readonly Step['kind'][] = ['produce', 'restoreUnclean']
+const STEPS_AFTER_ELECTIONS: readonly Step['kind'][] = ['produce', 'restoreUnclean']
 
 /**
  * How long an assessment waits for the consumer groups while partitions are offline.
@@ -64,7 +64,9 @@ export class GroupFollower {
     const applied = { before: assessment.incident, after: incident }
     // A failed write is ignored: it raises its own alarm, and no offset is moved without a journal entry.
     await recordApplied(stores, snapshot.clusterId, events, applied).catch(() => {})
-    if (offsetsShownIn(incident.progress) === offsetsShownIn(progress)) return { ...assessment, incident }
+    if (offsetsKnownOnlyFromCommits(incident.progress) === offsetsKnownOnlyFromCommits(progress))
+      return { ...assessment, incident }
+    // The commits have changed how many offsets are known to be missing from the logs, so the steps may change too.
     const again = await runInSlices(assessing(assessment.reading, incident, assessment.choices), sharedSlices)
     return { ...assessment, ...again }
   }
@@ -113,13 +115,13 @@ export class GroupFollower {
   }
 }
 
-function offsetsShownIn({ partitions }: Progress): number {
+function offsetsKnownOnlyFromCommits({ partitions }: Progress): number {
   return offsetsIn(partitions.flatMap(rangesShownOnlyByCommits))
 }
 
 /** Whether waiting for the coordinators would delay an election, a save or an urgent step. */
 function isPressing({ steps, reading }: Assessment): boolean {
-  if (steps.every(({ kind }) => CLOSING_STEPS.includes(kind))) return false
+  if (steps.every(({ kind }) => STEPS_AFTER_ELECTIONS.includes(kind))) return false
   return (
     steps.some(({ isUrgent, kind }) => isUrgent || kind === 'save') ||
     reading.snapshot.partitions.some(({ leader }) => leader === null)

@@ -13,7 +13,10 @@ import { nullIfUnanswered } from '../../kafka/protocol/transport/transport-error
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn } from '../../kafka/records/read-batches.js'
 
-/** Fetches the timestamp of the last record before each loss. The next reading retries those that time out. */
+/**
+ * Fetches the timestamp of the last record before each truncation, which bounds the time span of the lost records. The
+ * next reading retries the fetches that time out.
+ */
 export async function findLastKeptRecords(
   cluster: BatchesCluster,
   { reading: { snapshot, missingFolders }, incident: { progress } }: Assessment,
@@ -43,7 +46,9 @@ export async function findLastKeptRecords(
   return partitions.length === 0 ? [] : [{ type: 'lastKeptRead', partitions, at: snapshot.readAt }]
 }
 
-/** The newest timestamp in the batch that holds this offset. Null if retention or compaction has removed that batch. */
+/**
+ * The newest timestamp in the batch that ends at this offset. Null if there is none, as after retention or compaction.
+ */
 function timestampAt(offset: number, answer: FetchedRecords): number | null {
   try {
     const [batch] = answer.kind === 'records' ? batchesIn(answer.bytes) : []

@@ -34,6 +34,8 @@ type AssessPorts = IncidentStores &
  * Merges one poll of the cluster (a reading) into what this machine has stored about the incident, and derives the
  * alarms and recovery steps from both. If the state cannot be stored, the steps are still returned, with an alarm.
  * Nothing is stored for a healthy cluster, unless an incident is open or an unclean election shows one.
+ * @param trouble why the stored state could not be loaded. The reading is then not stored.
+ * @param complete adds checks that depend on the steps, before the result is stored
  */
 export async function observeAndAssess(
   given: Reading,

@@ -149,7 +149,10 @@ export async function readAssessment(
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
 }
 
-/** Whether the incident state shows which partitions served at that reading. It is not written while no incident is open. */
+/**
+ * Whether it is known which partitions served at that assessment. While an incident is open, its state records that.
+ * Otherwise nothing is stored, so it is known only if all of them served.
+ */
 function isServiceKnown({ incident, reading }: Assessment): boolean {
   return isOpen(incident.progress) || impairedIn(reading.snapshot).size === 0
 }

@@ -50,7 +50,8 @@ export async function readMoves(
     options.capabilities ?? (mayMove.length === 0 ? null : await cluster.capabilities().catch(() => null))
   const isAsked = capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
   const failed = (error: unknown): null | Promise<never> => (options.needsMoves ? Promise.reject(error) : null)
-  // Without a quorum or the permission, no reassignment can be sent either.
+  // If the capabilities could not be read, the moves are unknown. If the cluster cannot list them, for lack of a quorum
+  // or a permission, assume that there are none, because no reassignment can be sent then either.
   const unasked = capabilities === null && mayMove.length > 0 ? null : NO_MOVES
   const [moves, read] = await Promise.all([
     isAsked ? cluster.pendingMoves(mayMove).catch(failed) : unasked,

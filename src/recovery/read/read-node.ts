@@ -66,7 +66,10 @@ function namesIn(disks: Disks, folder: string): Promise<readonly string[] | null
   })
 }
 
-/** A log that this program may not read, or whose folder cannot be listed, is neither empty nor damaged. @throws InputFileError */
+/**
+ * Throws InputFileError if the metadata log only seems empty or damaged because this program cannot list its folder, or
+ * may not open one of its files.
+ */
 async function refuseUnreadLog(disks: Disks, dir: string, { end, damage }: MetadataLog): Promise<void> {
   if (end === null) await namesIn(disks, join(dir, METADATA_FOLDER))
   const code = damage && (await disks.open(damage.path).then((file) => file.close(), errorCode))

@@ -185,8 +185,8 @@ async function runsUnseen(found: readonly Found[]): Promise<Found | undefined> {
 }
 
 /**
- * A quorum appends twice a second, so a follower may seem to lag only because it was read first. It is read again, and
- * counts as equal to the best log once it has all that this log had.
+ * Reads the metadata logs of running nodes that seem to lag again. A quorum appends twice a second, so a follower may
+ * seem to lag only because it was read first. It counts as equal to the best log once it has all that this log had.
  */
 async function caughtUp(found: readonly Found[]): Promise<readonly Found[]> {
   const end = bestOf(found.filter(isRunning))?.log.end ?? null

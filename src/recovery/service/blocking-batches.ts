@@ -4,6 +4,10 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ServiceFault } from '../../kafka/cluster/service.js'
 import { type ClusterSnapshot, isUnreachedEpoch, partitionName } from '../../kafka/cluster/snapshot.js'
 
+// A damaged batch in a leader's log stops every follower and consumer at its offset, although the partition has a
+// leader. This file fetches from the leader to find such a batch, and from the other in-sync replicas to find one that
+// is intact there and could lead instead.
+
 /** Where a leader's log is searched for damage. */
 export interface Search extends BatchSearch {
   readonly leader: number

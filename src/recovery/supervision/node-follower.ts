@@ -73,7 +73,10 @@ export class NodeFollower {
     this.ask(query)
   }
 
-  /** Waits for the answer until `patienceMs` after the request, unless the node is steady or its host has failed. */
+  /**
+   * Waits for the pending answer, until `patienceMs` after the host was asked. It does not wait if the host failed last
+   * time, or if nothing about the node has changed and the last answer is recent.
+   */
   async answer(patienceMs: number): Promise<void> {
     if (this.#asking === null || !this.#isAwaited) return
     await answeredWithin(this.#asking.sinceMs + patienceMs - performance.now(), this.#asking.done)

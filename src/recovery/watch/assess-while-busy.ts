@@ -6,8 +6,11 @@ import { type FollowedRecord, unwritten } from './followed-record.js'
 
 /**
  * Checks for alarms while this program changes the cluster. It stores the remembered facts, such as logs that were seen
- * empty, but not the incident's progress. An election changes the `elected` partitions itself, so a new alarm about
- * only those is dropped, and the facts are stored only if there is another new alarm.
+ * empty, but not the incident's progress.
+ *
+ * This program's own election can look like a danger. So a new alarm that names only partitions being elected
+ * (`elected`) is dropped, and during an election the cluster is first assessed without storing anything. Only if
+ * another new alarm remains is it assessed a second time, to store the facts.
  */
 export async function assessWhileBusy(
   assess: (stores: IncidentStores) => Promise<Assessment>,

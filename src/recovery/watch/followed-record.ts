@@ -19,7 +19,10 @@ export class FollowedRecord implements IncidentStores {
     if (directories !== undefined) this.directories = followStore(directories, () => null)
   }
 
-  /** Reports another writer's change since the last call. With `steps`, the cluster may have changed too. */
+  /**
+   * Reports what another process has changed since the last call, or null. `steps` means that it has recorded a step or
+   * a save, so it may have changed the cluster too. `facts` means only the remembered facts, such as declared disks.
+   */
   async takeChange(clusterId: string): Promise<'steps' | 'facts' | null> {
     const [facts, steps] = await Promise.all([this.memory.takeChange(clusterId), this.progress.takeChange(clusterId)])
     return steps ? 'steps' : facts ? 'facts' : null

@@ -6,7 +6,10 @@ import type { WaitProgress } from '../wait/wait-meter.js'
 /** The shortest pause between two measurements. */
 const POLL_MS = 1_500
 
-/** Measures the progress of a wait or a start while no recovery runs. It does so in the background. */
+/**
+ * Measures in the background how far the next step has come, if that is a wait or a broker's start in progress. The
+ * console shows this while it only watches. During a recovery, the driver measures the wait itself.
+ */
 export class FollowedWait {
   readonly #waits = new StepWaits()
   #measured: { readonly id: string; readonly progress: WaitProgress } | null = null

@@ -16,14 +16,17 @@ import { findObstacles, type PreflightPorts, transactionalTopicsToReplay } from 
 const STEPS_THAT_RELY_ON_SAVES: ReadonlySet<Step['kind']> = new Set(['stop', 'start', 'elect', 'recreate', 'reassign'])
 
 /**
- * Whether the step always has a confirmation of its own. An approved dry run does not cover such a step. Nor does the step
- * exceed one, because a second dry run would add nothing to the step's own preview.
+ * Whether the step always has a confirmation of its own. An approved dry run never covers such a step. The step does
+ * not bring a new dry run either, because that would add nothing to the step's own preview.
  */
 function isConfirmedAlone(step: Step): boolean {
   return isClosingStep(step) || STEP_TRAITS[step.kind].consent === 'alone'
 }
 
-/** What Auto may do without asking: the dry run that the operator confirmed last, with the commands and remedies that it showed. */
+/**
+ * Remembers the dry run that the operator approved last, with the host commands and the remedies (changes of files on a
+ * broker's disks) that it showed. In Auto mode, a step runs without a question of its own if it stays within these.
+ */
 export class AutoApproval {
   #approval: Approval | null = null
   #commands: readonly HostCommand[] = []

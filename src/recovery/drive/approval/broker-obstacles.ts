@@ -28,7 +28,8 @@ export async function readBrokerObstacles(assessment: Assessment, cluster: Clust
     answeredWithin(TIMEOUT_MS, readUnwritable(assessment, cluster, candidates)).then((found) => found ?? []),
   ])
   const denied = (needed: readonly NeededPermission[]) => (reported === null ? [] : deniedPermissions(needed, reported))
-  // Only a dry run shows which candidates are replayed. It takes time in a large cluster, and usually nothing is refused.
+  // So far every topic of the incident was checked, as if all were replayed. Only a dry run shows which ones are. That
+  // is slow in a large cluster, so it is made only if some check has failed.
   if (denied(mayBeNeeded).length + unwritable.length === 0) return refused
   const { topicsToReplay } = await runInSlices(dryRunning(assessment), sharedSlices)
   const replayed = new Set(topicsToReplay.flatMap(({ topic, isSelected }) => (isSelected ? topic : [])))

@@ -14,6 +14,9 @@ import type { DryRunPreview, HostCommand, StepPreview } from '../ports/operator.
 import type { DrivePorts } from '../ports/performing.js'
 import { type PreflightPorts, readPreflight } from './preflight.js'
 
+// This file prepares what the operator confirms: the forecast of a step, the dry run of all steps, and the phrase that
+// has to be typed for a risky one.
+
 /** Whether the step happens on a broker's host, and not in this program. */
 export function isStepOnHost({ action, args, kind }: Step): boolean {
   return runsInspectCommand(action) || (args === null && kind !== 'declare' && kind !== 'wait')

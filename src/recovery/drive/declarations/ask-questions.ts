@@ -7,7 +7,11 @@ import type { HostQuestion, Operator, StepQuestion } from '../ports/operator.js'
 import { recordDiskDeclaration } from './declare.js'
 import { type DiskDeclarationPorts, questionOfStep, statementFromReply } from './statement.js'
 
-/** Asks the questions of `first` and `steps` in one form, and records the replies. Returns false if the operator gives none. */
+/**
+ * Asks in one form what has become of the brokers' disks, and records the replies. The questions are those of the
+ * `declare` steps among `first` and `steps`. Returns false if the operator gives no reply. It returns true early once
+ * the operator has named a broker's host.
+ */
 export async function askQuestions(
   operator: Operator,
   first: Step,

@@ -49,7 +49,14 @@ function readyStepsOf({ steps }: Assessment): readonly Step[] {
   return steps.filter(({ state }) => state === 'ready')
 }
 
-/** Turns a statement about disks into its events, and records nothing. @throws as `recordDiskDeclaration` */
+/**
+ * Turns a statement about disks into its events, and records nothing.
+ *
+ * A path has one of two meanings. It is a place where this machine can read the broker's disk (`mounts`), or it names a
+ * log directory on the broker, and limits the statement to that directory (`named`). Example: "readable, /mnt/old" says
+ * where to save the records from, but "emptied, /data2" says that only /data2 is lost.
+ * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts the statement
+ */
 export async function declarationOf(
   assessment: Assessment,
   statement: DiskStatement,

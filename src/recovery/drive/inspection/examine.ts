@@ -41,7 +41,7 @@ export interface DiskExaminationRequest extends Pick<InspectOptions, 'unchanged'
   readonly broker: number
   readonly mounts: readonly string[]
   readonly disks: Disks
-  /** The directories that are declared emptied or gone. */
+  /** The directories that the operator has declared emptied or gone. */
   readonly lost?: readonly string[]
   /** The configured directories that cannot be listed, and are therefore left out of `mounts`. */
   readonly unusable?: readonly UnusableDir[]

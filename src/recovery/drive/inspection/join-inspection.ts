@@ -48,9 +48,10 @@ export interface DiskReadResult {
 }
 
 /**
- * Imports an inspection that was made on another machine into the incident state. Messages refer to it as `source`.
- * @throws RefusedError, with nothing recorded, if it is of another cluster or an unknown broker, or is outdated
- * and shows no torn log of a present leader
+ * Imports an inspection, which is the output of `kafka-recovery inspect` on a broker's host, into the incident state.
+ * Messages refer to it as `source`.
+ * @throws RefusedError, with nothing recorded, if it is of another cluster or an unknown broker. Also if it is
+ * outdated, unless it shows that a log which the broker now leads had lost its end in a crash (a torn log).
  */
 export async function importInspectionIntoIncident(
   assessment: Assessment,
@@ -137,7 +138,10 @@ async function noteTearsOfLeader(
   return `Broker ${broker} has started since this inspection, with torn logs of ${partitionsText(partitions)}. They may have lost their newest records.`
 }
 
-/** Returns the replicas of which the inspection has a folder. */
+/**
+ * Refuses an inspection that is not of this cluster and one of its brokers. Returns the replicas of which it has a
+ * folder. @throws RefusedError
+ */
 function refuseForeign(assessment: Assessment, inspection: Inspection, source: string): ReplicaFolders[] {
   const { snapshot } = assessment.reading
   const { clusterId, broker } = inspection
@@ -279,9 +283,10 @@ export async function compareDiskWithLeaders(
 }
 
 /**
- * The directory that is declared lost, if it is known to be a metadata.log.dir outside log.dirs. An inspection that had
- * the broker's settings says so. Otherwise the broker must have reported log.dirs without it, and all of those were read
- * and lack the metadata log. Finding every log is not enough, because the broker may have refilled a new disk.
+ * Returns the directory that is declared lost, if it is known to be a metadata.log.dir outside log.dirs, and so held no
+ * replica. An inspection that had the broker's settings shows that directly. Otherwise the broker must have reported
+ * its log.dirs without this directory, and all of those must have been read and lack the metadata log. Finding every
+ * replica's log is not enough, because the broker may have refilled a new disk.
  */
 async function lostMetadataDirOf(
   { reading: { snapshot }, incident }: Assessment,

@@ -93,8 +93,8 @@ export async function inspectAndDeclareHostDisks(
       ? []
       : examined.findings.filter(needsRemedyBeforeStart).map(toStartFault)
   const via = performer.hosts?.key ?? null
-  // Until the controller has fenced the stopped brokers, their roles can change and a supervisor may restart this one. So only
-  // the faults are recorded for now.
+  // Until the controller has fenced the stopped brokers, their places in the ISR and ELR can change, and a supervisor
+  // may restart this broker. So only the faults are recorded for now.
   const isProvisional = areRolesOpen(assessment.reading.snapshot, broker)
   const at = performer.clock.now()
   const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
@@ -112,7 +112,8 @@ export async function inspectAndDeclareHostDisks(
   const subject = logDir === null ? `The disks of ${node}` : `The files in ${logDir} on ${node}`
   if (examined === null)
     return { isDone: true, text: `${subject} have no record to save.`, notes: [], events: [looked], faults }
-  // A later look follows a remedy or a fix, and would repeat a failure that this work has removed.
+  // Only the first look reports why the broker's last run failed. A later one follows a remedy or a manual fix, which
+  // may have removed that cause.
   const { progress } = assessment.incident
   const isFirst = logDir === null && held === undefined && lookAt(progress, broker, null) === undefined
   const failure =
@@ -137,7 +138,8 @@ export async function inspectAndDeclareHostDisks(
   // Directories that may not be the broker's real ones get no remedy, so that the program never changes them.
   const kept = doubt === null ? faults : faults.map(withoutRemedy)
   const { event } = examined.joined
-  // A remedy follows a look, which has searched the server log already.
+  // The server log shows whether an earlier start has truncated a half-written batch (a tear). It is not searched
+  // during a remedy (`held`), because the look before that remedy has done so.
   const tears =
     held !== undefined
       ? []

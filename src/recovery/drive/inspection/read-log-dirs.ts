@@ -29,7 +29,10 @@ interface OpenLogDirs extends Pick<InspectOptions, 'broker' | 'unchanged' | 'may
 
 export interface LogDirsReading {
   readonly inspection: Inspection
-  /** Checks whether the broker can start. This is a separate call, because `spare` is computed from the inspection. */
+  /**
+   * Checks whether the broker can start. `spare` names the partitions whose running leader has all of this broker's
+   * records. The caller computes it from the inspection, which is why this is a separate call.
+   */
   diagnose(spare?: StartCheckContext['spare']): Promise<StartDiagnosis>
 }
 

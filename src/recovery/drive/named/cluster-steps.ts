@@ -97,8 +97,8 @@ export function replayStep(ports: ReplayPorts, plan: ProducePlan, clusterName: s
 }
 
 /**
- * Restores the assignments that interrupted elections have left. `toRestore` is their number in the preview. Without
- * any, the step sends nothing, and only closes the journals.
+ * Restores the replica orders that interrupted elections have left. `toRestore` is their number in the preview. If that
+ * is 0, the step is performed without a confirmation, normally just to close the journals.
  */
 export function restoreStep(
   { cluster, ...ports }: Pick<DrivePorts, 'cluster' | 'journals' | 'clock'>,

@@ -28,7 +28,10 @@ export interface ChangeResult extends Pick<StepOutcome, 'isDone' | 'text'> {
   readonly isPending: boolean
 }
 
-/** Makes the changes of one step through their supervisor, in order, and stops at the first one that fails. */
+/**
+ * Performs one confirmed stop or start of a node through its supervisor (systemd, Docker, Kubernetes or the operator's
+ * commands). Any nodes that must be down for it are stopped first. It ends at the first change that fails.
+ */
 export class NodeChanger {
   #text = 'The node needed no change.'
   #leftRunning: PlannedChange | null = null

@@ -1,6 +1,9 @@
 import type { Assessment } from '../../../assessment/assessment.js'
 import { holdsRestartingNode, type Step } from '../../../assessment/steps/step.js'
 
+// After a failed start, systemd, Docker or Kubernetes may keep restarting the node. A hold is a stop that they cannot
+// undo. The driver offers that hold before it ends the run, so that it leaves no crash loop behind.
+
 /** How many readings to wait for a supervisor's restart. A process that has failed may still be exiting. */
 const READINGS_FOR_A_RESTART = 5
 

@@ -26,8 +26,8 @@ export interface HostCommandSettings {
 }
 
 /**
- * Returns the command for a step, or a string that says why it cannot be used. Returns null if neither the operator nor
- * the supervisor has a command for the step, or in read-only mode.
+ * Returns the command that stops, starts or inspects the step's node on its host, or a string that says why it cannot
+ * be used. Returns null if neither the operator nor the supervisor has a command for the step, or in read-only mode.
  */
 export function hostCommandOf(
   { action, broker }: Step,

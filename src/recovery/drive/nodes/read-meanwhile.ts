@@ -7,7 +7,8 @@ import { faultsWithoutCluster } from '../inspection/examine.js'
 import { faultsFoundText } from '../inspection/look.js'
 
 /**
- * Wraps the wait for a hold, so that it also reports the faults on the node's disks if those are already readable.
+ * Wraps the wait for a hold, which is a stop that the node's supervisor cannot undo. If the node's disks are readable
+ * before the hold is in effect, the wait also reports their faults.
  *
  * The operator can then prepare a fix during a wait of minutes. The node may still restart and change its files, so
  * nothing is recorded, and the steps read the disks again once it is held. The read never prolongs the wait.

@@ -11,6 +11,9 @@ import { HOST_PATIENCE_MS } from '../../supervision/supervision-reader.js'
 import type { MarkedNode } from '../ports/operator.js'
 import { type ChangePorts, performChange } from './perform-change.js'
 
+// A hold is a stop that systemd, Docker or Kubernetes cannot undo by a restart. It is marked on the unit, container or
+// pod itself, so any run can find it. Releasing it gives the node back to its supervisor.
+
 export interface ReleasePorts extends ChangePorts {
   read(): Promise<readonly MarkedNode[]>
   /**

@@ -30,7 +30,7 @@ export async function deleteNeedlessSaves(
 ): Promise<boolean> {
   const { reading, incident } = assessment
   if (cluster === null || !reading.isLive || others.readOnly) return false
-  // The end of the steps for some partitions is not the end of the recovery.
+  // If the operator has selected only some partitions, the others may still have steps left.
   if (assessment.choices.selection !== undefined) return false
   const ports = { ...others, cluster }
   const precautions = incident.progress.partitions
@@ -65,7 +65,10 @@ async function heldInSync(
   })
 }
 
-/** @returns false if the folder holds more of each partition than was compared */
+/**
+ * Deletes the saved files of these partitions, but only of those whose files hold no more than the offsets that were
+ * compared. Returns whether the incident state has changed.
+ */
 async function deleteFrom(
   folder: string,
   needless: readonly Precaution[],
@@ -87,7 +90,7 @@ async function deleteFrom(
     const step = { id: 'deleteSave', kind: 'deleteSave', title: `Delete ${what}.`, reason, broker: null, partitions }
     const entry = (result: StepResult, text: string) =>
       ({ type: 'step', step, result, text, at: ports.clock.now() }) as const
-    // The ledger lets go first, so that it never counts on a file that is gone.
+    // The incident state forgets the save before its files are deleted, so that it never counts on a missing file.
     const forgotten = { type: 'saveDeleted', folder, partitions, at: ports.clock.now() } as const
     await record(ports, manifest.clusterId, entry('begun', step.title), forgotten)
     const ended = await deleteSaved(folder, manifest, partitions).then(

@@ -45,7 +45,7 @@ import { type Operator, untilStopped } from '../ports/operator.js'
 import type { DrivePorts } from '../ports/performing.js'
 import { recordingSavedPart, recordSalvage } from './record-salvage.js'
 
-/** Default number of attempts at an election that Kafka answers with a retriable error. */
+/** Default number of retries, besides the first request, of an election that fails with a retriable error. */
 const ELECTION_ATTEMPTS = 3
 
 /** The facts that decide whether an election may begin at all. */

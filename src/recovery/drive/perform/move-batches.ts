@@ -5,14 +5,16 @@ import type { LogSizesRead } from '../../../kafka/cluster/log-sizes.js'
 import { countUp } from '../../../lib/groups.js'
 
 /**
- * A broker gets a further replica while it copies less than this. Copies share the rate, so with all at once, no
- * partition would be safe before the last one, and the throttle would have to carry the producers of all of them.
+ * A broker gets a further replica only while it copies fewer replicas and bytes than this. Copies share the throttled
+ * rate. If all ran at once, no partition would be replicated before the last one, and that rate would also have to
+ * cover the new writes to all of them.
  */
 const BATCH = { replicas: 100, bytes: 2 * 2 ** 30 }
 
 /**
- * Chooses the moves to begin beside those that are copying, and refuses those that no longer fit on their disks. Each
- * broker gets its replicas in the order of `waiting`. A move that Kafka has begun already is always taken.
+ * Chooses which waiting reassignments (moves) to begin beside those that are copying, and refuses those that no longer
+ * fit on their disks. Each broker gets its replicas in the order of `waiting`, so a move that waits for a busy broker
+ * also holds back the later moves to its other brokers. A move that Kafka has already begun is always taken.
  */
 export function nextBatch(
   waiting: readonly PlannedMove[],

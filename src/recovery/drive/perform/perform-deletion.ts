@@ -24,8 +24,9 @@ interface Deletion extends PartitionOffset {
 }
 
 /**
- * Raises the log starts as the preview showed. Each leader's log is read first, since another election may have put
- * other records at these offsets. Only the log start that a leader reports afterwards counts as success.
+ * Repeats a DeleteRecords that an outage has undone, as when the new leader was down during the deletion and serves the
+ * records again. Each leader's log is read first, since another election may have put other records at these offsets.
+ * Only the log start that a leader reports afterwards counts as success.
  *
  * The records are saved first, because they may be the only copy, and no log start proves that someone meant to delete
  * them. Example: an operator removes the old segments of a leader with a full disk. Its followers adopt its log start
@@ -112,6 +113,7 @@ async function recordsWithinRetention(
     const states = ofTopic.map(({ evidence }) => evidence.state)
     const kept = since && (await cluster.leaderStarts(states, requestTimeoutMs, since))
     for (const { partition, offset, evidence, log } of ofTopic) {
+      // If a replica without these records already reaches retention.bytes, retention would delete them too.
       const isFullWithout = (other: ReplicaLog | undefined): boolean =>
         other?.sizeBytes != null &&
         retentionBytes !== null &&

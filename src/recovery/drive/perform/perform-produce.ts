@@ -55,9 +55,9 @@ function choiceOf({ partitions }: Step, replayRate: ProduceChoice['replayRate'])
 }
 
 /**
- * Whether the preview can be run as it is. It is newer than the step's reading, unless the driver has read again. It then
- * holds only if no person has had time to answer, and the new reading asks for the same replay. Either way, the run
- * compares each partition again before it sends.
+ * Whether the previewed replay can be sent without planning it again. That is so if the driver has not read the cluster
+ * since the preview. After a new reading, the run must be unattended, and that reading must ask for the same replay.
+ * Either way, `produceSaved` compares each partition again before it sends.
  */
 function isCurrent(
   { choice, routes, finished }: ProducePlan,
@@ -82,6 +82,10 @@ function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
   }
 }
 
+/**
+ * Produces saved records to their partitions again (a replay), at most as many as the preview showed. It then looks for
+ * open transactions there, which would hide the replayed records from read_committed consumers.
+ */
 export async function performReplay(job: StepJob<'produce'>, performer: ConfirmedStepPorts): Promise<StepOutcome> {
   const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
   const { reading } = job.assessment

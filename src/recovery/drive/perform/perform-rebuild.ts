@@ -19,10 +19,12 @@ import {
 import { timestampedFolderPath } from './perform-save.js'
 
 /**
- * Saves every copy of the metadata log, and gives one controller the best. Each node's part is a remedy with a journal of
- * its own, and the order makes every interruption safe. Blank disks are formatted first, which loses nothing. The other
- * voters' copies are moved out last, when the rebuilt log has all that they have. If a kill comes before that, the next
- * reading finds them to be rivals of the rebuilt log.
+ * Rebuilds a lost KRaft quorum: saves every node's copy of the metadata log on this machine, and installs the best copy
+ * on one controller, with a higher epoch.
+ *
+ * Each node's changes have a journal of their own, and their order makes every interruption safe. Blank disks are
+ * formatted first, which loses nothing. The other voters' copies are moved out last, when the rebuilt log has all that
+ * they have. After a kill before that, the next reading finds that those copies conflict with the rebuilt log.
  */
 export async function performRebuild(
   { assessment, action }: StepJob<'rebuildQuorum'>,

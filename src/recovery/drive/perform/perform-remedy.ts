@@ -39,6 +39,9 @@ import { timestampedFolderPath } from './perform-save.js'
 import { recordWholeDisks } from './record-salvage.js'
 import { saveWholeLogs } from './save-whole-logs.js'
 
+// A remedy fixes files on a stopped node's disks that would harm its start, for example by replacing a damaged
+// checkpoint or moving a folder aside. It has a journal on this machine, with which `undo-remedy` reverses it.
+
 export type RemedyPlanPorts = DiskExaminationPorts & Pick<StepPortsWithOptionalCluster, 'hosts'>
 
 /** Plans all remedy steps, by their ids. One whose disks cannot be read is left out, and is previewed when it is due. */
@@ -66,7 +69,10 @@ export async function planRemedy(
   return remedyPlanOf(await examined, action)
 }
 
-/** What the disks of a running rival will show after its stop. Its remedy moves one folder, whatever that holds. */
+/**
+ * Predicts the diagnosis of a running node whose metadata log conflicts with the cluster's (a rival). Its disks cannot
+ * be examined before it stops, but its remedy is always the same: it moves the metadata log's folder aside.
+ */
 async function expectedOfRival({ disks, mounts }: DiskExaminationRequest, fault: StartFault): Promise<Diagnosed> {
   const path = join(fault.directory, METADATA_FOLDER)
   return {

@@ -46,8 +46,9 @@ const POLL_MS = 250
 const OVERVIEW_MS = 3_000
 
 /**
- * Makes the moves in batches, and keeps this program's throttle on exactly the replicas that are copying. It keeps no
- * state outside the cluster, so any run can go on after it: the pending moves are in the next step again.
+ * Restores full replication by reassigning replicas from brokers that will not return. It makes these moves in batches,
+ * and keeps this program's throttle on exactly the replicas that are copying. It keeps no state outside the cluster, so
+ * any run can continue after an interruption: the next step lists the pending moves again.
  */
 export function performReplicate(job: StepJob<'replicate'>, ports: ConfirmedStepPorts): Promise<StepOutcome> {
   return new MoveRun(job, ports).toEnd()
@@ -89,8 +90,9 @@ class MoveRun {
   #sizes: LogSizes | undefined
   /** When each move was last seen in the metadata, or sent. */
   readonly #seenMs = new Map<PlannedMove, number>()
-  /** The topics that may have an entry of this program, the throttle that was last set, and what the cluster then had. */
+  /** The topics whose lists of throttled replicas may have an entry of this program. */
   readonly #topics: Set<string>
+  /** The throttle that is known to be in place, as JSON. Null if that is unknown. */
   #throttle: string | null
   #settings: readonly ThrottleSetting[]
   #overview: Overview
@@ -114,7 +116,8 @@ class MoveRun {
     return this.#moveAll().catch((error: unknown) => {
       const isUnanswered = error instanceof TransportError || (error instanceof RequestFailedError && error.retriable)
       if (!isUnanswered) throw error
-      // The driver gives up on a step that is not done twice, so only a run without any progress counts as that.
+      // The driver gives up on a step that has failed twice. So an attempt that has finished any move counts as done,
+      // and the next reading plans the rest.
       return this.#outcome(this.#moved > 0, `The steps are worked out again, because ${errorText(error)}.`)
     })
   }
@@ -136,10 +139,10 @@ class MoveRun {
       const waitedMs = clock.monotonicMs() - begunMs
       const progress = meter.after(this.#measure(waitedMs), waitedMs)
       onEvent({ type: 'waiting', ...progress })
-      if (isWaitOver?.(progress, waitedMs)) return { ...this.#left(), isTimedOut: true }
+      if (isWaitOver?.(progress, waitedMs)) return { ...this.#unfinishedOutcome(), isTimedOut: true }
       await untilStopped(clock.sleep(pauseMs), stop).catch(() => {})
     }
-    return this.#left()
+    return this.#unfinishedOutcome()
   }
 
   /** Whether a directory has failed, or its broker no longer answers. A killed one stays listed until it is fenced. */
@@ -167,7 +170,7 @@ class MoveRun {
     })
   }
 
-  #left(): StepOutcome {
+  #unfinishedOutcome(): StepOutcome {
     const copying = `Kafka goes on with the ${counted(this.#copying.length, 'move')} that it has begun.`
     return this.#outcome(false, `${copying} recover does the rest and removes its throttles, from any machine.`)
   }

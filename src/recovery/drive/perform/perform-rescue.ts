@@ -20,7 +20,8 @@ import { recordSalvage } from './record-salvage.js'
 import { type SavedLogs, saveWholeLogs } from './save-whole-logs.js'
 
 /**
- * How long the first step waits for a host. Stopping the emptied leader may be urgent, and the later save links again.
+ * How long `performLinkSegments` waits for a host. It is short, because stopping the empty leader may be urgent, and
+ * `performSaveSegments` links the segments again later.
  */
 const LINK_WAIT_MS = 10_000
 
@@ -53,8 +54,9 @@ export async function performLinkSegments(
 }
 
 /**
- * Links again, now also on stopped followers, whose start would delete the files, and saves the records for the replay.
- * A step that is done is not proposed again, so it fails while any such file may be unsaved.
+ * Saves the records of the truncated segments for a replay. It first links them again, now also on stopped followers,
+ * whose start would delete the files. A step that is done is not proposed again, so this one fails while any such file
+ * may be unsaved.
  */
 export async function performSaveSegments(
   assessment: Assessment,

@@ -16,8 +16,9 @@ const POLL_MS = 1_000
 const HAS_MEMBERS = 'it has members. Stop all of its consumers, and wait until their sessions have timed out'
 
 /**
- * Moves groups back exactly as the preview showed. Each is read again first, and its old offsets are stored before the
- * commit. The coordinator itself refuses the commit if a member has joined in between.
+ * Moves the committed offsets of consumer groups back, exactly as the preview showed, so that they skip no records
+ * after a truncation. Each group is read again first, and its old offsets are stored before the commit. The coordinator
+ * itself refuses the commit if a member has joined in between.
  */
 export async function performRewind(
   { assessment, step, action }: StepJob<'rewind'>,

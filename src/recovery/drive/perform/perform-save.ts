@@ -36,8 +36,9 @@ import { recordingSavedPart, salvageSavedEvent } from './record-salvage.js'
 import { saveOutcome } from './save-outcome.js'
 
 /**
- * Saves the step's records into a new folder. `saveOutcome` decides about those that are still missing afterwards.
- * `fetched` stands in for the brokers if the records were fetched already.
+ * Copies the records that a later step would truncate into a new folder on this machine (a salvage), from running
+ * brokers or from a stopped broker's disk. `saveOutcome` decides about those that are still missing afterwards.
+ * @param fetched stands in for the brokers if the records were fetched already
  */
 export async function performSave(
   job: StepJob<'save'>,
@@ -72,7 +73,7 @@ export async function performSave(
       recordingSavedPart(performer, folder, { isOfStep: true }),
     )
     await rememberSalvage(folders.salvageIndex, clusterId, folder)
-    // A second pass over a dying disk can take long, and may be stopped or fail.
+    // Record this pass at once. A second pass over a dying disk can take long, and may be stopped or fail.
     await record(performer, clusterId, salvageSavedEvent(folder, report, clock.now(), { isOfStep: true }))
     return saveOutcome(job, { report, problems: source.problems, isStopped: stop.aborted, at: clock.now() })
   }

@@ -50,7 +50,10 @@ export async function recordWholeDisks(stores: IncidentStores, folder: string): 
   if (files.length > 0) await record(stores, manifest.clusterId, salvageSavedEvent(folder, { files }, new Date()))
 }
 
-/** For `catch`: records what a take saved before its folder filled up, so that the next one needs room only for the rest. */
+/**
+ * Returns a `catch` handler for a save. If the folder has filled up, it records the part that was saved, so that the
+ * next save needs room only for the rest. It always rethrows the error.
+ */
 export function recordingSavedPart(
   stores: IncidentStores,
   folder: string,

@@ -26,7 +26,8 @@ export function stopsEmptiedLeader(step: Step): step is Step & { readonly action
 }
 
 /**
- * Saves what emptied leaders acknowledge between their last save and the end of their process. The next leader truncates
+ * An emptied leader has returned with an empty log, and is stopped so that a replica with the old records can lead.
+ * This class saves what it acknowledges between its last save and the end of its process. The next leader truncates
  * those records, and without access to the disk no step can read them after the stop.
  *
  * Example: broker 3 leads alone with offsets 0-374, which are saved. In ZooKeeper mode its controlled shutdown finds no

@@ -20,8 +20,9 @@ export interface SavedLogs {
 }
 
 /**
- * Saves logs that no reading of the cluster shows into a new salvage. The caller records it in the incident state.
- * @param logs from `withEmptyLeader`
+ * Saves all records of these logs from a disk into a new folder (a salvage). It is for logs that no broker reports,
+ * such as rescued segments. The caller records the folder in the incident state.
+ * @param logs made by `withEmptyLeader`, which pretends that the leader has no records, so that all count as lost
  * @param narrowed leaves out the offsets that are not wanted
  * @throws SalvageFolderError, InputFileError
  */
