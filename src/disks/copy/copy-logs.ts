@@ -59,8 +59,9 @@ export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
 }
 
 /**
- * Replaces the target's logs with the source's, one partition after the other. The replaced logs are called displaced,
- * and are kept for an undo. A second run with the same folder finishes the work of a run that was killed.
+ * Replaces the target broker's logs with the source broker's, one partition after the other. Meanwhile the target is
+ * held, which means that it cannot start. The replaced logs are called displaced, and are kept for an undo. A second
+ * run with the same folder finishes the work of a run that was killed.
  * @throws RefusedError, with nothing changed; InputFileError for a damaged journal in the folder
  */
 export async function copyLogs(request: CopyRequest, options: CopyOptions = {}): Promise<CopyResult> {
@@ -136,6 +137,7 @@ function planCopyJobs(
   return planJobs(partitions, async (wanted): Promise<PartitionWork> => {
     const target = await findTargetFolder(targetDirs, wanted)
     const earlier = await readEntry(folder, wanted)
+    // If an earlier run's copy is already in place, at most its checkpoints and its journal remain to be written.
     if (earlier !== null && earlier.state !== 'undone' && (await holdsJournalledLog(target, earlier.copied, depth))) {
       const perform = async (context: CopyContext): Promise<void> => {
         if (earlier.state !== 'copied') await finishExchange(context, target, earlier, 'copied')

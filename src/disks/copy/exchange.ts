@@ -9,7 +9,8 @@ import { machineOf, type WriteOptions } from './owned-files.js'
 import type { TargetFolder } from './replica-folder.js'
 
 /**
- * The held directories, the journal's folder and the progress callback with which one partition is copied or restored.
+ * What the copy of one partition, or its undo, works with. The target broker is kept from starting meanwhile. `folder`
+ * is the copy's folder on this machine, which has the journal.
  */
 export interface CopyContext extends HeldDirs {
   readonly folder: string

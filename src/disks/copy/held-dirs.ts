@@ -12,6 +12,12 @@ import { ASIDE, type Hold, SCRATCH, stagingName } from './machine.js'
 import { machineOf } from './owned-files.js'
 import type { BrokerDirs } from './request.js'
 
+// A hold keeps a stopped broker from starting while its log directories are changed. On this machine, it takes Kafka's
+// lock on each directory. A shell on the broker's host cannot take that lock, so there the hold renames meta.properties
+// to `HELD_META`, and writes one that makes Kafka exit. That file stays if the shell is killed.
+//
+// A copy prepares its files in a staging folder, which lies in the log directory and is named like a deleted partition.
+
 const STAGING = /^kafka-recovery-copy-0\.[0-9a-f]{32}-delete$/
 const newStagingName = (): string => stagingName(randomBytes(16).toString('hex'))
 
@@ -100,8 +106,9 @@ export async function isHeld(disks: Disks, dirs: readonly string[]): Promise<boo
 }
 
 /**
- * Tries the exchange in a log directory whose broker may still run, so that it is not stopped in vain. A directory that
- * cannot be written is left to the preview of the copy. On a host, an exchange needs only renames.
+ * Tests whether a log directory's file system can swap two folders atomically, before its broker is stopped for a copy.
+ * Other failures are ignored, since the preview of the copy reports a directory that cannot be written. A broker's host
+ * needs no test, because the swap uses plain renames there.
  * @throws RefusedError
  */
 export async function refuseWithoutExchange(dir: string): Promise<void> {
@@ -127,7 +134,10 @@ async function prepareScratchDir(disks: Disks, dir: string, name: string): Promi
   })
 }
 
-/** The directory that has a log's folder: its log directory, or the place from which the end of a hold will return it. */
+/**
+ * Returns the directory in which a log's folder is now. That is its log directory, unless an interrupted exchange has
+ * left the log in a staging folder, from which the release of the hold will move it back.
+ */
 export async function placeOfLog(disks: Disks, dir: string, folder: string): Promise<string> {
   const has = async (place: string): Promise<boolean> =>
     (await disks.stat(join(place, folder)).catch(unusable)) !== null

@@ -105,6 +105,7 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
     `claim_hold ${pathWord(first)}`,
   ]
   await disks.verifyHold(broker)
+  // The claim prints the process id of any other shell that has claimed one of these directories.
   const rival = /\d+/.exec(await runOrThrow(shell, claim.join('; '), HOLD))?.[0]
   if (rival !== undefined) {
     await runOrThrow(shell, 'drop_claim', HOLD)

@@ -8,6 +8,10 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { isoTime } from '../../lib/iso-time.js'
 import { readJournal, writeJournal } from '../sealed-file.js'
 
+// The journal of a copy, which replaces one broker's logs (the target) with another's. The copy's folder has one
+// header, and one entry for each partition. An entry describes both the replaced (displaced) log and the copied one, so
+// that a later run can recognise which of them is in place, and finish or undo the copy.
+
 export const HEADER_NAME = 'copy.json'
 const ENTRY_NAME = 'journal.json'
 

@@ -9,6 +9,9 @@ import { StoredSegment } from '../log-dir/stored-segment.js'
 import type { JournalledFile } from './journal.js'
 import { copyFile, machineOf, sha256Of, type WriteOptions } from './owned-files.js'
 
+// A copy keeps each log that it replaces (the displaced log), so that an undo can restore it. These functions choose
+// where it is kept, store it there, and later check it against the hashes in the copy's journal.
+
 /** Bytes that are hashed at each end of a file. They hold offsets, epochs and CRCs, which identify a segment. */
 const END_BYTES = 64 * 1024
 

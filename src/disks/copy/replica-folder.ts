@@ -103,6 +103,9 @@ export async function holdsJournalledLog(
   return true
 }
 
+/**
+ * Whether the folder has a newer leader epoch than the journalled log, so that the replica has led or followed since.
+ */
 export function hasLedSince(folder: TargetFolder, log: JournalledLog): boolean {
   return (folder.lastEpoch ?? -1) > (log.lastEpoch ?? -1)
 }

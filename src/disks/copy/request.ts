@@ -19,6 +19,10 @@ export interface PartitionToCopy extends TopicPartition {
   readonly isCompacted?: boolean
 }
 
+/**
+ * A request to replace the target broker's logs with the source broker's, while both are stopped. The replaced logs are
+ * called displaced, and are kept for an undo.
+ */
 export interface CopyRequest {
   readonly clusterId: string
   readonly source: BrokerDirs
@@ -87,7 +91,7 @@ export interface CopyResult<Done extends string = 'copied'> {
   readonly partitions: readonly PartitionResult<Done>[]
 }
 
-/** It says "node", because remedies and their undo also work on dedicated controllers. */
+/** Refuses a directory that is in use. The message says "node", since a dedicated controller's disk is changed too. */
 export function runningRefusal(node: number, dir: string): RefusedError {
   return new RefusedError('running', `Node ${node} is running, or another copy uses ${dir}. Stop it first.`)
 }

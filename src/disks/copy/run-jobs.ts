@@ -18,7 +18,10 @@ import {
   type Space,
 } from './request.js'
 
-/** What a copy or an undo does for one partition. */
+/**
+ * What a copy of logs between brokers, or its undo, does for one partition. It writes `bytes` into the target's log
+ * directory, and moves the log that was there (the displaced log) out.
+ */
 export interface PartitionWork {
   readonly target: TargetFolder
   readonly bytes: number

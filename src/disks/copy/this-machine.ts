@@ -15,6 +15,10 @@ import { dropCache, systemCalls } from './system-calls.js'
 /** A background sync starts after this many bytes, so that the final sync has little left to do. */
 const SYNC_BYTES = 32 * CHUNK_BYTES
 
+/**
+ * The file operations of a log copy, for log directories that are mounted on this machine. It keeps a broker from
+ * starting (`hold`) by taking Kafka's own lock on each directory.
+ */
 export const thisMachine: Machine = {
   async access(dir) {
     systemCalls()
@@ -59,6 +63,10 @@ export const thisMachine: Machine = {
   },
 }
 
+/**
+ * Creates an entry that everyone may write until it has its owner. A kill can come between the two steps, and Kafka
+ * takes a log directory offline for an entry that it may not write.
+ */
 async function createWithOwner(owner: Ownership, kind: 'directory' | 'file', path: string): Promise<void> {
   const mask = process.umask(0)
   try {

@@ -38,7 +38,8 @@ export async function checkUndo(folder: string, disks = localDisks): Promise<Cop
 }
 
 /**
- * Restores the displaced logs and their checkpoints, and keeps the copied logs in the folder.
+ * Undoes a copy of logs between brokers. It restores the logs that the copy has replaced (the displaced logs) with
+ * their checkpoints, and keeps the copied logs. A partition whose log has changed since the copy is refused.
  * @throws RefusedError, with nothing changed; InputFileError for a missing or damaged journal
  */
 export async function undoCopy(

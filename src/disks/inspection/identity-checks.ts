@@ -91,7 +91,8 @@ export const IDENTITY_CHECKS = {
         ? 'Mount its volume. Skip this step only if it is a new disk.'
         : `Mount its volume. Only if it is a new disk, format it with ${formatCommandOf('ID', layout)}.`,
     find(dir, facts) {
-      // Such a directory has no partition to lose, and the steps never let empty voters outvote the others.
+      // Formatting is offered only for a controller's directory that holds no partitions. The controller then starts
+      // with an empty metadata log, and the recovery steps never let such voters outvote the others.
       const isForMetadata = !dir.isScanned || facts.brokers?.includes(facts.broker) === false
       const isOffered =
         isForMetadata &&
@@ -164,11 +165,19 @@ function metaFaultIf({ path }: LogDirFacts, isFound: boolean, remedy: Remedy | n
   return faultIf(isFound, join(path, META_PROPERTIES), remedy)
 }
 
+/**
+ * Whether an interrupted copy or remedy has left its hold. A hold keeps the broker from starting: it renames
+ * meta.properties to `HELD_META`, and then writes a file that makes Kafka exit.
+ */
 function isHeld({ metaText, entries }: LogDirFacts): boolean {
   return metaText === null ? entries.some(({ name }) => name === HELD_META) : metaText.startsWith(HOLDING_LINE)
 }
 
-/** A copy of the metadata log counts too, since it may be the other cluster's last. Any topic may lie behind damage in it. */
+/**
+ * Whether the directories that were read have no partition's log, and no metadata log that knows a topic. Such a
+ * metadata log may be the other cluster's last copy. A damaged one counts too, since any topic may lie behind the
+ * damage.
+ */
 function hasNothingToLose({ dirs }: BrokerFacts): boolean {
   return dirs.every(
     ({ logs, metadata }) =>
@@ -240,7 +249,7 @@ function recoverDirectoryId({ metaText, isScanned }: LogDirFacts, facts: BrokerF
   return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
 }
 
-/** A controller whose settings list no voters belongs to a dynamic quorum. */
+/** Builds the format command for this node. A controller whose settings list no voters belongs to a dynamic quorum. */
 function formatCommandOf(clusterId: string, layout: BrokerFacts['layout']): string {
   const { isController, voters, hasUnreadVoters } = layout?.config ?? {}
   return storageFormatCommand(clusterId, isController === true && voters === null && !hasUnreadVoters)

@@ -32,7 +32,10 @@ const LAUNCH_FAILURES = [
 ]
 /** The JVM prints this after the line that gives the reason. */
 const NO_JVM = /^Error: Could not create the Java Virtual Machine/
-/** Matches blank lines, and what journalctl, systemd, sudo and libraries also print around a healthy or a held run. */
+/**
+ * Matches lines that explain no failure: blank ones, and what journalctl, systemd, sudo and libraries also print when a
+ * broker is healthy, or is kept from starting on purpose.
+ */
 const ROUTINE_OUTPUT =
   /^\s*$|^(-- |\S+\.service: (?!Failed (at|to))|(Start|Stopp)(ed|ing) |Failed to start |Assertion failed for |sudo: |SLF4J|log4j:|Error: A fatal exception)|\bwarn(ing)?\b/i
 const STACK_FRAME = /^(\s|#011)+(at |\.\.\. \d+ )/

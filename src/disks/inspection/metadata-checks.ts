@@ -217,15 +217,19 @@ function isDamaged(damage: MetadataFacts['damage']): damage is NonNullable<Metad
 }
 
 /**
- * Whether the node can fetch the log again, which it may only from its own cluster: other metadata would make every log a
- * stray. A voter's copy is needless only beside a quorum that works without it.
+ * Whether the node's metadata log may be moved out, because the node can fetch it again. The running controllers must
+ * have the node's cluster id, since another cluster's metadata would make every log a stray. A voter may give up its
+ * copy only while a quorum works without it.
  */
 function canFetchAgain(meta: LogDirFacts['meta'], facts: BrokerFacts): boolean {
   const isNeedless = facts.role === 'broker' || (facts.role === 'voter' && isBesideQuorum(facts))
   return isNeedless && facts.hasAllPartitions && meta?.clusterId === facts.clusterId
 }
 
-/** The needed end of a damaged segment is in place before that segment leaves, so an interruption loses no record. */
+/**
+ * Builds the changes that move the `needless` files out of a damaged metadata log. If one of them is a segment whose
+ * end is still needed, that end is first written as a new segment, so that an interruption loses no record.
+ */
 function bypassChanges({ path, basis }: MetadataFacts, needless: readonly string[], { user }: BrokerFacts): Change[] {
   const [from, owner] = [join(path, basis.segments[0] ?? ''), { uid: user.uid, gid: user.gid, mode: user.mode }]
   const tail: Change = {
@@ -242,7 +246,10 @@ function logsWithRecords({ dirs }: BrokerFacts): LogFacts[] {
   return dirs.flatMap((dir) => dir.logs.filter(isCurrentLogWithRecords))
 }
 
-/** A rival copy on a node without the controller role harms only that node, and is the fault `metadataAhead`. */
+/**
+ * Whether a controller's metadata log has another history or voter set than the quorum, so that its start endangers the
+ * other nodes. On a node without the controller role, another history harms only that node (`metadataAhead`).
+ */
 function isRival(metadata: MetadataFacts, facts: BrokerFacts): boolean {
   const { broker, layout, voters, metadataDir } = facts
   if (layout?.config?.isController !== true) return false
@@ -271,7 +278,8 @@ function isMetadataAhead(facts: BrokerFacts): boolean {
   const { metadata, meta } = facts.metadataDir ?? {}
   if (metadata?.end == null || facts.role !== 'broker' || meta?.clusterId !== facts.clusterId) return false
   if (isRival(metadata, facts)) return false
-  // Without the controllers' log, only a partition's log can show it.
+  // If the controllers' metadata log was not read, the evidence may be a partition's log with a leader epoch that they
+  // have not reached.
   return hasRivalHistory(metadata, facts) || hasNewerEpoch(facts)
 }
 

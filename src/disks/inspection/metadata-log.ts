@@ -70,9 +70,9 @@ export interface MetadataLog extends MetadataLineage {
 type ReadScope = 'whole' | 'copy' | 'recent'
 
 /** Reads a node's metadata log. */
-export async function readMetadataLog(files: Files, dir: string, reach: ReadScope): Promise<MetadataLog> {
+export async function readMetadataLog(files: Files, dir: string, scope: ReadScope): Promise<MetadataLog> {
   const folder = join(dir, METADATA_FOLDER)
-  return readBypassingDamage(files, folder, (await files.list(folder).catch(unusable)) ?? [], reach)
+  return readBypassingDamage(files, folder, (await files.list(folder).catch(unusable)) ?? [], scope)
 }
 
 /** Whether a log has records, and no damage beyond what a crash leaves at its end. */
@@ -92,19 +92,23 @@ export function segmentNameAt(offset: number): string {
   return `${String(offset).padStart(20, '0')}.log`
 }
 
+/**
+ * Reads the log, and if it is damaged, tries again without the damaged part: without the snapshot, or without the
+ * batches before it. The second reading counts only if it is undamaged and reaches at least the end of that snapshot.
+ */
 async function readBypassingDamage(
   files: Files,
   folder: string,
   names: readonly string[],
-  reach: ReadScope,
+  scope: ReadScope,
 ): Promise<MetadataLog> {
-  const log = await readFiles(files, folder, names, reach)
+  const log = await readFiles(files, folder, names, scope)
   const { damage, snapshotEnd, basis } = log
   const isOfSnapshot = damage?.of === 'snapshot'
-  if (damage === null || (!isOfSnapshot && (damage.of === 'end' || reach === 'recent' || snapshotEnd === 0))) return log
+  if (damage === null || (!isOfSnapshot && (damage.of === 'end' || scope === 'recent' || snapshotEnd === 0))) return log
   const others = names.filter((name) => name !== basis.snapshot)
   const rest = await (isOfSnapshot
-    ? readBypassingDamage(files, folder, others, reach)
+    ? readBypassingDamage(files, folder, others, scope)
     : readFiles(files, folder, names, 'recent'))
   if (!isWhole(rest) || (rest.end?.offset ?? 0) < snapshotEnd) return log
   const kept = rest.basis.segments.slice(rest.basis.start.at > 0 ? 1 : 0)
@@ -118,7 +122,7 @@ async function readFiles(
   files: Files,
   folder: string,
   names: readonly string[],
-  reach: ReadScope,
+  scope: ReadScope,
 ): Promise<MetadataLog> {
   const state = String(await readEnd(files, join(folder, QUORUM_STATE_FILE)).catch(unusable))
   const voters = [...state.matchAll(/"voterId":\s*(\d+)/g)].map(([, id]) => ({
@@ -126,8 +130,8 @@ async function readFiles(
     directoryId: null,
     listeners: [],
   }))
-  const reader = new LogReader(files, reach, voters.length === 0 ? null : voters)
-  const { snapshot, offset, epoch, segments } = metadataFilesIn(names, reach)
+  const reader = new LogReader(files, scope, voters.length === 0 ? null : voters)
+  const { snapshot, offset, epoch, segments } = metadataFilesIn(names, scope)
   if (offset > 0) reader.end = { epoch, offset }
   const paths = segments.map((name) => join(folder, name))
   const damage =
@@ -151,12 +155,12 @@ async function readFiles(
   }
 }
 
-/** Of the names in a metadata folder: the newest snapshot with the offset and epoch of its end, and the segments to read. */
-function metadataFilesIn(names: readonly string[], reach: ReadScope) {
+/** Picks the newest snapshot, with the offset and epoch of its end, and the segments to read. */
+function metadataFilesIn(names: readonly string[], scope: ReadScope) {
   const snapshot = names.toSorted().findLast((name) => SNAPSHOT.test(name))
   const [offset = 0, epoch = 0] = snapshot?.split('-').map((part) => Number.parseInt(part, 10)) ?? []
   const all = names.filter((name) => SEGMENT.test(name)).sort()
-  const skipped = reach === 'recent' ? all.findLastIndex((name) => Number.parseInt(name, 10) <= offset) : 0
+  const skipped = scope === 'recent' ? all.findLastIndex((name) => Number.parseInt(name, 10) <= offset) : 0
   return { snapshot, offset, epoch, segments: all.slice(Math.max(0, skipped)) }
 }
 
@@ -209,10 +213,10 @@ class LogReader {
 
   constructor(
     private readonly files: Files,
-    private readonly reach: ReadScope,
+    private readonly scope: ReadScope,
     public voters: MetadataLog['voters'],
   ) {
-    this.#replay = reach === 'copy' ? null : new MetadataReplay()
+    this.#replay = scope === 'copy' ? null : new MetadataReplay()
   }
 
   image(): MetadataImage | null {
@@ -235,7 +239,7 @@ class LogReader {
       // Kafka deletes only segments that a snapshot covers, so any other gap means that a segment is lost.
       if (base > Math.max(next ?? 0, appliedTo)) return { path, of: 'segment' }
       next = base
-      const start = (this.reach === 'recent' && (await this.#before(path, base, appliedTo))) || { at: 0, offset: base }
+      const start = (this.scope === 'recent' && (await this.#before(path, base, appliedTo))) || { at: 0, offset: base }
       if (path === paths[0]) this.start = start
       const tail = await this.#read(path, start, (batch) => {
         next = batch.lastOffset + 1

@@ -28,7 +28,10 @@ export interface StartCheckContext {
   readonly brokers: readonly number[] | null
   /** The directory ids that the broker last registered. The list is empty if they are unknown. */
   readonly directoryIds: readonly string[]
-  /** Those of the running controllers. It has only the present epoch if their log was not read, and is empty without a quorum. */
+  /**
+   * The leader epochs of the running controllers' metadata log. It has only the present epoch if that log was not read,
+   * and is empty without a quorum.
+   */
   readonly quorumEpochs: QuorumEpochs
   /** Whether the comparison of all nodes' metadata logs has shown that this one must not be used. */
   readonly hasRivalMetadata: boolean
@@ -94,7 +97,7 @@ export function brokerFactsOf(onDisk: DiskFactsForStart, given: StartCheckContex
     ...onDisk,
     ...expected,
     kafkaKind: detectKafkaVariant(config, versions, hasDirectoryIds),
-    // A file of KRaft that is cut off before its version is none of ZooKeeper mode.
+    // Only KRaft writes node.id. So that key proves the mode, even in a file that is cut off before `version=1`.
     formattedFor: modeOfMetaVersions(dirs.some(({ metaText }) => /^node\.id/m.test(metaText ?? '')) ? [1] : versions),
     role,
     metadataDir,

@@ -28,11 +28,14 @@ export interface LastBrokerStart {
   /** The failure, given that the broker no longer runs. A process that is killed logs none itself. */
   readonly failureIfStopped: StartFailure | null
   /**
-   * The failure in a crash loop. If the last attempt is still under way, or a hold has interrupted it, this is the
-   * failure of the attempt before.
+   * The failure in a crash loop. If the last attempt is still under way, or was stopped from outside, as when this
+   * program holds the broker down, this is the failure of the attempt before.
    */
   readonly failureIfRetried: StartFailure | null
-  /** Like `failureIfRetried`, but skips the last launch, which was that of a temporary controller after the hold. */
+  /**
+   * The failure in a crash loop, for a node that was then held down and started as a controller only. It skips that
+   * last launch, and also the attempt before it if the hold has interrupted that one.
+   */
   readonly failureBeforeController: StartFailure | null
   /** A sentence about the progress of log recovery, or null if the broker is not loading its logs. */
   readonly recovery: string | null

@@ -1,7 +1,7 @@
 import { errorCode, type Files, readEnd } from '../../hosts/files.js'
 import type { EpochStart } from '../../kafka/cluster/replica-log.js'
 
-/** Receives one line about a problem that does not stop the salvage. */
+/** Receives one line about a problem that does not stop the reading of a log directory. */
 export type Warn = (text: string) => void
 
 export const OFFSET_ENTRY = /^\S+\s+\d+\s+-?\d{1,15}$/

@@ -14,7 +14,10 @@ export function withoutSuffix(folder: string): string {
   return SUFFIXED.exec(folder)?.[1] ?? folder
 }
 
-/** Whether a remedy keeps moved files in a folder of this name; see `asideName`. */
+/**
+ * Whether this is a folder in which this program keeps the files that it has moved out of Kafka's sight. It is named
+ * like a partition of the metadata topic, because Kafka tolerates such a folder in a log directory.
+ */
 export function isAsideName(folder: string): boolean {
   return /^__cluster_metadata-[1-9]\d{5}$/.test(folder)
 }
@@ -48,6 +51,9 @@ export function foldersOf(
   return [...new Set([...(folders.get(name) ?? []), ...longest])]
 }
 
-/** Kafka never closes a -stray log, so its time index stays padded with zeros. Retention reads that as 1970. */
+/**
+ * The advice for an operator who renames a -stray folder back. Kafka never closes such a log, so its time index stays
+ * padded with zeros, which retention reads as a time in 1970.
+ */
 export const CHECK_AFTER_RENAME =
   'Inspect the disk again before the start: retention can delete a renamed log that still has its old indexes.'

@@ -14,7 +14,10 @@ export interface PartitionLogFolder {
   readonly mismatch: string | null
 }
 
-/** Finds all folders of a partition in these log directories, with the current logs first. */
+/**
+ * Finds all folders of an elected partition in these log directories, with the current logs first. A -stray, -future or
+ * -delete folder with another topic's id is left out.
+ */
 export async function findPartitionFolders(
   dirs: readonly MountedLogDir[],
   elected: ElectedPartition,

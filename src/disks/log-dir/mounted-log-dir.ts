@@ -199,7 +199,8 @@ export async function identityOf(files: Files, path: string, broker?: number): P
   if (meta !== null) return meta
   const names = (await files.list(path).catch(unusable)) ?? []
   const logs = names.toSorted().flatMap((name) => parseFolder(name) ?? [])
-  // A directory of the metadata log may have a log directory below it.
+  // If the path is the parent of log directories, the error names them. A directory with a metadata log or with
+  // `HELD_META` is the node's own, even if it has a log directory below it.
   const isMetadataDir = logs.some(({ topic }) => topic === METADATA_TOPIC) || names.includes(HELD_META)
   const below = await mapEntries(path, isMetadataDir ? [] : names.toSorted(), async (entry) =>
     (await files.stat(join(path, entry, META_PROPERTIES)).catch(unusable)) === null ? [] : [entry],
@@ -275,7 +276,10 @@ async function propertiesIn(files: Files, path: string): Promise<ReadonlyMap<str
   }
 }
 
-/** What meta.properties is called while a copy or a remedy holds a broker on its host. */
+/**
+ * The name of the broker's own meta.properties during a hold. A hold keeps a broker from starting while this program
+ * changes its disks, by putting `HOLDING_META` in the place of that file.
+ */
 export const HELD_META = 'meta.properties.held'
 
 /** The first line of the file that holds a broker. Every release recognises a hold by it. */
@@ -295,7 +299,7 @@ export function metaPropertiesText({ broker, clusterId, directoryId }: Identity,
   return `${lines.join('\n')}\n`
 }
 
-/** Whether a log directory with these entries has neither a partition's log nor a metadata log, so that a format loses nothing. */
+/** Whether these entries include neither a partition's log nor a metadata log, so that a format loses nothing. */
 export function isBlankDir(names: readonly string[]): boolean {
   return names.every((name) => parseFolder(name) === null)
 }

@@ -104,6 +104,7 @@ export function bytesToCheck(planned: readonly SegmentToCheck[]): number {
   )
 }
 
+/** Reads the planned segments of one log, and reports those whose state no shutdown or crash explains. */
 export async function checkSegments(
   planned: readonly SegmentToCheck[],
   files: LogFiles,

@@ -90,7 +90,7 @@ export async function unsoundIndexes(
   names: ReadonlySet<string>,
   endOffset: number,
 ): Promise<string[]> {
-  const isHeld = (offset: number): boolean => offset >= baseOffset && offset < endOffset
+  const isInSegment = (offset: number): boolean => offset >= baseOffset && offset < endOffset
   const checks: Readonly<Record<string, (file: DiskFile) => Promise<boolean>>> = {
     async '.index'(file) {
       // Kafka ignores part of an entry at the end, and reads a segment from its beginning after an entry of zeros.
@@ -98,18 +98,18 @@ export async function unsoundIndexes(
       const last = await file.bytes(Math.max(0, entries - 1) * OFFSET_ENTRY_BYTES, OFFSET_ENTRY_BYTES)
       if (entries === 0 || last.every((byte) => byte === 0)) return true
       const entry = { offset: last.readInt32BE(0), position: last.readInt32BE(4) }
-      if (!isHeld(baseOffset + entry.offset) || entry.position < 0) return false
+      if (!isInSegment(baseOffset + entry.offset) || entry.position < 0) return false
       return DiskFile.use(files, path, (segment) => batchesMatchIndexEntry(segment, entry, baseOffset), PAGE_BYTES)
     },
     async '.timeindex'(file) {
       const last = await lastEntry(file, TIME_ENTRY_BYTES)
-      return last === null ? file.size === 0 : isHeld(baseOffset + last.readInt32BE(8))
+      return last === null ? file.size === 0 : isInSegment(baseOffset + last.readInt32BE(8))
     },
     async '.txnindex'(file) {
       for (let at = 0; at + ABORT_BYTES <= file.size; at += ABORT_BYTES) {
         const entry = await file.bytes(at, ABORT_BYTES)
         const lastOffset = Number(entry.readBigInt64BE(18))
-        if (entry.readInt16BE(0) !== 0 || !isHeld(lastOffset) || entry.every((byte) => byte === 0)) return false
+        if (entry.readInt16BE(0) !== 0 || !isInSegment(lastOffset) || entry.every((byte) => byte === 0)) return false
       }
       return file.size % ABORT_BYTES === 0
     },

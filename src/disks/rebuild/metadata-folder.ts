@@ -22,8 +22,8 @@ import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 export const EPOCH_JUMP = 1_000_000
 
 /**
- * Reads a node's log, and copies the files of that reading and its vote to this machine. A damaged log is saved as far as
- * its files can be read.
+ * Saves a node's metadata log on this machine: its newest snapshot, the segments from there on, and quorum-state. A
+ * damaged log is saved as far as its files can be read.
  */
 export async function saveMetadataLog(disks: Disks, dir: string, into: string): Promise<MetadataLog> {
   const [from, to] = [join(dir, METADATA_FOLDER), join(into, METADATA_FOLDER)]
@@ -43,9 +43,9 @@ interface Continuation {
 }
 
 /**
- * Makes the folder that a controller starts from: the bytes of a saved copy that were read as intact, and one more batch.
- * That batch has a new epoch, so this log wins every election, and no running broker is ahead of it. Kafka builds the
- * indexes and the epoch checkpoint at its start.
+ * Builds the metadata log from which one controller restarts a lost quorum. It consists of the intact part of a saved
+ * copy, and one more batch. That batch has a new epoch, so this log wins every election, and no running broker is ahead
+ * of it. Kafka builds the indexes and the epoch checkpoint at its start.
  * @returns the new log, as it reads back
  */
 export async function buildMetadataLog(

@@ -15,6 +15,10 @@ import { isBlankDir, META_PROPERTIES, metaIn, metaPropertiesText } from '../log-
 import type { Change } from '../remedy/changes.js'
 import { applyRemedy } from '../remedy/remedy.js'
 
+// The changes to one node's disk during a rebuild, which restores a lost KRaft quorum from the best copy of the
+// metadata log. Each change is made while the node cannot start, and has a journal of its own from which it can be
+// undone.
+
 /** What the parts of one rebuild share. `folder` is on this machine, and takes the saved copies and the journals. */
 export interface Rebuild {
   readonly disks: Disks
@@ -23,9 +27,10 @@ export interface Rebuild {
 }
 
 /**
- * Gives each blank directory of a node the same meta.properties as the remedy `unformatted` does. That is all that Kafka
- * needs to join an existing quorum, since it adds a directory id at its first start.
+ * Formats a node whose directories are all blank, by writing a meta.properties into each. That is all that Kafka needs
+ * to join an existing quorum, since it adds a directory id at its first start.
  * @param namedDir a directory that gets its id at once, because the rebuilt log names it
+ * @throws RefusedError if a directory is not blank
  */
 export async function format(rebuild: Rebuild, node: number, namedDir: string | null): Promise<void> {
   const { disks } = rebuild

@@ -7,21 +7,25 @@ const path = z.string().regex(/^broker-\d+:\//, "is not a path on a broker's hos
 const id = z.int().min(0)
 const owner = z.strictObject({ uid: id, gid: id, mode: id.max(0o7777) })
 
-/** The kinds of change that a remedy makes. None deletes or overwrites anything, so each can be undone. */
+/**
+ * The kinds of change in a remedy, which fixes the files that keep a stopped broker from starting or from serving its
+ * logs. No change deletes or overwrites one of the broker's files, so a remedy can be undone.
+ */
 export const changeSchema = z.discriminatedUnion('kind', [
   /** Moves a file or folder out of its log directory. */
   z.strictObject({ kind: z.literal('aside'), path }),
   z.strictObject({ kind: z.literal('rename'), path, to: path }),
   /** Creates a file. */
   z.strictObject({ kind: z.literal('write'), path, text: z.string(), owner }),
+  /** Changes the owner and the mode. An undo restores `before`. */
   z.strictObject({ kind: z.literal('own'), path, owner, before: owner }),
   /** Creates a truncated copy of the file that the previous change moves out. */
   z.strictObject({ kind: z.literal('cut'), path, bytes: z.int().min(0), owner }),
   /** Creates a copy of another file without its first bytes. */
   z.strictObject({ kind: z.literal('tail'), path, from: path, skip: z.int().min(0), owner }),
-  /** Puts the files of a folder on this machine in the place of a metadata log. `replaces`: one is there, and is moved out. */
+  /** Installs the local folder `from` as the metadata log. With `replaces`, an existing log is moved out first. */
   z.strictObject({ kind: z.literal('install'), path, from: z.string(), replaces: z.boolean(), owner }),
-  /** Ends a hold that a killed shell has left. It is no change of the broker's own files, and has no undo. */
+  /** Restores meta.properties, which a killed run had replaced to keep the broker from starting. It has no undo. */
   z.strictObject({ kind: z.literal('release'), path }),
 ])
 

@@ -15,9 +15,14 @@ import { type Change, changeWords, draftOf } from './changes.js'
 import { type HostOperation, isBulkOperation, runBatch } from './host-work.js'
 import { asideFolder, dirOf, type RemedyJournal, stagingOf } from './journal.js'
 
+// What a remedy and its undo share. A remedy is a list of changes that fix a stopped broker's files. It writes each new
+// file under a temporary name first (a draft), and moves old files into an aside folder instead of deleting them.
+// Meanwhile a hold keeps the broker from starting, and its own meta.properties has the name `HELD_META`.
+
 /**
- * Makes the folders inside log directories that these changes move files to, for the broker's user. A folder beside a
- * log directory needs no owner, and is made by the first move. @returns as `applyRemedy` does
+ * Creates the aside folders for these moves that lie inside a log directory, and gives them to the broker's user. An
+ * aside folder beside a log directory needs no owner, and is made by the first move.
+ * @returns null, or one line about the first failure
  */
 export async function makeInnerAsides(
   held: Held,
@@ -42,7 +47,11 @@ export async function makeInnerAsides(
   return null
 }
 
-/** A hold lets a node run as a controller only, whose metadata log must not be exchanged under it. @throws RefusedError */
+/**
+ * Refuses to move or replace the metadata log of a running node. The hold on its log directories is not enough, because
+ * a held node may still run as a controller only.
+ * @throws RefusedError
+ */
 export async function refuseRunningController(disks: Disks, node: number, changes: readonly Change[]): Promise<void> {
   const folder = changes.find(({ path }) => basename(path) === METADATA_FOLDER)?.path
   if (folder !== undefined && (await disks.processOf(node)) !== 'stopped') throw runningRefusal(node, dirname(folder))
@@ -88,6 +97,7 @@ export type WorkOf<One> = (change: One, path: string) => HostOperation | { reado
 /**
  * Performs the changes on the host. Consecutive changes in one directory are sent together, after one check of its
  * hold. The host repeats that check before each file, and stops at the first failure.
+ * @returns null, or one line about the first failure
  */
 export async function performChanges<One extends Change>(
   { disks, confirm }: Held,
@@ -102,7 +112,8 @@ export async function performChanges<One extends Change>(
     const dir = dirOf(journal, change.path)
     const works = workOf(change, change.path === join(dir, META_PROPERTIES) ? join(dir, HELD_META) : change.path)
     for (const work of 'inTurn' in works ? works.inTurn : [works]) {
-      // A log directory that returns as a whole brings its lock, and has to be confirmed again.
+      // A move of the log directory itself gets a group of its own. The directory brings its .lock file along, so the
+      // hold has to be checked again afterwards.
       const place = isBulkOperation(work) ? '' : `${dir} ${change.path === dir}`
       if (place !== last) [turn, last] = [turn + 1, place]
       addTo(groups, `${turn} ${isBulkOperation(work) && work[2]} ${dir}`, { change, dir, work })
@@ -120,6 +131,7 @@ export async function performChanges<One extends Change>(
       await confirm(dir)
       await Promise.all([...chunks(group, MAX_PATHS_PER_COMMAND)].map(send))
     } catch (error) {
+      // The host prints a zero byte for each change that it has made, so their number identifies the one that failed.
       const made = error instanceof Error && 'output' in error ? String(error.output).split('\0').length - 1 : 0
       const failed = group[done - before + made] ?? group.at(-1)
       if (error instanceof HostError || failed === undefined) throw error

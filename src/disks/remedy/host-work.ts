@@ -3,7 +3,10 @@ import { pathWord, quoted, type Shell, setPathArguments } from '../../hosts/shel
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { runOrThrow } from '../copy/host-machine.js'
 
-/** What a host does for one change: a function of remedy.sh, its paths, and one more argument. */
+/**
+ * One change to the files of a stopped broker, as a call of a shell function in remedy.sh: its name, its paths, and one
+ * more argument. The verb `:` does nothing.
+ */
 export type HostOperation = readonly [
   verb:
     | 'write_draft'
@@ -25,8 +28,9 @@ export function isBulkOperation([verb]: HostOperation): boolean {
 }
 
 /**
- * Makes changes in a held directory. @param index counts the batches that are sent at once, from 0
- * @throws as `runOrThrow` does at the first failure. The output has a zero byte for each change before that one.
+ * Runs these operations on the host, in a log directory whose broker is kept from starting.
+ * @param index numbers the batches that are sent together, from 0. A later one runs only if the one before succeeded.
+ * @throws an EIO error at the first failure. Its `output` has a zero byte for each change before that one.
  */
 export async function runBatch(
   shell: Shell,

@@ -45,7 +45,9 @@ const journalSchema = z
   )
 
 /**
- * The journal is written once, before the first change. It needs no update, since the disk shows how far a run came.
+ * The journal of a remedy, which is a list of changes that fix a stopped broker's files. An undo reverses them from
+ * this journal. It is written once, before the first change, and needs no update, since the disk shows how far a run
+ * came.
  */
 export type RemedyJournal = z.output<typeof journalSchema>
 
@@ -66,6 +68,10 @@ export function asideFolder({ asides, realDirs }: RemedyJournal, dir: string): s
   return asides?.[dir] ?? `${realDirs?.[dir] ?? dir}.aside`
 }
 
+/**
+ * The path at which a file is kept outside Kafka's sight. `moved` is for an original that the remedy has moved out, and
+ * `written` for a newer file that the undo has moved out.
+ */
 export function asidePath(journal: RemedyJournal, path: string, part: 'moved' | 'written' = 'moved'): string {
   const dir = dirOf(journal, path)
   return join(asideFolder(journal, dir), journal.name, part, relative(pathOnHost(dir), pathOnHost(path)))
@@ -88,9 +94,12 @@ export async function lastVoteTime(disks: Disks, dir: string): Promise<number | 
 }
 
 /**
- * Where a folder is prepared for its installation. A host cannot swap two folders in one step, so the new one waits at
- * the path from which the end of a hold returns a log to an empty place. After a power loss, the node stays held until
- * then, and so never starts with neither folder.
+ * The paths through which a new metadata log is installed at `path`. It is written as `draft`, and renamed to `waiting`
+ * before the old log is moved out.
+ *
+ * A host cannot swap two folders in one step, so a power loss can leave `path` empty. The node cannot start then,
+ * because its meta.properties is still replaced (the hold). The release of that hold first moves a `waiting` folder to
+ * an empty `path`, so the node never starts without a metadata log.
  */
 export function stagingOf({ name }: RemedyJournal, path: string) {
   const staging = join(dirname(path), stagingName(createHash('md5').update(name).digest('hex')))
@@ -109,8 +118,9 @@ export async function readRemedy(folder: string): Promise<RemedyJournal> {
 }
 
 /**
- * Reads the journal of a remedy, or those of a rebuild, which has one subfolder for each part. They come in the order of
- * their undo: the copies that were moved out, then the installed log, and then each meta.properties that was written.
+ * Reads the journal of a remedy, or those of a rebuild of the KRaft quorum, which has one subfolder for each part. A
+ * rebuild's journals are sorted for their undo: first those that moved a voter's metadata log out, then the one that
+ * installed the rebuilt log, and last those that wrote a meta.properties.
  * @throws InputFileError in one line
  */
 export async function readRemedies(folder: string): Promise<RemedyJournal[]> {

@@ -23,13 +23,18 @@ import {
 import type { HostOperation } from './host-work.js'
 import { asidePath, dirOf, JOURNAL, lastBrokerRunTime, lastVoteTime, type RemedyJournal, stagingOf } from './journal.js'
 
+/** The changes that fix the faults on one stopped broker's disks. Old files are moved out, and never deleted. */
 export interface Remedy extends Pick<RemedyJournal, 'clusterId' | 'broker' | 'name' | 'faults'> {
   /** Maps each log directory to the folder for its moved files. */
   readonly dirs: ReadonlyMap<string, string>
   readonly changes: readonly Change[]
 }
 
-/** A node may run as a controller while the logs of its partitions are remedied, so those changes do not count. */
+/**
+ * Reads when quorum-state was last written, in each directory whose meta.properties or metadata log will change. An
+ * undo is refused if the node has written it since. Other directories are left out, because a node may run as a
+ * controller while the logs of its partitions are remedied.
+ */
 async function lastVotesOf(disks: Disks, dirs: readonly string[], changes: readonly Change[]) {
   const concerns = (dir: string, { path }: Change): boolean =>
     path === join(dir, META_PROPERTIES) || `${path}/`.startsWith(`${join(dir, METADATA_FOLDER)}/`)
@@ -83,7 +88,10 @@ export async function applyRemedy(
   return problem
 }
 
-/** A log that a killed rebuild has left waiting would take the place of one that is moved out now, when the hold ends. */
+/**
+ * Removes any new metadata log that a killed run had prepared but not installed. The release of the broker moves such a
+ * log into an empty place, so it would replace the one that this remedy moves out.
+ */
 async function removeStagedMetadata(disks: Disks, { broker, changes }: RemedyJournal): Promise<void> {
   for (const { path } of changes.filter((change) => basename(change.path) === METADATA_FOLDER))
     for (const staging of await stagingFoldersIn(disks, dirname(path))) await hostMachine(disks, broker).remove(staging)

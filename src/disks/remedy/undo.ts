@@ -28,6 +28,10 @@ import {
   voteFileOf,
 } from './journal.js'
 
+// Undoes a remedy, which is a journalled list of changes to a stopped broker's files. The journal does not say how far
+// the remedy came, so each change is looked for on the disk. A hold keeps the broker from starting meanwhile, by
+// replacing its meta.properties, and `throughHold` shows the broker's own file under that name.
+
 function isWritten(change: Change): boolean {
   return isNewFile(change) || change.kind === 'install'
 }
@@ -64,7 +68,7 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
     if (change.kind === 'cut') return (await disks.stat(path).catch(unusable))?.size === change.bytes
     if (change.kind === 'tail') return exists(disks, path)
     if (change.kind === 'release') return false
-    // A file that was moved since gets its owner back after its return.
+    // What remains is a change of owner. It also counts if the file is missing, because the undo moves it back first.
     const found = await disks.stat(path).catch(unusable)
     return (['uid', 'gid', 'mode'] as const).some((key) => found?.[key] !== change.before[key])
   }
@@ -104,7 +108,10 @@ export async function isInterrupted(disks: Disks, journal: RemedyJournal): Promi
   return (await isHeld(disks, Object.keys(journal.dirs))) || (await draftsLeft(disks, journal)).length > 0
 }
 
-/** Undoes what `changesToUndo` gives now. A file that the remedy wrote is moved out. @returns as `applyRemedy` does */
+/**
+ * Reverses the changes that are still in effect. A file that the remedy wrote is moved out, not deleted.
+ * @returns null, or one line about the first failure
+ */
 export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<string | null> {
   const undo: WorkOf<Change> = (change, path) => {
     if (change.kind === 'own') return ['own_files', [path], ownerWords(change.before)]

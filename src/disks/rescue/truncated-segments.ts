@@ -13,12 +13,13 @@ import { mapEntries, ownershipIn } from '../log-dir/entries.js'
 import { type MountedLogDir, NO_CHECKPOINTS, openLogDirs, pathsOf } from '../log-dir/mounted-log-dir.js'
 
 /**
- * Hard-links a broker's `*.log.deleted` files of these partitions into folders that read like log directories.
+ * Rescues the segments that a follower has just truncated. It hard-links the `*.log.deleted` files of these partitions
+ * into folders that read like log directories. The broker may be running, and the call can be repeated.
  *
- * Kafka deletes such a file `file.delete.delay.ms` after the truncation, or at its next start. A link outlives both, and
- * takes neither time nor space, whereas a copy of a large log would lose that race. It can be repeated.
+ * Kafka deletes such a file `file.delete.delay.ms` after the truncation, or at its next start. A link outlives both,
+ * and takes neither time nor space, whereas a copy of a large log would lose that race.
  *
- * @param name names the new folder, which lies where a remedy keeps its moved files
+ * @param name names the new folder, which lies on the log directory's mount, where Kafka ignores it
  * @returns the folders that have links, and one line for each log directory in which the work failed
  * @throws InputFileError if the host cannot be used; RefusedError if nothing may be changed
  */
@@ -51,6 +52,7 @@ export async function linkTruncatedSegments(
       if (error instanceof HostError || error instanceof RefusedError) throw error
       problems.push(`${dir}: ${errorText(error)}`)
     }
+    // A log that is truncated twice can have two segments of one name. The script links the second in `${target}-2`.
     for (let [folder, wipe] = [target, 1]; await exists(folder); folder = `${target}-${++wipe}`) folders.push(folder)
   }
   return { folders, problems }
