@@ -4,11 +4,15 @@ import type { LostRange } from '../kafka/replication/ranges.js'
 import type { ReadonlyData } from '../lib/readonly-data.js'
 import { type SalvagedFile, timestamp } from './manifest.js'
 
-/** What taking a salvage reports while it runs; front ends only render it. */
+/**
+ * The progress of a take, which is one run that saves the records that an election would truncate. The folder of saved
+ * records is called a salvage. Front ends only display these events.
+ */
 export type SalvageEvent =
   | {
       readonly type: 'started'
-      readonly partitions: number /** Estimated from the sizes of the logs; null: unknown. */
+      readonly partitions: number
+      /** The bytes to save, estimated from the sizes of the logs. Null if a size is unknown. */
       readonly bytes: number | null
     }
   | { readonly type: 'progress'; readonly partitions: number; readonly bytes: number }
@@ -42,7 +46,7 @@ const salvagedPartition = z.object({
 })
 export type SalvagedPartition = ReadonlyData<z.output<typeof salvagedPartition>>
 
-/** Reads back what salvageToJson wrote; the totals are worked out again. */
+/** Parses the report that `salvageToJson` wrote. It drops the totals, which are computed again from `partitions`. */
 export const salvageFromJson = z.object({
   folder: z.string(),
   /** Further folders that `partitions` includes, since each recovery step saves into a new folder. */
@@ -68,7 +72,7 @@ export interface UnsavedReplica extends TopicPartition {
   readonly unread: readonly LostRange[]
 }
 
-/** The report of a take that has just run. Kept reports do not have `unsaved` and `files`. */
+/** The report of a take that has just run. A report that is read back from JSON lacks `unsaved` and `files`. */
 export interface TakeReport extends SalvageReport {
   readonly unsaved: readonly UnsavedReplica[]
   /** The files that the folder's manifest lists, including those of earlier takes. All are synced. */

@@ -31,7 +31,7 @@ export type SeenReplica = { readonly broker: number } & (
       /** The number of unread offsets between `first` and `last`. */
       readonly between: number
     }
-  | { readonly kind: 'notRead' /** One line. */; readonly reason: string }
+  | { readonly kind: 'notRead'; readonly reason: string }
 )
 
 export interface SeenPartition extends TopicPartition {

@@ -27,8 +27,7 @@ export async function saveInPasses<Result>(
   pass: (dirs: readonly MountedLogDir[], timeLimitMs: number | undefined) => Promise<Result>,
 ): Promise<Result> {
   const begunMs = clock.monotonicMs()
-  // These disks skip a read that hangs, and go on behind it. If that hangs too, the skip grows by the factor
-  // `skipGrowth`.
+  // These disks skip the page at which a read hangs. If the next page hangs too, they skip `skipGrowth` times as much.
   const first = new ResumingDisks(disks, { clock, stop, notice, patienceMs: requestTimeoutMs, skipGrowth: 16 })
   const result = await pass(readThrough(first, dirs), timeLimitMs)
   const leftMs = timeLimitMs && Math.round(timeLimitMs - (clock.monotonicMs() - begunMs))

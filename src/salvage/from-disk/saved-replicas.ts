@@ -13,10 +13,16 @@ export interface CheckedReplica extends ReplicaFoundOnDisk {
   readonly otherDamage: readonly Damage[]
   /** Whether every wanted offset is saved, regardless of other damage. */
   readonly isWantedSaved: boolean
+  /** Whether every wanted offset is saved, and no other damage was found. */
   readonly isSaved: boolean
 }
 
-/** Decides which replicas count as saved. @param missing the manifest's missing records after the take */
+/**
+ * Decides, after a save from disks, which replicas count as saved. The wanted offsets are those that a replica has and
+ * the elected leader lacks. A replica whose log could not be compared with the leader's never counts, and neither does
+ * one that is unexpectedly empty.
+ * @param missing the records that the manifest lists as not saved
+ */
 export function checkReplicas(
   { plan, replicas }: RecordsOnlyOnDisk,
   missing: readonly MissingRecords[],

@@ -49,9 +49,10 @@ export function advance(position: number, offsets: number): number {
 }
 
 /**
- * Returns the producer id that labels a batch with these origins.
+ * Returns the producer id that labels a batch with these origins. `leaderEpoch` and `sendings` go into the hash, so
+ * that the leader does not take a deliberate repetition for a duplicate.
  * @param origins ascending, and within MAX_LABEL_LENGTH
- * @param leaderEpoch the target's. Like `sendings`, it keeps the batch from being deduplicated against an earlier one.
+ * @param leaderEpoch the present leader epoch of the partition that receives the batch
  * @param sendings how often these records were sent in that epoch before
  */
 export function labelledProducer(
@@ -82,13 +83,13 @@ export function labelOf({ producer }: { readonly producer: ProducerId | null }):
 const CONFIRMED_EPOCHS = 8
 
 /**
- * Returns the parts of `ranges` that the batches of these producers hold, without reading a batch.
+ * Returns the parts of `ranges` that have been replayed, judging only by the producer ids that a leader reports.
  *
- * Positions alone prove nothing: those of another leader epoch are equal once in 268 pairs of ranges that total a million
- * offsets. So a label counts only if the offsets at its position give the same producer id, hash included. That leaves
- * out a batch whose origins have gaps. A label that lies within `own`, the offsets that this machine has replayed, is
- * explained already.
+ * A matching position proves nothing, because two leader epochs can share positions: for ranges of a million offsets in
+ * total, that happens once in 268 cases. So a label counts only if the offsets at its position give the same producer
+ * id, hash included. A batch whose origins have gaps fails that test, and is left out.
  * @param leaderEpoch the partition's present one
+ * @param own the offsets that this machine has replayed. A label that lies within them is skipped.
  */
 export function rangesLabelledBy(
   producers: readonly ProducerId[],

@@ -88,9 +88,13 @@ export class BatchSender {
     }
     const isAtEnd = this.sent.length > 0 && this.checked?.end === this.storedEnd
     if (isAtEnd && (await this.unlessStopped(this.target.endsAt(this.storedEnd)))) return
-    await this.unlessStopped(this.readOn(history, state))
+    await this.unlessStopped(this.checkNewBatches(history, state))
   }
 
+  /**
+   * Journals a batch and stores it. If the leader does not accept its producer id, the log is checked for a truncation,
+   * and the batch gets one more try under a new id.
+   */
   async deliver(batch: ReadyBatch, history: RoutedHistory, state: TargetState, meanwhile?: Meanwhile): Promise<void> {
     // Fail now if the disk for temporary files is full. After the send, a failure could leave an older value last.
     state.scratch.makeRoom()
@@ -187,7 +191,7 @@ export class BatchSender {
    * Reads the new part of the log to detect another replay. It also detects a truncation, after which the leader itself
    * would accept further batches, since each has its own producer id.
    */
-  private async readOn(history: RoutedHistory, state: TargetState): Promise<void> {
+  private async checkNewBatches(history: RoutedHistory, state: TargetState): Promise<void> {
     const { copies } = history
     const compared = { leaderEpoch: state.log.state.leaderEpoch, end: state.log.logEndOffset }
     const checked = this.checked ?? compared
@@ -266,7 +270,7 @@ export class BatchSender {
     let outOfReachRefusals = 0
     const send = async (isAgain: boolean): Promise<ProduceAnswer | { readonly kind: 'gone' }> => {
       if (isAgain && (await target.holds(producer, sequence))) return { kind: 'duplicate' }
-      if (isAgain) await this.readOn(history, state)
+      if (isAgain) await this.checkNewBatches(history, state)
       const { offset: end } = target.nextPlace
       const answer = await target.append(bytes, records.length)
       // A leader remembers a producer after retention or compaction has removed its batch.

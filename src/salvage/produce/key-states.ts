@@ -68,7 +68,10 @@ export class KeyStates {
     this.absent.add(write[0])
   }
 
-  /** Notes a copy of unknown age. The replay that sent it has compared it with the key's earlier records. */
+  /**
+   * Notes a copy whose original is unknown. It is taken to cover no newer value, because the replay that sent it has
+   * compared it with the key's earlier records.
+   */
   addUnexplained([key]: KeyWrite): void {
     this.overwritten.delete(key)
   }

@@ -11,7 +11,10 @@ export interface PartitionHistory {
   readonly sources: readonly SavedSource[]
   /** The batches that earlier replays have sent to the target. */
   readonly copies: Copies
-  /** Those that were sent to the saved partition itself. A later salvage may hold them if they were truncated. */
+  /**
+   * The batches that earlier replays have sent to the saved partition itself. If an election has truncated them, they
+   * may be among the saved records.
+   */
   readonly savedCopies: Copies
   /**
    * The newer values that replays may have overwritten in a compacted topic. The preview and the run both add to them.

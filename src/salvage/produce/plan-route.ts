@@ -117,6 +117,10 @@ export function failureOf(error: unknown): { readonly failure: string; readonly 
   return { failure: errorText(error), canGoOn: !(error instanceof NeedsChangeError || error instanceof ScratchError) }
 }
 
+/**
+ * Collects what all folders hold of the partition, and which of those records earlier replays have sent (`copies`). It
+ * verifies the files of the folders that the command names.
+ */
 async function historyOf(
   target: Target,
   wanted: WantedRoute,

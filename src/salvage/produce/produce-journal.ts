@@ -128,7 +128,10 @@ export class ProducedBefore {
     return this.routes.get(routeKey(route))?.isDone ?? this.format1.isDone(route)
   }
 
-  /** The records that are missing from the topic although a batch that was meant to follow them is present. */
+  /**
+   * The saved offsets whose batch is missing from the topic, although a batch that was meant to follow it is present. A
+   * replay of them would break the original order.
+   */
   overtaken(route: Route, isPresent: (batch: SentBatch) => boolean): Span[] {
     const batches = this.routes.get(routeKey(route))?.batches ?? []
     let nextPresent = batches.length

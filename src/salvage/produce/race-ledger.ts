@@ -44,6 +44,7 @@ export class RaceLedger {
     }
   }
 
+  /** Opens the race window of a batch that the journal announces. */
   open({ producerId, sequence, origins, since, compared }: LoadedSending): RaceWindow {
     const batch = sentKey({ producer: { id: BigInt(producerId), epoch: COPY_EPOCH }, sequence })
     const start = compared?.end ?? since

@@ -106,7 +106,9 @@ async function compare(target: Target, history: PartitionHistory, scratch: Scrat
   await read(log, from)
   scan.finish()
 
-  // The cleaner removes a key's older records before its tombstone, so an older record proves that there was none.
+  // A saved key that was not found may have been deleted, and its tombstone cleaned. So the older part of the log is
+  // searched too. The cleaner removes a key's older records before its tombstone, so one of them proves that there was
+  // no tombstone.
   if (isOwnTopic && scan.lastGap !== null && survey.keys !== null && (await hasKeyOutside(sources, keys.committed))) {
     for await (const batches of target.batches(log, log.logStartOffset, from)) {
       for (const batch of batches) keys.committed.add(keyWrites(batch, copies, survey.keys, false))

@@ -3,7 +3,7 @@ import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { counted } from '../../lib/text/wording.js'
 import { minIsrObstacle, OR_OTHER_TOPIC } from './topic-checks.js'
 
-/** The messages that say what the operator has to change when a broker refuses a replay. */
+// The messages that say what the operator has to change when a broker refuses a replay.
 
 export const TOO_FEW_REPLICAS: ReadonlySet<string> = new Set([
   'NOT_ENOUGH_REPLICAS',

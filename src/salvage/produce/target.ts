@@ -18,7 +18,10 @@ export type ClusterToProduce = Pick<Cluster, 'readPartitions' | 'readReplicaLogs
 export interface TargetReads extends Pick<ClusterToProduce, 'records'> {
   /** Returns the partition's state, or one line that says why it is missing. */
   stateOf(partition: TopicPartition): Promise<PartitionState | string | undefined>
-  /** Reads the leader's log. With an `earlier` reading, the search for its epochs takes one round instead of one for each. */
+  /**
+   * Reads the leader's offsets and epoch history. An `earlier` reading lets it confirm all epochs in one round of
+   * requests, instead of searching for each.
+   */
   logOf(leader: number, partition: LogToRead): Promise<PartitionEvidence | undefined>
 }
 
@@ -123,7 +126,10 @@ export class Target {
     return this.options.clock.now().getTime()
   }
 
-  /** Reads the leader's log. @throws ProduceError, TransportError */
+  /**
+   * Looks up the leader, and reads its offsets and epoch history, but no records.
+   * @throws ProduceError, TransportError
+   */
   async log(): Promise<LeaderLog> {
     const askedAtMs = this.nowMs
     const name = partitionName(this.partition)
@@ -137,7 +143,7 @@ export class Target {
       throw new ProduceError(log?.reason ?? `broker ${leader} did not report the log of ${name}`)
     this.leader = leader
     const epochs = log.epochs.map((start) => ({ ...start, epoch: this.firstEpoch + start.epoch }))
-    return { ...log, epochs, state: this.inOwnEpochs(state), askedAtMs }
+    return { ...log, epochs, state: this.withShiftedEpoch(state), askedAtMs }
   }
 
   /**
@@ -189,7 +195,7 @@ export class Target {
     const { signal: _, ...unstoppable } = this.options
     const options = isStoppable ? this.options : unstoppable
     for await (const batches of replicaBatches(this.cluster.records, broker, this.partition, from, options)) {
-      yield batches.filter(({ baseOffset }) => baseOffset < end).map((batch) => this.inOwnEpochs(batch))
+      yield batches.filter(({ baseOffset }) => baseOffset < end).map((batch) => this.withShiftedEpoch(batch))
       if (batches.some(({ lastOffset }) => lastOffset + 1 >= end)) return
     }
   }
@@ -212,7 +218,7 @@ export class Target {
     return undefined
   }
 
-  private inOwnEpochs<T extends { readonly leaderEpoch: number }>(read: T): T {
+  private withShiftedEpoch<T extends { readonly leaderEpoch: number }>(read: T): T {
     return this.firstEpoch === 0 ? read : { ...read, leaderEpoch: this.firstEpoch + read.leaderEpoch }
   }
 }

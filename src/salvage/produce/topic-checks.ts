@@ -2,7 +2,7 @@ import type { TopicLimits } from '../../kafka/cluster/records.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { counted, recordTimeText } from '../../lib/text/wording.js'
 
-/** Checks what a topic's configuration would do to the records, before the first one is sent. */
+// Checks what a topic's configuration would do to replayed records, before the first one is sent.
 
 export const OR_OTHER_TOPIC = 'run the same command again, or produce to another topic with --to'
 

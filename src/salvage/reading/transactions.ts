@@ -127,7 +127,10 @@ export class Transactions {
   }
 }
 
-/** Whether a marker begins its producer epoch. Since KIP-890 all do. Before it, only the coordinator's aborts do. */
+/**
+ * Whether no data batch of the marker's producer epoch precedes it. Since KIP-890, every marker raises the epoch.
+ * Before that, only an abort by the coordinator does.
+ */
 function beginsEpoch({ epochs }: TransactionalProducer, marker: Marker): boolean {
   const first = epochs.get(marker.producerEpoch)?.first
   return first === undefined || byPlace(first, marker) > 0

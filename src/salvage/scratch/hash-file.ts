@@ -55,7 +55,7 @@ export class HashFile {
     }
   }
 
-  /** @throws ScratchError */
+  /** Writes the buffer out if it is more than half full. @throws ScratchError */
   makeRoom(): void {
     if (this.end - this.flushed > this.tail.length / 2) this.flush()
   }

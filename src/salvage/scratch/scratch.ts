@@ -32,7 +32,10 @@ export interface KeyFilter {
   mayHave(key: string): boolean
 }
 
-/** The tables of the work on one partition, in bounded memory. What does not fit goes to a temporary file. */
+/**
+ * The lookup tables that the replay of one partition needs, such as the newest write of each key. Their memory is
+ * bounded, and what does not fit goes to a temporary file.
+ */
 export class Scratch {
   private file: HashFile | null = null
   private tables = 0
@@ -86,7 +89,10 @@ export class Scratch {
     this.file?.close()
   }
 
-  /** Memory is never handed out twice, so a key that went to the file cannot enter a map later. */
+  /**
+   * Whether this key belongs in the in-memory map. A new key is charged to the memory budget. The budget is never
+   * refunded, so a key that went to the file cannot enter a map later.
+   */
   private staysIn(map: Pick<ReadonlySet<string>, 'has' | 'size'>, key: string): boolean {
     if (map.size > 0 && map.has(key)) return true
     if (this.mapBytes >= this.bounds.mapBytes) return false

@@ -291,8 +291,9 @@ export class Take {
 }
 
 /**
- * Returns the records that earlier takes were missing, except those that this take accounts for.
- * @param replacesLogs whether this take covers all that its replicas lose. A disk may hold only a shorter copy.
+ * Returns the records that earlier takes were missing, except those that this take will save or report itself.
+ * @param replacesLogs true for a take from brokers, which drops every earlier entry of a replica in its plan. A disk
+ * may hold only a shorter copy, so a take from disks drops only the offsets that it covers.
  */
 function notRetaken(
   earlier: readonly MissingRecords[],

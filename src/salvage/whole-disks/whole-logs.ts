@@ -76,6 +76,10 @@ export async function wholeLogs(
   }
 }
 
+/**
+ * Narrows a partition's save to the offsets and epochs of its best log. Records that another replica has beyond or
+ * instead of those are not saved, and are counted in `diverged`.
+ */
 function bestHistory(all: PartitionLoss): { readonly planned: PartitionLoss; readonly diverged: DivergedTail[] } {
   const { topic, partition, evidence } = all
   const logs = evidence.replicas.filter((log) => log.kind === 'read').sort(rankOrder(evidence, 'rank'))
