@@ -1,3 +1,4 @@
+/** Receives the progress of a long job, such as the number of partitions that were read. */
 export type OnCount = (done: number, total: number) => void
 
 /** A report may redraw a screen, so a job makes about this many, however large it is. */

@@ -1,7 +1,9 @@
 import { z } from 'zod'
 
-/** A time in a file. This program writes UTC, and a tool that rewrites the file may give a zone offset, as in `+02:00`. */
+/**
+ * An ISO time in a file. This program writes UTC, but a tool that rewrites the file may use an offset such as `+02:00`.
+ */
 export const isoTime = z.iso.datetime({ offset: true })
 
-/** The same, read as a `Date`. */
+/** An ISO time in a file, parsed into a `Date`. */
 export const isoDate = isoTime.transform((at) => new Date(at))

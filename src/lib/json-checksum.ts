@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto'
 import { isJsonObject } from './strict-json.js'
 
-/** The SHA-256 of a JSON value. It is independent of white space and of the order of keys, so that a reformatted file still matches. */
+/**
+ * The SHA-256 of a JSON value. It is independent of white space and of the order of keys, so that a reformatted file
+ * still matches.
+ */
 export function jsonChecksum(value: unknown): string {
   const sorted = (_key: string, part: unknown): unknown =>
     isJsonObject(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part

@@ -7,7 +7,7 @@ const MIB = 1024 * 1024
 export const LIMITS = {
   /** Plans, partition lists, reports, scenarios and exports. Node.js cannot hold a longer string. */
   documentBytes: 512 * MIB,
-  /** The same from a pipe or device, whose size is unknown until it has been read. */
+  /** Such a document from a pipe or device, whose size is unknown until it has been read. */
   streamBytes: 256 * MIB,
   /** Client properties, and the files of a config provider. */
   propertiesBytes: MIB,
@@ -25,7 +25,7 @@ export const LIMITS = {
   scenarioBrokers: 1_000,
 } as const
 
-/** Completes a sentence about a file. */
+/** Says that a file exceeds its limit, and what to do. The text follows the file's name in a message. */
 export function tooLargeText(limitBytes: number, isStream: boolean): string {
   const advice = isStream && limitBytes === LIMITS.streamBytes ? 'save it to a file and name that' : 'check the path'
   return `is larger than ${bytesText(limitBytes)}, the limit for this input: ${advice}`

@@ -24,13 +24,16 @@ export const LATE_WRITE_MS = 75_000
  */
 export const LOOK_AGAIN: RetryPolicy = { retries: Number.POSITIVE_INFINITY, firstDelayMs: 50, maxDelayMs: 250 }
 
-/** For the requests of an election, and for restoring its assignments. */
+/** The retries for the requests of an election, and for restoring the replica assignments afterwards. */
 export function electionRetries(retries: number): RetryPolicy {
   return { retries, firstDelayMs: 250, maxDelayMs: 5_000 }
 }
 
-/** For writes outside a plan, which have no --recovery-election-attempts. */
+/** The retries for writes outside an election plan, to which --recovery-election-attempts does not apply. */
 export const STEP_RETRIES: RetryPolicy = { retries: 3, firstDelayMs: 200, maxDelayMs: 2_000 }
 
-/** A save waits some 15 s for a broker or a host that it has lost. What it could not read then stays to be saved. */
+/**
+ * The retries of a save of records, which waits about 12 s in total for a broker or a host that it has lost. A later
+ * run can save what this one could not read.
+ */
 export const SAVE_RETRIES: RetryPolicy = { retries: 5, firstDelayMs: 500, maxDelayMs: 5_000 }

@@ -11,7 +11,10 @@ export function hostPath(broker: number, path = ''): string {
   return `broker-${broker}:${path}`
 }
 
-/** A fast check, since an inspection parses several paths for each file, and nearly all are normalised already. */
+/**
+ * Matches a path that may need normalising. Testing that first saves time, since an inspection parses several paths for
+ * each file, and nearly all are normalised already.
+ */
 const MAY_NEED_RESOLVING = /\/(\.|\/|$)/
 
 /** Parses the result of `hostPath`. Returns null for a path on this machine. */

@@ -16,16 +16,17 @@ const MARKERS = [
 const known = new Map<string, string | null>()
 
 /**
- * An emptied or unmounted log directory has no marker, and only its path shows what it is. Whether a broker runs on
- * this machine cannot be known, so the paths of all brokers count.
+ * Remembers the log directories that brokers report, so that `refuseInLogDir` protects them too. An emptied or
+ * unmounted one has none of the `MARKERS`. Whether a broker runs on this machine cannot be known, so the paths of all
+ * brokers count.
  */
 export function noteLogDirs(paths: Iterable<string | null>): void {
   for (const path of paths) if (path !== null && isAbsolute(path) && !known.has(path)) known.set(path, null)
 }
 
 /**
- * The rule for everything that the program writes, other than a copied log: a broker exits at its start if a log
- * directory holds a foreign folder, and a disk that is being rescued must not be written to.
+ * Refuses to write output inside a Kafka log directory. A broker exits at its start if it finds a foreign folder there,
+ * and a disk that is being rescued must not be written to.
  * @throws InputFileError if `output`, which need not exist, is or lies in a log directory
  */
 export function refuseInLogDir(output: string): void {

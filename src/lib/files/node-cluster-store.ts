@@ -25,7 +25,7 @@ export interface StoredFormat<T> {
   readonly version: { readonly key: string; readonly newest: number }
   /** The value of a cluster that has no file. */
   readonly nothing: T
-  /** Null: some part of the file cannot be understood. */
+  /** Parses a file. Returns null if some part of it cannot be understood. */
   parse(bytes: Uint8Array, path: string): Stored<T> | null | Promise<Stored<T> | null>
   /** The file's text, whole or as lazily made pieces. Null if the value needs no file. */
   text(clusterId: string, value: T): string | Iterable<string> | null | Promise<string>

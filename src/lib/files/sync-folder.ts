@@ -2,7 +2,8 @@ import { closeSync, fsync, openSync } from 'node:fs'
 import { promisify } from 'node:util'
 
 /**
- * Syncs a file. It is opened synchronously, since a salvage syncs thousands, and the thread pool costs more than that.
+ * Syncs a file. It is opened synchronously, because a save of records syncs thousands of files, and a turn of the
+ * thread pool costs more than the call.
  */
 export async function syncFile(path: string, flags = 'r+'): Promise<void> {
   const descriptor = openSync(path, flags)
