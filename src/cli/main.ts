@@ -11,17 +11,18 @@ const PROGRAMS: Readonly<Record<string, () => Promise<BuildProgram>>> = {
 }
 
 /**
- * The one entrance and the one exit of both executables. `argv` without node and script. Whatever happens: with --json one
- * document on stdout, else one line on stderr for an error, the exit code from exit.ts, and never a stack trace.
+ * Runs either executable, and exits the process. An error never prints a stack trace. It becomes one line on stderr, or
+ * with --json the document on stdout, and exit.ts gives its exit code.
+ * @param argv the arguments, without the paths of Node.js and the script
  */
 export async function main(
   program: 'kafka-recovery' | 'kafka-unclean-recovery',
   argv: readonly string[],
 ): Promise<void> {
   if (argv[0] === '--version' || argv[0] === '-V') {
-    // Answered before the argument parser and the rest are loaded.
+    // The version is printed before the argument parser and the rest of the program are loaded.
     const { packageVersion } = await import('../lib/files/package-version.js')
-    // Anyone who does not read it (`| true`, a full disk) gets no stack trace.
+    // A failed write, as to `| true` or a full disk, must not print a stack trace.
     process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => {
       if (code !== 'EPIPE') process.exitCode = EXIT.failed
     })
@@ -34,7 +35,8 @@ export async function main(
   ])
   keepMemoryLow(argv)
   const exit = await runCommandLine(program, argv, process, listenForSignals(), firstUncaught()).catch((error) => {
-    // The code that reports errors could not be loaded. `firstUncaught` would swallow this one, and Node.js would exit with 0.
+    // The code that reports errors could not be loaded. Without this handler, `firstUncaught` would swallow the error,
+    // and Node.js would exit with 0.
     process.stderr.write(
       `${program}: its own files cannot be loaded, so install it again (${codeOf(error) ?? 'damaged'})\n`,
     )
@@ -56,7 +58,7 @@ function firstUncaught(): Promise<unknown> {
   })
 }
 
-/** Runs a command line, reports what ends it early, and returns the exit code once all output has left. */
+/** Runs a command line, reports any error that stops it, and returns the exit code once all output is flushed. */
 export async function runCommandLine(
   program: string,
   argv: readonly string[],
@@ -92,12 +94,12 @@ async function run(context: CommandContext, argv: readonly string[]): Promise<nu
   const { runProgram } = await import('./programs/program.js')
   if (build === undefined) throw new CliError(EXIT.usage, `${context.program} is no program of this package`)
   if (argv[0] !== '--complete') return runProgram(build, context, argv)
-  // Asked by the completions of a shell; no option for people.
+  // --complete is a hidden option, with which the shell's completion scripts ask for the possible next words.
   await (await import('./completion/offer.js')).offerWords(build, context, argv.slice(1))
   return EXIT.done
 }
 
-/** Looked for before parsing: a usage error is reported as JSON too. */
+/** Looks for --json before the arguments are parsed, so that a usage error is reported as JSON too. */
 function asksForJson(argv: readonly string[]): boolean {
   const end = argv.indexOf('--')
   return (end === -1 ? argv : argv.slice(0, end)).includes('--json')

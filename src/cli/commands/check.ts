@@ -16,6 +16,10 @@ import { withCluster } from '../tasks/connected.js'
 import { deploymentOf } from '../tasks/deployment.js'
 import { recordPortsOf } from '../tasks/record-ports.js'
 
+/**
+ * Shows what one failure would cost, and tests the permissions and the access to the hosts. It exits with 1 if a
+ * required permission is denied or a required test on a host fails. A result that is unknown does not fail it.
+ */
 export const check: CommandHandler<ConnectionOptions & JsonOption & AllOption> = async (context, options) => {
   const deployment = await deploymentOf(context, options)
   const permissions =
@@ -51,9 +55,11 @@ export const check: CommandHandler<ConnectionOptions & JsonOption & AllOption> =
       const closing = closingLines(assessment, connected.connection, output.columns)
       output.text(checkLines({ heading, costs, checked, kubernetes: permissions, hosts, closing }, page))
     }
-    const isSound = checked.permissions.every(({ granted, optional }) => optional || granted !== false)
-    const isPermitted = missing.every(({ access }) => readOnly && access === 'write')
-    return isSound && isPermitted && hosts.every(({ works, optional }) => optional || works !== false)
+    const hasKafkaPermissions = checked.permissions.every(({ granted, optional }) => optional || granted !== false)
+    const hasKubernetesPermissions = missing.every(({ access }) => readOnly && access === 'write')
+    return hasKafkaPermissions &&
+      hasKubernetesPermissions &&
+      hosts.every(({ works, optional }) => optional || works !== false)
       ? EXIT.done
       : EXIT.failed
   }).catch((error: unknown) => {

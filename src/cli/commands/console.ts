@@ -50,7 +50,8 @@ export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context
   const name = options.profile
   const profile = name === undefined ? null : await new Profiles(stateFolders().profiles).get(name, '--profile')
   if (deployment?.supervisor.holdGivesShell) {
-    // The console opens only on a cluster that can be read.
+    // The console opens only on a cluster that can be read. Pods in a crash loop may be readable only once they are
+    // stopped and kept from restarting (held), so that is offered first.
     const [{ holdUnreadNodes }, { withOperator }] = await Promise.all([
       import('../tasks/hold-unread-nodes.js'),
       import('../tasks/operator.js'),

@@ -20,6 +20,7 @@ export interface DeclareOptions extends ConnectionOptions, JsonOption {
   readonly oldDiskBack?: boolean
 }
 
+/** Records the operator's statement about a broker's disks in the incident state, and prints the next step. */
 export const declareCommand: CommandHandler<DeclareOptions> = async (context, options) => {
   const { broker, disks, logDir = [], oldDiskBack: isOldDiskBack = false } = options
   if (isOldDiskBack && disks !== 'intact') throw new CliError(EXIT.usage, '--old-disk-back goes with --disks intact')

@@ -25,13 +25,17 @@ export interface DemoOptions extends JsonOption, ScreenOptions {
 /** Replaces the default request timeout of 10 s, which every reading would spend on a broker that never answers. */
 const SILENT_TIMEOUT_MS = 5_000
 
+/**
+ * Starts a simulated cluster and opens the console on it. Without a terminal, or with --json, a scripted operator runs
+ * the whole recovery instead.
+ */
 export const demo: CommandHandler<DemoOptions> = async (context, options, [named = options.scenario]) => {
   if (options.list === true) return list(context)
   if (named !== (options.scenario ?? named)) throw new CliError(EXIT.usage, 'two scenarios are named: give only one')
   const scenario = await scenarioNamed(named ?? DEFAULT_SCENARIO_NAME)
-  const isPlayed = process.stdin.isTTY !== true || process.stdout.isTTY !== true || context.output.json
+  const isScripted = process.stdin.isTTY !== true || process.stdout.isTTY !== true || context.output.json
   // The scripted recovery injects the failures itself, so timed events must not change the cluster between its steps.
-  const simulator = await startSimulator(isPlayed ? { ...scenario, events: [] } : scenario)
+  const simulator = await startSimulator(isScripted ? { ...scenario, events: [] } : scenario)
   // If no broker is up, pass the dead addresses anyway: the program then finds the cluster on their hosts.
   const all = [...simulator.ports.values()].map((port) => `127.0.0.1:${port}`)
   const bootstrapServers =
@@ -53,7 +57,7 @@ export const demo: CommandHandler<DemoOptions> = async (context, options, [named
       ...(await demoHosts(stage)),
       ...(hasSilence ? { requestTimeoutMs: SILENT_TIMEOUT_MS } : {}),
     }
-    if (isPlayed) return await playRecovery(context, connection, stage)
+    if (isScripted) return await playRecovery(context, connection, stage)
     return await whileConnected(
       context,
       connection,

@@ -19,6 +19,10 @@ import type { Output } from '../process/output.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
 import { journalsIn, localStores, ordersLeftOn, seenFolder } from '../tasks/journals.js'
 
+/**
+ * Writes a cluster's incident state and election reports to one file, so that a colleague can continue on another
+ * machine. Saved records and the journals of elections are not included.
+ */
 export const incidentExport: CommandHandler<IncidentOptions> = async (context, options, [file = '']) => {
   const { output } = context
   await checkNewFile(file)

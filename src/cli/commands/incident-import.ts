@@ -39,6 +39,7 @@ interface Parts {
  */
 const INSPECT_SUMMARY = /^\s*Cluster \S+, read on /m
 
+/** Adds a file from `incident export` or from `inspect` to this machine's incident state. */
 export const incidentImport: CommandHandler<IncidentOptions> = async (context, options, [path = '']) => {
   const file = inputName(path)
   const { output } = context

@@ -61,6 +61,13 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   readonly timeLimitMs?: number
 }
 
+/**
+ * The guided recovery: it hands the recovery steps to the driver, and prints where the run has ended.
+ *
+ * Pods in a crash loop may have to be stopped and kept from restarting (held) before the cluster can be read at all.
+ * Those early holds come before the session is opened. If the run then fails, it prints how to undo the holds it
+ * leaves.
+ */
 export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   if (options.skip === true && options.step === undefined) throw new CliError(EXIT.usage, '--skip goes with --step ID')
   if (options.dryRun === true && options.step !== undefined) {
@@ -107,8 +114,8 @@ interface Run {
 }
 
 /**
- * Reads the cluster unless a reading is `given`, applies the options, and runs the steps. It returns the driver's promise
- * without awaiting it, which would keep the first reading in memory until the run ends.
+ * Reads the cluster unless a reading is `given`, applies the options, and runs the steps. It returns the driver's
+ * promise without awaiting it, because an `await` here would keep the first reading in memory until the run ends.
  */
 async function runSteps(
   context: CommandContext,
@@ -187,6 +194,7 @@ async function drive(
     hasBroker: hasBroker(assessment),
     hasFailedStep: hasFailed(driver),
   }
+  // A loss that cannot be repaired fails only the first run that reports it, so this run records that it has done so.
   if (failsForOutcome(run, options)) {
     await record(session.ports, clusterId, { type: 'lossesReported', at: new Date() }).catch((error: unknown) =>
       output.note(`warning: the next run will fail for this loss too: ${messageOf(error)}`),
@@ -207,6 +215,7 @@ function errorDuringRun({ interruption }: CommandContext, { performed }: Driver<
   return new CliError(EXIT.refused, `the earlier steps stay done, but the next one was refused: ${messageOf(error)}`)
 }
 
+/** Says how to go on while steps are left. If the run has stopped early, the printed commands repeat its options. */
 function closingLines(
   { output }: CommandContext,
   { lastAssessed: { assessment, connection }, turn, stoppedAt }: Ended,
@@ -254,7 +263,10 @@ function recoverToJson(
   }
 }
 
-/** Only a dry run has a `path`. */
+/**
+ * How a run has ended. Its `turn` is 'next' if no step stopped the driver, and otherwise the reason for the stop. Only
+ * a dry run has a `path`, which is the preview of all steps.
+ */
 type Ended = DriverResult<SessionRead> & { readonly path?: DryRunPreview }
 
 function dryRun({ output }: CommandContext, path: DryRunPreview, reading: SessionRead, all: boolean): Ended {
@@ -273,6 +285,7 @@ function dryRun({ output }: CommandContext, path: DryRunPreview, reading: Sessio
   return { lastAssessed: reading, turn: 'next', path }
 }
 
+/** Performs or skips the step that --step names, and repeats that for as long as a fresh reading shows it as ready. */
 async function oneStep(
   { output }: CommandContext,
   driver: Driver<SessionRead>,
@@ -282,7 +295,8 @@ async function oneStep(
   { skip = false, accept = [] }: RecoverOptions,
 ): Promise<Ended> {
   const { steps, done } = first.assessment
-  // Advice refers to these steps by their kind, not their id, because each may be needed a second time.
+  // --step also accepts the kind of a step that follows the outage, such as `rewind`. Printed advice names the kind,
+  // because such a step may be needed twice, and then has another id.
   const isMeant = (step: Step): boolean =>
     (isClosingStep(step) || phaseOf(step) === 'replicate') && step.kind === wanted
   const id = stepsAndOffersOf(first.assessment).find(isMeant)?.id ?? wanted

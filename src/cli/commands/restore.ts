@@ -24,6 +24,7 @@ export interface RestoreCommandOptions extends ConnectionOptions, JsonOption, Al
   readonly yes?: boolean
 }
 
+/** Restores the original order of replicas, which an interrupted election has changed and noted in its journal. */
 export const restore: CommandHandler<RestoreCommandOptions> = (context, options) =>
   withCluster(context, options, async ({ cluster, name, readOnly, requestTimeoutMs, journals: place }) => {
     const { output, interruption } = context

@@ -32,6 +32,10 @@ export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption 
   readonly acknowledgeUnsaved?: readonly number[]
 }
 
+/**
+ * Prints the cluster's state and the next recovery step, once or repeatedly. It exits with 3 if no broker answers.
+ * Other problems make it exit with 1 only with --exit-code.
+ */
 export const status: CommandHandler<StatusOptions> = (context, options) =>
   withSession(context, options, async (session) => {
     const watching = options.watch === true || options.untilHealthy === true

@@ -18,6 +18,10 @@ export interface UndoCopyOptions extends ConnectionOptions, JsonOption, AllOptio
   readonly yes?: boolean
 }
 
+/**
+ * Undoes a copy step, which has replaced logs of a stopped broker with those from another disk. The argument is the
+ * folder with the copy's journal.
+ */
 export const undoCopyCommand: CommandHandler<UndoCopyOptions> = async (context, options, [path = '']) => {
   const folder = resolve(path)
   const dirs = (await readHeader(folder))?.target.dirs ?? []
@@ -28,6 +32,7 @@ async function undo(context: CommandContext, options: UndoCopyOptions, folder: s
   const { output, interruption } = context
   const check = await interruption.whileReading(checkUndo(folder, disks))
   const { clusterId, target, isHeld } = check
+  // `isHeld` means that an interrupted copy still keeps the broker from starting. Its undo leaves no partition out.
   const possible = check.partitions.filter(({ refusal }) => isHeld || refusal === null)
   const [refused] = isHeld ? [] : check.partitions.flatMap(({ refusal }) => refusal ?? [])
   if (isHeld) output.note(`The undo releases broker ${target.broker}, which an interrupted copy holds down.`)

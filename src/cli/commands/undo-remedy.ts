@@ -17,6 +17,10 @@ interface UndoRemedyOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly yes?: boolean
 }
 
+/**
+ * Undoes a remedy, which is a change of files that lets a stopped node start again. The argument is the remedy's
+ * folder. A rebuild of the metadata log is a remedy in several parts, each with its own journal.
+ */
 export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (context, options, [path = '']) => {
   const { output, interruption } = context
   const journals = await readRemedies(resolve(path))

@@ -2,7 +2,10 @@ import type { Directory } from '../../incident/state/directories.js'
 import type { LogDir } from '../../kafka/cluster/snapshot.js'
 import { logDirToJson } from './status-json.js'
 
-/** A directory that was reported earlier but is not now is included, with the state `unknown`. */
+/**
+ * The JSON entry of a log directory, in a list that is empty if its path is unknown. A directory that its broker
+ * reported earlier but does not report now gets the state `unknown`.
+ */
 export function directoryToJson({ broker, path, dir, standing, seenGoodAt, madeAnew, ledFromFailed, held }: Directory) {
   if (path === null) return []
   const unreported: LogDir = {

@@ -20,7 +20,10 @@ export function outcomeToJson({ kind, finishedAt, totals }: Outcome) {
   return { outcome: kind, finishedAt: finishedAt?.toISOString() ?? null, partitions: totals.partitions }
 }
 
-/** The keys of `status` about losses. `incidents` has those that have finished and left something wrong, oldest first. */
+/**
+ * The keys of `status --json` about losses. `incidents` lists the finished incidents that were not fully recovered,
+ * oldest first.
+ */
 export function outcomesToJson({ current, earlier }: ShownOutcomes) {
   const all = [...earlier, current]
   const lost = new Map(

@@ -3,7 +3,7 @@ import type { StepSummary } from '../../incident/state/record.js'
 import { type TopicPartition, topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import type { PerformedStep } from '../../recovery/drive/drive-session.js'
 
-/** docs/reference/scripts.md, "Steps". */
+/** A recovery step in the JSON output. docs/reference/scripts.md explains each key under "Steps". */
 export interface StepJson {
   readonly id: string
   readonly state: Step['state'] | 'done'

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { isTopicName } from '../../kafka/cluster/topic-name.js'
 
-/** Parsers of single option values. What they throw becomes a usage error that names option and value. */
+// These parse the value of one option. What they throw becomes a usage error that names the option and the value.
 
 /** An integer within these bounds, written in plain digits. */
 export function integer(min: number, max: number): (text: string) => number {
@@ -15,7 +15,7 @@ export function integer(min: number, max: number): (text: string) => number {
 /** Parses milliseconds, up to the 2^31-1 that Node's timers support. */
 export const milliseconds = integer(1, 2_147_483_647)
 
-/** --accept: codes separated by commas; may be given again. */
+/** Builds the parser of --accept, which takes a comma list of the `known` codes and may be repeated. */
 export function codesAmong<Code extends string>(
   known: readonly Code[],
 ): (text: string, before: readonly Code[] | undefined) => Code[] {
@@ -43,7 +43,7 @@ export function repeatableBroker(text: string, before: readonly number[] | undef
   return [...(before ?? []), integer(0, 2_147_483_647)(text)]
 }
 
-/** --partition: a number or a comma list of them; may be given again. */
+/** Parses --partition, which takes a number or a comma list and may be repeated. */
 export function partitionNumbers(text: string, before: readonly number[] | undefined): number[] {
   return [...(before ?? []), ...text.split(',').map((word) => integer(0, 2_147_483_647)(word.trim()))]
 }

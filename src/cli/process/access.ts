@@ -2,7 +2,10 @@ import type { CommandContext } from './context.js'
 
 const readers = new WeakSet<CommandContext>()
 
-/** Notes that this run changes no cluster, node or disk, and records no decision about one. */
+/**
+ * Marks a run as one that only reads. If the cluster was only guessed, `TargetGuard` warns such a run, whereas it
+ * refuses a run that may write.
+ */
 export function markAsReading(context: CommandContext): void {
   readers.add(context)
 }

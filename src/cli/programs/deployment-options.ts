@@ -14,7 +14,10 @@ export function withDockerAfterCommand(program: Command, argv: readonly string[]
   return argv.toSpliced(argv.includes('--', at) ? argv.indexOf('--', at) : argv.length, 0, FLAG).toSpliced(at, 1)
 }
 
-/** Completes --docker and --kubernetes, so that printed commands mean the same cluster in any folder and context. */
+/**
+ * Replaces a bare --docker, or a --kubernetes without name or context, with the full name of the cluster that it finds.
+ * Printed commands repeat these options, and then mean the same cluster in any folder and any kubectl context.
+ */
 export async function pinDeployment(context: CommandContext, command: Command): Promise<void> {
   const { docker, kubernetes, kubeContext } = command.opts()
   if (kubeContext !== undefined && kubernetes === undefined)

@@ -99,7 +99,7 @@ export async function checkNamedOutputs(command: Command): Promise<void> {
     ...WRITING_OPTIONS.map((option): unknown => command.getOptionValue(option)),
     ...(WRITING_COMMANDS.includes(name) ? command.args : []),
   ].filter((value): value is string => typeof value === 'string' && value !== '' && value !== STANDARD_STREAM)
-  // The console asks for its outputs later.
+  // The console, which is the bare program name, asks for its folders later, and needs the known log directories then.
   if (outputs.length === 0 && name !== 'kafka-recovery') return
   const { noteRecordedLogDirs } = await import('../tasks/recorded-log-dirs.js')
   await noteRecordedLogDirs()
@@ -107,7 +107,7 @@ export async function checkNamedOutputs(command: Command): Promise<void> {
 }
 
 /** Options that read stdin for `-`, with their limit in bytes. */
-const READING_OPTIONS: Readonly<Record<string, number>> = {
+const STDIN_OPTIONS: Readonly<Record<string, number>> = {
   '--path-to-json-file': LIMITS.documentBytes,
   '--plan': LIMITS.documentBytes,
   '--command-config': LIMITS.propertiesBytes,
@@ -117,8 +117,8 @@ const READING_OPTIONS: Readonly<Record<string, number>> = {
 /** Options that write to stdout for `-`. */
 const PIPED_OUTPUTS: readonly string[] = ['plan', 'inspect'].map((name) => `kafka-recovery ${name} --output`)
 
-/** Commands whose arguments read stdin. */
-const READING_COMMANDS: readonly string[] = ['replicas', 'plan', 'incident import'].map(
+/** The commands that take `-` as an argument, and then read stdin. */
+const STDIN_COMMANDS: readonly string[] = ['replicas', 'plan', 'incident import'].map(
   (name) => `kafka-recovery ${name}`,
 )
 
@@ -134,12 +134,12 @@ export async function takeStandardInput({ output, interruption }: CommandContext
   for (const option of command.options.filter(({ hidden }) => !hidden)) {
     const { long = '', flags } = option
     if (!/<(file|dir)>/.test(flags) || command.getOptionValue(option.attributeName()) !== STANDARD_STREAM) continue
-    const limit = canRead ? READING_OPTIONS[long] : undefined
+    const limit = canRead ? STDIN_OPTIONS[long] : undefined
     if (limit !== undefined) limits.push(limit)
     else if (!PIPED_OUTPUTS.includes(`${name} ${long}`)) throw needsName(long)
   }
   if (command.args.includes(STANDARD_STREAM)) {
-    if (READING_COMMANDS.includes(name)) limits.push(LIMITS.documentBytes)
+    if (STDIN_COMMANDS.includes(name)) limits.push(LIMITS.documentBytes)
     else if (command.registeredArguments[0]?.name() === 'file') throw needsName(command.name())
   }
   const [limit] = limits

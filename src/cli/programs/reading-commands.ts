@@ -1,7 +1,10 @@
 import type { Command } from 'commander'
 import { fullName } from './given-options.js'
 
-/** `incident import` belongs here because its file names the cluster. */
+/**
+ * The commands that write nothing to a cluster or its disks. `incident import` does change the incident state, but its
+ * file names the cluster, so it cannot reach a wrongly guessed one.
+ */
 const READING = /^kafka-recovery (status|check|replicas|plan|log-dirs|inspect|capture|salvage take|incident( \w+)?)$/
 
 /** Whether this command line changes no cluster, node or disk, and records no decision about one. */

@@ -35,6 +35,10 @@ export interface Terms extends ElectionTerms {
   readonly isAccepted: IsAccepted
 }
 
+/**
+ * Finds the risks of electing a plan. A risk counts as accepted if --accept names it now, or named it when the plan was
+ * made. Choosing a leader by hand does not accept it.
+ */
 export function termsOf(
   { plan, assessment }: Pick<Planned, 'plan' | 'assessment'>,
   { accept = [] }: AcceptOption,
@@ -58,8 +62,9 @@ interface DialogOptions {
 }
 
 /**
- * Answers the confirmation of an election on stderr: the table first, and the totals and risks next to the prompt.
- * Without a terminal --yes stands for the phrase, and --accept for the risks. A wrong text throws.
+ * Builds the function with which the driver has an election confirmed. It prints on stderr the table of partitions, and
+ * then the totals and risks next to the prompt. The operator confirms by typing a phrase, and any wrong text throws.
+ * With --yes no one is asked, and partitions with a risk that was not accepted are skipped.
  */
 export function electionDialog(
   context: CommandContext,

@@ -53,7 +53,7 @@ export interface Connected {
   readonly readOnly: boolean
   readonly requestTimeoutMs: number
   readonly journals: Journals
-  /** Brokers that were seen with empty logs, from run to run. */
+  /** The store of the facts that are remembered between runs, such as which brokers were seen with empty logs. */
   readonly memory: RememberedFactsStore
   /** The folder of the incident state. */
   readonly recordFolder: string
@@ -62,11 +62,12 @@ export interface Connected {
   /** The operator's commands for a broker's host, from the options or the profile. Null if there are none. */
   readonly repairCommands: RepairCommands | null
   readonly hosts: Hosts
-  /** For printed commands of Kafka's own tools. Its servers are completed as those of `connection`. */
+  /** The connection for printed commands of Kafka's own tools. It lists the same added brokers as `connection`. */
   readonly tools: ToolConnection
   /**
-   * For printed commands of this program. Once a snapshot was read, --bootstrap-server also lists brokers that
-   * outlast the advised stops. Servers from a profile or a properties file stay there.
+   * The options for printed commands of this program. Once a snapshot was read, further brokers are added to
+   * --bootstrap-server, so that a command still connects after the advised stops. Nothing is added if the servers come
+   * from a profile or a properties file.
    */
   readonly connection: ConnectionOptions
   /** The cluster's name in reports: that of the profile or deployment, or else the servers as given, or null. */
@@ -214,6 +215,10 @@ export async function resolveTarget(
   }
 }
 
+/**
+ * Connects to the brokers. If controllers or hosts can be reached too, the returned cluster falls back on them while no
+ * broker answers: on the controllers, or on the metadata logs on the nodes' disks.
+ */
 async function open(
   settings: ConnectionSettings,
   options: ConnectOptions,
@@ -237,7 +242,7 @@ async function open(
     )
     const seen = incidents.flatMap(({ progress }) => [
       ...progress.brokers,
-      // No metadata log names these any more, and they may have returned with their old disks.
+      // No metadata log names the former voters any more, but they may have returned with their old disks.
       ...formerVotersOf(progress).map(leadTo),
     ])
     const ofControllers = controllers?.bootstrapServers.map(({ host }) => ({ id: null, host })) ?? []
@@ -252,7 +257,7 @@ async function open(
         ),
     )
   const { electionsOnHosts } = await import('../../recovery/read/elections-on-hosts.js')
-  // With --host-log-dirs the prefix often leads to a helper that exists only beside a stopped broker.
+  // With --host-log-dirs, the host prefix often leads to a helper container that exists only beside a stopped broker.
   const readElections = hosts.settings?.hostLogDirs === undefined ? electionsOnHosts(hosts) : null
   return connectWithControllers(brokers, named, readNodes, readElections, hasDisputedCopy)
 }

@@ -17,7 +17,9 @@ import type { ScenarioBroker } from '../../simulator/scenario/scenario-schema.js
 import type { Scenario } from '../../simulator/scenario.js'
 import type { RunningSimulator } from '../../simulator/simulator.js'
 
-/** A simulated cluster, and a folder for the disks that are mounted. */
+/**
+ * A running demo: its simulated cluster, its scenario, and the temporary folder that stands in for the hosts' disks.
+ */
 export interface Stage {
   readonly simulator: RunningSimulator
   readonly scenario: Scenario
@@ -68,6 +70,7 @@ async function truePaths(stage: Stage, { action }: StepQuestion, disks: DiskAnsw
   return mounts
 }
 
+/** The correct answer to a question about a broker's disks. Null if the question asks only for paths. */
 function trueState({ id, disks }: ScenarioBroker, asked: StepQuestion): DiskAnswer | null {
   const [{ question }, { partitions }, { reading }] = [asked.action, asked.step, asked.assessment]
   if (question === 'mount' || question === 'copy') return null

@@ -73,8 +73,8 @@ export async function electPlan(
     read: () => assessmentFor(connected, { durationMs: recoveryDurationMs, previous: planned.assessment }),
   }
   const confirm = electionDialog(context, connected, election, { ...options, opening, assessment: planned.assessment })
-  // The election is a step that the command has named, instead of one that the rules propose. `salvage` describes the
-  // saved records, and `saved` the report's file.
+  // The driver performs the election as a step that this command has built. In the result, `salvage` describes the
+  // saved records, and `saved` says where the report was written.
   const { plan, report, salvage, saved, problems } = await beforeElection(
     withOperator(context, options, (operator) =>
       takeNamedStep(electionStep(drivePortsOf(connected, options), election), connected, { ...operator, confirm }),

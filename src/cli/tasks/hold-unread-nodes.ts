@@ -27,6 +27,11 @@ import { type OwnPorts, type Session, type SessionRead, withIncident, withSessio
 import { say } from './step-printer.js'
 import { noteHolds } from './unreached-nodes.js'
 
+// To hold a node is to stop it and keep its supervisor from restarting it. A pod in a crash loop gives no shell until
+// it is held. Normally a recovery step makes that hold, but a step needs the node's id and a reading of the cluster.
+// This file makes the early holds, for when one of those is missing. Example: the only pod of a cluster is in a crash
+// loop, so no broker answers and no disk can be read.
+
 const UNREAD_REASON = 'No broker answers, and the disks of a restarting node can be read only while it is held.'
 const UNNAMED_REASON = 'Only its disk shows the id of a restarting node, and that can be read only while it is held.'
 
@@ -48,7 +53,7 @@ interface EarlyHolds {
   readonly failures: readonly unknown[]
 }
 
-/** Holds the restarting nodes that no step can hold, for a command that connects by itself afterwards. */
+/** Makes and records the early holds, for a command that connects by itself afterwards. */
 export async function holdUnreadNodes(
   context: CommandContext,
   operator: Operator,
@@ -59,11 +64,9 @@ export async function holdUnreadNodes(
 }
 
 /**
- * Opens the session that the holds make possible. `use` gets the reading that they were recorded with.
- *
- * A step needs the node's id, and a reading that names the cluster. Example: the only pod of a cluster is in a crash
- * loop. No broker answers, and no container runs that could give a shell. So there is no incident state, and these
- * holds enter the timeline afterwards. Until then, their marks are their record.
+ * Opens the session that the early holds have made possible, adds them to the incident's timeline, and calls `use` with
+ * the first reading. Until then, only the marks on the pods record the holds. If a hold has failed or the cluster still
+ * cannot be read, the operator is offered their release.
  */
 export async function withHeldNodes<T>(
   context: CommandContext,
@@ -99,7 +102,8 @@ export async function withHeldNodes<T>(
 }
 
 /**
- * Tests the holds of the restarting nodes that no step can hold, and hands them to the driver. Null if none was made.
+ * Finds the early holds that are needed, shows and tests them, and has the driver make them. Returns null if none was
+ * attempted, as in a dry run.
  * @throws CliError, RefusedError, ConfigError
  */
 export async function makeEarlyHolds(
@@ -114,6 +118,8 @@ export async function makeEarlyHolds(
   if (possible.length === 0) return null
   // As for every command, this refuses credentials that fit no listener, and a cluster that was only guessed.
   const target = await resolveTarget(context, options)
+  // A node of unknown id always needs an early hold. For the others a step can do it, if a broker answers or an
+  // incident is open.
   const needed = async (holds: readonly Hold[]): Promise<readonly Hold[]> => {
     const unnamed = holds.filter(({ broker }) => broker === null)
     if (unnamed.length === holds.length) return holds

@@ -12,7 +12,10 @@ interface IncidentFlags {
   readonly dryRun?: boolean
 }
 
-/** Takes the skipped steps with this id up again, and returns a reading that has them. A dry run does not store that. */
+/**
+ * Undoes an earlier skip of the step with this id, and returns a reading that proposes the step again. A dry run does
+ * not store the change.
+ */
 export async function withStepTakenUp(
   session: Session,
   read: SessionRead,
@@ -26,7 +29,10 @@ export async function withStepTakenUp(
   return session.read()
 }
 
-/** Adds these flags to the incident's options, and returns a reading that has them. A dry run does not store them. */
+/**
+ * Stores --salvage and --skip-replay in the incident state, so that later runs follow them too, and returns a reading
+ * that has them. A dry run does not store them.
+ */
 export async function withIncidentFlags(
   session: Session,
   read: SessionRead,

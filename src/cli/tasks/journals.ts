@@ -17,14 +17,17 @@ import { CliError, EXIT, messageOf } from '../process/exit.js'
 
 export type Journals = Omit<JournalPlace, 'now'>
 
-/** The journals in a folder, by default this user's. */
+/**
+ * The journals in a folder, by default this user's. An election notes in its journal which replicas it reorders, so
+ * that `restore` can undo that after a crash.
+ */
 export function journalsIn(folder: string = stateFolders().journal): Journals {
   return { storage: nodeJournalStorage(folder), processes: systemProcesses }
 }
 
-/** The store of facts that are remembered about clusters between runs. `journals` overrides its folder. */
-export function seenEmptyIn(servers: readonly string[], journals?: string): RememberedFactsStore {
-  return rememberedFactsFileStore(journals ?? seenFolder(), servers)
+/** The store of the facts that are remembered between runs. `folder` replaces this user's folder, as in a demo. */
+export function seenEmptyIn(servers: readonly string[], folder?: string): RememberedFactsStore {
+  return rememberedFactsFileStore(folder ?? seenFolder(), servers)
 }
 
 /** This user's incident state, for commands that contact no cluster. */
@@ -41,9 +44,9 @@ export function localStores(): Required<Omit<IncidentStores, 'runs'>> {
 export async function noteRemembered(
   { output }: CommandContext,
   servers: readonly string[],
-  journals?: string,
+  folder?: string,
 ): Promise<void> {
-  for (const { clusterId, remembered } of await loadRememberedFactsByServers(journals ?? seenFolder(), servers)) {
+  for (const { clusterId, remembered } of await loadRememberedFactsByServers(folder ?? seenFolder(), servers)) {
     const lines = rememberedWarningLines(remembered)
     if (lines.length === 0) continue
     output.note(
@@ -53,6 +56,7 @@ export async function noteRemembered(
   }
 }
 
+/** The folder in which this user's incident state is stored, for all clusters. */
 export function seenFolder(): string {
   return inStateFolder('seen')
 }

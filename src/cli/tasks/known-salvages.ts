@@ -5,7 +5,7 @@ import type { KnownSalvages } from '../../salvage/produce/history-folders.js'
 import { pathsIn, rememberedSalvages, rememberSalvage } from '../../salvage/produce/history-folders.js'
 import type { Output } from '../process/output.js'
 
-/** The folders that this user has saved to or produced from: by an election, in the console, or with `salvage`. */
+/** The folders of saved records (salvages) that this user has saved to or replayed from, for one cluster. */
 export async function knownSalvages(clusterId: string): Promise<KnownSalvages> {
   const { folders, journals } = await rememberedSalvages(inStateFolder('salvage-index'), clusterId)
   const ofElections = await salvageFoldersOf(stateFolders().reports, clusterId)

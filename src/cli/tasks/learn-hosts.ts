@@ -9,11 +9,11 @@ import type { CommandContext } from '../process/context.js'
 const PATIENCE_MS = 2_000
 
 /**
- * Detects the running brokers' settings on their hosts, so that they are remembered. Brokers with the same assumptions
- * share one note.
+ * Detects on their hosts how the running brokers were started. That is remembered, because a broker that stops later
+ * has no process that shows its settings file. Brokers with the same detected settings share one note.
  */
 export async function learnHosts({ output, interruption }: CommandContext, hosts: Hosts, assessment: Assessment) {
-  // With --host-log-dirs the prefix often leads to a helper that exists only beside a stopped broker.
+  // With --host-log-dirs, the host prefix often leads to a helper container that exists only beside a stopped broker.
   if (hosts.settings === null || hosts.settings.hostLogDirs !== undefined) return
   const [disks, note] = [brokerDiskAccess(hosts, assessment), hosts.note]
   const ids = assessment.reading.snapshot.brokers.flatMap(({ id, state }) =>

@@ -64,7 +64,10 @@ export function dryRunLines(view: DryRunView, output: Output, all: boolean, deta
   return details === 'first' ? [...rest, '', ...summary] : [...summary, '', ...rest]
 }
 
-/** The questions of an election are answered by `electionDialog`, which has the plan's text. */
+/**
+ * Answers the driver's request for a confirmation, from the options or by asking at the terminal. It declines the
+ * requests of an election, which `electionDialog` answers instead.
+ */
 async function decide(
   context: CommandContext,
   request: ConfirmationRequest,
@@ -125,7 +128,10 @@ function keyOf(block: Block): string {
 
 const OTHER_ANSWERS = { skip: ', or "skip"', steps: ', or "steps"' }
 
-/** Asks the operator to type `phrase`. If it is null, there is no risk and "y" is enough. */
+/**
+ * Asks the operator to type `phrase`. If it is null, there is no risk and "y" is enough. Typing `other` answers 'skip',
+ * which for a dry run means that each step is confirmed singly.
+ */
 async function typed(
   context: CommandContext,
   phrase: string | null,

@@ -9,7 +9,7 @@ import { readAnywayWords } from '../../views/taken-text.js'
 import { RECOVERY_DEFAULTS, type RecoveryOptions, type SelectionOptions } from '../options/recovery.js'
 import type { SalvageBeforeOption } from '../options/salvage.js'
 
-/** Builds the follow-up commands for a plan, with the options that it was made with. */
+// This file builds the commands that are suggested after a plan. They repeat the options that it was made with.
 
 type Steps = Pick<RecoveryAdvice, 'steps'>
 
@@ -18,7 +18,10 @@ function newPlanFile(): string {
   return freeName('plan', '.json')
 }
 
-/** Whether the next required step elects a partition of this plan. Saves that `elect` does itself are ignored. */
+/**
+ * Whether electing this plan is the next thing to do, so that it may be suggested. It is not if a required or urgent
+ * step comes first. An ordinary save does not count as such a step, because `elect` does it itself.
+ */
 function isDue({ partitions }: Plan, { steps }: Steps): boolean {
   const planned = new Set(partitions.map(partitionName))
   const decides = ({ action, isOptional, isUrgent, partitions: named }: Step): boolean => {

@@ -13,15 +13,22 @@ import { type ReadOptions, readAssessment } from '../../recovery/read/read-asses
 import { roomForSave } from '../../salvage/folder/room.js'
 import type { Connected, Target } from './connected.js'
 
-/** The steps, for a command that is connected and has read some of the cluster already. */
+/** Reads the cluster of a connected command, and works out the recovery steps. */
 export function assessmentFor(connected: Connected, options: Partial<ReadOptions> = {}): Promise<Assessment> {
   const { cluster, requestTimeoutMs } = connected
   return readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, ...options })
 }
 
-/** The demo stops the simulated brokers itself, and so knows that its stops hold. It ignores the user's drafts. */
+/**
+ * What a demo overrides. It stops the simulated brokers itself, so it need not wait to see that they stay down. It also
+ * ignores the leaders that the user has chosen in a real console.
+ */
 export const DEMO_PORTS = { holdMs: 0, choices: () => Promise.resolve(NO_CHOICES) } as const
 
+/**
+ * Gives a reading and the driver their access to this machine: the incident state, the journals, the hosts and the
+ * leaders that were chosen in the console. "Record" here means the incident state, not a Kafka record.
+ */
 export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & DiskDeclarationPorts {
   const { memory, journals, servers, recordFolder, hosts } = target
   const ports = localPorts({ folder: recordFolder, memory, journals, servers, hosts })

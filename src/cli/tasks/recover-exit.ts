@@ -35,10 +35,11 @@ export function recoverExit(run: FinishedRun, options: ExitOptions): number {
   // A step can fail and yet leave nothing to do, as when an election ends with another leader than the chosen one.
   if (run.turn === 'next' && options.step !== undefined) return run.hasFailedStep ? EXIT.failed : EXIT.done
   if (!run.hasBroker) return EXIT.unreachable
-  // Under-replication alone fails no run, so a run has ended well although no one has confirmed the moves.
+  // Under-replication alone fails no run. So a run that has stopped only because the replica moves after the outage
+  // were not confirmed counts as finished.
   const hasEnded =
     run.turn === 'next' || (run.turn === 'decision' && options.step === undefined && isOutageOver(run.last))
-  // `failsForOutcome` has dealt with losses, which fail only the first run that reports them. Failing clients fail each.
+  // `failsForOutcome` has dealt with losses. Partitions that do not serve their clients fail every run but a dry run.
   return hasEnded && (options.dryRun || shortfallOf(run.last) !== 'unserved') ? EXIT.done : EXIT.failed
 }
 

@@ -21,9 +21,12 @@ export interface MethodDeclaration {
 }
 
 /**
- * A method is a declaration: `keep` says that the directory is intact, and the others that it is emptied. It adds nothing
- * to a directory that works, or to a broker whose disks are all lost. An old disk that was declared readable stays so,
- * because records can still be saved from it.
+ * Translates `repair --method` into a declaration about a log directory: `keep` says that it is intact, and the other
+ * methods that it is emptied. The result has a refusal if that would give up the only copy of a partition which
+ * `writtenOff` does not name.
+ *
+ * Nothing is declared about a directory that works, or a broker whose disks are all lost. An old disk that was declared
+ * readable is not declared emptied, because records can still be saved from it.
  */
 export async function methodDeclarationOf(
   read: SessionRead,

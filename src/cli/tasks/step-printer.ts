@@ -40,7 +40,10 @@ const EVENTS_DURING_WORK: ReadonlySet<DriveEvent['type']> = new Set([
   'warning',
 ])
 
-/** The reasons of these steps are much the same in every recovery. That of any other names a fault which was found. */
+/**
+ * The steps whose reason is much the same in every recovery, so that a preview leaves it out. The reason of any other
+ * step names a fault that was found, and is printed.
+ */
 const ROUTINE_KINDS: ReadonlySet<Step['kind']> = new Set(['elect', 'start', 'restoreQuorum', 'produce', 'rewind'])
 
 /** The states that a node passes while it starts are printed only once the start takes longer than this. */

@@ -8,7 +8,7 @@ import type { Output } from '../process/output.js'
 import type { Connected } from './connected.js'
 import { assessmentFor } from './record-ports.js'
 
-/** Prints the surrounding recovery steps for commands that do only one part of a recovery. */
+// Commands such as `plan` and `elect` do only one part of a recovery. These functions print what else has to be done.
 
 /** Prints any danger or alarm on stderr with the next step, for when stdout is machine-readable. */
 export function noteDanger(

@@ -39,7 +39,11 @@ export interface DiskOptions extends ConnectionOptions, AllOption, SalvageLimits
   readonly output: string
 }
 
-/** Saves from mounted log directories the records that a report's election truncates. @returns the exit code */
+/**
+ * `salvage take --log-dir --report`: saves the records that a stopped broker's disks hold and the elected leaders lack,
+ * which the broker would truncate at its start. The election's report names those leaders and their logs.
+ * @returns the exit code, which is 1 if the save of any partition is incomplete or in doubt
+ */
 export async function takeFromDisks(
   context: CommandContext,
   disks: Disks,
@@ -182,7 +186,8 @@ function acknowledgeCommand(broker: number, connection: ConnectionOptions): stri
 }
 
 /**
- * An unread replica may have become leader. It may lack more records than the read ones, for which this save is made.
+ * Reports a partition whose election has an unknown result. This save covers only what the replicas that were read
+ * lack. If an unread replica has become the leader, the broker may truncate more than that.
  */
 function unknownResult({ topic, partition, possibleLeaders }: ElectedPartition): Remark[] {
   if (possibleLeaders === undefined) return []

@@ -69,7 +69,8 @@ export class TargetGuard {
 
   /**
    * Checks what a connection has found, which is null if nothing answered.
-   * @param remembered the cluster whose remembered addresses were tried. Another one may have got them since.
+   * @param remembered the id of the expected cluster, if brokers' addresses from its incident state were tried. Another
+   * cluster may have got those addresses since.
    * @throws RefusedError, AddressTakenError
    */
   async checkConnection(found: FoundCluster | null, remembered = found?.id): Promise<void> {
@@ -96,7 +97,7 @@ export class TargetGuard {
     return (await progressAt(this.target.recordFolder, this.target.servers)).filter(({ progress }) => isOpen(progress))
   }
 
-  /** The cluster on the disks of the containers or pods, if it is none of these. */
+  /** The id of the cluster on the disks of the containers or pods, if it is not an `expected` one. Otherwise null. */
   async #foreignCluster(expected: readonly string[]): Promise<string | null> {
     const { deployment, hosts } = this.target
     // A tunnel leads to the containers or pods themselves.
@@ -108,7 +109,10 @@ export class TargetGuard {
     return this.context.interruption.whileReading(foreignClusterOf(hosts, expected, patienceMs))
   }
 
-  /** While the named servers are silent, only an open incident shows which cluster they belong to. */
+  /**
+   * Refuses containers or pods of another cluster than that of the bootstrap servers, while those do not answer. Only
+   * an open incident then shows which cluster the servers belong to. Even a run that only reads is refused.
+   */
   async #checkSilentServers(found: FoundCluster | null): Promise<void> {
     if (this.settings.hasPublishedPorts || this.#ports !== 'unknown' || found?.otherPorts === null) return
     const open = (await this.#openIncidents()).map(({ clusterId }) => clusterId)

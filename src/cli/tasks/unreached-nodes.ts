@@ -36,7 +36,9 @@ async function describeNode(disks: Disks, broker: number): Promise<DescribedNode
   return { broker, ...new RestartTracker().after(await sightNode(disks, broker, false), Date.now(), null) }
 }
 
-/** Prints the commands that undo what a run leaves behind when it ends with this error. */
+/**
+ * Prints which nodes a failed run leaves changed, such as those that it keeps stopped, and how to undo that by hand.
+ */
 export async function noteHolds(
   { output, interruption }: CommandContext,
   supervisor: Supervisor,

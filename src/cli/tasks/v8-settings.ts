@@ -1,12 +1,13 @@
 import { setFlagsFromString } from 'node:v8'
 
 /**
- * V8 lets a heap grow to several times of what is alive before it cleans up: on a bastion host with little memory that is the
- * difference between 400 MB and 800 MB while the logs of 20,000 partitions are read.
- * It may grow by half instead.
+ * Lets V8's heap grow by only half of its live size between two full collections. By default it grows to several times
+ * that size. Reading the logs of 20,000 partitions then takes 800 MB instead of 400 MB, on a bastion host that may have
+ * little memory.
  *
- * A replay gets more room, because its heap is small and buffers count as growth. Example: with 20 MB alive, half allows
- * only ten pieces of a file between two full collections, and those then take about a quarter of the processor time.
+ * A replay may grow by 150 %, because its live heap is small and its file buffers count as growth. Example: with 20 MB
+ * alive, 50 % allows only ten pieces of a file between two collections, which then take a quarter of the processor
+ * time.
  */
 export function keepMemoryLow([command, subcommand]: readonly string[]): void {
   setFlagsFromString(`--heap-growing-percent=${command === 'salvage' && subcommand === 'produce' ? 150 : 50}`)
