@@ -75,7 +75,7 @@ function alarmTexts(alarms: readonly Alarm[]): string[] {
   })
 }
 
-/** "Do NOT start broker 6 yet." Null: no broker has to stay stopped. */
+/** Warns of the brokers that have to stay stopped, as in "Do NOT start broker 6 yet." Null if there are none. */
 export function keepStoppedText(assessment: Assessment): string | null {
   const brokers = brokersKeptStopped(assessment)
   return brokers.length === 0 ? null : `Do NOT start ${brokerList(brokers)} yet.`

@@ -13,7 +13,10 @@ import { useConsole } from '../hooks/use-console.js'
 import { stepRows, wholeSteps } from '../tabs/step-rows.js'
 import { Room } from '../terminal/screen.js'
 
-/** The figures, the remaining steps and their risks, for a panel. `summary` is what an approval covers. */
+/**
+ * Lays a dry run out for a panel. `summary` has the figures, the remaining steps and their risks, and is the part that
+ * the operator must have seen before approving it.
+ */
 export function useDryRunDocument(path: DryRunPreview | null | undefined) {
   const width = useContext(Room).width - FRAME.width
   return useMemo(() => {

@@ -25,7 +25,7 @@ export function QuestionDialog({ question }: { readonly question: OpenQuestion }
   const drawnMs = useDrawn(true)
   const [hasTyped, setHasTyped] = useState(false)
   useKeyPresses(({ text }) => setHasTyped(hasTyped || text !== ''))
-  // The key resets the confirmation after a redraw, since the lines that were seen at the old size no longer count.
+  // React's `key` restarts the confirmation after a redraw, since lines that were seen at the old size no longer count.
   if (question.kind === 'confirmation') return <Confirmation key={redraws} question={question} hasTyped={hasTyped} />
   // A question can appear at any moment, and a key that was meant for the list must not answer it.
   return (

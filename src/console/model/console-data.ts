@@ -10,7 +10,7 @@ import type { Document } from '../../views/document.js'
 
 /** Which cluster the console shows, and what it may do there. */
 export interface Place {
-  /** The profile's label, or else the first bootstrap server. */
+  /** The profile's label or name, or else the cluster's name in Docker or Kubernetes, or else the first server. */
   readonly name: string
   /** The name of the profile, which confirmation phrases include. Null without a profile. */
   readonly savedAs: string | null

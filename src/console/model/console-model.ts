@@ -212,7 +212,11 @@ export class ConsoleModel {
 
 type ChoicesOfMarks = Pick<OperatorChoices, 'selection' | 'isFirst'>
 
-/** Marked partitions get their replicas first. If any of them is offline, the steps only bring those online. */
+/**
+ * Decides what the partitions that the operator has marked in the list mean for the steps. If any of them is offline,
+ * the steps are limited to bringing the marked ones online (`selection`). If all have a leader, no step is left out,
+ * and the marked ones only get their replicas first (`isFirst`).
+ */
 function choicesOfMarks(selection: Selection | null, assessment: Assessment | null): ChoicesOfMarks {
   if (selection === null) return {}
   if (assessment === null) return { selection }
@@ -221,7 +225,7 @@ function choicesOfMarks(selection: Selection | null, assessment: Assessment | nu
   return { isFirst: (partition) => findPartition(found, partition) !== undefined }
 }
 
-/** The steps for the marked partitions. */
+/** Works the steps out again for the marked partitions. Without marks, the assessment stays as it is. */
 async function narrowed(assessment: Assessment, marked: ChoicesOfMarks): Promise<Assessment> {
   const { reading, incident, choices } = assessment
   if (Object.keys(marked).length === 0) return assessment

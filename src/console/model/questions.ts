@@ -140,7 +140,10 @@ export function skipQuestion(step: Step | null, skipped: readonly Pick<Step, 'ti
   }
 }
 
-/** Null for the requests that only the steps of commands make. `notes`: why the driver asks. */
+/**
+ * Turns the driver's request for a confirmation into a question. Returns null for a request that only commands such as
+ * `elect` make. `notes` say why the driver asks.
+ */
 export function confirmationOf(
   request: ConfirmationRequest,
   {

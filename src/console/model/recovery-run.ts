@@ -116,7 +116,10 @@ export class RecoveryRun {
     this.#abort.abort()
   }
 
-  /** A failed start is followed by its hold or by the release of holds, whose success must not hide the failure. */
+  /**
+   * Says why the run has failed. After a failed start, the driver may still stop the node from restarting, or release
+   * nodes. The success of such a step must not hide the failure.
+   */
   #failure(): readonly string[] {
     const last = this.#driver.performed.findLast(({ step, outcome }) => !(isRestartHold(step) && outcome.isDone))
     return last?.outcome.isDone === false ? [`Not done: ${last.outcome.text}`, ...last.outcome.notes] : this.#setback
@@ -162,6 +165,7 @@ export class RecoveryRun {
     const question = confirmationOf(request, { preview: this.#preview, notes, isDemo: this.demo !== null })
     const answer = question && (await this.#ask(question))
     if (answer === null) return 'no'
+    // "steps" at a dry run also counts as 'skip', after which the driver has each step confirmed singly.
     return answer === question?.phrase ? 'yes' : answer === 'options' ? 'options' : 'skip'
   }
 

@@ -40,10 +40,10 @@ interface StepsProps {
 
 const keyOf = ({ step }: StepRow): string => step.id
 
-/** The rows that the list keeps, however much there is to say below it. */
+/** The minimum height of the list of steps, however long the text below it is. */
 const LEAST_LIST = FRAME.height + 3
 
-/** The steps under the figures of the recovery, and below them what happens now. */
+/** The Steps tab: the recovery's totals and its list of steps, and below them a panel about the present step. */
 export function StepsTab({ selection, show }: StepsProps) {
   const { model, data } = useConsole()
   const { work, steps, place } = data
@@ -114,7 +114,7 @@ export function StepsTab({ selection, show }: StepsProps) {
   )
 }
 
-/** The lower panel. `turn` says who is to act. */
+/** The contents of the lower panel. `turn` is the label before its heading, such as RUNNING or WAITING FOR YOU. */
 interface Now {
   readonly turn?: readonly [Token, string]
   readonly heading: string
@@ -126,7 +126,7 @@ const FAILED = ['alarm', ' FAILED '] as const
 
 const headingOf = ({ title }: { readonly title: string }): string => title.replace(/\.$/, '')
 
-/** What happens now. Null: there is only the selected step to show. */
+/** The lower panel for the running step, the next step or the end of the recovery. Null until the steps are known. */
 function stateOf(data: ConsoleData, ending: Now | null, current: StepRow | undefined, look: Look): Now | null {
   const { work, runEnd, steps } = data
   const { assessment, isCurrent, waiting } = steps

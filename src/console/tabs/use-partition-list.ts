@@ -25,7 +25,10 @@ type Partitions = Pick<ClusterSnapshot, 'partitions' | 'topicConfigs'>
 
 export type PartitionList = ReturnType<typeof usePartitionList>
 
-/** The rows of the Partitions tab, with its cursor, filter and marks. They outlive the tab, since `d` and `r` use the marks. */
+/**
+ * The rows of the Partitions tab, with its cursor, filter and marks. The app holds this state instead of the tab,
+ * because the keys for the dry run and the recovery use the marks on every tab.
+ */
 export function usePartitionList() {
   const { outage, watched } = useConsole().data
   // The cursor begins on the first row, so the list waits for the offline partitions, which follow the snapshot.
