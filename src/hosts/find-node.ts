@@ -29,6 +29,10 @@ type Candidate = KnownNode & Pick<FoundNode, 'source'> & Pick<NodeSettings, 'val
 
 /**
  * Finds a node's settings from its running process, or else from its remembered launch or its systemd unit.
+ *
+ * Among the nodes with the wanted id, those of the wanted cluster are preferred, and then the brokers. The search does
+ * not guess between two settings files that fit equally well, or that belong to different clusters. It then uses only
+ * the paths that the operator has given, or fails.
  * @throws InputFileError in one line
  */
 export async function findSettings(search: NodeSearch): Promise<NodeSettings> {

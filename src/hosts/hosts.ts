@@ -14,7 +14,7 @@ import { Shell } from './shell.js'
 import { shellFiles } from './shell-files.js'
 import type { NodeAddress, Supervisor } from './supervisor.js'
 
-/** A placeholder id for the node at an address, until its settings or disks give the real one, which is lower. */
+/** A placeholder id for the node on a host, until its settings or disks give its id. It is above every real id. */
 export const UNNAMED_NODE = 2 ** 31
 
 interface Connection {
@@ -45,7 +45,7 @@ export class Hosts {
     readonly supervisor: Supervisor = prefixSupervisor(settings),
   ) {}
 
-  /** Identifies how the hosts are reached (see `keyOf`). It is null if only this machine's disks can be read. */
+  /** A hash of the settings by which the hosts are reached. It is null if only this machine's disks can be read. */
   get key(): string | null {
     return this.supervisor.key
   }

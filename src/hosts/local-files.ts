@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { realPathOf } from '../lib/files/log-directories.js'
 import { errorCode, type Files, holderIn, mountIdIn, UnansweredError } from './files.js'
 
-/** Linux opens a file with this flag without reading it, and without the permission to. */
+/** With this flag, Linux opens a file only as a handle, which needs no permission to read it. */
 const O_PATH = 0o10000000
 
 // An inspection makes about forty calls for each log. fs/promises is slower, and sends every call through the thread

@@ -59,7 +59,8 @@ export async function processOf(
   if (await runsAsController(files, shell, settings, locks)) return 'controller'
   if ((await Promise.all(locks.map((lock) => files.lockHolder(lock)))).every((holder) => holder === null))
     return 'stopped'
-  // Kafka opens a broker's ports only once it is unfenced. A broker whose ports are unknown counts as serving.
+  // Kafka opens a broker's ports only once it is unfenced, so a broker that listens on none of them is still starting.
+  // One whose ports are unknown counts as serving. In /proc/net/tcp, the state 0A is LISTEN.
   const ports = listenersIn(settings.values, 'listeners', false).map((one) => Number(/\d+$/.exec(one)))
   const seen = await describeLockHolders(shell, locks)
   const open = [...seen.matchAll(/:([0-9A-F]{4}) \S+ 0A /g)].map(([, port = '']) => Number.parseInt(port, 16))

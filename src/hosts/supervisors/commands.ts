@@ -11,7 +11,7 @@ const COMMAND_NAMES: Readonly<Record<Exclude<ChangeKind, 'release'>, RepairComma
   restart: 'restart',
 }
 
-/** The operator's own commands. Each one that is given is used instead of the change that `base` has for it. */
+/** Wraps a supervisor, so that the operator's own commands, such as --repair-stop, replace its stops and starts. */
 export function withCommands(base: Supervisor, commands: RepairCommands | null): Supervisor {
   return {
     ...base,

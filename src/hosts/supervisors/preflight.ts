@@ -6,8 +6,9 @@ import type { NodeChange, NodePlace, Supervisor } from '../supervisor.js'
 import { isChange } from './commands.js'
 
 /**
- * Tests what a recovery from a blackout asks of a node's supervisor, and changes nothing. That is the hold, and for a
- * combined node among several also its start as a controller only.
+ * Tests, without changing anything, whether the supervisor would admit the changes that a node needs when all nodes are
+ * down. One is the hold, which stops the node and keeps it from restarting. A node with both roles in a cluster of
+ * several nodes must also be able to start as a controller only.
  * @returns a sentence if the supervisor has no such start, which leaves that step to the operator
  * @throws InputFileError in one line if the supervisor would reject one of the changes
  */

@@ -62,7 +62,8 @@ export function containersOf({ nodes, unnamed }: DockerCluster): Container[] {
 }
 
 /**
- * Every Kafka image has a sample settings file, so without a node id only the command or the variables prove a node.
+ * Whether a container runs a Kafka node. Its settings file does not prove that, because every Kafka image has a sample.
+ * So a container without a node id needs a node's variables or Kafka's start command.
  */
 function isNode(candidate: Candidate, others: readonly Candidate[]): boolean {
   const variables = settingsInVariables(candidate.layout, candidate.container.environment)

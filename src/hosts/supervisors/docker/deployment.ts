@@ -101,7 +101,8 @@ function noNodeText(name: string | null, project: ComposeProject | null, others:
 }
 
 /**
- * One cluster may span several projects, so another project's container is foreign only if a node id occurs in both.
+ * Finds whether a bootstrap server is a published port of this cluster or of another one. A cluster may span several
+ * Compose projects, so a container of another project counts as another cluster's only if a node id occurs in both.
  */
 async function ownerOf(
   server: Endpoint,

@@ -2,7 +2,10 @@ import type { NodeMark, SupervisedState } from '../../../kafka/cluster/supervisi
 import type { Container } from './container.js'
 import { NODE_LABEL, POLICY_LABEL } from './own-containers.js'
 
-/** A node's container, and those that this program has created for it. */
+/**
+ * A node's container, and those that this program has created for it. `hold` never runs: it marks the node as kept
+ * stopped, and its labels record the old restart policy. `twin` runs the node with the controller role only.
+ */
 export interface NodeContainers {
   readonly container: Container
   readonly hold: Container | null

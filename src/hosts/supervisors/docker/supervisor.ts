@@ -16,7 +16,10 @@ import { type DockerNode, hasId, missingVolumeOf, readCandidate } from './node.j
 import { helperPrefix, logCommandOf, OWN_LABEL, ownName } from './own-containers.js'
 import { type NodeContainers, runIdOf, supervisedState } from './state.js'
 
-/** The containers of one cluster. @param given the operator's options, which replace what Docker shows */
+/**
+ * The supervisor of one cluster in Docker. It reaches a node's disks through a helper container on the same volumes.
+ * @param given the operator's options, which replace what Docker shows
+ */
 export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: Partial<HostSettings>): Supervisor {
   const nodes = new Map(cluster.nodes.map((node) => [node.id, node]))
   const inspect = batched(inspectNodes, { isSerial: true })
@@ -100,7 +103,8 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
         previousExits.set(broker, { runId, exit: previousExitOf(now.container).catch(nullIfUnreadable) })
       const previousExit = wasRestarted ? await previousExits.get(broker)?.exit : null
       const state = supervisedState(now, previousExit ?? null, Date.now() + daemon.clockOffsetMs)
-      // After a twin is removed, Docker shows the node's older run again. That must not look like a new, failed start.
+      // A temporary container (the twin) may have run the node as a controller only. Once that is removed, Docker shows
+      // the node's older run again, which must not look like a new, failed start.
       const isOlder = state.phase === 'stopped' && (state.runId ?? '') < (lastRunIds.get(broker) ?? '')
       if (!isOlder) lastRunIds.set(broker, state.runId)
       return { ...state, runId: lastRunIds.get(broker) ?? null }

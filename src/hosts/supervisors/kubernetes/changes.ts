@@ -243,7 +243,9 @@ async function release(editor: PodEditor<Described>): Promise<void> {
   await resumeStrimzi(editor.scope, editor.node)
 }
 
-/** Deletes a held pod if that is safe and permitted. */
+/**
+ * Deletes a held pod if that is safe and permitted, so that its StatefulSet creates a new one. Returns whether it did.
+ */
 async function replace(editor: PodEditor): Promise<boolean> {
   if (!isHeld(editor.pod) || !(await isReplaceable(editor.scope, editor.node))) return false
   try {

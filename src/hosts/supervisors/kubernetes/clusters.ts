@@ -73,7 +73,10 @@ function isNode({ values, isComplete, owner, definition }: Described): boolean {
   return !isComplete && owner !== null && definition.spec.volumes?.some((one) => one.persistentVolumeClaim) === true
 }
 
-/** The cluster id cannot decide this: it is often in a Secret, or copied from an example. */
+/**
+ * Whether two pods belong to one cluster, judged by their set, their labels and the quorum that they name. The cluster
+ * id cannot decide this: it is often in a Secret, or copied from an example.
+ */
 function isSameCluster(one: Described, other: Described): boolean {
   const share = (label: string) => labelOf(one, label) !== undefined && labelOf(one, label) === labelOf(other, label)
   if (setNameOf(one) === setNameOf(other) || share(STRIMZI_CLUSTER_LABEL)) return true

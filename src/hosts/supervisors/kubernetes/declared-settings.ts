@@ -86,7 +86,8 @@ function mountedFile({ definition }: Member, container: Container, path: string,
 }
 
 /**
- * Completes the settings template as the init container of Bitnami's chart does, less passwords and external listener.
+ * Completes the settings template as the init container of Bitnami's chart does, but leaves out the passwords and the
+ * external listener.
  */
 function chartSettings(member: Member, namespace: string, maps: ConfigMaps): string | undefined {
   for (const container of member.definition.spec.initContainers ?? []) {

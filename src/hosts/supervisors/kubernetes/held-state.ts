@@ -15,7 +15,13 @@ import { containerStatusOf, lastTerminationOf } from './state.js'
 /** What the kubelet reports of the image name of a hold. */
 const IMAGE_REASONS = ['InvalidImageName', 'ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull']
 
-/** Corrects the state of the Kafka container for what this program has done to its pod. */
+/**
+ * Corrects the state that Kubernetes reports for what this program has done to the pod.
+ *
+ * The program holds a pod, which keeps Kafka stopped, by giving it an image name that cannot run. Kubernetes reports
+ * that as an image error, but here it counts as stopped. If one of the program's ephemeral containers has run Kafka in
+ * the held pod, the state is that container's.
+ */
 export function withOwnChanges(
   reported: SupervisedState,
   scope: Scope,

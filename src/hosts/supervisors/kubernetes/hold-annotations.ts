@@ -4,7 +4,10 @@ import type { Pod } from './objects.js'
 /** As in a merge patch, null removes an annotation. */
 export type AnnotationChanges = Readonly<Record<string, string | null>>
 
-/** Autoscalers prefer to evict a pod that is not ready, and its successor would start Kafka at once. */
+/**
+ * The annotations that keep autoscalers from evicting a held pod, in which this program keeps Kafka stopped.
+ * Autoscalers prefer to evict a pod that is not ready, and its successor would start Kafka at once.
+ */
 const EVICTION_GUARDS = [
   { key: 'karpenter.sh/do-not-disrupt', value: 'true', before: 'kafka-recovery/do-not-disrupt-before' },
   {

@@ -50,7 +50,8 @@ export function inferNode(
   const given = nodeIdIn(new Map([...values].filter(([, value]) => isKnown(value))))
   // The disk may be that of another node, which is a fault to report, so it never overrules the settings.
   const onDisk = given === undefined ? storedIdOf({ ...pod, values }, stored) : undefined
-  // Bitnami's chart prefers the id on the disk to the one that it declares, which only the running pods show.
+  // If the declared settings are incomplete, a start script may replace the declared id, as Bitnami's chart does with
+  // the id on the disk. The list of voters and the running pods of the set then count for more than the declared id.
   const id =
     (pod.isComplete ? given : undefined) ?? voterIdOf(pod, values) ?? onDisk ?? idByOrdinal(pod, models) ?? given
   if (id === undefined) return { ...pod, values }

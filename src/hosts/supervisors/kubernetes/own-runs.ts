@@ -18,6 +18,8 @@ import type { PodEditor } from './pod-editor.js'
 import { requirePublishedName } from './preflight.js'
 import { isKnown } from './variables.js'
 
+// In a held pod, this program keeps the Kafka container stopped. These functions run Kafka in an ephemeral container.
+
 /** Runs a held node as a controller only. */
 export async function runController(editor: PodEditor): Promise<void> {
   const lines = [...editor.node.values]
@@ -57,14 +59,15 @@ export async function recoverLogs(editor: PodEditor): Promise<void> {
   })
 }
 
+/** Whether a probe may have killed the broker, its logs still need recovery, and a loader can run in this pod. */
 async function needsLoader(editor: PodEditor): Promise<boolean> {
   const { node, pod } = editor
   const helper = shellContainerOf(node)
   if (helper === undefined || pod.metadata.annotations?.[PROBE_ANNOTATION] === undefined) return false
   // Run at most one loader for each hold, so that one that cannot work in this pod does not block every start.
   if (lastOwnRunOf(node)?.purpose === 'loader') return false
-  // Without a mounted file or Bitnami's entry point, a broker could run with other settings, such as a shorter
-  // retention.
+  // A loader cannot mount a subPath, and lacks the entry point of Bitnami's image. In either case the broker could run
+  // with other settings, such as a shorter retention.
   if (node.container.volumeMounts?.some(isPartial) || node.layout === BITNAMI) return false
   if (!hasBrokerRole(node.values)) return false
   const dataDirs = node.values.has('log.dirs') ? listOf(node.values.get('log.dirs')) : logDirsOf(node).slice(-1)

@@ -10,9 +10,11 @@ const machineSchema = z.object({
 })
 
 /**
- * Whether a held pod may be deleted, because its owner will create an equal one on the same claims at once. Only that
- * removes the entries of ephemeral containers, and the kubelet's back-off. Neither is worth a risk, so every doubt
- * counts against it. Strimzi creates pods only while its operator runs, which the namespace does not show.
+ * Whether a held pod, in which this program keeps Kafka stopped, may be started by deleting it. That needs an owner
+ * which creates an equal pod on the same claims at once.
+ *
+ * A new pod only gets rid of the ephemeral containers' entries and the kubelet's back-off. Neither is worth a risk, so
+ * in any doubt the answer is false. It is always false for Strimzi, which creates pods only while its operator runs.
  */
 export async function isReplaceable(scope: Scope, node: KubernetesNode): Promise<boolean> {
   const machineName = node.pod?.spec.nodeName

@@ -15,7 +15,11 @@ import { isKnown, unknown } from './variables.js'
 /** An exec hangs if the pod's machine has just failed. After this timeout, the declared settings are used instead. */
 const EXEC_MS = 15_000
 
-/** Reads the settings of pods, and asks again only when a container has been started or has become ready. */
+/**
+ * Reads the Kafka settings of pods from three sources. The best is the running Kafka process. Without one, the settings
+ * that the Kubernetes objects declare are completed from the pod's volumes and from the running pods of its set. Each
+ * source is asked again only when a container has been started, or its readiness has changed.
+ */
 export class PodSettingsReader {
   #configMaps: ConfigMaps = new Map()
   readonly #declaredRuns = new Map<string, string>()
@@ -67,11 +71,12 @@ export class PodSettingsReader {
     const id = running && (nodeIdIn(running.values) ?? storedIdOf(running, stored))
     if (running === undefined || id === undefined || runIdOf(running) !== runIdOf(pod))
       return inferNode(pod, [...this.#running.values()], stored)
-    // A ConfigMap may have gained settings since the start, which Kafka does not use yet.
-    const unread = [...pod.values].filter(
+    // The running process decides, because a ConfigMap may have changed since its start. The declared settings add only
+    // the cluster id, and the credentials, which the script in the pod does not print.
+    const onlyDeclared = [...pod.values].filter(
       ([key]) => key === 'cluster.id' || running.values.get(key) === unknown('withheld'),
     )
-    return { ...pod, id, file: running.file, values: new Map([...running.values, ...unread]), isComplete: true }
+    return { ...pod, id, file: running.file, values: new Map([...running.values, ...onlyDeclared]), isComplete: true }
   }
 
   /** Asks each container once. What the volumes have shown stays known while the pod restarts. */

@@ -16,7 +16,7 @@ const OWN_PAUSE = 'kafka-recovery/pause-before'
 /** Flux removes what kubectl's own field managers have added to its objects, and leaves the fields of others alone. */
 const FIELD_MANAGER = '--field-manager=kafka-recovery'
 
-/** An idle operator has confirmed a pause after this many checks. */
+/** Strimzi's operator confirms a pause within this many checks if it is idle. Otherwise the wait may be long. */
 const CHECKS_OF_IDLE_OPERATOR = 3
 
 const kafkaSchema = z.object({

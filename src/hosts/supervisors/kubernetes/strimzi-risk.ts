@@ -3,9 +3,9 @@ import type { Described } from './node.js'
 import { strimziClusterOf } from './strimzi-pause.js'
 
 /**
- * Changes were run against Strimzi 0.45, which is the first to offer Kafka 3.9, and against 1.2, which offers up to
- * 4.3. The pods' version of Kafka stands for the operator's own, which a pause removes from the status of the Kafka
- * resource.
+ * The Kafka versions that stand for a tested Strimzi. Changes were tested against Strimzi 0.45, the first to offer
+ * Kafka 3.9, and against 1.2, which offers up to 4.3. Strimzi's own version cannot be used, because a pause removes it
+ * from the status of the Kafka resource.
  */
 const TESTED_KAFKA = /^(3\.9|4\.[0-3])\./
 

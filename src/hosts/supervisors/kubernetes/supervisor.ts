@@ -26,7 +26,10 @@ import { scriptCall } from './script.js'
 import { allowsExec, supervisedState } from './state.js'
 import { withPauseUndone } from './strimzi-pause.js'
 
-/** The pods of one cluster. @param given the operator's options, which replace what Kubernetes shows */
+/**
+ * The supervisor of one cluster in Kubernetes. It reaches a node's disks with `kubectl exec`.
+ * @param given the operator's options, which replace what Kubernetes shows
+ */
 export function kubernetesSupervisor(
   cluster: ClusterReader,
   given: Partial<HostSettings>,

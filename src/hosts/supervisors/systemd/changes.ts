@@ -24,7 +24,11 @@ export function unitCommands(prefix: readonly string[], unit: string): UnitComma
   }
 }
 
-/** Performs one confirmed change of a unit. It finishes a change that an earlier run has left half done. */
+/**
+ * Performs one confirmed change of a unit, and finishes one that an earlier run has left half done. It uses two drop-in
+ * files. The `hold` prevents every start, and lifts the time limit of the shutdown. The `guard` lets the unit start
+ * only with the settings for a controller only.
+ */
 export class UnitChange {
   #unit: UnitFacts
 

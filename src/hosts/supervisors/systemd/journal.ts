@@ -36,7 +36,10 @@ export function runsIn(lines: readonly string[]): UnitRun[] {
   return ids.map((id) => ({ id, exit: exitIn(entries.filter((entry) => entry.INVOCATION_ID === id)) }))
 }
 
-/** The last failure of a crash loop, if the last run is the one that a hold has interrupted. Otherwise null. */
+/**
+ * The last failure of a crash loop that this program has stopped with a hold. That stop ends the last run cleanly,
+ * which would hide the failures of the two runs before it. Null if the runs do not show that pattern.
+ */
 export function exitBeforeHold(runs: readonly UnitRun[]): NodeExit | null {
   const [last = null, second = null, third = null] = runs.map(({ exit }) => exit).reverse()
   const isLoop = [second, third].every((exit) => failedExitText(exit) !== null)
