@@ -1,3 +1,4 @@
+import { omit } from 'es-toolkit'
 import { byTopicPartition, partitionName } from '../../kafka/cluster/snapshot.js'
 import { mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { unionBy } from '../../lib/groups.js'
@@ -172,12 +173,27 @@ function hasReadDisk({ disks }: Progress, broker: number): boolean {
   return disks.some((disk) => disk.broker === broker && wasRead(disk))
 }
 
+const ENDED_BY_ELECTION = ['commits', 'leftOut', 'replayedElsewhere'] as const
+
+type ReplayFaults = WatchedPartition['leftWrong']
+
+/** Nothing shows which of two replays was the last, so the faults of both count until the next replay. */
+function graverFaults(a: ReplayFaults, b: ReplayFaults): ReplayFaults {
+  if (a === undefined || b === undefined) return a ?? b
+  const maybeOverwritten = Math.max(a.maybeOverwritten ?? 0, b.maybeOverwritten ?? 0)
+  return {
+    ...(b.withheld > a.withheld ? b : a),
+    overwritten: Math.max(a.overwritten, b.overwritten),
+    ...(maybeOverwritten > 0 && { maybeOverwritten }),
+  }
+}
+
 function mergeWatched(local: WatchedPartition, imported: WatchedPartition): WatchedPartition {
   const [ourId, theirId] = [local.state?.topicId ?? null, imported.state?.topicId ?? null]
   // The offsets of a topic that was created again have nothing to do with those of its predecessor.
   if (ourId !== null && theirId !== null && ourId !== theirId) return local
   const epochsAhead = (imported.state?.leaderEpoch ?? -1) - (local.state?.leaderEpoch ?? -1)
-  const later = epochsAhead > 0 ? imported : local
+  const [earlier, later] = epochsAhead > 0 ? [local, imported] : [imported, local]
   const united = (
     key: 'held' | 'cut' | 'givenUp' | 'writtenOff' | 'deleted' | 'ofUnknownBranch' | 'ofDroppedEpochs' | 'produced',
   ): WatchedPartition['held'] => mergeRanges([...(local[key] ?? []), ...(imported[key] ?? [])])
@@ -190,11 +206,14 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
     )
   const evidence = (key: 'proven' | 'likely'): WatchedPartition['held'] =>
     mergeRanges([local, imported].flatMap((one) => one.deletionEvidence?.[key] ?? []))
-  const lost = later.lost ?? local.lost ?? imported.lost
+  // A finding that only one side has stays, unless it describes an outage or a replay that a later election has ended.
+  const ended = epochsAhead === 0 ? [] : ENDED_BY_ELECTION
+  const hasReplayedSince = epochsAhead !== 0 && later.produced.length > 0
+  const leftWrong = hasReplayedSince ? later.leftWrong : graverFaults(later.leftWrong, earlier.leftWrong)
   return {
+    ...omit(earlier, ['isUnwritten', 'leftWrong', ...ended]),
     ...later,
-    ...(lost && { lost }),
-    ...((local.mayDiffer ?? imported.mayDiffer) && { mayDiffer: true }),
+    ...(leftWrong && { leftWrong }),
     ...(truncations.length > 0 && { truncations }),
     ...(epochsAhead === 0 &&
       (local.leftOut ?? imported.leftOut) && { leftOut: { deleted: leftOut('deleted'), expired: leftOut('expired') } }),

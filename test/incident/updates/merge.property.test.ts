@@ -1,3 +1,4 @@
+import { isUndefined, omitBy } from 'es-toolkit'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
@@ -224,4 +225,41 @@ test('an import keeps the deletions that either side has proven', () => {
     return { ...SAMPLE_PROGRESS, partitions: [{ ...SAMPLE, deletionEvidence: { proven, likely: proven } }] }
   }
   expect(mergeProgress(proving(1), proving(2)).partitions[0]?.deletionEvidence?.proven).toHaveLength(2)
+})
+
+describe('a finding that only one operator has', () => {
+  const range = [{ from: 0, to: 9, epoch: 1 }]
+  const atEpoch = (leaderEpoch: number, changes: object): Progress => ({
+    ...SAMPLE_PROGRESS,
+    partitions: [
+      omitBy({ ...SAMPLE, state: { ...SAMPLE.state!, leaderEpoch }, produced: [], ...changes }, isUndefined),
+    ],
+  })
+  const bothWays = (a: Progress, b: Progress) =>
+    [mergeProgress(a, b), mergeProgress(b, a)].map(({ partitions }) => partitions[0])
+  const leftWrong = { withheld: 0, overwritten: 5 }
+
+  test.each([
+    ['leftWrong', leftWrong, 'any'],
+    ['check', { leaderEpoch: 7, compared: [1, 2], pending: [], differences: [{ broker: 1, from: 0, to: 9 }] }, 'any'],
+    ['servedAgain', { from: 0, end: 10, provenEnd: 10 }, 'any'],
+    ['damaged', [{ broker: 1, ranges: range }], 'any'],
+    ['earlier', { cut: range, replayed: [], saved: [] }, 'any'],
+    ['replayedElsewhere', range, 'the same'],
+    ['commits', [{ group: 'billing', offset: 12 }], 'the same'],
+  ])('%s survives an import', (key, value, epochs) => {
+    const lacking = { [key]: undefined }
+    for (const merged of bothWays(atEpoch(7, { [key]: value }), atEpoch(7, lacking)))
+      expect(merged).toHaveProperty(key, value)
+    for (const merged of bothWays(atEpoch(7, { [key]: value }), atEpoch(8, lacking)))
+      expect(merged?.[key]).toEqual(epochs === 'any' ? value : undefined)
+  })
+
+  test('the fault of a replay ends only with a replay after a later election', () => {
+    const faulty = atEpoch(7, { produced: range, leftWrong })
+    const faultsWith = (other: Progress) => bothWays(faulty, other).map((merged) => merged?.leftWrong)
+    expect(faultsWith(atEpoch(8, { produced: range, leftWrong: undefined }))).toEqual([undefined, undefined])
+    const withheld = atEpoch(7, { produced: range, leftWrong: { withheld: 2, overwritten: 0 } })
+    expect(faultsWith(withheld)).toEqual(Array(2).fill({ withheld: 2, overwritten: 5 }))
+  })
 })
