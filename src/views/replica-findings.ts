@@ -91,7 +91,7 @@ export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[]
     const next =
       kind === 'unsupported'
         ? 'That needs Kafka 2.8, so check that read_committed consumers advance there'
-        : 'After a minute, status tries again'
+        : 'That needs Read on their topics, and Describe on __transaction_state. After a minute, status tries again'
     return [
       'Not checked',
       `the transactions of ${someNames(some)} could not be checked for lost end markers. ${next}`,

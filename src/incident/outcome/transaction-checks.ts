@@ -23,12 +23,10 @@ const RETRY_MS = 60_000
  * that were offline or truncated, or every partition if __transaction_state may have lost records. Later checks cover
  * only those with an open finding.
  */
-export function partitionsToCheckForMarkers(
-  progress: Progress,
-  { partitions, readAt }: ClusterSnapshot,
-): PartitionState[] {
+export function partitionsToCheckForMarkers(progress: Progress, snapshot: ClusterSnapshot): PartitionState[] {
+  const { partitions, readAt } = snapshot
   const { finishedAt, transactions, ledAgain = [] } = progress
-  if (finishedAt === null || findPartition(partitions, { topic: STATE_TOPIC, partition: 0 }) === undefined) return []
+  if (finishedAt === null || !mayUseTransactions(snapshot)) return []
   const isFirst = transactions === undefined || transactions.checkedAt < finishedAt
   const truncated = isFirst ? progress.partitions.filter(mayLackRecords) : []
   const pending = transactions?.findings.filter((one) => !isFinal(one) && one.kind !== 'unsupported') ?? []
@@ -43,6 +41,13 @@ export function partitionsToCheckForMarkers(
   if (names.size === 0) return []
   const isAll = isFirst && mayCoordinatorsLackRecords(progress)
   return partitions.filter((state) => !INTERNAL_TOPICS.has(state.topic) && (isAll || names.has(partitionName(state))))
+}
+
+/** Kafka creates __transaction_state for the first transaction, but Metadata omits it if the user may not describe it. */
+function mayUseTransactions(snapshot: ClusterSnapshot): boolean {
+  return (
+    mayHideTopics(snapshot) || findPartition(snapshot.partitions, { topic: STATE_TOPIC, partition: 0 }) !== undefined
+  )
 }
 
 /** Whether the transaction coordinators may have forgotten transactions that their producers are still using. */

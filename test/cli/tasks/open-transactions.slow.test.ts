@@ -63,6 +63,14 @@ test.for([
   expect(night.writes).toContain('WriteTxnMarkers')
 })
 
+test('a user who may not see __transaction_state is told that the transactions are not checked', async () => {
+  const refuse = [{ resource: 'TOPIC', operation: 'DESCRIBE', name: '__transaction_state' }]
+  const night = await outageOf('output', { transactions: endingAt(15), refuse })
+  await night.run('declare', '--broker', '1', '--disks', 'gone')
+  const { stdout } = await night.run('recover', '--yes', '--accept', 'betterMissing')
+  expect(stdout).toMatch(/Not checked: the transactions of output-0.*__transaction_state/s)
+})
+
 async function withOpenTransaction(more: object = {}) {
   const night = await outageOf('output', { transactions: endingAt(15), ...more })
   await night.run('declare', '--broker', '1', '--disks', 'gone')
