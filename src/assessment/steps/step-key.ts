@@ -25,10 +25,21 @@ export function stepKey(action: Action): string {
   if (action.kind === 'fix') return `fix-${action.broker}${action.faults.some(canDestroyRecords) ? '-records' : ''}`
   if (action.kind === 'inspect' && action.look !== undefined) return `look-${action.broker}-${action.look.logDir}`
   if (action.kind === 'restoreQuorum' && action.start !== undefined) return `restoreQuorum-${action.start.node.id}`
-  if (action.kind === 'wait' && 'problem' in action) return STALLED_QUORUM_KEY
-  if (action.kind === 'wait' && action.until === 'notRestarted') return `notRestarted-${action.broker}`
-  if (action.kind === 'wait') return `${action.until === 'held' ? 'hold' : 'wait'}-${action.broker ?? action.until}`
+  if (action.kind === 'wait') return waitKey(action)
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind
+}
+
+/**
+ * Each wait has a key of its own, because a skip lasts for the whole incident and must not leave out another wait for the
+ * same broker. The shorter forms are those that earlier releases have stored.
+ */
+function waitKey(wait: Extract<Action, { kind: 'wait' }>): string {
+  const { until, broker } = wait
+  if ('problem' in wait) return STALLED_QUORUM_KEY
+  if (broker === null) return `wait-${until}`
+  if (until === 'held') return `hold-${broker}`
+  if (until === 'notRestarted') return `notRestarted-${broker}`
+  return until === 'answers' ? `wait-${broker}` : `wait-${broker}-${until}`
 }
 
 /** Whether the step belongs to a log copy. All such steps are optional, and skipping one declines the copy. */

@@ -287,7 +287,7 @@ describe('a voter that runs, but has not caught up', () => {
   ])('is waited for before %s, and the quorum is not given up', async (_, outage, step) => {
     const usual = await pathWhileBehind(outage, null)
     expect(usual).toContain(step)
-    expect(await pathWhileBehind(outage, 3)).toBe(usual.replace(step, `wait-3 ${step}`))
+    expect(await pathWhileBehind(outage, 3)).toBe(usual.replace(step, `wait-3-voterCaughtUp ${step}`))
   })
 
   test('does not delay the stop of an emptied leader', async () => {
