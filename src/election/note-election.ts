@@ -5,7 +5,7 @@ import { disksLeftUnread, type UnreadDisk, withoutUnreadLogsWhere } from '../inc
 import { keepFacts } from '../incident/incident-stores.js'
 import { isAway } from '../kafka/cluster/replica-log.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
-import type { RecoveryReport } from './apply/outcome.js'
+import { LEADER_LOST, type RecoveryReport } from './apply/outcome.js'
 
 // A replica that is down during an election cannot be read, and may hold records that the new leader lacks. Its broker
 // truncates them when it starts. This file records such "unread disks" in the incident state, so that they are saved
@@ -70,7 +70,10 @@ export function electedOf(
 ): PlannedPartition[] {
   const leaders = new Map(
     outcome
-      .filter(({ result, leaderLog }) => result === 'elected' || result === 'unknown' || leaderLog !== undefined)
+      .filter(
+        ({ result, code, leaderLog }) =>
+          result === 'elected' || result === 'unknown' || code === LEADER_LOST || leaderLog !== undefined,
+      )
       .map((one) => [partitionName(one), one.leader]),
   )
   return partitions.flatMap((planned) => {

@@ -28,6 +28,8 @@ export class Candidate {
   othersOrder: readonly number[] | null = null
   /** The number of election requests for this partition that may have been sent. */
   attempts = 0
+  /** Whether the controller has accepted one of those requests, or has left its result open. */
+  mayHaveElected = false
   /** Whether any write request for this partition may have been sent. */
   touched = false
   lastState: PartitionState | null = null

@@ -136,6 +136,7 @@ async function electGroup(
     if (result.kind === 'notSent') continue
     candidate.attempts += 1
     candidate.touched = true
+    candidate.mayHaveElected ||= result.kind === 'done' || result.kind === 'unsure'
     candidate.hasLeader = result.code === NOT_NEEDED
     if (result.kind === 'unsure') candidate.lateElectionUntil = run.ports.clock.monotonicMs() + run.lateWriteMs
   }

@@ -2,6 +2,7 @@ import { knownLeader, leaderText, type PartitionState, sameTopic } from '../../k
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { Candidate } from './candidate.js'
+import { LEADER_LOST } from './outcome.js'
 import { isOlder } from './reading.js'
 import { verdictOnState } from './recheck.js'
 import { lookNow, type Run } from './run.js'
@@ -27,7 +28,7 @@ export function correctByLaterState(candidate: Candidate, state: PartitionState 
     const text = `broker ${designatedLeader} was elected, but ${now}`
     candidate.verdict = {
       kind: 'failed',
-      code: state.leader === null ? 'leaderLost' : 'otherLeader',
+      code: state.leader === null ? LEADER_LOST : 'otherLeader',
       text,
       leader: knownLeader(state.leader),
     }
@@ -39,7 +40,15 @@ export function correctByLaterState(candidate: Candidate, state: PartitionState 
   } else if (verdict.kind !== 'alreadyHasLeader' && state.leader !== null) {
     const text = `${leaderText(state.leader)} became leader instead of broker ${designatedLeader} (${verdict.text})`
     candidate.verdict = { kind: 'failed', code: 'otherLeader', text, leader: knownLeader(state.leader) }
+  } else if (verdict.kind === 'failed' && candidate.mayHaveElected && hasEpochRisen(planned, state)) {
+    // A leader that dies before any read shows it leaves only a higher epoch, which does not say who it was.
+    const text = `it has no leader, but its leader epoch has risen, so one may have been elected and lost again (${verdict.text})`
+    candidate.verdict = { kind: 'unknown', code: LEADER_LOST, text }
   }
+}
+
+function hasEpochRisen({ evidence }: Candidate['planned'], { leaderEpoch }: PartitionState): boolean {
+  return leaderEpoch > evidence.state.leaderEpoch
 }
 
 /** How long to wait for a new leader to appear in the metadata. It takes about 100 ms (measured on 4.4.0). */

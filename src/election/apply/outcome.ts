@@ -24,6 +24,12 @@ const result = z.enum([
 export type OutcomeResult = z.output<typeof result>
 
 /**
+ * The code of a partition that has lost its leader again before the run ended. With the result 'failed', that leader was
+ * the designated one. The election still counts, because a replica that starts later is truncated to that leader's log.
+ */
+export const LEADER_LOST = 'leaderLost'
+
+/**
  * The elected leader's log as it was read before the election. A disk that turns up later is compared with it, to find
  * the records that the election has lost.
  */

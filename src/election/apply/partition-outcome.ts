@@ -9,7 +9,7 @@ import { skippedNow } from '../../assessment/plan/plan-partition.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { Candidate, type Verdict } from './candidate.js'
 import type { OrderResult } from './order-to-restore.js'
-import type { PartitionOutcome } from './outcome.js'
+import { LEADER_LOST, type PartitionOutcome } from './outcome.js'
 import { replacedText, restoredByToolText } from './restore-guard.js'
 
 /** Combines the verdict of a partition's election with the result of restoring its replica order. */
@@ -38,7 +38,9 @@ export function outcomeOf(candidate: Candidate, order: OrderResult | undefined):
 
 /** The log of the replica that was actually elected, even if the plan designated another one. */
 function leaderLogOf({ planned, touched }: Candidate, verdict: Verdict): Pick<PartitionOutcome, 'leaderLog'> {
-  return touched && 'leader' in verdict ? leaderLogIn(planned, verdict.leader) : {}
+  if (!touched || !('leader' in verdict)) return {}
+  const isLost = verdict.kind === 'failed' && verdict.code === LEADER_LOST
+  return leaderLogIn(planned, isLost ? planned.designatedLeader : verdict.leader)
 }
 
 /** The leader's log from the plan's evidence, or an empty object if that log was not read. */

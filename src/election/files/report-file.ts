@@ -51,9 +51,11 @@ export function parseReportFile(bytes: Uint8Array, file: string): ElectionReport
   const { clusterId, outcome, salvage } = parseOrThrow(schema, document.value, (path, what) =>
     document.errorAt(path, `${what}; the report of an election is expected`),
   )
-  const known = outcome.flatMap(({ topic, partition, leader, leaderLog }): ElectedPartition[] =>
-    leader === null || leaderLog === undefined ? [] : [{ topic, partition, leader, leaderLog }],
-  )
+  const known = outcome.flatMap(({ topic, partition, leaderLog, ...one }): ElectedPartition[] => {
+    // An outcome has a log but no leader if the designated leader was elected and then lost again.
+    const leader = one.leader ?? one.designatedLeader
+    return leader === null || leaderLog === undefined ? [] : [{ topic, partition, leader, leaderLog }]
+  })
   const unknown = outcome.filter((one) => one.result === 'unknown')
   const elected = [...known, ...perhapsElected(unknown, document, file)]
   if (elected.length === 0)
