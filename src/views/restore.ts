@@ -17,6 +17,8 @@ const COLUMNS: readonly Column<RestorePreview['toRestore'][number]>[] = [
   { title: 'TO BE RESTORED', cell: ({ original }) => original.join(',') },
 ]
 
+const CHECKED_AGAIN = 'Each assignment is checked again, and is restored if that is needed and safe by then.'
+
 /** The assignments that would be restored. */
 export function restorePreviewView({ toRestore, inPlace, left, gone }: RestorePreview): Document {
   const all = toRestore.length + inPlace.length + left.length + gone.length
@@ -24,6 +26,7 @@ export function restorePreviewView({ toRestore, inPlace, left, gone }: RestorePr
   return [
     { heading: `Restore: ${count(toRestore.length)} of ${count(all)} to restore${already}` },
     ...table(COLUMNS, toRestore),
+    ...sentences([all > toRestore.length ? CHECKED_AGAIN : null]),
   ]
 }
 

@@ -1,5 +1,6 @@
 import type { FoundJournal } from '../../../election/journal/found.js'
 import { type RestoreOptions, type RestoreReport, restoreReplicaOrder } from '../../../election/restore/restore.js'
+import { sortOut } from '../../../election/restore/restore-journals.js'
 import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { systemClock } from '../../../lib/clock.js'
 import { systemProcesses } from '../../../lib/files/process-table.js'
@@ -97,8 +98,10 @@ export function replayStep(ports: ReplayPorts, plan: ProducePlan, clusterName: s
 }
 
 /**
- * Restores the replica orders that interrupted elections have left. `toRestore` is their number in the preview. If that
- * is 0, the step is performed without a confirmation, normally just to close the journals.
+ * Restores the replica orders that interrupted elections have left. `toRestore` is their number in the preview.
+ *
+ * Each order is judged again when its turn comes, so even a preview of 0 can end in a write: a late reordering may land,
+ * or a partition may get a leader. Only journals that name no order are closed without a confirmation.
  */
 export function restoreStep(
   { cluster, ...ports }: Pick<DrivePorts, 'cluster' | 'journals' | 'clock'>,
@@ -110,9 +113,11 @@ export function restoreStep(
     const { mayElect } = await cluster.capabilities().catch(() => ({ mayElect: null }))
     if (mayElect === false) throw new RefusedError('step', RESTORE_NOT_ALLOWED)
   }
-  const sending = { cluster, check, phrase: `restore ${options.toRestore} ${options.clusterName}` }
+  const { toRestore, clusterName, clusterId } = options
+  const maySend = sortOut(journals, clusterId).usable.some(({ orders }) => orders.length > 0)
+  const sending = { cluster, check, phrase: `restore ${toRestore > 0 ? `${toRestore} ` : ''}${clusterName}` }
   return {
-    write: { refused: 'nothing is restored', phrase: null, ...(options.toRestore > 0 && sending) },
+    write: { refused: 'nothing is restored', phrase: null, ...(maySend && sending) },
     perform: () => restoreReplicaOrder(cluster, journals, ports, options),
   }
 }

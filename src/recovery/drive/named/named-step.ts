@@ -21,7 +21,7 @@ export interface NamedStep<Result> {
     readonly cluster?: Pick<Cluster, 'refuseMixedClusters'>
     /** Any further check that must pass before the operator is asked. @throws RefusedError */
     check?(): Promise<void>
-    /** The phrase that a person types to confirm the step. Null if the preview found nothing to change. */
+    /** The phrase that a person types to confirm the step. Null if it can change nothing. */
     readonly phrase: string | null
   }
   perform(operator: Operator): Promise<Result>
