@@ -79,15 +79,18 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
     }
     for (const { action } of proposals) end ??= forecastEndAfter(world, action)
   }
-  const last = steps.length < most ? undefined : steps.pop()
-  if (last !== undefined) steps.push({ ...last, reason: `${last.reason} ${FORECAST_CAP}` })
-  const cutShort = end ?? (last === undefined ? 'complete' : 'lastStep')
+  const isCapped = steps.length >= most
+  const cutShort = end ?? (isCapped ? 'lastStep' : 'complete')
   const replacements = cutShort === 'complete' ? replacementsOf(world) : []
   const ordered = withEarlyQuestions(steps, new Set([...present.settled, ...usedIds]), reading)
+  const advised = withIndependentStepsReady(ordered, present, (step) => stepNow(present, step))
+  // This comes last, because the two passes above reorder the steps and word some of them again.
+  const last = isCapped ? advised.pop() : undefined
+  if (last !== undefined) advised.push({ ...last, reason: `${last.reason} ${FORECAST_CAP}` })
   return {
     done,
     ...(replacements.length > 0 && { replacements }),
-    steps: withIndependentStepsReady(ordered, present, (step) => stepNow(present, step)),
+    steps: advised,
     ...(cutShort !== 'complete' && { cutShort }),
   }
 }
@@ -215,7 +218,7 @@ function idWithoutNumber(action: Action): string {
 }
 
 function stepOf(proposed: ProposedStep, id: string, state: Step['state']): Step {
-  const { action, accept = [], effects = [] } = proposed
+  const { action, accept = [], effects = [], reachedCap } = proposed
   const { kind } = action
   const { title, reason } = stepTitleAndReason(proposed, state)
   const isRepair = kind === 'stop' && action.cause === 'repair'
@@ -224,7 +227,8 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state']): Step 
     kind,
     state,
     title,
-    reason: proposed.reachedCap === undefined ? reason : `${reason} ${proposed.reachedCap}`,
+    reason: reachedCap === undefined ? reason : `${reason} ${reachedCap}`,
+    ...(reachedCap !== undefined && { reachedCap }),
     broker: brokerOfAction(action) ?? (kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : null),
     partitions: proposed.partitions,
     action,

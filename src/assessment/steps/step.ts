@@ -466,6 +466,8 @@ export interface ProposedStep {
 /** A step that is still to be done. Those after the first are a forecast: each answer and each start can change them. */
 export interface Step extends StepSummary {
   readonly kind: Action['kind']
+  /** The proposal's `reachedCap`. `reason` already ends with it, and it is kept for a step that is worded again. */
+  readonly reachedCap?: string
   readonly state: 'ready' | 'blocked'
   readonly action: Action
   readonly accept: readonly StepRiskCode[]
