@@ -5,28 +5,76 @@ import type { Assessment } from './assessment.js'
 import { NEEDS, type NeededPermission } from './steps/permission.js'
 import type { Step } from './steps/step.js'
 
+/** Work that needs permissions. `topics` is absent for work that needs them only on the cluster. */
+interface Work {
+  readonly purpose: NeededPermission['purpose']
+  readonly topics?: readonly string[]
+}
+
 /** The permissions that these steps need, if their replay covers the topics `replayed`. */
 export function neededPermissions(steps: readonly Step[], replayed: readonly string[]): NeededPermission[] {
-  const ofKind = (...kinds: readonly Step['kind'][]): Step[] => steps.filter(({ kind }) => kinds.includes(kind))
-  const actions = steps.map(({ action }) => action)
-  const fetched = actions.flatMap((action) => (action.kind === 'save' && action.disk === null ? action.records : []))
-  const configured = actions.flatMap((action) => {
-    if (action.kind === 'restoreUnclean') return [...topicsOf(action.settings), ...action.later]
-    return action.kind === 'disableUnclean' ? action.topics : []
-  })
-  const throttled = steps.flatMap(({ action, partitions }) =>
-    action.kind === 'replicate' && action.bytesPerSecond > 0 ? partitions : [],
-  )
-  const moving = ofKind('reassign', 'replicate', 'moveLeader', 'cancelMoves', 'recreate', 'restoreAssignments')
-  return [
-    ...permissionsFor('save', topicsOf(fetched)),
-    ...permissionsFor('uncleanSetting', configured),
-    ...permissionsFor('elect', [], ofKind('elect')),
-    ...permissionsFor('reassign', [], moving),
-    ...permissionsFor('addVoter', [], ofKind('addVoter')),
-    ...permissionsFor('throttle', topicsOf(throttled)),
-    ...permissionsFor('replay', replayed),
-  ]
+  return permissionsFor([...steps.flatMap(workOf), { purpose: 'replay', topics: replayed }])
+}
+
+/** The switch has no default, so a new kind of step compiles only once its permissions are decided. */
+function workOf({ action, partitions }: Step): Work | Work[] {
+  switch (action.kind) {
+    case 'save':
+      return action.disk === null ? { purpose: 'save', topics: topicsOf(action.records) } : []
+    case 'disableUnclean':
+      return { purpose: 'uncleanSetting', topics: action.topics }
+    case 'restoreUnclean':
+      return { purpose: 'uncleanSetting', topics: [...topicsOf(action.settings), ...action.later] }
+    case 'elect':
+    case 'preferLeaders':
+      return { purpose: 'elect' }
+    case 'reassign':
+    case 'moveLeader':
+    case 'cancelMoves':
+    case 'recreate':
+    case 'restoreAssignments':
+    case 'repairReplicas':
+      return { purpose: 'reassign' }
+    case 'replicate':
+      return [
+        { purpose: 'reassign' },
+        { purpose: 'throttle', topics: action.bytesPerSecond > 0 ? topicsOf(partitions) : [] },
+      ]
+    case 'unthrottle':
+      return action.settings.map(({ of, name }) =>
+        of === 'topic' ? { purpose: 'unthrottleTopic', topics: [name] } : { purpose: 'unthrottleBroker' },
+      )
+    case 'addVoter':
+    case 'unregister':
+      return { purpose: action.kind }
+    // The brokers are not asked about permissions on groups, so the step itself reports a missing Read on its group.
+    case 'rewind':
+      return { purpose: 'rewind', topics: topicsOf(partitions) }
+    // `NEEDS` lacks Delete and ClusterAction, so these two steps name their permission once a broker refuses them.
+    case 'repeatDeletion':
+    case 'abortTransactions':
+    // Only a dry run shows which topics a replay covers.
+    case 'produce':
+    // The others send no request that writes.
+    case 'fixRecord':
+    case 'restoreQuorum':
+    case 'rebuildQuorum':
+    case 'linkSegments':
+    case 'saveSegments':
+    case 'acknowledgeWiped':
+    case 'stop':
+    case 'declare':
+    case 'inspect':
+    case 'remedy':
+    case 'giveUp':
+    case 'fix':
+    case 'copy':
+    case 'start':
+    case 'returnLogs':
+    case 'chooseLeader':
+    case 'wait':
+      return []
+  }
 }
 
 /** The needed permissions that the brokers deny. A permission that they did not report does not count as denied. */
@@ -49,28 +97,23 @@ export function deniedReads({ reading, steps }: Assessment): NeededPermission[] 
   )
   const held = new Set(steps.find(({ kind }) => kind === 'chooseLeader')?.partitions.map(partitionName))
   const isHeld = denied.some((state) => held.has(partitionName(state)))
-  return permissionsFor(isHeld ? 'save' : 'readLogs', topicsOf(denied))
+  return permissionsFor([{ purpose: isHeld ? 'save' : 'readLogs', topics: topicsOf(denied) }])
 }
 
 function topicsOf(named: readonly Pick<TopicPartition, 'topic'>[]): string[] {
   return named.map(({ topic }) => topic)
 }
 
-/**
- * The permissions that `NEEDS` lists for a purpose on these topics. For work that names no topic, pass its steps as
- * `uses`. No permission is needed if `uses` is empty.
- */
-function permissionsFor(
-  purpose: NeededPermission['purpose'],
-  topics: readonly string[],
-  uses: readonly unknown[] = topics,
-): NeededPermission[] {
-  if (uses.length === 0) return []
-  const sorted = [...new Set(topics)].sort()
-  return NEEDS.filter(({ purposes }) => purposes?.includes(purpose)).map(({ resource, operation }) => ({
-    purpose,
-    resource,
-    operation,
-    topics: resource === 'Topic' ? sorted : [],
-  }))
+/** The permissions that `NEEDS` lists for this work, once for each purpose. Work on an empty list of topics needs none. */
+function permissionsFor(work: readonly Work[]): NeededPermission[] {
+  const due = work.filter(({ topics }) => topics?.length !== 0)
+  return [...Map.groupBy(due, ({ purpose }) => purpose)].flatMap(([purpose, same]) => {
+    const sorted = [...new Set(same.flatMap(({ topics = [] }) => topics))].sort()
+    return NEEDS.filter(({ purposes }) => purposes?.includes(purpose)).map(({ resource, operation }) => ({
+      purpose,
+      resource,
+      operation,
+      topics: resource === 'Topic' ? sorted : [],
+    }))
+  })
 }

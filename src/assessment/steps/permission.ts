@@ -9,7 +9,7 @@ interface Permission {
 
 /** A permission that a recovery needs. */
 export interface NeededPermission extends Permission {
-  readonly purpose: 'save' | 'readLogs' | 'elect' | 'reassign' | 'throttle' | 'uncleanSetting' | 'addVoter' | 'replay'
+  readonly purpose: keyof typeof CONSEQUENCES
   /** Empty for a permission on the cluster. */
   readonly topics: readonly string[]
 }
@@ -38,7 +38,7 @@ export const NEEDS: readonly Need[] = [
     resource: 'Topic',
     operation: 'READ',
     needed: 'to read leader epochs and high watermarks (Fetch)',
-    purposes: ['save', 'readLogs', 'replay'],
+    purposes: ['save', 'readLogs', 'replay', 'rewind'],
   },
   {
     resource: 'Topic',
@@ -60,7 +60,7 @@ export const NEEDS: readonly Need[] = [
     resource: 'Cluster',
     operation: 'ALTER',
     needed: 'to elect (AlterPartitionReassignments, ElectLeaders)',
-    purposes: ['elect', 'reassign', 'addVoter'],
+    purposes: ['elect', 'reassign', 'addVoter', 'unregister'],
   },
   {
     resource: 'Topic',
@@ -73,14 +73,14 @@ export const NEEDS: readonly Need[] = [
     resource: 'Topic',
     operation: 'ALTER_CONFIGS',
     needed: 'to switch unclean election off and on, and to throttle moves (IncrementalAlterConfigs)',
-    purposes: ['uncleanSetting', 'throttle'],
+    purposes: ['uncleanSetting', 'throttle', 'unthrottleTopic'],
     optional: true,
   },
   {
     resource: 'Cluster',
     operation: 'ALTER_CONFIGS',
     needed: 'to throttle moves (IncrementalAlterConfigs)',
-    purposes: ['throttle'],
+    purposes: ['throttle', 'unthrottleBroker'],
     optional: true,
   },
   // Brokers report and require this one only before Kafka 2.8.
@@ -105,14 +105,19 @@ export const ACL_WORDS: Readonly<Record<AclOperation, string>> = {
   IDEMPOTENT_WRITE: 'IdempotentWrite',
 }
 
-const CONSEQUENCES: Readonly<Record<NeededPermission['purpose'], string>> = {
+/** The purposes for which permissions are checked beforehand, each with what fails without them. */
+const CONSEQUENCES = {
   save: 'records cannot be saved before they are truncated',
   readLogs: 'the logs cannot be compared',
   elect: 'no leader can be elected',
   reassign: 'no partition can be reassigned',
   throttle: 'replicas can move only with --move-rate 0',
+  unthrottleTopic: 'the replication throttles of topics cannot be removed',
+  unthrottleBroker: 'the replication throttles of brokers cannot be removed',
   uncleanSetting: 'unclean.leader.election.enable cannot be changed',
   addVoter: 'no node can be added to the voters',
+  unregister: 'no broker can be unregistered',
+  rewind: 'no consumer group can be moved back',
   replay: 'a replay would fail. The records stay saved, and can be replayed later',
 }
 
