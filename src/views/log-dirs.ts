@@ -1,3 +1,4 @@
+import { NEARLY_FULL } from '../assessment/steps/disk-space.js'
 import { type Directory, type ListedDirectory, listDirectories } from '../incident/state/directories.js'
 import type { SeenCluster } from '../incident/state/seen-placements.js'
 import type { ClusterSnapshot, LogDir, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
@@ -53,9 +54,8 @@ function stateOf(listed: ListedDirectory): { readonly word: string; readonly tok
   return { word: standing.cordoned ? 'cordoned' : 'online', token: 'ok', rank: 4 }
 }
 
-/** The used shares of a disk at which its gauge becomes a warning and a danger. */
-const NEARLY_FULL = 0.85
-const FULL = 0.95
+/** The used share of a disk at which its gauge becomes a warning. It becomes a danger at `NEARLY_FULL`. */
+const FILLING_UP = 0.85
 
 /** `▇▇▇▇▁▁▁▁  45%`. `share`: 0 to 1. */
 export function gauge(share: number, room: CellRoom | null, token: Token): Cell {
@@ -69,7 +69,7 @@ function usageCell({ dir }: ListedDirectory, room: CellRoom | null): Cell {
   const { usableBytes = null, totalBytes = null } = dir ?? {}
   if (usableBytes === null || !totalBytes) return span('unknown', 'unknown')
   const share = Math.max(0, totalBytes - usableBytes) / totalBytes
-  return gauge(share, room, share >= FULL ? 'danger' : share >= NEARLY_FULL ? 'warning' : 'ok')
+  return gauge(share, room, share >= NEARLY_FULL ? 'danger' : share >= FILLING_UP ? 'warning' : 'ok')
 }
 
 function reported(of: 'usableBytes' | 'totalBytes' | 'replicaCount', text: (value: number) => string) {

@@ -14,6 +14,7 @@ import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import { sumOfLeaderEpochs } from './leader-epochs.js'
 import { type GroupsCluster, readGroups } from './read-groups.js'
 
 /** The pause between two background reads of the groups. A change of leader ends it early. */
@@ -102,8 +103,7 @@ export class GroupFollower {
   }
 
   #begin(cluster: GroupsCluster, wanted: readonly PartitionState[], { reading }: Assessment): void {
-    const epochs = reading.snapshot.partitions.reduce((sum, { leaderEpoch }) => sum + leaderEpoch, 0)
-    const leaders = `${wanted.length} ${epochs}`
+    const leaders = `${wanted.length} ${sumOfLeaderEpochs(reading.snapshot.partitions)}`
     const isResting = this.#last?.leaders === leaders && performance.now() - this.#last.atMs < REST_MS
     if (this.#underWay !== null || isResting) return
     this.#hasWaited &&= this.#last?.leaders === leaders
