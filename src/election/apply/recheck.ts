@@ -37,6 +37,7 @@ export function recheckCandidate(
   const state = reading.states.get(name)
   if (state === undefined) return notFound(candidate, reading)
   candidate.lastState = state
+  // This is stricter than `sameTopic`, which lets an unknown id pass. A write needs the very id of the plan, as in `changedSince`.
   if (state.topicId !== planned.topicId) return { kind: 'decided', verdict: otherTopic(candidate) }
   const settled = verdictOnState(candidate, state)
   if (settled !== null) return { kind: 'decided', verdict: settled }
