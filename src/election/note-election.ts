@@ -61,8 +61,8 @@ export async function keepUnreadDisks(
 }
 
 /**
- * Returns the partitions that this run has elected, or may have. If Kafka elected another replica than planned, that
- * replica becomes the `designatedLeader`.
+ * Returns the partitions that this run has elected, or may have. If another replica than planned has become the leader,
+ * it becomes the `designatedLeader`: the unavailable replicas will truncate to its log, whatever has elected it.
  */
 export function electedOf(
   partitions: readonly PlannedPartition[],
@@ -72,7 +72,11 @@ export function electedOf(
     outcome
       .filter(
         ({ result, code, leaderLog }) =>
-          result === 'elected' || result === 'unknown' || code === LEADER_LOST || leaderLog !== undefined,
+          result === 'elected' ||
+          result === 'unknown' ||
+          code === LEADER_LOST ||
+          code === 'otherLeader' ||
+          leaderLog !== undefined,
       )
       .map((one) => [partitionName(one), one.leader]),
   )

@@ -18,8 +18,8 @@ const BEFORE_RESTORE = 12
 const LEADER_DIES: Fault = { kind: 'event', happen: (it) => it.brokerDown(3) }
 
 /** Elects broker 3 while broker 1, the last leader, is down and unread. */
-async function election(faults: [number, Fault][], electionAttempts = 3, partition = offlinePartition(0)) {
-  const fake = new FakeCluster(new VirtualClock(), new Set([2, 3]), [partition], new Map(faults))
+async function election(faults: [number, Fault][], electionAttempts = 3, up = [2, 3]) {
+  const fake = new FakeCluster(new VirtualClock(), new Set(up), [offlinePartition(0)], new Map(faults))
   const plan = await planOf(fake, ['t-0'])
   const memory = memoryStore(NOTHING_REMEMBERED)
   const apply = async () => (await run(fake, plan, { options: { electionAttempts } })).report
@@ -61,4 +61,22 @@ describe.each([
 test('an election that the controller refuses leaves no disk to be saved', async () => {
   const refusal: Fault = { kind: 'error', mask: 1, name: 'POLICY_VIOLATION', retriable: false }
   expect(await election([[ELECT, refusal]])).toMatchObject({ toSave: [], remembered: [] })
+})
+
+test.each([
+  ['was read, and leads before anything is sent', 2, [2, 3], 4],
+  ['was not read, and leads before anything is sent', 2, [3], 4],
+  ['was not read, and leads in place of the elected one', 2, [3], ELECT],
+])('a replica that %s leaves the unread disk to be saved', async (_, leader, up, call) => {
+  const leads: Fault = {
+    kind: 'event',
+    happen(it) {
+      it.brokersUp.add(leader)
+      it.leaderAppears('t-0', leader)
+    },
+  }
+  const { report, toSave, remembered } = await election([[call, leads]], 3, up)
+  expect(report.outcome).toMatchObject([{ code: 'otherLeader', leader }])
+  expect(toSave).toEqual([1])
+  expect(remembered).toMatchObject([{ broker: 1, partitions: [{ electedLeader: leader }] }])
 })
