@@ -1,8 +1,9 @@
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { readServerList } from './bootstrap-servers.js'
 import { parseEndpoint } from './endpoint.js'
 import { printable } from './printable.js'
-import { holdsSecret } from './repair-command.js'
+import { holdsSecret, holdsSecretNoReleaseSaved } from './repair-command.js'
 
 /** The schema of a profile, checked when it is saved and when it is read. No message quotes a possible secret. */
 
@@ -41,6 +42,7 @@ const endpoint = text.superRefine((value, context) => {
 
 const brokerId = z.string().refine((id) => /^(?:0|[1-9][0-9]{0,9})$/.test(id) && Number(id) < 2 ** 31)
 
+const SECRET_ARGUMENT = 'an argument looks like a secret; a profile never holds one: let the command read it itself'
 const WORDS = 'a list of words is expected, the program first'
 const command = z
   .array(decoded(WORDS).max(MAX_LENGTH, `a word has at most ${MAX_LENGTH} characters`), WORDS)
@@ -52,10 +54,8 @@ const command = z
       const message = `${printable(placeholder)} is not known; known: ${PLACEHOLDERS.join(', ')}`
       context.addIssue({ code: 'custom', message })
     }
-    if (holdsSecret(argv)) {
-      const message = 'an argument looks like a secret; a profile never holds one: let the command read it itself'
-      context.addIssue({ code: 'custom', message, params: { secret: true } })
-    }
+    if (holdsSecretNoReleaseSaved(argv))
+      context.addIssue({ code: 'custom', message: SECRET_ARGUMENT, params: { secret: true } })
   })
 
 const hostCommand = command.refine(
@@ -147,10 +147,29 @@ const storedFile = fields({
 export type RepairCommands = Readonly<z.infer<typeof repairCommands>>
 export type StoredProfile = z.infer<typeof storedProfile>
 
-/** Validates one profile. Returns a line for each problem, such as `colour: one of red, ... is expected`. */
-export function problemsOfProfile(profile: unknown): string[] {
-  const { error } = storedProfile.safeParse(profile)
-  return withoutValues(error?.issues ?? []).map(({ path, message }) => problemText(path, message))
+/**
+ * Validates a profile that is to be saved. Returns a line for each problem, such as `colour: one of red, ... is expected`.
+ * @param before the profile that it replaces. A command that is stored already does not block a change of another field.
+ */
+export function problemsOfProfile(profile: unknown, before: StoredProfile = {}): string[] {
+  const { data, error } = storedProfile.safeParse(profile)
+  if (data === undefined) return withoutValues(error.issues).map(({ path, message }) => problemText(path, message))
+  const stored = commandsOf(before)
+  return Object.entries(commandsOf(data))
+    .filter(([field, argv = []]) => holdsSecret(argv) && !isDeepStrictEqual(argv, stored[field]))
+    .map(([field]) => problemText([field], SECRET_ARGUMENT))
+}
+
+/** The commands of a profile by the paths of their fields. */
+function commandsOf({
+  hostPrefix,
+  serverLogCommand,
+  repair,
+}: StoredProfile): Record<string, readonly string[] | undefined> {
+  const repairs = Object.entries(repair?.commands ?? {}).map(
+    ([name, argv]) => [`repair.commands.${name}`, argv] as const,
+  )
+  return { hostPrefix, serverLogCommand, ...Object.fromEntries(repairs) }
 }
 
 /** Returns the profiles of a parsed file by name, or a line for each problem, such as `profile prod: colour: ...`. */

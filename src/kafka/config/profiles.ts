@@ -82,8 +82,9 @@ export class Profiles {
    * @throws ConfigError if there is no such profile, or the result is invalid
    */
   async update(name: string, change: (profile: Profile) => Profile): Promise<Profile> {
-    const { name: _name, ...stored } = change(await this.get(name, 'profiles set'))
-    const problems = problemsOfProfile(stored).map((problem) => `profile ${printable(name)}: ${problem}`)
+    const before = await this.get(name, 'profiles set')
+    const { name: _name, ...stored } = change(before)
+    const problems = problemsOfProfile(stored, before).map((problem) => `profile ${printable(name)}: ${problem}`)
     if (problems.length > 0) throw new ConfigError(problems)
     await this.#write({ ...this.#all(), [name]: stored })
     return { name, ...stored }

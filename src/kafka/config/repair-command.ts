@@ -46,20 +46,31 @@ const URL_LOGIN = /(\w:\/\/[^/\s:@]*:)([^/\s@]+)(@)/g
 /** Matches what looks like a key or token: a long mix of digits and both cases that is not a path. */
 const RANDOM_LOOKING = /^(?=.*\d)(?=.*[a-z])(?=.*[A-Z])[\w+=-]{24,}$/
 
-/** Whether an argument looks like a secret. Such a command is not saved in a profile. */
+/** Whether a flag, a name or a URL marks an argument as a secret. Such a command is not saved in a profile. */
 export function holdsSecret(argv: readonly string[]): boolean {
-  return argv.some((word, at) => maskedWord(word, argv[at - 1]) !== word && !RANDOM_LOOKING.test(word))
+  return secretsIn(argv).length > 0
+}
+
+/**
+ * Like `holdsSecret`, for a command that is already stored. Earlier releases saved a marked secret if it looked random,
+ * and their profiles must still open.
+ */
+export function holdsSecretNoReleaseSaved(argv: readonly string[]): boolean {
+  return secretsIn(argv).some((word) => !RANDOM_LOOKING.test(word))
+}
+
+function secretsIn(argv: readonly string[]): string[] {
+  return argv.filter((word, at) => maskedWord(word, argv[at - 1]) !== word)
 }
 
 /** Returns the command for display. Beyond what `holdsSecret` detects, it also hides random-looking words. */
 export function maskedCommand(argv: readonly string[]): string[] {
-  return argv.map((word, at) => maskedWord(word, argv[at - 1]))
+  return argv.map((word, at) => (RANDOM_LOOKING.test(word) ? HIDDEN : maskedWord(word, argv[at - 1])))
 }
 
 const HIDDEN = '[hidden]'
 
 function maskedWord(word: string, before: string | undefined): string {
   if (before !== undefined && SECRET_FLAG.test(before)) return HIDDEN
-  if (RANDOM_LOOKING.test(word)) return HIDDEN
   return word.replace(SECRET_VALUE, `$1${HIDDEN}`).replace(URL_LOGIN, `$1${HIDDEN}$3`)
 }

@@ -159,3 +159,42 @@ describe('profiles', () => {
     expect(readFileSync(join(folder, 'profiles.json'), 'utf8')).toBe(content)
   })
 })
+
+describe.each([
+  [['--token=aB3dE5fG7hI9jK1lM3nO5']],
+  [['DB_PASSWORD=Abc123def456ghi789']],
+  [['--password', 'aB3dE5fG7hI9jK1lM3nO5pQ7r']],
+])('the strong secret in %j', (words) => {
+  const argv = ['login', ...words]
+  const FIELDS = Object.entries({
+    hostPrefix: { hostPrefix: argv },
+    serverLogCommand: { serverLogCommand: argv },
+    'repair.commands.stop': { repair: { commands: { stop: argv } } },
+  })
+
+  test.each(FIELDS)('is not saved as %s', async (field, setting) => {
+    const profiles = new Profiles(temporaryFolder())
+    await profiles.add({ name: 'a' })
+    const refusal = [expect.stringContaining(`: ${field}: an argument looks like a secret`)]
+    expect(await problemsOf(profiles.add({ name: 'b', ...setting }))).toEqual(refusal)
+    expect(await problemsOf(profiles.update('a', (stored) => ({ ...stored, ...setting })))).toEqual(refusal)
+    expect(await profiles.list()).toEqual([{ name: 'a' }])
+  })
+
+  test.each(FIELDS)('leaves a profile usable that a release has saved with it as %s', async (_field, a) => {
+    const profiles = new Profiles(temporaryFolder())
+    writeFileSync(profiles.file, JSON.stringify({ profiles: { a } }))
+    await profiles.add({ name: 'b' })
+    await profiles.update('a', (stored) => ({ ...stored, label: 'A' }))
+    expect(await profiles.get('a', 'test')).toEqual({ name: 'a', label: 'A', ...a })
+    const other = profiles.update('a', (stored) => ({ ...stored, hostPrefix: ['other', ...words] }))
+    await expect(other).rejects.toThrow('hostPrefix: an argument looks like a secret')
+  })
+})
+
+test('a random-looking word that nothing marks as a secret is saved', async () => {
+  const profile = { name: 'a', hostPrefix: ['docker', 'exec', 'Kafka-Production-Broker-01'] }
+  const profiles = new Profiles(temporaryFolder())
+  await profiles.add(profile)
+  expect(await profiles.list()).toEqual([profile])
+})
