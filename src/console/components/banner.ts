@@ -32,7 +32,10 @@ export function warningsOf({ watched, steps, outage, choicesProblem }: ConsoleDa
   const alarms = (outage?.alarms ?? []).filter((alarm) => urgent === undefined || !coversAlarm(urgent, alarm))
   const doubts = (snapshot?.problems ?? []).filter(
     ({ code, broker }) =>
-      code === 'hiddenTopics' || code === 'fromControllers' || (code === 'staleView' && broker !== null),
+      code === 'hiddenTopics' ||
+      code === 'uncheckedTopics' ||
+      code === 'fromControllers' ||
+      (code === 'staleView' && broker !== null),
   )
   return [
     ...all('NOT CONNECTED', 'danger', [failure && `${since ?? ''}${failure}`]),

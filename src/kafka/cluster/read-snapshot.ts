@@ -146,8 +146,14 @@ async function readFromSource(
     problems.push(...found)
   }
   const reported = { names: onDisk.names, complete: onDisk.brokers.size === answered.size }
+  // The source may have died since its Metadata response.
+  const spare = [...answered.values()]
+    .map(({ id, state, error }) =>
+      id !== source && state === 'up' && error === null ? session.connections.link(id) : null,
+    )
+    .find((link) => link !== null)
   const [hidden, leaders] = await Promise.all([
-    hiddenTopicsProblem(view.link, metadata, reported, session.requestTimeoutMs),
+    hiddenTopicsProblem(session, spare ? [view.link, spare] : [view.link], metadata, reported),
     logDirs === null ? {} : askLeaders(session, view.link, { partitions: states, logDirs, listingMs }, problems),
   ])
   if (hidden !== null) problems.push(hidden)
@@ -397,18 +403,25 @@ interface TopicsOnDisk {
  * DescribeLogDirs lists every topic, and needs only DESCRIBE on the cluster. Asked for by name, a hidden topic gives
  * error 29, while one that is being deleted is unknown. If some broker has not reported its directories, a request for
  * a topic that does not exist shows whether more may be hidden.
+ *
+ * @param links the brokers to ask in turn, until one answers
  */
 async function hiddenTopicsProblem(
-  link: BrokerLink,
+  session: ClusterSession,
+  links: readonly BrokerLink[],
   { topics }: Pick<MetadataRead, 'topics'>,
   { names, complete }: TopicsOnDisk,
-  timeoutMs: number,
 ): Promise<ReadProblem | null> {
   const shown = new Set(topics.map(({ name }) => name))
   const asked = [...names].filter((name) => !shown.has(name) && name !== METADATA_TOPIC)
   if (!complete) asked.push(NONEXISTENT_TOPIC)
   if (asked.length === 0) return null
-  const refused = new Set(await refusedTopics(link, asked, timeoutMs))
+  const refused = await refusedTopics(session, links, asked)
+  if (refused === null) {
+    const text =
+      'the list of topics may be incomplete, because the request that checks it was not answered; run this again'
+    return { code: 'uncheckedTopics', broker: null, text }
+  }
   if (refused.size === 0) return null
   const mayBe = refused.delete(NONEXISTENT_TOPIC)
   const hidden = [...refused].sort()
@@ -422,7 +435,17 @@ async function hiddenTopicsProblem(
   }
 }
 
-async function refusedTopics(link: BrokerLink, names: readonly string[], timeoutMs: number): Promise<string[]> {
-  const topics = (await readMetadata(link, names, timeoutMs).catch(nullIfUnanswered))?.topics ?? []
-  return topics.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED).map(({ name }) => name)
+/** Returns null if no broker answers. */
+async function refusedTopics(
+  session: ClusterSession,
+  links: readonly BrokerLink[],
+  names: readonly string[],
+): Promise<Set<string> | null> {
+  for (const link of links) {
+    const read = await readMetadata(link, names, session.requestTimeoutMs).catch(nullIfUnanswered)
+    const refused = read?.topics.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+    if (refused !== undefined) return new Set(refused.map(({ name }) => name))
+    if (session.timeIsUp) break
+  }
+  return null
 }

@@ -185,6 +185,8 @@ export interface ReadProblem {
     | 'notOnListener'
     | 'permission'
     | 'hiddenTopics'
+    // No broker answered the request that detects hidden topics.
+    | 'uncheckedTopics'
     | 'noQuorum'
     // With a broker, only that broker's view is stale, and the snapshot is from another.
     | 'staleView'
@@ -203,9 +205,15 @@ export interface ReadProblem {
   readonly text: string
 }
 
+/** Whether a broker has refused to describe a topic to this user. Null if no broker answered that request. */
+export function refusesTopics({ problems }: Pick<ClusterSnapshot, 'problems'>): boolean | null {
+  if (problems.some(({ code }) => code === 'hiddenTopics')) return true
+  return problems.some(({ code }) => code === 'uncheckedTopics') ? null : false
+}
+
 /** Whether topics may exist that this user may not describe. A topic that is not listed may then still exist. */
-export function mayHideTopics({ problems }: Pick<ClusterSnapshot, 'problems'>): boolean {
-  return problems.some(({ code }) => code === 'hiddenTopics')
+export function mayHideTopics(snapshot: Pick<ClusterSnapshot, 'problems'>): boolean {
+  return refusesTopics(snapshot) !== false
 }
 
 /** The problems that a list of the brokers shows already. */

@@ -6,9 +6,9 @@ import { byPartition } from '../../kafka/cluster/partition-map.js'
 import {
   type ClusterSnapshot,
   INTERNAL_TOPICS,
-  mayHideTopics,
   type PartitionState,
   type ReadProblem,
+  refusesTopics,
 } from '../../kafka/cluster/snapshot.js'
 import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
 import { nullIfUnanswered } from '../../kafka/protocol/transport/transport-error.js'
@@ -68,7 +68,7 @@ export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
     capabilities.elr ? withElrUnderMinIsr(cluster, snapshot) : snapshot.partitions,
     Promise.all(running.map(async ({ id }) => ({ id, read: await cluster.brokerConfig(id) }))),
   ])
-  const hidden = mayHideTopics(snapshot)
+  const hidden = refusesTopics(snapshot) === true
   const needs = [
     ...NEEDS.filter(({ operation }) => operation !== 'IDEMPOTENT_WRITE' || operations.cluster.has(operation)),
     ...(capabilities.brokers.some(({ replicaLogInfo }) => replicaLogInfo) ? [REPLICA_LOG_INFO] : []),

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
+import { mayHideTopics } from '../../../src/kafka/cluster/snapshot.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 
@@ -8,8 +9,8 @@ import { startSimulator } from '../../../src/simulator/simulator.js'
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
 const log = { logDir: '/data/a', logStartOffset: 0, logEndOffset: 10, epochs: [[0, 0]] }
 
-/** What a snapshot says of hidden topics, and whether more than the usual was asked for it. */
-async function saidOf(refuse: readonly object[], { logDirs = true, down = false } = {}) {
+/** `silent`: the brokers that stop answering Metadata in mid-reading, once log directories are asked for. */
+async function connectTo(refuse: readonly object[], down: boolean, silent: readonly number[] = []) {
   const asked: string[] = []
   const simulator = await startSimulator(
     checkScenario(
@@ -24,7 +25,13 @@ async function saidOf(refuse: readonly object[], { logDirs = true, down = false 
       },
       'test',
     ),
-    { onRequest: ({ api }) => asked.push(api) },
+    {
+      onRequest({ api }) {
+        if (api === 'DescribeLogDirs' && !asked.includes(api))
+          for (const broker of silent) simulator.addFault({ broker, api: 'Metadata', closeConnection: true })
+        asked.push(api)
+      },
+    },
   )
   onTestFinished(() => simulator.stop())
   const bootstrapServers = simulator.bootstrapServers.split(',').map((server) => {
@@ -38,13 +45,16 @@ async function saidOf(refuse: readonly object[], { logDirs = true, down = false 
     replicaLogInfoApiKey: 93,
     transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
   })
-  try {
-    const { problems, partitions } = await cluster.snapshot({ logDirs, elr: false, configs: false, quorum: false })
-    const said = problems.filter(({ code }) => code === 'hiddenTopics').map(({ text }) => text)
-    return { said, partitions: partitions.length, metadata: asked.filter((api) => api === 'Metadata').length }
-  } finally {
-    await cluster.close()
-  }
+  onTestFinished(() => cluster.close())
+  return { cluster, asked }
+}
+
+/** What a snapshot says of hidden topics, and whether more than the usual was asked for it. */
+async function saidOf(refuse: readonly object[], { logDirs = true, down = false, silent = [] as number[] } = {}) {
+  const { cluster, asked } = await connectTo(refuse, down, silent)
+  const { problems, partitions } = await cluster.snapshot({ logDirs, elr: false, configs: false, quorum: false })
+  const said = problems.filter(({ code }) => code === 'hiddenTopics').map(({ text }) => text)
+  return { said, problems, partitions: partitions.length, metadata: asked.filter((api) => api === 'Metadata').length }
 }
 
 const topic = (name?: string) => ({ resource: 'TOPIC', operation: 'DESCRIBE', ...(name === undefined ? {} : { name }) })
@@ -72,4 +82,19 @@ it('costs no request where every broker tells its directories and all their topi
   const [open, guarded] = [await saidOf([]), await saidOf([topic('c')])]
   expect(guarded.metadata).toBe(open.metadata + 1)
   expect([open.partitions, guarded.partitions]).toEqual([7, 6])
+})
+
+it.each([1, 2])('finds a hidden topic although broker %i stops answering in mid-reading', async (broker) => {
+  const { said } = await saidOf([topic('c')], { silent: [broker] })
+  expect(said).toEqual([expect.stringMatching(/^1 topic is hidden: c;/)])
+})
+
+it.each([
+  ['a topic is hidden', [topic('c')], false],
+  ['nothing is hidden', [], true],
+])('leaves open what is hidden, and blames no permission, if no broker answers and %s', async (_, refuse, down) => {
+  const read = await saidOf(refuse, { down, silent: [1, 2] })
+  expect(mayHideTopics(read)).toBe(true)
+  expect(read.said).toEqual([])
+  expect(read.problems.map(({ text }) => text).join()).not.toMatch(/Describe|permission/)
 })
