@@ -9,9 +9,9 @@ const READING = /^kafka-recovery (status|check|replicas|plan|log-dirs|inspect|ca
 
 /** Whether this command line changes no cluster, node or disk, and records no decision about one. */
 export function onlyReads(command: Command): boolean {
-  const { dryRun, run, takeBack, automatedRecovery } = command.opts()
+  const { dryRun, run, takeBack, acknowledgeWiped, acknowledgeUnsaved, automatedRecovery } = command.opts()
   const name = fullName(command)
-  if (takeBack) return false
+  if (takeBack || acknowledgeWiped || acknowledgeUnsaved) return false
   if (dryRun) return true
   if (name === 'kafka-recovery repair') return !run
   return name === 'kafka-unclean-recovery' ? !automatedRecovery : READING.test(name)

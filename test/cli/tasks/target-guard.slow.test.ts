@@ -65,6 +65,8 @@ describe('the only cluster in Docker', () => {
       'recover --yes',
       'restore --yes',
       'declare --broker 3 --disks gone',
+      'status --acknowledge-unsaved 3',
+      'status --acknowledge-wiped',
       'repair --broker 1 --log-dir /d --run stop --yes',
     ]
     const refusal = { exit: 4, stderr: expect.stringMatching(/only a guess.*give --docker shop; nothing was sent$/) }
