@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { byteRate } from '../../src/cli/options/salvage.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { recovery } from './harness.js'
 import { played, unwrapped } from './played.js'
@@ -17,3 +18,7 @@ test.each([[[]], [['recover']], [['salvage', 'produce', 'saved']]])(
     expect([exit, stderr.trim().split('\n')]).toEqual([2, [expect.stringMatching(/--replay-rate.*such as 20MiB/)]])
   },
 )
+
+test.each(['1KiB', '1024GiB'])('the rate %s is also accepted in bytes, as printed commands repeat it', (text) => {
+  expect(byteRate(String(byteRate(text)))).toBe(byteRate(text))
+})

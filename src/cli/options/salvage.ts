@@ -16,6 +16,8 @@ export interface SalvageBeforeOption extends SalvageOptions {
   readonly noSalvage?: boolean
 }
 
+export const SALVAGE_DEFAULTS = { maxBytesPerSecond: DEFAULT_MAX_BYTES_PER_SECOND } as const satisfies SalvageOptions
+
 const ID = integer(0, 2_147_483_647)
 
 export function maxBytesOption(): Option {
@@ -29,7 +31,7 @@ export function maxBytesOption(): Option {
 
 /** Parses "20MiB", "1.5M/s" or "65536" as bytes per second. A tiny number was probably meant in another unit. */
 export function byteRate(text: string): number {
-  const [, digits, unit = ''] = /^(\d{1,12}(?:\.\d+)?) ?(?:([KkMG])(?:iB)?)?(?:\/s)?$/.exec(text) ?? []
+  const [, digits, unit = ''] = /^(\d{1,13}(?:\.\d+)?) ?(?:([KkMG])(?:iB)?)?(?:\/s)?$/.exec(text) ?? []
   const rate = Number(digits) * 1024 ** ['', 'K', 'M', 'G'].indexOf(unit.toUpperCase())
   if (rate === 0 || (rate >= 1024 && rate <= 1024 ** 4)) return Math.round(rate)
   throw new InvalidArgumentError(

@@ -1,13 +1,13 @@
 import { NO_PLACEMENT } from '../../assessment/plan/equal-logs.js'
 import type { Plan } from '../../assessment/plan/plan.js'
-import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../assessment/steps/save-rate.js'
 import type { RecoveryAdvice, Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { freeName } from '../../lib/files/free-name.js'
 import type { NextStep } from '../../views/command-line.js'
 import { readAnywayWords } from '../../views/taken-text.js'
 import { RECOVERY_DEFAULTS, type RecoveryOptions, type SelectionOptions } from '../options/recovery.js'
-import type { SalvageBeforeOption } from '../options/salvage.js'
+import { repeatedWords } from '../options/repeated.js'
+import { SALVAGE_DEFAULTS, type SalvageBeforeOption } from '../options/salvage.js'
 
 // This file builds the commands that are suggested after a plan. They repeat the options that it was made with.
 
@@ -81,29 +81,16 @@ type ElectingOptions = RecoveryOptions & Partial<SalvageBeforeOption>
 
 /** The command that elects this file's leaders, with the options that were given. */
 export function electWords(file: string, options: ElectingOptions): string[] {
-  const {
-    recoveryElectionAttempts,
-    timeLimitMs,
-    salvage,
-    noSalvage,
-    maxBytesPerSecond,
-    readFailingBroker = [],
-  } = options
+  const saving = { salvage: '--salvage', noSalvage: '--no-salvage', maxBytesPerSecond: '--max-bytes-per-second' }
+  const limits = { recoveryElectionAttempts: '--recovery-election-attempts', timeLimitMs: '--time-limit-ms' }
   return [
     'elect',
     '--plan',
     file,
-    ...(salvage === undefined ? [] : ['--salvage', salvage]),
-    ...(noSalvage === true ? ['--no-salvage'] : []),
-    ...(maxBytesPerSecond === undefined || maxBytesPerSecond === DEFAULT_MAX_BYTES_PER_SECOND
-      ? []
-      : ['--max-bytes-per-second', String(maxBytesPerSecond)]),
-    ...readAnywayWords(readFailingBroker),
+    ...repeatedWords(saving, options, SALVAGE_DEFAULTS),
+    ...readAnywayWords(options.readFailingBroker ?? []),
     ...planningWords(options),
-    ...(recoveryElectionAttempts === RECOVERY_DEFAULTS.recoveryElectionAttempts
-      ? []
-      : ['--recovery-election-attempts', String(recoveryElectionAttempts)]),
-    ...(timeLimitMs === undefined ? [] : ['--time-limit-ms', String(timeLimitMs)]),
+    ...repeatedWords(limits, options, RECOVERY_DEFAULTS),
   ]
 }
 
@@ -119,13 +106,11 @@ function placementWords({ placement }: Pick<Plan, 'placement'>): string[] {
 
 /** The options that affect a plan and differ from their defaults. */
 function planningWords(options: RecoveryOptions): string[] {
-  const { strategy, accept = [], recoveryDurationMs, electionMethod } = options
-  return [
-    ...(strategy === RECOVERY_DEFAULTS.strategy ? [] : ['--strategy', strategy]),
-    ...(accept.length === 0 ? [] : ['--accept', accept.join(',')]),
-    ...(recoveryDurationMs === RECOVERY_DEFAULTS.recoveryDurationMs
-      ? []
-      : ['--recovery-duration-ms', String(recoveryDurationMs)]),
-    ...(electionMethod === RECOVERY_DEFAULTS.electionMethod ? [] : ['--election-method', electionMethod]),
-  ]
+  const flags = {
+    strategy: '--strategy',
+    accept: '--accept',
+    recoveryDurationMs: '--recovery-duration-ms',
+    electionMethod: '--election-method',
+  }
+  return repeatedWords(flags, options, RECOVERY_DEFAULTS)
 }

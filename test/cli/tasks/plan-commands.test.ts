@@ -1,13 +1,14 @@
 import { describe, expect, test } from 'vitest'
 import type { Action, Step } from '../../../src/assessment/steps/step.js'
 import type { PlanOptions } from '../../../src/cli/commands/plan.js'
-import { placementOf } from '../../../src/cli/options/recovery.js'
+import { placementOf, type RecoveryOptions } from '../../../src/cli/options/recovery.js'
 import type { CommandContext } from '../../../src/cli/process/context.js'
 import { allCommands } from '../../../src/cli/programs/given-options.js'
 import { kafkaRecovery } from '../../../src/cli/programs/kafka-recovery.js'
-import { afterDryRun, afterPlan } from '../../../src/cli/tasks/plan-commands.js'
+import { afterDryRun, afterPlan, electWords } from '../../../src/cli/tasks/plan-commands.js'
 import { simulate } from '../../recovery/record-by-record.js'
 import { PlayedCluster } from '../../salvage/take/played-cluster.js'
+import { parseOnly } from '../in-process.js'
 
 /** What each option of `plan` that decides the plan may be given. */
 const DECIDING: Readonly<Record<string, string>> = {
@@ -63,14 +64,26 @@ describe('the elect command for a plan file', () => {
       ...afterPlan(made, { steps }, 'p.json', { options: {}, names: [] }, options),
       ...afterDryRun(made, { steps }, 'p.json', false, options),
     ]
-    expect(named.map(({ words }) => words.slice(0, 3).join(' '))).toEqual(
-      Array(isNamed ? 2 : 0).fill('elect --plan p.json'),
-    )
+    expect(named.map(({ words }) => words.join(' '))).toEqual(Array(isNamed ? 2 : 0).fill('elect --plan p.json'))
+  })
+
+  test.each([
+    'kafka-recovery plan',
+    'kafka-recovery plan --strategy longest-log --accept contested,committedLoss --election-method reorder',
+    'kafka-recovery elect',
+    'kafka-recovery elect --no-salvage --recovery-election-attempts 0 --time-limit-ms 5 --recovery-duration-ms 7',
+    'kafka-recovery elect --salvage /saved --max-bytes-per-second 0 --read-failing-broker 1 --read-failing-broker 2',
+    'kafka-unclean-recovery',
+    'kafka-unclean-recovery --recovery-election-attempts 7',
+  ])('is accepted by the parser, and keeps the options of: %s', async (line) => {
+    const { values } = await parseOnly(line.split(' '))
+    const printed = await parseOnly(['kafka-recovery', ...electWords('p.json', values as unknown as RecoveryOptions)])
+    expect(printed.values).toMatchObject({ ...values, plan: 'p.json' })
   })
 })
 
 describe('the next command after a plan that was only shown', () => {
-  test.each(Object.entries(DECIDING))('keeps %s', (flag, value) => {
+  test.each(Object.entries(DECIDING))('keeps %s', async (flag, value) => {
     const command = planCommand()
     command.parseOptions([flag, value])
     const options = command.opts<PlanOptions>()
@@ -81,7 +94,10 @@ describe('the next command after a plan that was only shown', () => {
       ...afterDryRun(plan, advice, 'p', true, options),
     ]
     expect(steps).toHaveLength(2)
-    for (const { words } of steps) expect(words.join(' ')).toContain(`${flag} ${value}`)
+    for (const { words } of steps) {
+      expect(words.join(' ')).toContain(`${flag} ${value}`)
+      expect((await parseOnly(['kafka-recovery', ...words])).values).toMatchObject(options)
+    }
   })
 
   test('is tested with each option of plan that decides what the plan says', () => {
