@@ -51,10 +51,9 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
       // This comes after the output, so that a slow host does not delay it.
       if (isFirst && current?.status != null)
         await learnHosts(context, session.target.hosts, current.reading.assessment)
-      const healthy = current?.status?.healthy === true
-      if (watching && !context.output.closed && !(options.untilHealthy === true && healthy)) return null
+      const isWell = current?.status?.healthy === true && !hasClosingWork(current.reading.assessment)
+      if (watching && !context.output.closed && !(options.untilHealthy === true && isWell)) return null
       if (current !== null && !hasBroker(current.reading.assessment)) return EXIT.unreachable
-      const isWell = healthy && !hasClosingWork(current.reading.assessment)
       return options.exitCode === true && !isWell ? EXIT.failed : EXIT.done
     })
   })

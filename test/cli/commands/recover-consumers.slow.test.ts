@@ -1,9 +1,12 @@
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { STEP_RISK_CODES } from '../../../src/assessment/steps/step.js'
+import { kafkaRecovery } from '../../../src/cli/programs/kafka-recovery.js'
+import { runProgram } from '../../../src/cli/programs/program.js'
 import { localStores } from '../../../src/cli/tasks/journals.js'
 import type { ConsumerReport } from '../../../src/incident/consumers/consumer-report.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
+import { contextOf } from '../in-process.js'
 import { type Played, played, unwrapped } from '../played.js'
 
 const ORDERS = { topic: 'orders', partition: 0 }
@@ -191,7 +194,8 @@ test('a request moves a consumer group days later, and only names a share group'
   expect(consumers.groups).toContainEqual(expect.objectContaining({ group: 'jobs', resetTo: 100 }))
 })
 
-test('status does not call all well while a group will skip records', async () => {
+/** The outage is over, but the step that moves a group back was skipped. */
+async function withSkippedRewind(): Promise<Played> {
   const night = await outage([group('plain', 180)])
   await elect(night)
   await night.run('recover', '--step', 'rewind', '--skip')
@@ -202,8 +206,23 @@ test('status does not call all well while a group will skip records', async () =
   await night.simulator.apply({ brokerUp: 1 })
   await night.run('declare', '--broker', '1', '--disks', 'intact')
   await night.run(...YES)
+  return night
+}
+
+test('status does not call all well while a group will skip records', async () => {
+  const night = await withSkippedRewind()
   expect((await night.run('status')).stdout).toContain('all is well apart from those groups')
   expect((await night.run('status', '--exit-code')).exit).toBe(1)
   await night.run(...REWIND)
   expect((await night.run('status', '--exit-code')).exit).toBe(0)
+})
+
+test('status --until-healthy goes on while --exit-code reports a closing step', async () => {
+  const night = await withSkippedRewind()
+  const printed: string[] = []
+  const context = contextOf('kafka-recovery', false, printed, [])
+  const watching = runProgram(kafkaRecovery, context, ['status', '--until-healthy', '--exit-code', ...night.server])
+  await expect.poll(() => printed.join(' ')).toContain('apart from those groups')
+  await night.run(...REWIND)
+  expect(await watching).toBe(0)
 })
