@@ -38,6 +38,7 @@ import { makeEarlyHolds, withHeldNodes } from '../tasks/hold-unread-nodes.js'
 import { withIncidentFlags, withStepTakenUp } from '../tasks/incident-options.js'
 import { dryRunLines, withOperator } from '../tasks/operator.js'
 import { failsForOutcome, recoverExit } from '../tasks/recover-exit.js'
+import { rerunWords } from '../tasks/rerun-options.js'
 import { type Session, type SessionRead, withSession } from '../tasks/session.js'
 import { say } from '../tasks/step-printer.js'
 import { noteHolds } from '../tasks/unreached-nodes.js'
@@ -220,19 +221,14 @@ function closingLines(
   { output }: CommandContext,
   { lastAssessed: { assessment, connection }, turn, stoppedAt }: Ended,
   next: Step,
-  { yes, salvage, replayRate, moveRate, topic, rewindConsumers, accept = [], dryRun: isDry, step: id }: RecoverOptions,
+  options: RecoverOptions,
 ): TextLine[] {
+  const { yes, accept = [], dryRun: isDry, step: id } = options
   const width = screenWidth(output.columns)
   const beside = stepsBesideFirst(assessment.steps).find((one) => one.id === stoppedAt)
   const step = assessment.steps.find((one) => one.id === id) ?? beside ?? next
   if (turn === 'next') return isDry === true ? [] : nextStepLines(assessment, connection, output.columns)
-  const kept = [
-    ...(salvage === undefined ? [] : ['--salvage', salvage]),
-    ...(rewindConsumers ? ['--rewind-consumers'] : []),
-    ...(replayRate ? ['--replay-rate', String(replayRate)] : []),
-    ...(moveRate === undefined ? [] : ['--move-rate', String(moveRate)]),
-    ...(topic === undefined ? [] : ['--topic', topic.join()]),
-  ]
+  const kept = rerunWords(options)
   const accepted = id === undefined ? accept : []
   const open = step === beside ? labelled('', `Still open: ${next.title}`, 0, width) : []
   return [...stoppedLines(step, turn, assessment, { connection, yes: yes === true, kept, accepted, width }), ...open]

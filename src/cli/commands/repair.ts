@@ -30,6 +30,7 @@ import { withIncidentFlags } from '../tasks/incident-options.js'
 import { partitionsNamed } from '../tasks/named-partitions.js'
 import { withOperator } from '../tasks/operator.js'
 import { methodDeclarationOf, type RepairMethod } from '../tasks/repair-method.js'
+import { rerunWords } from '../tasks/rerun-options.js'
 import { liveAssessmentOf, type Session, type SessionRead, withSession } from '../tasks/session.js'
 import { say } from '../tasks/step-printer.js'
 
@@ -156,7 +157,7 @@ function runStep(
     const width = screenWidth(output.columns)
     const stoppedAt = turn === 'next' ? undefined : next(assessment)
     const problem = turn === 'next' ? whyNotDone(assessment, broker, kind) : null
-    const rerun = { connection, yes, kept: [], accepted: accept, width }
+    const rerun = { connection, yes, kept: rerunWords(options), accepted: accept, width }
     if (problem !== null) say(output, ...labelled('', problem, 0, width))
     if (stoppedAt === undefined || turn === 'next')
       say(output, ...nextStepLines(assessment, connection, output.columns))
