@@ -163,44 +163,42 @@ async function pick(context: CommandContext, options: ConsoleOptions): Promise<n
   }
   requireTerminal()
   const { pickCluster } = await import('../../console/pick-cluster.js')
-  context.interruption.dispose()
-  let chosen: Opening | null = null
-  const connect = (profile: Profile): Promise<string | null> => {
-    chosen = startOpening(context, { ...options, profile: profile.name }, profile)
-    return chosen.reached
-  }
+  let open: Open = async () => EXIT.done
+  const connect = (profile: Profile): Promise<string | null> =>
+    prepareConsole(context, { ...options, profile: profile.name }, profile).then((prepared) => {
+      open = prepared
+      return null
+    }, messageOf)
   const end = await pickCluster(profiles, connect, options.ascii === true)
   if (end.kind === 'failed') throw end.error
-  if (end.kind === 'quit' || chosen === null) return end.kind === 'quit' ? end.exit : EXIT.done
-  const { open, ended } = chosen as Opening
-  open()
-  return ended
+  return end.kind === 'quit' ? end.exit : open()
 }
 
-/** A console that opens in two steps. It connects first, and is shown once the list of profiles has left the screen. */
-interface Opening {
-  /** Resolves to null once connected, or to one line that says why connecting failed. */
-  readonly reached: Promise<string | null>
-  open(): void
-  /** The console's exit code. */
-  readonly ended: Promise<number>
-}
+/** Shows a console once the list of profiles has left the screen, and resolves to its exit code. */
+type Open = () => Promise<number>
 
-function startOpening(context: CommandContext, options: ConsoleOptions, profile: Profile): Opening {
-  let open = () => {}
-  const screenIsFree = new Promise<void>((resolve) => {
-    open = resolve
+/** Connects to a picked profile while the list is still on the screen. Rejects if its cluster cannot be reached. */
+async function prepareConsole(context: CommandContext, options: ConsoleOptions, profile: Profile): Promise<Open> {
+  const { mayNeedEarlyHolds } = await import('../tasks/hold-unread-nodes.js')
+  // The holds come before the connection, and their confirmation needs the screen that the list still has.
+  if (await mayNeedEarlyHolds(context, options)) {
+    return () => {
+      // Ink has released stdin, so Node.js would exit while it waits for the answer.
+      process.stdin.ref()
+      return openConsoleCommand(context, options, [])
+    }
+  }
+  return new Promise((resolve, reject) => {
+    const ended: Promise<number> = whileConnected(context, options, async (connected) => {
+      await new Promise<void>((screenIsFree) =>
+        resolve(() => {
+          screenIsFree()
+          return ended
+        }),
+      )
+      return consoleOn(context, connected, options, placeOf(connected, options, profile))
+    })
+    // A failure to connect is shown in the list of profiles. A later failure reaches the caller through `ended`.
+    ended.catch(reject)
   })
-  let tell: (problem: string | null) => void = () => {}
-  const reached = new Promise<string | null>((resolve) => {
-    tell = resolve
-  })
-  const ended = whileConnected(context, options, async (connected) => {
-    tell(null)
-    await screenIsFree
-    return consoleOn(context, connected, options, placeOf(connected, options, profile))
-  })
-  // A failure to connect is shown in the list of profiles. A later failure reaches the caller through `ended`.
-  ended.catch((error: unknown) => tell(messageOf(error)))
-  return { reached, open, ended }
 }

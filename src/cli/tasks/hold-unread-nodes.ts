@@ -53,6 +53,12 @@ interface EarlyHolds {
   readonly failures: readonly unknown[]
 }
 
+/** Whether `makeEarlyHolds` may have something to ask. This changes nothing. */
+export async function mayNeedEarlyHolds(context: CommandContext, options: ConnectionOptions): Promise<boolean> {
+  const deployment = await deploymentOf(context, options)
+  return deployment?.supervisor.holdGivesShell === true && (await possibleHolds(deployment)).length > 0
+}
+
 /** Makes and records the early holds, for a command that connects by itself afterwards. */
 export async function holdUnreadNodes(
   context: CommandContext,

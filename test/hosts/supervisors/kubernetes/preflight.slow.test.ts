@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { InterruptedError } from '../../../../src/cli/process/exit.js'
 import { kafkaRecovery } from '../../../../src/cli/programs/kafka-recovery.js'
 import { runProgram } from '../../../../src/cli/programs/program.js'
@@ -13,6 +13,8 @@ import type { Evidence } from '../../../../src/incident/nodes/node-state.js'
 import { NO_PROGRESS } from '../../../../src/incident/state/record.js'
 import { checkHost, nodesToCheck } from '../../../../src/recovery/read/check-hosts.js'
 import { blackoutOf } from '../../../assessment/steps/blackout-world.js'
+import { bin, recovery } from '../../../cli/harness.js'
+import { startProgram } from '../../../terminal/harness/screen-program.js'
 import { playNamespace, type Scene } from './played-namespace.js'
 
 const RECOVER = ['recover', '--kubernetes', 'shop', '--kube-context', 'played']
@@ -142,6 +144,35 @@ test.each([{ KAFKA_BROKER_ID: '7' }, {}])('the console offers the holds that rec
   await withOperator(context, {}, (operator) => holdUnreadNodes(context, operator, options))
   expect(await whileConnected(context, options, async ({ cluster }) => cluster.found.id)).toBe('AAAAAAAAAAAAAAAAAAAAAQ')
   expect(await run('status', '--json')).toContain('"stopRestarts-7"')
+})
+
+/** Starts the console on a terminal, and picks the profile of the played namespace from its list. */
+async function pickProfile() {
+  await recovery('profiles', 'add', 'shop', '--kubernetes', 'shop', '--kube-context', 'played')
+  const { PATH = '', PLAYED = '', KAFKA_RECOVERY_HOME = '' } = process.env
+  const screen = startProgram(process.execPath, [bin('kafka-recovery')], { env: { PATH, PLAYED, KAFKA_RECOVERY_HOME } })
+  onTestFinished(() => screen.dispose())
+  await screen.waitFor('Saved clusters')
+  screen.send('\r')
+  return screen
+}
+
+test('a profile from the list is offered the holds, and the console opens after them', async () => {
+  const { run } = playNamespace(zookeeperBroker({ KAFKA_BROKER_ID: '7' }))
+  const screen = await pickProfile()
+  await screen.waitFor('Type "hold"')
+  screen.send('hold\r')
+  await screen.waitFor(() => screen.state.alternateScreen)
+  expect(await run('status', '--json')).toContain('"stopRestarts-7"')
+})
+
+test('Ctrl-C at the holds of a profile from the list exits, and holds nothing', async () => {
+  const { writes } = playNamespace(zookeeperBroker({ KAFKA_BROKER_ID: '7' }))
+  const screen = await pickProfile()
+  await screen.waitFor('Type "hold"')
+  screen.send('\x03')
+  expect(await screen.exited).toMatchObject({ code: 130 })
+  expect(writes()).toEqual([])
 })
 
 const SASL = {
