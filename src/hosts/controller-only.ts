@@ -4,14 +4,9 @@ import { pathOnHost } from '../lib/files/host-path.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import type { Disks } from './disks.js'
 import { readEnd } from './files.js'
+import { ROLE_KEYS } from './launches.js'
 import { listenersIn, type NodeSettings, ROLES_BLOCK, ROLES_MARK, withOwnRoles } from './layout.js'
 import { pathWord } from './shell.js'
-
-/**
- * The settings that differ while a node runs as a controller only. Kafka 3.6 refuses even an empty advertised.listeners
- * on such a node.
- */
-const ROLE_KEYS = ['process.roles', 'listeners', 'advertised.listeners', 'early.start.listeners', 'log.dirs']
 
 /** Describes the change to server.properties, for the preview and the timeline. */
 export const ROLE_CHANGE_TEXT = {

@@ -7,7 +7,7 @@ import { quoted, type Shell } from './shell.js'
 /** How a program that may be Kafka is started. The paths are absolute, as its host spells them. */
 export const launch = z.object({
   file: z.string(),
-  /** The --override settings that match `NEEDED_OVERRIDE`. */
+  /** The --override settings among `NEEDED_OVERRIDES`. */
   overrides: z.record(z.string(), z.string()),
   cwd: z.string(),
   /** The files that may be its server log, the best first. */
@@ -20,9 +20,20 @@ export const launch = z.object({
 })
 export type Launch = Readonly<z.infer<typeof launch>>
 
+/**
+ * The settings that differ while a node runs as a controller only. Kafka 3.6 refuses even an empty advertised.listeners
+ * on such a node.
+ */
+export const ROLE_KEYS = ['process.roles', 'listeners', 'advertised.listeners', 'early.start.listeners', 'log.dirs']
+
 /** The overrides that this program needs. All others are dropped as they are read, since they can hold passwords. */
-const NEEDED_OVERRIDE =
-  /^(log\.dirs?|metadata\.log\.dir|process\.roles|(node|broker)\.id|zookeeper\.connect|controller\.quorum\.(voters|bootstrap\.servers)|(advertised\.)?listeners|(controller|inter\.broker)\.listener\.names?|remote\.log\.storage\.system\.enable|confluent\.tier\.feature|unclean\.leader\.election\.enable)=(?<value>.*)/s
+const NEEDED_OVERRIDES: ReadonlySet<string> = new Set([
+  ...ROLE_KEYS,
+  ...['log.dir', 'metadata.log.dir', 'node.id', 'broker.id', 'zookeeper.connect'],
+  ...['controller.quorum.voters', 'controller.quorum.bootstrap.servers'],
+  ...['controller.listener.names', 'inter.broker.listener.name'],
+  ...['remote.log.storage.system.enable', 'confluent.tier.feature', 'unclean.leader.election.enable'],
+])
 
 /**
  * The key under which a hold stores its node's launch in the unit. systemd ignores keys that begin with X-. If the unit
@@ -116,8 +127,8 @@ function launchOf(argv: string[], how: Pick<Launch, 'cwd' | 'user' | 'unit'>, lo
   const [file = after(/^[^-]/).find((word) => /^[^-].*\.properties$/.test(word))] = after(KAFKA_MAIN)
   if (file === undefined) return []
   const needed = after(/^--override$/).flatMap((word) => {
-    const match = NEEDED_OVERRIDE.exec(word)
-    return match === null ? [] : [[match[1], match.groups?.value]]
+    const [, key = '', value = ''] = /^([^=]*)=(.*)/s.exec(word) ?? []
+    return NEEDED_OVERRIDES.has(key) ? [[key, value]] : []
   })
   const dirs = [words.findLast((word) => word.startsWith('-Dkafka.logs.dir='))?.replace(/.*?=/, ''), logDir]
   const logs = dirs.flatMap((dir) => (dir ? posix.resolve(how.cwd, dir, 'server.log') : []))

@@ -4,6 +4,7 @@ import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { detectBrokerOsUser } from '../../src/disks/inspection/node.js'
+import { canSetRoles } from '../../src/hosts/controller-only.js'
 import { Hosts, UNNAMED_NODE } from '../../src/hosts/hosts.js'
 import type { HostSettings } from '../../src/kafka/config/host-settings.js'
 import { pathOnHost } from '../../src/lib/files/host-path.js'
@@ -56,6 +57,15 @@ describe.each(PREFIXES)('with %s', (_, prefix) => {
     write('a.properties', `node.id=${id + 1}`)
     await expect(disks().settingsOf(id)).rejects.toThrow(/was not found .* give --server-properties/)
   })
+
+  it.each(['process.roles', 'listeners', 'advertised.listeners', 'early.start.listeners', 'log.dirs'])(
+    'cannot make a node a controller only if its command line overrides %s',
+    async (key) => {
+      const { java, id, disks, node } = host()
+      await java(['kafka.Kafka', node('a', id), '--override', `${key}=a`])
+      expect(canSetRoles(await disks().settingsOf(id))).toBe(false)
+    },
+  )
 
   it('finds the log by LOG_DIR or stdout, and rewrites a damaged file of known nodes', async () => {
     const { root, write, java, id, disks, node, memory } = host()
