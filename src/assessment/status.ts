@@ -5,12 +5,13 @@ import { failsClients } from '../kafka/cluster/service.js'
 import {
   type ClusterSnapshot,
   isNoBrokerUp,
+  isUnderReplicated,
   type LogDir,
   offlineCount,
   type PartitionState,
 } from '../kafka/cluster/snapshot.js'
 import { failedVotersOf } from '../kafka/cluster/voters.js'
-import { isUnderMinIsr, isUnderReplicated, silentIsrTest } from '../kafka/replication/in-sync.js'
+import { isUnderMinIsr, silentIsrTest } from '../kafka/replication/in-sync.js'
 import { type Reachability, reachabilityOf } from '../kafka/replication/reachability.js'
 import { NEARLY_FULL } from './steps/disk-space.js'
 

@@ -1,6 +1,5 @@
 import { useContext, useMemo } from 'react'
-import { offlineCount } from '../kafka/cluster/snapshot.js'
-import { isUnderReplicated } from '../kafka/replication/in-sync.js'
+import { isUnderReplicated, offlineCount } from '../kafka/cluster/snapshot.js'
 import { count, counted } from '../lib/text/wording.js'
 import { type Line, lineWidth, type Span, span, withRight } from '../views/layout/line.js'
 import { isFailed, isUnreported } from '../views/log-dirs.js'

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import { parseBrokerEndpoints } from '../../kafka/config/bootstrap-servers.js'
-import { endpointText } from '../../kafka/config/endpoint.js'
 import { givenHostSettings, type HostOptions, type SupervisorOptions } from '../../kafka/config/host-settings.js'
 import { PROFILE_COLOURS, type RepairCommands } from '../../kafka/config/profile-schema.js'
 import { maskedProfile, type Profile, Profiles } from '../../kafka/config/profiles.js'
 import { parseRepairCommand } from '../../kafka/config/repair-command.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
+import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { isOneTimeFile } from '../../lib/standard-input.js'
 import { table } from '../../views/document.js'
 import type { Column } from '../../views/layout/columns.js'
@@ -216,5 +216,5 @@ function repairOf(options: AddProfileOptions): Pick<Profile, 'repair'> {
 
 function endpointsById(options: readonly string[]): Record<string, string> {
   const endpoints = [...parseBrokerEndpoints(options)]
-  return Object.fromEntries(endpoints.map(([id, endpoint]) => [String(id), endpointText(endpoint)]))
+  return Object.fromEntries(endpoints.map(([id, endpoint]) => [String(id), formatAddress(endpoint)]))
 }

@@ -3,9 +3,9 @@ import { connectCluster } from '../../kafka/cluster/connect.js'
 import { sessionOptions } from '../../kafka/cluster/session-options.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { isTopicName } from '../../kafka/cluster/topic-name.js'
-import { endpointText } from '../../kafka/config/endpoint.js'
 import { resolveConnection } from '../../kafka/config/resolve-connection.js'
 import { inStateFolder } from '../../kafka/config/state-folder.js'
+import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
@@ -48,7 +48,7 @@ export async function clusterNames(given: ReadonlyMap<string, readonly string[]>
     ...(commandConfigFile === undefined ? {} : { commandConfigFile }),
     ...(profile === undefined ? {} : { profile }),
   })
-  const servers = settings.bootstrapServers.map(endpointText).join()
+  const servers = settings.bootstrapServers.map(formatAddress).join()
   const known = cached?.servers === servers ? cached : null
   if (known !== null && Date.now() - known.readAt < FRESH_MS) return known
   const reading = connectCluster(sessionOptions(settings)).then((cluster) =>

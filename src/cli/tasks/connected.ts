@@ -15,10 +15,11 @@ import { type ClusterSnapshot, fromControllersText } from '../../kafka/cluster/s
 import { serversToAdd, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
 import type { ReadNodes } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import type { ConnectionSettings } from '../../kafka/config/connection-settings.js'
-import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
+import type { Endpoint } from '../../kafka/config/endpoint.js'
 import { resolveRepairCommands } from '../../kafka/config/host-settings.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { type ResolvedConnection, resolveConnection } from '../../kafka/config/resolve-connection.js'
+import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { openTunnels } from '../../kafka/protocol/transport/tunnel.js'
 import { absoluteInput } from '../../lib/standard-input.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -295,7 +296,7 @@ async function connect(
   const cluster = await interruption.whileReading(connecting)
   const wholeReadMs = WHOLE_READ_TIMEOUTS * settings.requestTimeoutMs
   let withinMs = wholeReadMs - (performance.now() - startedAt)
-  const given = settings.bootstrapServers.map(endpointText)
+  const given = settings.bootstrapServers.map(formatAddress)
   const redirected = new Set(settings.brokerEndpoints.keys())
   let added: readonly string[] = []
   let isFromControllers = false

@@ -3,7 +3,8 @@ import { withClosingSteps } from '../../assessment/closing/closing-steps.js'
 import type { Incident, Progress } from '../../incident/state/record.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
 import { MAX_ADDED } from '../../kafka/cluster/tool-connection.js'
-import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
+import type { Endpoint } from '../../kafka/config/endpoint.js'
+import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { runAtOnce } from '../../lib/slices.js'
 import type { DiskDeclarationPorts } from '../../recovery/drive/declarations/statement.js'
 import { assessFromRecord } from '../../recovery/read/from-record.js'
@@ -122,7 +123,7 @@ export async function withSession<T>(
  */
 function withServers(options: ConnectionOptions, others: readonly Endpoint[]): ConnectionOptions {
   if (options.bootstrapServer === undefined || (options.brokerEndpoint ?? []).length > 0) return options
-  const added = others.slice(0, MAX_ADDED).map(endpointText)
+  const added = others.slice(0, MAX_ADDED).map(formatAddress)
   return { ...options, bootstrapServer: [options.bootstrapServer, ...added].join(',') }
 }
 

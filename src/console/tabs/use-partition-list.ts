@@ -5,10 +5,11 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import {
   byTopicPartition,
   type ClusterSnapshot,
+  isUnderReplicated,
   partitionName,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
-import { isUnderReplicated, ledStanding } from '../../kafka/replication/in-sync.js'
+import { ledStanding } from '../../kafka/replication/in-sync.js'
 import { NONE } from '../../lib/shared-lists.js'
 import type { OfflinePartition } from '../../recovery/watch/outage.js'
 import { isOffline, type PartitionRow } from '../../views/partitions.js'

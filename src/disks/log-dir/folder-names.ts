@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 
-export const METADATA_TOPIC = '__cluster_metadata'
+export { METADATA_TOPIC } from '../../kafka/protocol/rpc/describe-quorum.js'
 export const METADATA_FOLDER = '__cluster_metadata-0'
 export const QUORUM_STATE_FILE = 'quorum-state'
 

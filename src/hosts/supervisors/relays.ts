@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { Socket } from 'node:net'
-import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
+import type { Endpoint } from '../../kafka/config/endpoint.js'
+import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import type { Route } from '../../kafka/protocol/transport/tunnel.js'
 import { untilStopped } from '../../lib/deadline.js'
 import { scriptSource } from '../script-source.js'
@@ -43,7 +44,7 @@ export class Relays {
   readonly #spares = new Map<string, Relay>()
 
   to(target: RelayTarget): Route {
-    const key = [...target.exec, endpointText(target.inside)].join(' ')
+    const key = [...target.exec, formatAddress(target.inside)].join(' ')
     const spare = (): Relay => {
       const known = this.#spares.get(key)
       const relay = known === undefined || known.isSpent() ? start(target) : known

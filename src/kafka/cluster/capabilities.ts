@@ -1,4 +1,5 @@
 import { ALL_RPCS } from '../protocol/rpc/all.js'
+import { ELR_FEATURE } from '../protocol/rpc/api-versions.js'
 import { DescribeQuorum } from '../protocol/rpc/describe-quorum.js'
 import { ElectLeaders } from '../protocol/rpc/elect-leaders.js'
 import type { BrokerConnection } from '../protocol/transport/connection.js'
@@ -12,7 +13,6 @@ import { DESIGNATED_VERSION } from './replica-log-info.js'
 import type { ClusterSession } from './session.js'
 import type { ClusterSnapshot } from './snapshot.js'
 
-const ELR_FEATURE = 'eligible.leader.replicas.version'
 const METADATA_FEATURE = 'metadata.version'
 /** Only brokers in ZooKeeper mode advertise LeaderAndIsr to clients (Kafka 3.9, the listeners of ApiMessageType). */
 const LEADER_AND_ISR_KEY = 4

@@ -4,7 +4,7 @@ import { type BrokerView, isBehind, leaderEpochsIn, newestView } from './broker-
 import { type MetadataRead, readMetadata } from './read-metadata.js'
 import type { QuorumRead } from './read-quorum.js'
 import type { ClusterSession } from './session.js'
-import type { Broker, ReadProblem } from './snapshot.js'
+import { type Broker, isUnderReplicated, type ReadProblem } from './snapshot.js'
 
 // Each broker answers Metadata from its own copy of the cluster's metadata, its view. A broker that is cut off from the
 // controller keeps serving an old view. This file compares the views, and picks the source: the broker to read from.
@@ -86,7 +86,7 @@ function staleProblem(broker: number, { kind }: QuorumRead): ReadProblem {
 /** Chooses the topics to compare, as Metadata has no smaller unit. Those out of sync changed last, so they go first. */
 function comparedTopics({ topics }: MetadataRead): string[] {
   const changed = topics.filter(({ partitions }) =>
-    partitions.some(({ leader, isr, replicas }) => leader === null || isr.length < replicas.length),
+    partitions.some((state) => state.leader === null || isUnderReplicated(state)),
   )
   const names: string[] = []
   let room = COMPARED_PARTITIONS

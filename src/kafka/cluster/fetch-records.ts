@@ -1,6 +1,6 @@
 import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.js'
 import { FetchRecords, LOCAL_LOG_REPLICA_ID } from '../protocol/rpc/fetch.js'
-import { EARLIEST_LOCAL_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
+import { CONSUMER_REPLICA_ID, EARLIEST_LOCAL_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
 import type { BrokerLink } from './broker-link.js'
 import { listOffsets } from './list-offsets.js'
 import { PartitionMap } from './partition-map.js'
@@ -9,7 +9,6 @@ import { groupByTopic, partitionName, topicPartitionOf } from './snapshot.js'
 
 const NO_RECORDS = Buffer.alloc(0)
 
-const CONSUMER_REPLICA_ID = -1
 /** Before Kafka 3.8, the request's maximum wait also limits a read from tiered storage. */
 const REMOTE_WAIT_MS = 5_000
 

@@ -3,6 +3,7 @@ import { systemClock } from '../../lib/clock.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
 import { ErrorCode, errorName, isNotAllowed } from '../protocol/error-codes.js'
+import { METADATA_TOPIC } from '../protocol/rpc/describe-quorum.js'
 import { nullIfUnanswered, TransportError } from '../protocol/transport/transport-error.js'
 import { askLeaders } from './ask-leaders.js'
 import type { BrokerLink } from './broker-link.js'
@@ -28,6 +29,7 @@ import {
   type ClusterSnapshot,
   INTERNAL_TOPICS,
   isCountedOn,
+  isUnderReplicated,
   type LogDir,
   type PartitionState,
   type ReadProblem,
@@ -274,7 +276,7 @@ function quorumProblems(read: QuorumRead, stale: string | null): ReadProblem[] {
 /** The topics that have an offline or under-replicated partition. */
 function unhealthyTopics(metadata: MetadataRead): string[] {
   return metadata.topics
-    .filter((topic) => topic.partitions.some((p) => p.leader === null || p.isr.length < p.replicas.length))
+    .filter((topic) => topic.partitions.some((p) => p.leader === null || isUnderReplicated(p)))
     .map((topic) => topic.name)
 }
 
@@ -385,8 +387,6 @@ async function probeAfterFailure(link: BrokerLink, broker: Broker, failure: Tran
   }
 }
 
-/** Brokers list this topic in their log directories, but never in Metadata. */
-const METADATA_TOPIC = '__cluster_metadata'
 const MAX_NAMED_TOPICS = 5
 
 /** The topics that the brokers' log directories hold. */
@@ -413,6 +413,7 @@ async function hiddenTopicsProblem(
   { names, complete }: TopicsOnDisk,
 ): Promise<ReadProblem | null> {
   const shown = new Set(topics.map(({ name }) => name))
+  // Brokers list the metadata topic in their log directories, but never in Metadata.
   const asked = [...names].filter((name) => !shown.has(name) && name !== METADATA_TOPIC)
   if (!complete) asked.push(NONEXISTENT_TOPIC)
   if (asked.length === 0) return null

@@ -177,6 +177,10 @@ export function isDedicatedController(
   return quorum?.voters.some(({ id }) => id === node) === true && brokers.every(({ id }) => id !== node)
 }
 
+export function isUnderReplicated({ isr, replicas }: Pick<PartitionState, 'isr' | 'replicas'>): boolean {
+  return isr.length < replicas.length
+}
+
 /** Something that could not be read, with what would help. The rest is still shown. */
 export interface ReadProblem {
   readonly code:

@@ -1,4 +1,5 @@
 import { countUp } from '../../lib/groups.js'
+import { formatAddress } from '../protocol/transport/address.js'
 import { type Broker, type ClusterSnapshot, hasRole, type PartitionState } from './snapshot.js'
 
 /** Maximum broker addresses that are added to the servers of a printed command. */
@@ -61,7 +62,7 @@ export function serversToAdd(
 
 function addressOf({ host, port }: Broker): string | null {
   if (host === null || host === '' || port === null) return null
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+  return formatAddress({ host, port })
 }
 
 /**

@@ -7,11 +7,6 @@ export interface Endpoint {
   readonly port: number
 }
 
-/** Formats an endpoint as `parseEndpoint` reads it: `host:port` or `[::1]:port`. */
-export function endpointText({ host, port }: Endpoint): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
-}
-
 /**
  * Parses `host:port` or `[::1]:port`. Kafka also accepts an IPv6 address without brackets, and takes its last group for
  * the port. That is ambiguous, so it is refused here.

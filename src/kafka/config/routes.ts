@@ -1,7 +1,8 @@
 import type { BrokerAddress } from '../protocol/transport/address.js'
+import { formatAddress } from '../protocol/transport/address.js'
 import type { Tunnel } from '../protocol/transport/tunnel.js'
 import type { ConnectionSettings } from './connection-settings.js'
-import { type Endpoint, endpointText } from './endpoint.js'
+import type { Endpoint } from './endpoint.js'
 import { tlsConnectionOptions } from './tls-settings.js'
 
 /** The properties of a client that decide whether a listener accepts it. They contain no secret. */
@@ -39,7 +40,7 @@ export function loginOf(security: ConnectionSettings['security']): Login {
 
 /** The same tunnel, except for addresses that the operator has given as reachable. */
 export function tunnelExcept(tunnel: Tunnel, direct: readonly Endpoint[]): Tunnel {
-  return (address) => (direct.map(endpointText).includes(endpointText(address)) ? null : tunnel(address))
+  return (address) => (direct.map(formatAddress).includes(formatAddress(address)) ? null : tunnel(address))
 }
 
 /**

@@ -1,5 +1,5 @@
 import { countUp } from '../../lib/groups.js'
-import type { ClusterSnapshot, PartitionState, TopicConfig } from '../cluster/snapshot.js'
+import { type ClusterSnapshot, isUnderReplicated, type PartitionState, type TopicConfig } from '../cluster/snapshot.js'
 import type { CopyingReplica } from '../cluster/throttles.js'
 
 /** Whether the ISR is smaller than min.insync.replicas. False if the topic's settings were not read. */
@@ -9,10 +9,6 @@ export function isUnderMinIsr(
 ): boolean {
   const needed = neededInSync(state, topicConfigs)
   return needed !== null && state.isr.length < needed
-}
-
-export function isUnderReplicated({ isr, replicas }: Pick<PartitionState, 'isr' | 'replicas'>): boolean {
-  return isr.length < replicas.length
 }
 
 /** Pairs each of these followers that is out of sync with each in-sync replica, since any of those may come to lead. */

@@ -1,8 +1,13 @@
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { unavailableReplicasOf } from '../../incident/detectors/led-to-read.js'
 import type { Incident } from '../../incident/state/record.js'
-import { type ClusterSnapshot, type PartitionState, partitionName, passedOverIn } from '../../kafka/cluster/snapshot.js'
-import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
+import {
+  type ClusterSnapshot,
+  isUnderReplicated,
+  type PartitionState,
+  partitionName,
+  passedOverIn,
+} from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import type { LogStartLookup } from './leader-starts.js'
 

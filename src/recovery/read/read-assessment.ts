@@ -10,8 +10,13 @@ import { impairedIn } from '../../incident/state/service-history.js'
 import { alarmsAndPossiblyEmptiedLeaders } from '../../incident/updates/detect.js'
 import { takeSnapshot } from '../../kafka/cluster/cluster.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
-import { type ClusterSnapshot, isNoBrokerUp, isZookeeperBlackout, partitionName } from '../../kafka/cluster/snapshot.js'
-import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
+import {
+  type ClusterSnapshot,
+  isNoBrokerUp,
+  isUnderReplicated,
+  isZookeeperBlackout,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { withCheckedReplicas } from './check-replicas.js'

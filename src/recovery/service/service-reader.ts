@@ -10,11 +10,11 @@ import { faultIn, faultText, type Service, type ServiceFault } from '../../kafka
 import {
   type ClusterSnapshot,
   groupByTopic,
+  isUnderReplicated,
   mayHideTopics,
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
-import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
 import { reachabilityOf } from '../../kafka/replication/reachability.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { counted } from '../../lib/text/wording.js'

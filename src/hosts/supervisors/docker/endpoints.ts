@@ -1,5 +1,6 @@
-import { type Endpoint, endpointText } from '../../../kafka/config/endpoint.js'
+import type { Endpoint } from '../../../kafka/config/endpoint.js'
 import type { FoundBroker } from '../../../kafka/config/routes.js'
+import { formatAddress } from '../../../kafka/protocol/transport/address.js'
 import { hasBrokerRole } from '../../layout.js'
 import { boundHostOf, brokerListenersIn, isLoopback, protocolOf } from '../../listeners.js'
 import { type Container, hostNamesOf } from './container.js'
@@ -87,7 +88,7 @@ function routesTo({ container, values }: DockerNode, daemonHost: string) {
           ? ['localhost', '127.0.0.1'].includes(host)
           : protocol.endsWith('SSL') && !['', ...hostNamesOf(container)].includes(announced.host)
         const endpoint = { host: isSameHost ? announced.host : host, port: published.outside }
-        return { protocol, published, endpoint, isAdvertised: endpointText(endpoint) === endpointText(announced) }
+        return { protocol, published, endpoint, isAdvertised: formatAddress(endpoint) === formatAddress(announced) }
       })
   })
 }

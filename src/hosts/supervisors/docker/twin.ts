@@ -1,4 +1,4 @@
-import { endpointText } from '../../../kafka/config/endpoint.js'
+import { formatAddress } from '../../../kafka/protocol/transport/address.js'
 import { asControllerOnly } from '../../controller-only.js'
 import { listenersIn } from '../../layout.js'
 import { parseListener, protocolOf } from '../../listeners.js'
@@ -38,7 +38,7 @@ export async function createTwin({ container, layout, values }: DockerNode): Pro
   const published = container.ports
     .filter(({ inside }) => controllerPorts.includes(inside))
     .map(
-      ({ address: host, outside: port, inside }) => `${host === null ? port : endpointText({ host, port })}:${inside}`,
+      ({ address: host, outside: port, inside }) => `${host === null ? port : formatAddress({ host, port })}:${inside}`,
     )
   const [shell, ...script] = scriptCall('run_twin', layout.startScript, TWIN_SETTINGS)
   await docker([

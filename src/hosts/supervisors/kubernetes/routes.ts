@@ -1,7 +1,7 @@
-import { endpointText } from '../../../kafka/config/endpoint.js'
 import type { FoundBroker, Login, Routes } from '../../../kafka/config/routes.js'
 import { isSecurityProtocol } from '../../../kafka/config/security-protocols.js'
 import type { BrokerAddress } from '../../../kafka/protocol/transport/address.js'
+import { formatAddress } from '../../../kafka/protocol/transport/address.js'
 import { TunnelError } from '../../../kafka/protocol/transport/transport-error.js'
 import { hasBrokerRole, hasControllerRole, listenersIn, listOf } from '../../layout.js'
 import {
@@ -58,7 +58,7 @@ export function routesTo(
             lacksTools || ['Forbidden', 'Unauthorized'].includes(reason ?? '') || REFUSED_EXEC.test(output)
           return new TunnelError(
             isRefused ? 'authentication' : 'connection',
-            `${endpointText(address)}: ${message}`,
+            `${formatAddress(address)}: ${message}`,
             false,
           )
         },

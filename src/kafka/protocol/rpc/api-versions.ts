@@ -28,3 +28,6 @@ export const ApiVersions = rpc({
 
 /** The error answer to a version that the broker does not have is always in the form of version 0. */
 export const API_VERSIONS_FALLBACK_VERSION = 0
+
+/** The feature whose finalized level, if above 0, turns eligible leader replicas (ELR) on. */
+export const ELR_FEATURE = 'eligible.leader.replicas.version'

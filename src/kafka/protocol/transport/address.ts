@@ -7,6 +7,7 @@ export interface BrokerAddress {
   readonly certificateName?: string
 }
 
+/** Formats an address as `parseEndpoint` reads it: `host:port` or `[::1]:port`. */
 export function formatAddress({ host, port }: { host: string; port: number }): string {
   return isIP(host) === 6 ? `[${host}]:${port}` : `${host}:${port}`
 }

@@ -1,5 +1,6 @@
 import { SharedLists } from '../../../../lib/shared-lists.js'
 import type { MetadataRecord, RecordData } from '../../../protocol/metadata-log/record-schemas.js'
+import { ELR_FEATURE } from '../../../protocol/rpc/api-versions.js'
 import { MalformedMessageError } from '../../../protocol/schema/bytes.js'
 import type { RecordBatch } from '../../../records/batch.js'
 import type { PendingMove } from '../../cluster.js'
@@ -12,7 +13,6 @@ import { isKeptConfig, ReplayedConfigs } from './replayed-configs.js'
 import { ReplayedPartition } from './replayed-partition.js'
 import { uncleanElectionOf } from './unclean-election.js'
 
-const ELR_FEATURE = 'eligible.leader.replicas.version'
 /**
  * A broker reports a replica's new directory within seconds of being unfenced. After this long, no report is expected.
  */
