@@ -181,13 +181,7 @@ type Open = () => Promise<number>
 async function prepareConsole(context: CommandContext, options: ConsoleOptions, profile: Profile): Promise<Open> {
   const { mayNeedEarlyHolds } = await import('../tasks/hold-unread-nodes.js')
   // The holds come before the connection, and their confirmation needs the screen that the list still has.
-  if (await mayNeedEarlyHolds(context, options)) {
-    return () => {
-      // Ink has released stdin, so Node.js would exit while it waits for the answer.
-      process.stdin.ref()
-      return openConsoleCommand(context, options, [])
-    }
-  }
+  if (await mayNeedEarlyHolds(context, options)) return () => openConsoleCommand(context, options, [])
   return new Promise((resolve, reject) => {
     const ended: Promise<number> = whileConnected(context, options, async (connected) => {
       await new Promise<void>((screenIsFree) =>

@@ -26,7 +26,11 @@ function hasKeyboard(): boolean {
 }
 
 function openKeyboard(): ReturnType<Keyboard['open']> {
-  if (standardInput() === null) return { input: process.stdin, close(): void {} }
+  if (standardInput() === null) {
+    // Ink unrefs stdin when the list of profiles closes, and Node.js would then exit while it waits for the answer.
+    if (process.stdin.isTTY) process.stdin.ref()
+    return { input: process.stdin, close(): void {} }
+  }
   const input = new ReadStream(openSync(TERMINAL, 'r'))
   return { input, close: () => input.destroy() }
 }
