@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { copyFile, lstat, readdir, rename, stat, truncate, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { partitionName, sameTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { folderFault } from '../../lib/files/folder-fault.js'
 import { lockFolder } from '../../lib/files/folder-lock.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
@@ -63,13 +63,13 @@ export class SalvageFolder {
       throw new InputFileError(`${path}: no folder can be made here (${errorText(error)}): name another folder`)
     }
     // Check the contents before anything, even the lock, is written to the folder.
-    const before = await earlierTake(path, purpose)
+    await earlierTake(path, purpose)
     const release = await lockFolder(path, processes).catch((error: unknown) => {
       throw cannotBegin(path, error, NOTHING_SAVED)
     })
     try {
       // Read the manifest again, because another take may have finished before the lock was acquired.
-      const earlier = before === null ? await earlierTake(path, purpose) : await readManifest(path)
+      const earlier = await earlierTake(path, purpose)
       const kept = await keptFiles(path, earlier)
       const { clusterId, planId } = purpose
       const head = { format: 1, clusterId, planId, takenAt: now(), version: packageVersion() } as const
@@ -165,17 +165,32 @@ async function earlierTake(path: string, purpose: Purpose): Promise<SalvageManif
     const held = earlier.planId === null ? 'what a mounted disk held' : `the salvage of plan ${earlier.planId}`
     throw new InputFileError(`${path}: holds ${held}, this is ${planId ?? 'a mounted disk'}: name a new folder`)
   }
+  refuseOtherTopics(path, earlier, purpose)
   return earlier
 }
 
 /**
- * Whether a take may resume the unfinished take of another plan. Without a plan file, each run makes a plan with a new
- * id, so it is enough that the topics are the same.
+ * Refuses a folder that has one of the partitions under another topic id. A recreated topic repeats the offsets and
+ * epochs of the old one, so the old files would pass for its records. An unknown id does not prove that the topic is
+ * the same, so it matches only another unknown id.
  */
-function canResume({ planId, files, missing }: SalvageManifest, purpose: Purpose): boolean {
-  if (planId === null || purpose.planId === null || missing.length === 0) return false
-  const topicIds = new Map(purpose.partitions.map((one) => [partitionName(one), one.topicId]))
-  return [...files, ...missing].every((one) => sameTopic(one, topicIds.get(partitionName(one)) ?? null))
+function refuseOtherTopics(path: string, { files, missing }: SalvageManifest, { partitions }: Purpose): void {
+  const topicIds = new Map(partitions.map((one) => [partitionName(one), one.topicId]))
+  for (const held of [...files, ...missing]) {
+    const topicId = topicIds.get(partitionName(held))
+    if (topicId === undefined || topicId === held.topicId) continue
+    throw new InputFileError(
+      `${path}: holds ${partitionName(held)} with topic id ${held.topicId ?? 'unknown'}, and this save has topic id ${topicId ?? 'unknown'}: name a new folder`,
+    )
+  }
+}
+
+/**
+ * Whether a take may resume the unfinished take of another plan. Without a plan file, each run makes a plan with a new
+ * id.
+ */
+function canResume({ planId, missing }: SalvageManifest, purpose: Purpose): boolean {
+  return planId !== null && purpose.planId !== null && missing.length > 0
 }
 
 /** Matches the paths that salvagedPath() makes. */

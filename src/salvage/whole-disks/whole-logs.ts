@@ -113,8 +113,7 @@ function partitionsWithoutLog({ topic, partitions, logs }: DiskTopic): TopicPart
 export function fileOfOtherHistory({ plan }: WholeLogs, files: readonly SalvagedFile[]): SalvagedFile | undefined {
   const planned = new Map(plan.partitions.map((one) => [partitionName(one), one]))
   return files.find((file) => {
-    const { topicId, loss } = planned.get(partitionName(file)) ?? {}
-    const history = loss?.perReplica.flatMap(({ ranges }) => ranges)
-    return history !== undefined && (topicId !== file.topicId || withoutRanges(file.ranges, history).length > 0)
+    const history = planned.get(partitionName(file))?.loss.perReplica.flatMap(({ ranges }) => ranges)
+    return history !== undefined && withoutRanges(file.ranges, history).length > 0
   })
 }

@@ -213,7 +213,7 @@ it('a stop keeps what was saved, and the next take goes on, also with a new plan
   expect(incomplete[0]?.incomplete).toContain('stopped: save the same plan again to go on')
   const other = cluster.plan(LEADERS, 'plan-2')
   const recreated = { ...other, partitions: other.partitions.map((one) => ({ ...one, topicId: 'created again' })) }
-  await expect(take(tails(), recreated, folder)).rejects.toThrow('holds the salvage of plan plan-1')
+  await expect(take(tails(), recreated, folder)).rejects.toThrow('and this save has topic id created again')
   const saved = (await readManifest(folder)).files.map(({ path }) => path)
   expect(saved.length).toBeGreaterThan(0)
   const again = await take(tails(), other, folder)
