@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { folderFault } from '../../lib/files/folder-fault.js'
 import { lockFolder } from '../../lib/files/folder-lock.js'
+import { freeName } from '../../lib/files/free-name.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { packageVersion } from '../../lib/files/package-version.js'
 import type { ProcessTable } from '../../lib/files/process-table.js'
@@ -45,8 +46,8 @@ export class SalvageFolder {
     private readonly head: Omit<SalvageManifest, 'files' | 'missing'>,
     /** The verified files of an earlier take, and the records that it was missing. */
     readonly earlier: Pick<SalvageManifest, 'files' | 'missing'>,
-    /** Whether the folder held an earlier take. Only such a folder can contain `*.old` files. */
-    private readonly isResumed: boolean,
+    /** The paths of the `*.old` files, by partition name. */
+    private readonly old: ReadonlyMap<string, readonly string[]>,
     private readonly release: () => Promise<void>,
   ) {}
 
@@ -71,13 +72,19 @@ export class SalvageFolder {
       // Read the manifest again, because another take may have finished before the lock was acquired.
       const earlier = await earlierTake(path, purpose)
       const kept = await keptFiles(path, earlier)
+      const old = await oldFiles(path)
       const { clusterId, planId } = purpose
       const head = { format: 1, clusterId, planId, takenAt: now(), version: packageVersion() } as const
-      return new SalvageFolder(path, head, kept, earlier !== null, release)
+      return new SalvageFolder(path, head, kept, old, release)
     } catch (error) {
       await release()
       throw cannotBegin(path, error, NOTHING_SAVED)
     }
+  }
+
+  /** Whether the partition has `*.old` files. They may be the only copy of records that are listed as missing. */
+  hasOldFiles(partition: TopicPartition): boolean {
+    return this.old.has(partitionName(partition))
   }
 
   /** Syncs all files, and writes the final manifest. @throws SalvageFolderError */
@@ -97,7 +104,8 @@ export class SalvageFolder {
       throw this.failure(error)
     }
     await this.write(files, missing)
-    if (this.isResumed && missing.length === 0) await removeOld(this.path)
+    // The `*.old` files are not needed once everything has been saved again.
+    if (missing.length === 0) for (const path of [...this.old.values()].flat()) await unlink(join(this.path, path))
   }
 
   /** Replaces the manifest. @throws SalvageFolderError */
@@ -195,8 +203,13 @@ function canResume({ planId, missing }: SalvageManifest, purpose: Purpose): bool
 
 /** Matches the paths that salvagedPath() makes. */
 const SEGMENT = /^[^/]+-\d+\/broker-\d+\/\d{20}\.log$/
-/** The suffix for files of an earlier take that the manifest does not confirm. */
-const OLD = '.old'
+/** Matches the paths that oldPath() makes. */
+const OLD = /^[^/]+-\d+\/broker-\d+\/\d{20}\.log(-\d+)?\.old$/
+
+/** A free name for data that the manifest does not confirm. Each killed take may leave other records in the same file. */
+function oldPath(segment: string): string {
+  return freeName(segment, '.old')
+}
 
 /**
  * Verifies the files of an earlier take, and returns those that can be kept. A file that was being written when the
@@ -226,14 +239,14 @@ async function keptFiles(
   }
   const known = new Set(kept.map(({ path }) => path))
   for (const path of await filesBelow(folder)) {
-    if (SEGMENT.test(path) && !known.has(path)) await rename(join(folder, path), join(folder, path + OLD))
+    if (SEGMENT.test(path) && !known.has(path)) await rename(join(folder, path), oldPath(join(folder, path)))
   }
   return { files: kept, missing }
 }
 
-/** Deletes the `*.old` files, which are not needed once everything has been saved again. */
-async function removeOld(folder: string): Promise<void> {
-  for (const path of await filesBelow(folder)) if (path.endsWith(`.log${OLD}`)) await unlink(join(folder, path))
+async function oldFiles(folder: string): Promise<Map<string, string[]>> {
+  const paths = (await filesBelow(folder)).filter((path) => OLD.test(path))
+  return Map.groupBy(paths, (path) => dirname(dirname(path)))
 }
 
 async function filesBelow(folder: string): Promise<string[]> {
@@ -255,7 +268,7 @@ async function isKept(folder: string, { path, bytes, sha256 }: SalvagedFile): Pr
   if (size < bytes) return false
   if ((await sha256Of(whole, bytes)) !== sha256) return false
   if (size > bytes) {
-    await copyFile(whole, whole + OLD)
+    await copyFile(whole, oldPath(whole))
     await truncate(whole, bytes)
   }
   return true

@@ -3,7 +3,8 @@ import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { readingDanger } from '../../kafka/cluster/failed-directories.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
-import { withoutRanges } from '../../kafka/replication/ranges.js'
+import { rangesOf } from '../../kafka/replication/loss.js'
+import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Clock } from '../../lib/clock.js'
 import { unlessStopped } from '../../lib/deadline.js'
 import { delayBeforeRetry, SAVE_RETRIES } from '../../lib/retry.js'
@@ -84,7 +85,7 @@ export class Take {
     const taken = new Set(plan.partitions.map(partitionName))
     this.others = {
       files: folder.earlier.files.filter((file) => !taken.has(partitionName(file))),
-      missing: notRetaken(folder.earlier.missing, plan.partitions, plan.planId !== null),
+      missing: stillMissing(folder, this.partitions, plan.planId === null),
     }
     this.clusterId = plan.clusterId
     this.startedMs = clock.monotonicMs()
@@ -291,26 +292,29 @@ export class Take {
 }
 
 /**
- * Returns the records that earlier takes were missing, except those that this take will save or report itself.
- * @param replacesLogs true for a take from brokers, which drops every earlier entry of a replica in its plan. A disk
- * may hold only a shorter copy, so a take from disks drops only the offsets that it covers.
+ * Returns the records that earlier takes were missing, except those that this take will save or report itself, and
+ * those that its plan no longer truncates. Records that the replica has lost in the meantime stay missing.
  */
-function notRetaken(
-  earlier: readonly MissingRecords[],
-  partitions: readonly PartitionLoss[],
-  replacesLogs: boolean,
+function stillMissing(
+  folder: SalvageFolder,
+  partitions: readonly PartitionSalvage[],
+  isFromDisks: boolean,
 ): MissingRecords[] {
-  const losses = new Map(partitions.map((planned) => [partitionName(planned), planned.loss.perReplica]))
-  return earlier.flatMap((missing) => {
-    const loss = losses.get(partitionName(missing))?.find(({ broker }) => broker === missing.broker)
-    if (loss === undefined) return missing
-    // The epoch of unreadable offsets may have been a guess, so only the offsets are compared.
-    const ranges = missing.ranges.flatMap((range) =>
-      withoutRanges(
-        [range],
-        loss.ranges.map((retaken) => ({ ...retaken, epoch: range.epoch })),
-      ),
-    )
-    return replacesLogs || ranges.length === 0 ? [] : { ...missing, ranges }
+  const byName = new Map(partitions.map((partition) => [partitionName(partition.planned), partition]))
+  return folder.earlier.missing.flatMap((missing) => {
+    const partition = byName.get(partitionName(missing))
+    const retaken = partition?.served.find(({ broker }) => broker === missing.broker)?.ranges
+    if (partition === undefined || retaken === undefined) return missing
+    const settled = ({ epoch }: LostRange): readonly LostRange[] => {
+      // The `*.old` files are deleted once nothing is missing, so only the very same records may take their place.
+      if (folder.hasOldFiles(missing)) return retaken
+      // On a disk, the epoch of unreadable offsets may have been a guess, so only the offsets are compared.
+      if (isFromDisks) return retaken.map((range) => ({ ...range, epoch }))
+      // Whatever the replica still holds is either retaken, or survives the election.
+      const log = reportedLog(partition.planned.evidence.replicas.find(({ broker }) => broker === missing.broker))
+      return log === undefined ? retaken : [...retaken, ...rangesOf(log)]
+    }
+    const ranges = missing.ranges.flatMap((range) => withoutRanges([range], settled(range)))
+    return ranges.length === 0 ? [] : { ...missing, ranges }
   })
 }
