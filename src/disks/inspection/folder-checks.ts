@@ -24,6 +24,7 @@ import {
   hasCurrentTopicId,
   hasOtherTopicId,
   hasParsableTopicId,
+  hasUnreadDir,
   isCurrentLogWithRecords,
   isEmptyOnDisk,
   isLedByOtherBroker,
@@ -342,8 +343,7 @@ function topicIdRemedy(log: LogFacts, facts: BrokerFacts): Remedy | null {
   )
   const topicId = state?.topicId ?? (other === undefined ? agreed : null)
   if (topicId == null || isSuperseded(log, facts)) return null
-  const isAllRead = facts.layout === null || facts.dirs.length >= facts.layout.logDirs.length
-  const isOnly = isAllRead && currentLogsOfPartition(log, facts).length === 1
+  const isOnly = !hasUnreadDir(facts) && currentLogsOfPartition(log, facts).length === 1
   const fitsEpochs = (log.offsets?.latestEpoch ?? 0) <= (state?.leaderEpoch ?? -1)
   const path = join(log.path, TOPIC_ID_FILE)
   // In ZooKeeper mode, Kafka writes the current id into a missing file by itself, so moving the file out is enough.

@@ -17,6 +17,7 @@ import {
   expectedClusterIdOf,
   hasCurrentTopicId,
   hasParsableTopicId,
+  hasUnreadDir,
   isCurrentLogWithRecords,
   mayBeAssignedToBroker,
   wasInSyncOrOnlyReplica,
@@ -41,10 +42,7 @@ export const IDENTITY_CHECKS = {
   otherCluster: {
     reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'names another cluster',
-    byHand: (_, facts) =>
-      hasNothingToLose(facts)
-        ? `No directory of this node has a log or knows a topic. If these are the right disks, empty them, and format them with ${formatCommandOf(expectedClusterIdOf(facts) ?? 'ID', facts.layout)}.`
-        : `${OTHER_CLUSTER_ADVICE} or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.`,
+    byHand: (_, facts) => otherClusterAdvice(facts),
     find: (dir, facts) =>
       metaFaultIf(
         dir,
@@ -173,16 +171,25 @@ function isHeld({ metaText, entries }: LogDirFacts): boolean {
   return metaText === null ? entries.some(({ name }) => name === HELD_META) : metaText.startsWith(HOLDING_LINE)
 }
 
+function otherClusterAdvice(facts: BrokerFacts): string {
+  if (!hasNothingToLose(facts))
+    return `${OTHER_CLUSTER_ADVICE} or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.`
+  const format = `empty them, and format them with ${formatCommandOf(expectedClusterIdOf(facts) ?? 'ID', facts.layout)}.`
+  // Directories that were named by hand need not be all that the node has.
+  return facts.layout?.isComplete === true
+    ? `No directory of this node has a log or knows a topic. If these are the right disks, ${format}`
+    : `These directories have no log and know no topic. Inspect them together with all others in the node's log.dirs and metadata.log.dir. Only if it has no other, and these are the right disks, ${format}`
+}
+
 /**
- * Whether the directories that were read have no partition's log, and no metadata log that knows a topic. Such a
+ * Whether all known directories were read, and have no partition's log and no metadata log that knows a topic. Such a
  * metadata log may be the other cluster's last copy. A damaged one counts too, since any topic may lie behind the
  * damage.
  */
-function hasNothingToLose({ dirs }: BrokerFacts): boolean {
-  return dirs.every(
-    ({ logs, metadata }) =>
-      logs.length === 0 && (metadata === null || (metadata.damage === null && metadata.topics?.size === 0)),
-  )
+function hasNothingToLose(facts: BrokerFacts): boolean {
+  const isEmpty = ({ logs, metadata }: LogDirFacts): boolean =>
+    logs.length === 0 && (metadata === null || (metadata.damage === null && metadata.topics?.size === 0))
+  return !hasUnreadDir(facts) && facts.dirs.every(isEmpty)
 }
 
 function isBlank({ entries }: LogDirFacts): boolean {
@@ -233,12 +240,11 @@ function isOwnReplica(log: LogFacts, facts: BrokerFacts): boolean {
  * Returns the directory id that the broker registered but that no directory has now. Returns null unless all
  * directories were read, there is exactly one such id, and exactly one log directory has no id of its own.
  */
-function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null {
-  const scanned = dirs.filter(({ isScanned }) => isScanned)
+function unclaimedId(facts: BrokerFacts): string | null {
+  const scanned = facts.dirs.filter(({ isScanned }) => isScanned)
   const claimed = new Set(scanned.filter(hasValidMeta).flatMap(({ meta }) => meta?.directoryId ?? []))
-  const [only = null, ...others] = directoryIds.filter((id) => !claimed.has(id))
-  const isAllRead = dirs.length >= (layout?.logDirs.length ?? 0)
-  return others.length === 0 && scanned.length - claimed.size === 1 && isAllRead ? only : null
+  const [only = null, ...others] = facts.directoryIds.filter((id) => !claimed.has(id))
+  return others.length === 0 && scanned.length - claimed.size === 1 && !hasUnreadDir(facts) ? only : null
 }
 
 /**

@@ -119,6 +119,11 @@ export function expectedClusterIdOf({ clusterId, dirs }: BrokerFacts): string | 
   return clusterId ?? (named.find(({ metadata }) => metadata !== null) ?? named[0])?.meta?.clusterId ?? null
 }
 
+/** Whether a directory that the node's layout names was not read. Without a layout, no such directory is known. */
+export function hasUnreadDir({ layout, dirs }: BrokerFacts): boolean {
+  return (layout?.logDirs ?? []).some((named) => !dirs.some(({ path, realPath }) => [path, realPath].includes(named)))
+}
+
 /** Whether a quorum works while this node is stopped. It then has all metadata that is committed. */
 export function isBesideQuorum({ quorumEpochs }: BrokerFacts): boolean {
   return quorumEpochs.size > 0

@@ -489,6 +489,33 @@ describe('the metadata log', () => {
   })
 })
 
+describe('empty directories of another cluster', () => {
+  async function adviceFor(given: Case) {
+    const a = { 'meta.properties': 'cluster.id=other\nnode.id=1\nversion=1\n' }
+    const { findings } = await judged({ a, b: ALL, ...given })
+    return findings.find(({ code }) => code === 'otherCluster')?.remedy
+  }
+
+  test('may be formatted if they are all that the node has', async () => {
+    expect(await adviceFor({})).toMatch(/^No directory of this node has a log .* format them/)
+  })
+
+  test.each<[string, Case]>([
+    ['has a log', { b: {} }],
+    ['was not read', { logDirs: (a, b) => [a, b, `${b}-unread`] }],
+    ['was not read, and an unused one was', { logDirs: (a, b) => [a, `${b}-unread`] }],
+  ])('must not be formatted if another directory %s', async (_, given) => {
+    expect(await adviceFor(given)).toContain('Do not edit the id or format')
+  })
+
+  test.each<[string, Case]>([
+    ['on this machine', { expected: { layout: null } }],
+    ['on the host', { isComplete: false }],
+  ])('do not stand for the whole node if they are named by hand %s', async (_, given) => {
+    expect(await adviceFor(given)).toMatch(/^These directories have .* Inspect .* Only if it has no other/)
+  })
+})
+
 describe('a foreign folder', () => {
   judge([
     [

@@ -58,6 +58,10 @@ export interface Case {
   readonly state?: Partial<PartitionState> | null
   readonly expected?: Partial<StartCheckContext>
   readonly prepare?: (a: string, b: string) => void
+  /** The log directories in the node's settings, if they are not the two that are read. */
+  readonly logDirs?: (a: string, b: string) => string[]
+  /** False if the log directories are named by hand. */
+  readonly isComplete?: boolean
 }
 
 function metaOf(line: KafkaVariant, directory: string): string {
@@ -84,8 +88,8 @@ export async function judged({ line = 'kraft', config = {}, state = {}, ...given
     ...{ metadataDir: line === 'zookeeper' ? null : a, isMetadataApart: false, hasRemoteStorage: false },
   } as NodeConfig
   const layout = {
-    logDirs: [a, b],
-    isComplete: true,
+    logDirs: given.logDirs?.(a, b) ?? [a, b],
+    isComplete: given.isComplete ?? true,
     serverLog: null,
     logCommand: null,
     config: config && { ...usual, ...config },
