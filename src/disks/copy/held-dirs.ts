@@ -7,7 +7,7 @@ import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { ownershipIn } from '../log-dir/entries.js'
-import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { HELD_META, holdStateOf, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { ASIDE, type Hold, SCRATCH, stagingName } from './machine.js'
 import { machineOf } from './owned-files.js'
 import type { BrokerDirs } from './request.js'
@@ -74,7 +74,7 @@ export function withHeldDirs<T>(disks: Disks, target: BrokerDirs, work: (held: H
 
 /** Returns a view of the disks in which a held log directory shows its original meta.properties. */
 export function throughHold(disks: Disks): Disks {
-  const isMetaReplaced = async (dir: string): Promise<boolean> => (await metaFileIn(disks, dir)) !== 'own'
+  const isMetaReplaced = async (dir: string): Promise<boolean> => (await holdStateIn(disks, dir)) === 'held'
   const through =
     <Result>(read: (path: string) => Promise<Result>) =>
     async (path: string): Promise<Result> =>
@@ -92,17 +92,18 @@ export function throughHold(disks: Disks): Disks {
   return { ...disks, open: through(disks.open), stat: through(disks.stat), list }
 }
 
-/** Reports whose meta.properties is in place. An unreadable file counts as the broker's own. */
-async function metaFileIn(disks: Disks, dir: string): Promise<'own' | 'holding' | 'missing'> {
-  const found = await readEnd(disks, join(dir, META_PROPERTIES)).catch(errorCode)
-  return found === null ? 'missing' : String(found).startsWith(HOLDING_LINE) ? 'holding' : 'own'
+/** An unreadable meta.properties does not count as the holding one. */
+async function holdStateIn(disks: Disks, dir: string): Promise<ReturnType<typeof holdStateOf>> {
+  const [meta, held] = await Promise.all([
+    readEnd(disks, join(dir, META_PROPERTIES)).catch(errorCode),
+    disks.stat(join(dir, HELD_META)).catch(unusable),
+  ])
+  return holdStateOf(meta === null ? null : String(meta), held !== null)
 }
 
-/** Whether one of these directories is held on its host. One that had no meta.properties has no HELD_META either. */
+/** Whether one of these directories has a hold on its host, even an overwritten one. */
 export async function isHeld(disks: Disks, dirs: readonly string[]): Promise<boolean> {
-  const isOneHeld = async (dir: string): Promise<boolean> =>
-    (await disks.stat(join(dir, HELD_META)).catch(unusable)) !== null || (await metaFileIn(disks, dir)) === 'holding'
-  return (await Promise.all(dirs.map(isOneHeld))).includes(true)
+  return (await Promise.all(dirs.map((dir) => holdStateIn(disks, dir)))).some((state) => state !== 'none')
 }
 
 /**

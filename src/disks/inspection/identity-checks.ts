@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { storageFormatCommand } from '../../kafka/cluster/format-command.js'
-import { HELD_META, HOLDING_LINE, isBlankDir, META_PROPERTIES, metaPropertiesText } from '../log-dir/mounted-log-dir.js'
+import { HELD_META, holdStateOf, isBlankDir, META_PROPERTIES, metaPropertiesText } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import {
   type FaultyPath,
@@ -28,16 +28,26 @@ const NEW_ID =
   'Kafka assigns a new directory id, and its partitions may stay without a leader until you restart the broker again.'
 export const OTHER_CLUSTER_ADVICE =
   'Mount the right disk, restore meta.properties from a backup, or point the broker at its old controllers. Do not edit the id'
+const RELEASE = `Release the broker: move ${HELD_META} back over it.`
 const OTHER_DISK = "If this is another broker's disk, this broker serves its logs as its own."
 
 /** These checks verify the cluster, node and directory ids in meta.properties. No remedy changes a cluster id. */
 export const IDENTITY_CHECKS = {
   held: {
     reactions: sameReactionInAllKafkaVariants('exits'),
-    is: 'still holds the broker down after an interrupted copy or remedy',
-    remedy: `Release the broker: move ${HELD_META} back over it.`,
-    find: (dir) =>
-      metaFaultIf(dir, isHeld(dir), { changes: [{ kind: 'release', path: join(dir.path, META_PROPERTIES) }] }),
+    is: 'was not restored after an interrupted copy or remedy',
+    remedy: RELEASE,
+    byHand: (dir) =>
+      holdOf(dir) === 'overwritten'
+        ? `Something else, such as a start script, has written it since. Move ${META_PROPERTIES} out of the log directory, and run recover again to restore ${HELD_META}. Only if the broker has run with the new file, move ${HELD_META} out instead.`
+        : RELEASE,
+    find(dir, { dirs }) {
+      const path = join(dir.path, META_PROPERTIES)
+      // A release covers all directories, and fails on an overwritten hold. So those are reported first, and alone.
+      return dirs.some((one) => holdOf(one) === 'overwritten')
+        ? faultIf(holdOf(dir) === 'overwritten', path, null, 'unknown')
+        : faultIf(holdOf(dir) === 'held', path, { changes: [{ kind: 'release', path }] })
+    },
   },
   otherCluster: {
     reactions: sameReactionInAllKafkaVariants('exits'),
@@ -163,12 +173,9 @@ function metaFaultIf({ path }: LogDirFacts, isFound: boolean, remedy: Remedy | n
   return faultIf(isFound, join(path, META_PROPERTIES), remedy)
 }
 
-/**
- * Whether an interrupted copy or remedy has left its hold. A hold keeps the broker from starting: it renames
- * meta.properties to `HELD_META`, and then writes a file that makes Kafka exit.
- */
-function isHeld({ metaText, entries }: LogDirFacts): boolean {
-  return metaText === null ? entries.some(({ name }) => name === HELD_META) : metaText.startsWith(HOLDING_LINE)
+function holdOf({ metaText, entries }: LogDirFacts): ReturnType<typeof holdStateOf> {
+  const hasHeldMeta = entries.some(({ name }) => name === HELD_META)
+  return holdStateOf(metaText, hasHeldMeta)
 }
 
 function otherClusterAdvice(facts: BrokerFacts): string {

@@ -292,6 +292,18 @@ export const HOLDING_LINE = `# kafka-recovery holds this broker down; its own fi
  */
 export const HOLDING_META = `${HOLDING_LINE}\nversion=0\nbroker.id=-2\ncluster.id=held-by-kafka-recovery\n`
 
+/**
+ * What a directory shows of a hold. A directory that had no meta.properties is held without a `HELD_META`, and one on a
+ * full disk without the holding file. A hold is `overwritten` if something else, such as a start script, has written a
+ * meta.properties since. The broker can then start, and hold.sh refuses to choose between the two files.
+ * @param metaText the contents of meta.properties, or null if it is missing
+ */
+export function holdStateOf(metaText: string | null, hasHeldMeta: boolean): 'none' | 'held' | 'overwritten' {
+  if (metaText?.startsWith(HOLDING_LINE)) return 'held'
+  if (!hasHeldMeta) return 'none'
+  return metaText === null ? 'held' : 'overwritten'
+}
+
 /** The contents of a meta.properties with this identity. */
 export function metaPropertiesText({ broker, clusterId, directoryId }: Identity, isKraft: boolean): string {
   const node = isKraft ? [`node.id=${broker}`, 'version=1'] : [`broker.id=${broker}`, 'version=0']

@@ -257,6 +257,33 @@ describe('a broker that a supervisor starts again and again', () => {
 })
 
 test.each([
+  ['a valid', (own: string) => own, false],
+  ['a damaged', () => 'formatted', false],
+  ["one directory's", (own: string) => own, true],
+])('%s meta.properties beside the held one blocks the start until it is moved', async (_, written, isOtherHeld) => {
+  const { disk, run, json, dirs, open } = await onHosts()
+  const [before, path, other] = [dirs(), join(disk.b, 'meta.properties'), join(disk.a, 'meta.properties')]
+  renameSync(path, `${path}.held`)
+  writeFileSync(path, written(readFileSync(`${path}.held`, 'utf8')))
+  if (isOtherHeld) {
+    renameSync(other, `${other}.held`)
+    writeFileSync(other, HOLDING_META)
+  }
+  const both = dirs()
+  const remedy = expect.stringContaining('Move meta.properties out of the log directory')
+  const { faults } = await json('inspect', '--broker', '1')
+  expect(faults).toMatchObject([{ code: 'held', isAutomatic: false, remedy }])
+  await run('declare', '--broker', '1', '--disks', 'intact')
+  expect((await json('recover', '--yes')).stopped).toBe('byHand')
+  expect(await open()).toEqual(['fix-1', 'start-1'])
+  expect(dirs()).toEqual(both)
+  rmSync(path)
+  expect((await run('recover', '--yes')).stdout).toContain('Released broker 1.')
+  expect(dirs()).toEqual(before)
+  expect(await open()).toEqual(['start-1'])
+})
+
+test.each([
   ['with the file that holds it', HOLDING_META],
   ['on a full disk', null],
 ])('undo-remedy takes over the hold of a remedy whose shell was killed %s', async (_, holding) => {
