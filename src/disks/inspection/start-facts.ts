@@ -168,10 +168,7 @@ async function readDir(
   const [info, realPath, space] = await Promise.all([files.stat(path), files.realPath(path), files.space(path)])
   const has = (name: string): boolean => entries.some((entry) => entry.name === name)
   const config = layout?.config
-  const isScanned =
-    config?.metadataDir == null
-      ? directory.isMetadataOnly !== true
-      : !config.isMetadataApart || config.metadataDir !== path
+  const isScanned = directory.isMetadataOnly !== true
   const isUsed = (entry: Entry): boolean =>
     [METADATA_FOLDER, META_PROPERTIES, BOOTSTRAP_CHECKPOINT_FILE, '.lock'].includes(entry.name) ||
     (isScanned && (isLogFolder(entry) || CHECKPOINT.test(entry.name) || entry.name === REMOTE_INDEX_CACHE))

@@ -489,6 +489,12 @@ describe('the metadata log', () => {
   })
 })
 
+test.each([true, false])('the inspection and the checks agree on a metadata directory (apart: %s)', async (isApart) => {
+  const { inspection, faults } = await judged({ a: { 'ssl/key': 'x' }, config: { isMetadataApart: isApart } })
+  expect(inspection.directories.map(({ isMetadataOnly = false }) => isMetadataOnly)).toEqual([isApart, false])
+  expect(faults).toEqual(isApart ? [] : ['foreignFolder: exits: unprovenRemedy'])
+})
+
 describe('empty directories of another cluster', () => {
   async function adviceFor(given: Case) {
     const a = { 'meta.properties': 'cluster.id=other\nnode.id=1\nversion=1\n' }

@@ -104,7 +104,8 @@ export async function judged({ line = 'kraft', config = {}, state = {}, ...given
     partitions: new Map([[partitionName(partition), partition]]),
   }
   const expected = { ...startCheckContextWithoutCluster(1, layout), ...(state && cluster), ...given.expected }
-  const found = await inspectDirs(await openLogDirs([a, b], { broker: 1 }), { now: new Date(0), broker: 1 })
+  const options = { now: new Date(0), broker: 1, config: expected.layout?.config ?? null }
+  const found = await inspectDirs(await openLogDirs([a, b], { broker: 1 }), options)
   const diagnosis = await diagnoseStart(localFiles, found, expected, [])
   const inspection = withDiagnosis(found, diagnosis)
   inspectionFileJson(inspection)
