@@ -7,7 +7,7 @@ import { partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../../kafka/replication/ranges.js'
 import { mergeRanges } from '../../../kafka/replication/ranges.js'
 import { SalvageFolderError } from '../../../salvage/folder/folder-error.js'
-import type { SalvageManifest } from '../../../salvage/manifest.js'
+import type { SalvagedFile, SalvageManifest } from '../../../salvage/manifest.js'
 import { readManifest } from '../../../salvage/manifest-file.js'
 
 export function mergeRangesByPartition(
@@ -32,8 +32,17 @@ export function salvageSavedEvent(
 
 /** Records a salvage, so that the steps replay it and do not save its records again. */
 export async function recordSalvage(stores: IncidentStores, folder: string, maker?: SalvageMaker): Promise<void> {
-  const manifest = await readManifest(folder)
-  await record(stores, manifest.clusterId, salvageSavedEvent(folder, manifest, new Date(), maker))
+  const { clusterId, files } = await filesOfPresentTopics(stores, folder)
+  await record(stores, clusterId, salvageSavedEvent(folder, { files }, new Date(), maker))
+}
+
+/** A folder that is used again may hold files of a deleted topic. Their offsets say nothing about a new one of that name. */
+async function filesOfPresentTopics(stores: IncidentStores, folder: string) {
+  const { clusterId, files } = await readManifest(folder)
+  const { partitions: watched } = await stores.progress.load(clusterId)
+  const isPresent = (file: SalvagedFile): boolean =>
+    sameTopic(file, findPartition(watched, file)?.state?.topicId ?? null)
+  return { clusterId, watched, files: files.filter(isPresent) }
 }
 
 /**
@@ -41,13 +50,9 @@ export async function recordSalvage(stores: IncidentStores, folder: string, make
  * nothing that the steps know of, or belongs to a cluster whose metadata is lost.
  */
 export async function recordWholeDisks(stores: IncidentStores, folder: string): Promise<void> {
-  const manifest = await readManifest(folder)
-  const { partitions } = await stores.progress.load(manifest.clusterId)
-  const files = manifest.files.filter((file) => {
-    const watched = findPartition(partitions, file)
-    return watched !== undefined && sameTopic(file, watched.state?.topicId ?? null)
-  })
-  if (files.length > 0) await record(stores, manifest.clusterId, salvageSavedEvent(folder, { files }, new Date()))
+  const { clusterId, watched, files: present } = await filesOfPresentTopics(stores, folder)
+  const files = present.filter((file) => findPartition(watched, file) !== undefined)
+  if (files.length > 0) await record(stores, clusterId, salvageSavedEvent(folder, { files }, new Date()))
 }
 
 /**
