@@ -108,6 +108,6 @@ function unknownTexts(
     logDirsOf.length > 0 && `the log directories of ${of('broker', logDirsOf)}`,
     settingsOf.length > 0 && `the settings of ${of('topic', settingsOf)}`,
     uncleanDefault && "the controllers' own default for unclean elections",
-    hiddenTopics && 'the topics that this user may not describe',
+    hiddenTopics && 'the topics that the brokers have not listed for this user',
   ].filter((text) => text !== false)
 }

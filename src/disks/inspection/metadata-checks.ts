@@ -3,6 +3,7 @@ import { RIVAL_METADATA } from '../../incident/state/start-faults.js'
 import { isOfOtherHistory } from '../../kafka/cluster/controllers/quorum-epochs.js'
 import { hasRivalVoters } from '../../kafka/cluster/metadata-copies.js'
 import { isUnreachedEpoch } from '../../kafka/cluster/snapshot.js'
+import { METADATA_TOPIC_ID } from '../../kafka/protocol/rpc/fetch.js'
 import { parseJson } from '../../lib/json.js'
 import { METADATA_FOLDER, QUORUM_STATE_FILE } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
@@ -32,7 +33,6 @@ import {
 import { isUnmigrated } from './settings-checks.js'
 import { BOOTSTRAP_CHECKPOINT_FILE, type LogDirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
 
-export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 const NEVER_MIGRATED =
   'This disk is from ZooKeeper mode: if the cluster was never migrated, restore its old settings instead of the folder. '
 

@@ -4,7 +4,12 @@ import type { Capabilities, Cluster, LogReadProgress } from '../../kafka/cluster
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { replicaDirs } from '../../kafka/cluster/replica-dirs.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
-import type { ClusterSnapshot, PartitionState, TopicConfig } from '../../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  isUnderReplicated,
+  type PartitionState,
+  type TopicConfig,
+} from '../../kafka/cluster/snapshot.js'
 import { configuredVoters } from '../read/configured-voters.js'
 
 export interface CaptureOptions {
@@ -78,9 +83,7 @@ async function withElr(
   evidences: readonly PartitionEvidence[],
   { elr }: Capabilities,
 ): Promise<readonly PartitionEvidence[]> {
-  const wanted = evidences.flatMap(({ state }) =>
-    state.leader !== null && state.isr.length < state.replicas.length ? [state] : [],
-  )
+  const wanted = evidences.flatMap(({ state }) => (state.leader !== null && isUnderReplicated(state) ? [state] : []))
   if (!elr || wanted.length === 0) return evidences
   const read = await cluster.readPartitions(wanted).catch(() => null)
   const found = new PartitionMap<PartitionState>()

@@ -3,6 +3,7 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { type CopyingReplica, type ReplicationThrottle, throttlesOn } from '../../kafka/cluster/throttles.js'
+import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import type { Measurement } from './wait-meter.js'
 
@@ -72,7 +73,7 @@ export function throttleAdvice(
   })
   const more = throttles.length > named.length ? `, and ${throttles.length - named.length} more` : ''
   const { host, port } = brokers.find(({ state }) => state === 'up') ?? {}
-  const server = `${host?.includes(':') ? `[${host}]` : host}:${port}`
+  const server = host == null || port == null ? 'HOST:PORT' : formatAddress({ host, port })
   return {
     text: `Replication is throttled: ${limits.join(', ')}${more}. If the network has room, lift that (with --command-config for a login):`,
     commands: named.map(({ broker, setting }) => [
