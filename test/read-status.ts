@@ -2,14 +2,14 @@ import type { Plan } from '../src/assessment/plan/plan.js'
 import type { Selection } from '../src/assessment/plan/select-partitions.js'
 import { statusOf } from '../src/assessment/status.js'
 import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../src/incident/detectors/remembered.js'
-import { NO_PROGRESS } from '../src/incident/state/record.js'
-import type { ClusterToRead, RecordPorts } from '../src/recovery/read/ports.js'
+import { NO_PROGRESS } from '../src/incident/state/progress.js'
+import type { ClusterToRead, IncidentPorts } from '../src/recovery/read/ports.js'
 import { readAssessment } from '../src/recovery/read/read-assessment.js'
 import { type PlanningOptions, readPlan, readSavedPlan } from '../src/recovery/read/read-plan.js'
 import { memoryStore } from './memory-store.js'
 
 /** An incident record that lasts as long as these ports. */
-export function portsInMemory(memory: RememberedFactsStore = memoryStore(NOTHING_REMEMBERED)): RecordPorts {
+export function portsInMemory(memory: RememberedFactsStore = memoryStore(NOTHING_REMEMBERED)): IncidentPorts {
   return {
     memory,
     progress: memoryStore(NO_PROGRESS),

@@ -1,5 +1,5 @@
+import type { Incident } from '../incident/state/progress.js'
 import type { Reading } from '../incident/state/reading.js'
-import type { Incident } from '../incident/state/record.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import { fromControllersText, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../lib/slices.js'

@@ -1,5 +1,5 @@
 import { findPartition } from '../kafka/cluster/partition-map.js'
-import { type LostRange, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
+import { type OffsetRange, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import { countUp } from '../lib/groups.js'
 import type { Assessment } from './assessment.js'
 import type { RecordsToSave } from './steps/step.js'
@@ -17,7 +17,7 @@ export function sizeOfSave({ incident }: Assessment, partitions: readonly Record
   let unsizedOffsets = 0
   for (const records of partitions) {
     const logs = findPartition(incident.progress.partitions, records)?.logs
-    const counted: LostRange[] = []
+    const counted: OffsetRange[] = []
     for (const { broker, ranges } of records.replicas) {
       const offsets = offsetsIn(withoutRanges(ranges, counted))
       counted.push(...ranges.filter(({ epoch }) => epoch !== null))

@@ -20,7 +20,7 @@ export interface KeptDisks {
 /**
  * Records the disks that a plan leaves unread, and then applies the plan. They are recorded first, because a killed run
  * may have elected without leaving a report. `apply` rejects only if nothing was sent, so the record is then withdrawn.
- * A failure to record them is reported later, by `keepUnreadDisks`.
+ * A failure to record them is reported later, by `recordElection`.
  */
 export async function applyNotingDisks(
   memory: RememberedFactsStore,
@@ -41,7 +41,7 @@ export async function applyNotingDisks(
  * @param path the election's report, or null if that could not be written
  * @returns the disks that have to be saved before their broker starts
  */
-export async function keepUnreadDisks(
+export async function recordElection(
   memory: RememberedFactsStore,
   { clusterId, partitions: planned }: Plan,
   report: RecoveryReport,

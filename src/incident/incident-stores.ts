@@ -12,7 +12,7 @@ import {
 import type { WipedPartition } from './detectors/seen-partition.js'
 import { withNewerUnreadDisks } from './detectors/unread-disks.js'
 import type { FactEvent, IncidentEvent } from './state/event.js'
-import type { Incident, Progress } from './state/record.js'
+import type { Incident, Progress } from './state/progress.js'
 import { NOTHING_SEEN, type SeenCluster } from './state/seen-placements.js'
 import { update, updateFacts } from './update.js'
 

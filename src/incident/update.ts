@@ -20,7 +20,7 @@ import { withHostRead } from './disks/host-reads.js'
 import { withoutRefutedLosses } from './disks/stray-logs.js'
 import { withLeaderStart } from './ledger/deletions.js'
 import { withoutSalvage } from './ledger/needless-saves.js'
-import { withCopies, withReplay } from './ledger/replays.js'
+import { withReplay, withReplayedElsewhere } from './ledger/replays.js'
 import { withEarlierTears } from './losses/torn-logs.js'
 import { advisedNodes } from './nodes/observe-nodes.js'
 import { withEarlierLossesSaved } from './outcome/earlier-incidents.js'
@@ -33,8 +33,8 @@ import { changed } from './state/change-watched.js'
 import type { FactEvent, IncidentEvent } from './state/event.js'
 import { changedNodes } from './state/node-records.js'
 import { observeDirectories } from './state/observe-directories.js'
+import type { Incident, Progress, StepSummary, TimelineEntry } from './state/progress.js'
 import type { Reading } from './state/reading.js'
-import type { Incident, Progress, StepSummary, TimelineEntry } from './state/record.js'
 import { mergePlacements } from './state/seen-placements.js'
 import { detected, sighted } from './updates/detect.js'
 import { applyDiskRead, withLogsMarkedRead, withoutUnknownLossOnBroker } from './updates/disk-reads.js'
@@ -115,7 +115,7 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     case 'produced':
       return { remembered, progress: withReplay(progress, event.partitions) }
     case 'copiesFound':
-      return withProgress({ partitions: changed(progress, event.partitions, withCopies) })
+      return withProgress({ partitions: changed(progress, event.partitions, withReplayedElsewhere) })
     case 'diskRead':
       return applyDiskRead(incident, event)
     case 'tearsFound':

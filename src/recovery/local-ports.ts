@@ -12,7 +12,7 @@ import { HostFinder } from './read/host-finder.js'
 import { LeaderStarts } from './read/leader-starts.js'
 import { LeftOutDirSearch } from './read/left-out-dirs.js'
 import { hasSalvageOnDisk } from './read/missing-salvages.js'
-import type { RecordPorts } from './read/ports.js'
+import type { IncidentPorts } from './read/ports.js'
 import { StrayFolderReader } from './read/stray-folders.js'
 
 /** What the command line and the console know about a cluster before they connect to it. */
@@ -33,7 +33,7 @@ export function localPorts({
   journals,
   servers,
   hosts,
-}: LocalState): RecordPorts & DiskDeclarationPorts {
+}: LocalState): IncidentPorts & DiskDeclarationPorts {
   const finder = hosts && HostFinder.of(hosts, folder)
   const directories = nodeDirectoriesStore(folder)
   return {

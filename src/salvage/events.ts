@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { TopicPartition } from '../kafka/cluster/snapshot.js'
-import type { LostRange } from '../kafka/replication/ranges.js'
+import type { OffsetRange } from '../kafka/replication/ranges.js'
 import type { ReadonlyData } from '../lib/readonly-data.js'
 import { type SalvagedFile, timestamp } from './manifest.js'
 
@@ -65,11 +65,11 @@ export type SalvageReport = ReadonlyData<z.output<typeof salvageFromJson>>
 export interface UnsavedReplica extends TopicPartition {
   readonly broker: number
   /** Offsets that the replica holds in a form that cannot be saved. */
-  readonly damaged: readonly LostRange[]
+  readonly damaged: readonly OffsetRange[]
   /** Offsets that the replica has deleted since the plan was made. */
-  readonly deleted: readonly LostRange[]
+  readonly deleted: readonly OffsetRange[]
   /** The remaining unsaved offsets, which the replica may hold intact. */
-  readonly unread: readonly LostRange[]
+  readonly unread: readonly OffsetRange[]
 }
 
 /** The report of a take that has just run. A report that is read back from JSON lacks `unsaved` and `files`. */

@@ -8,7 +8,7 @@ import { NOT_WHOLE, unknownLossText } from '../assessment/plan/unknown-loss-text
 import { emptiedBrokersUnsafeToStart } from '../incident/detectors/seen-empty.js'
 import { byTopicPartition, leaderText, partitionName } from '../kafka/cluster/snapshot.js'
 import { distinctOffsets, holderText, unknownLossesOf } from '../kafka/replication/loss.js'
-import type { LostRange } from '../kafka/replication/ranges.js'
+import type { OffsetRange } from '../kafka/replication/ranges.js'
 import { partialEpochsText } from '../kafka/replication/truncation.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { capitalized, count, counted, utcText } from '../lib/text/wording.js'
@@ -153,7 +153,7 @@ function electionSentences({ broker, loss, decided }: Candidate, { evidence }: C
 }
 
 /** "11,900-12,649 (750)". A log is truncated from one offset to its end, so its ranges are adjacent. */
-function rangeText(ranges: readonly LostRange[]): string {
+function rangeText(ranges: readonly OffsetRange[]): string {
   return `${count(ranges[0]?.from ?? 0)}-${count(ranges.at(-1)?.to ?? 0)} (${count(distinctOffsets(ranges))})`
 }
 

@@ -8,7 +8,7 @@ import {
   type TotalLoss,
   uncertainOf,
 } from '../incident/outcome/totals.js'
-import type { RecordedLoss, WithheldCause } from '../incident/state/record.js'
+import type { RecordedLoss, WithheldCause } from '../incident/state/progress.js'
 import { RECORDED_CAUSES } from '../incident/state/unknown-loss-list.js'
 import { INTERNAL_TOPICS, partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'

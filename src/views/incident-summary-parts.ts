@@ -1,6 +1,6 @@
 import { unknownLossText } from '../assessment/plan/unknown-loss-text.js'
 import { type IncidentTotals, offsetsGoneIn, type PartitionTotals, uncertainOf } from '../incident/outcome/totals.js'
-import type { StepResult } from '../incident/state/record.js'
+import type { StepResult } from '../incident/state/progress.js'
 import { isOfLog } from '../incident/state/unknown-loss-list.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { brokersOf, canReadingSettle } from '../kafka/replication/unknown-losses.js'

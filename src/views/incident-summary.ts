@@ -5,7 +5,7 @@ import { type OutagePeriod, outagePeriodsOf } from '../incident/outcome/outage-p
 import { earlierOutcomesOf, type Outcome, outcomeOf } from '../incident/outcome/outcome.js'
 import { type RecordWindow, recordWindowsOf, type SavedTimes } from '../incident/outcome/record-windows.js'
 import { totalsOf } from '../incident/outcome/totals.js'
-import { type Progress, type StepResult, type TimelineEntry, truncatedBrokersOf } from '../incident/state/record.js'
+import { type Progress, type StepResult, type TimelineEntry, truncatedBrokersOf } from '../incident/state/progress.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { count } from '../lib/text/wording.js'
 import type { KeptReport } from '../recovery/history/list-runs.js'

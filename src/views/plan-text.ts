@@ -6,7 +6,7 @@ import { partitionName } from '../kafka/cluster/snapshot.js'
 import { count, counted, durationText } from '../lib/text/wording.js'
 import { byTopic, listsEach, type Remark, reasonLines } from './grouping.js'
 import type { TextLine } from './lines.js'
-import { kipPlanView, leftView, planView, type ShownTerms, termsView } from './plan.js'
+import { kipPlanView, notPlannedView, planView, type ShownTerms, termsView } from './plan.js'
 import { documentText } from './render.js'
 
 export interface PlanTextOptions {
@@ -19,7 +19,7 @@ export interface PlanTextOptions {
 /** A plan for stdout. In a pipe it omits why partitions are skipped, because scripts get that on stderr. */
 export function planText(plan: Plan, page: PlanTextOptions, terms?: ShownTerms | 'kip'): TextLine[] {
   const view = terms === 'kip' ? kipPlanView(plan, page.all) : planView(plan, terms, page.all)
-  return [...documentText([...view, ...(page.width === null ? [] : leftView(plan, page.all))], page), '']
+  return [...documentText([...view, ...(page.width === null ? [] : notPlannedView(plan, page.all))], page), '']
 }
 
 /** Whether every risk of the plan has been accepted. */

@@ -135,7 +135,7 @@ export function termsView(terms: ShownTerms): Document {
 
 /** Scripts read this line, so its format must not change. */
 function countsText(plan: Plan): string {
-  const left = leftOf(plan)
+  const left = unresolvedSkipsOf(plan)
   const waiting = left.filter(({ verdict }) => verdict === 'waiting').length
   const counts = [
     `${counted(plan.partitions.length, 'partition')} planned`,
@@ -192,8 +192,8 @@ export function planDetails(
 }
 
 /** Why each partition that was asked for is not planned. */
-export function leftView(plan: Plan, all: boolean): Document {
-  return section('Not planned', listed(reasonLines(leftOf(plan).map(skipRemark), all)))
+export function notPlannedView(plan: Plan, all: boolean): Document {
+  return section('Not planned', listed(reasonLines(unresolvedSkipsOf(plan).map(skipRemark), all)))
 }
 
 /** Formats texts as a list, with a hanging indent. */
@@ -292,7 +292,7 @@ export function kipPlanView(plan: Plan, all: boolean): Document {
 /**
  * The skipped partitions that still need something: they are offline or unknown, or have another leader than wanted.
  */
-export function leftOf({ skipped }: Plan): SkippedPartition[] {
+export function unresolvedSkipsOf({ skipped }: Plan): SkippedPartition[] {
   return skipped.filter((partition) => !isLedAsWanted(partition))
 }
 

@@ -71,7 +71,7 @@ function seenNotes({ parts, replicas }: SeenPartition): Document {
   return sentences(replicas.map(leftOut))
 }
 
-export function seenView(partition: SeenPartition): Document {
+export function divergingRecordsView(partition: SeenPartition): Document {
   const rows = seenRows(partition)
   return [
     { line: '' },

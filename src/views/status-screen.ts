@@ -24,7 +24,7 @@ import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { allIsWellText, STATE_WORDS, shownOutcomeLines } from './outcome.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts, waitCauseTexts } from './service.js'
-import { labelled, nextStepLines, offerCountLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
+import { labelled, nextStepLines, offerCountLines, SCREEN, screenWidth, stepListLines } from './steps-text.js'
 import { allSupervisedSentences, exitSentences, supervisedSummary } from './supervised-nodes.js'
 import { quorumSummary, voterLines, votersText } from './voters.js'
 
@@ -71,7 +71,13 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   const [hostHint] = assessment.steps.flatMap((step) => suggestHostPrefixOption(step, assessment, 'long') ?? [])
   const hint = hostHint === undefined ? [] : labelled('', hostHint, 2, width)
   const shown = rows - hint.length >= LEAST_ROWS ? hint : []
-  return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows - shown.length)), ...shown, '', ...next]
+  return [
+    ...head,
+    ...stepListLines(assessment, width, Math.max(LEAST_ROWS, rows - shown.length)),
+    ...shown,
+    '',
+    ...next,
+  ]
 }
 
 /** Counts the rows that these lines take. A warning wraps at its words, and a long path anywhere. */

@@ -1,5 +1,5 @@
 import type { Assessment } from '../assessment/assessment.js'
-import type { StepSummary } from '../incident/state/record.js'
+import type { StepSummary } from '../incident/state/progress.js'
 
 /**
  * Numbers the steps: first those that are done, and then the remaining ones. A verdict holds its own copy of a remaining

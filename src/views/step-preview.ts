@@ -5,7 +5,7 @@ import { brokerDisksLookup } from '../incident/disks/disks.js'
 import type { ReplicaRepair } from '../incident/state/findings.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { throttleKey } from '../kafka/cluster/throttles.js'
-import type { LostRange } from '../kafka/replication/ranges.js'
+import type { OffsetRange } from '../kafka/replication/ranges.js'
 import { offsetRangesText } from '../kafka/replication/ranges-text.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count } from '../lib/text/wording.js'
@@ -153,7 +153,7 @@ const REPAIR_COLUMNS: readonly Column<ReplicaRepair>[] = [
   { title: 'AFTERWARDS', cell: ({ to }) => to.join() },
 ]
 
-const DAMAGE_COLUMNS: readonly Column<TopicPartition & LostRange & { readonly broker: number }>[] = [
+const DAMAGE_COLUMNS: readonly Column<TopicPartition & OffsetRange & { readonly broker: number }>[] = [
   PARTITION,
   { title: 'BROKER', cell: ({ broker }) => String(broker) },
   { title: 'DAMAGED OFFSETS', cell: ({ from, to }) => `${count(from)} to ${count(to)}` },

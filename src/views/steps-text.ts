@@ -48,7 +48,7 @@ function gainText({ action, partitions }: Step): string {
 }
 
 /** Lists the steps in at most `most` rows. Consecutive questions share a row. */
-export function pathLines(path: Pick<Assessment, 'done' | 'steps'>, width: number, most: number): string[] {
+export function stepListLines(path: Pick<Assessment, 'done' | 'steps'>, width: number, most: number): string[] {
   const rows: Step[][] = []
   for (const step of path.steps) {
     const last = rows.at(-1)
@@ -76,7 +76,7 @@ export function pathLines(path: Pick<Assessment, 'done' | 'steps'>, width: numbe
 }
 
 /** Every step with its reason, and the --accept codes that it needs. */
-export function wholePathLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, width: number): string[] {
+export function fullStepListLines({ done, steps }: Pick<Assessment, 'done' | 'steps'>, width: number): string[] {
   const numberOf = stepNumbers({ done, steps })
   const indent = Math.max(0, ...[...done, ...steps].map((step) => numberOf(step).length)) + 2
   return [

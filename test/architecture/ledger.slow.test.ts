@@ -14,7 +14,7 @@ test('only src/incident reads the stored ranges from which the ledger is made', 
   for (const path of ['src', 'package.json', 'tsconfig.json', 'tsconfig.build.json'])
     cpSync(path, join(copy, path), { recursive: true })
   symlinkSync(resolve('node_modules'), join(copy, 'node_modules'))
-  const record = join(copy, 'src/incident/state/record.ts')
+  const record = join(copy, 'src/incident/state/progress.ts')
   const renamed = readFileSync(record, 'utf8').replace(/^export interface WatchedPartition .*?^\}/ms, (fields) =>
     fields.replace(RAW_EVIDENCE, '$&Renamed'),
   )

@@ -1,8 +1,8 @@
 import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../../src/incident/detectors/remembered.js'
-import { NO_PROGRESS } from '../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../src/incident/state/progress.js'
 import type { TopicConfig } from '../../src/kafka/cluster/snapshot.js'
 import type { DiskDeclarationPorts } from '../../src/recovery/drive/declarations/statement.js'
-import type { RecordPorts } from '../../src/recovery/read/ports.js'
+import type { IncidentPorts } from '../../src/recovery/read/ports.js'
 import { Watch, type Watched, type WatchSources } from '../../src/recovery/watch/watch.js'
 import { memoryStore } from '../memory-store.js'
 
@@ -16,7 +16,7 @@ export const UNCLEAN_OFF: TopicConfig = {
 /** An incident record in memory, on a machine without journals or mounted disks. */
 export function memoryPorts(
   memory: RememberedFactsStore = memoryStore(NOTHING_REMEMBERED),
-): RecordPorts & DiskDeclarationPorts {
+): IncidentPorts & DiskDeclarationPorts {
   return {
     memory,
     progress: memoryStore(NO_PROGRESS),

@@ -10,8 +10,8 @@ import { moduleLoader } from './release-modules.js'
  */
 export async function packIncident(root: string, work: string): Promise<void> {
   const { progressOf, progressLines } = await moduleLoader(root)(
-    'incident/files/record-file.js',
-    'incident/record-file.js',
+    'incident/files/progress-file.js',
+    'incident/progress-file.js',
   )
   const folder = join(work, 'home/seen')
   const file = join(folder, readdirSync(folder).find((name) => /^incident-.*\.json$/.test(name))!)

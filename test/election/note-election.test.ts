@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { planToJson } from '../../src/election/files/plan-json.js'
 import { parseReportFile } from '../../src/election/files/report-file.js'
 import { reportToJson } from '../../src/election/files/report-json.js'
-import { applyNotingDisks, keepUnreadDisks } from '../../src/election/note-election.js'
+import { applyNotingDisks, recordElection } from '../../src/election/note-election.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import { reportedElectionsOf } from '../../src/recovery/history/reported-elections.js'
 import { memoryStore } from '../memory-store.js'
@@ -24,7 +24,7 @@ async function election(faults: [number, Fault][], electionAttempts = 3, up = [2
   const memory = memoryStore(NOTHING_REMEMBERED)
   const apply = async () => (await run(fake, plan, { options: { electionAttempts } })).report
   const report = await applyNotingDisks(memory, plan, apply)
-  const { disks } = await keepUnreadDisks(memory, plan, report, 'report.json')
+  const { disks } = await recordElection(memory, plan, report, 'report.json')
   const remembered = memory.kept.unreadDisks
   return { plan, report, toSave: disks.map(({ broker }) => broker), remembered }
 }

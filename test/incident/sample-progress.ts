@@ -1,4 +1,9 @@
-import { NO_PROGRESS, type Progress, type StepSummary, type WatchedPartition } from '../../src/incident/state/record.js'
+import {
+  NO_PROGRESS,
+  type Progress,
+  type StepSummary,
+  type WatchedPartition,
+} from '../../src/incident/state/progress.js'
 
 export const BEGAN = new Date('2026-03-01T02:00:00Z')
 

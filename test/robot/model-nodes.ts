@@ -33,7 +33,7 @@ export function withModelNodes(world: World, brokers: Cluster): Cluster {
           isVoter,
           isBroker: true,
           isUnfenced: image.brokers.some((broker) => broker.id === id && !broker.fenced),
-          isFencedSoon: image.fencesUnasked,
+          isFencedSoon: image.fencesWithoutBrokers,
           process: isDead ? null : world.closedPorts.has(id) ? 'starting' : process,
           log: hasLog ? { epoch: 1, offset: 100, isDamaged: false } : null,
           isCurrent: isVoter && hasLog,

@@ -9,7 +9,7 @@ import { recoverExit } from '../../src/cli/tasks/recover-exit.js'
 import { findRestorable, isUnfinished, unfinishedOn } from '../../src/election/journal/found.js'
 import { NOTHING_REMEMBERED, type RememberedFacts } from '../../src/incident/detectors/remembered.js'
 import { record } from '../../src/incident/incident-stores.js'
-import { NO_PROGRESS, type Progress } from '../../src/incident/state/record.js'
+import { NO_PROGRESS, type Progress } from '../../src/incident/state/progress.js'
 import type { SeenCluster } from '../../src/incident/state/seen-placements.js'
 import type { Cluster } from '../../src/kafka/cluster/cluster.js'
 import { NoBrokerReachableError } from '../../src/kafka/cluster/connections.js'
@@ -22,7 +22,7 @@ import { performStep } from '../../src/recovery/drive/perform/perform.js'
 import { performRemedy, planRemedy } from '../../src/recovery/drive/perform/perform-remedy.js'
 import type { ConfirmedStepPorts } from '../../src/recovery/drive/ports/performing.js'
 import { assessFromRecord } from '../../src/recovery/read/from-record.js'
-import type { RecordPorts } from '../../src/recovery/read/ports.js'
+import type { IncidentPorts } from '../../src/recovery/read/ports.js'
 import { readAssessment } from '../../src/recovery/read/read-assessment.js'
 import { SupervisionReader } from '../../src/recovery/supervision/supervision-reader.js'
 import { summaryDocument } from '../../src/views/incident-summary-parts.js'
@@ -186,7 +186,7 @@ export async function modelProgram(
       ports.journals.processes.restart()
     },
     wait() {
-      if (world.hasQuorum && world.unfencedImage?.fencesUnasked) world.unfencedImage = null
+      if (world.hasQuorum && world.unfencedImage?.fencesWithoutBrokers) world.unfencedImage = null
       return clock.sleep(60_000)
     },
     loseState() {
@@ -227,7 +227,7 @@ function isOnHost({ action }: Step): boolean {
   return action.kind === 'remedy' || action.kind === 'fix'
 }
 
-type StateFolder = RecordPorts & {
+type StateFolder = IncidentPorts & {
   readonly journals: { storage: MemoryStorage; processes: FakeProcesses }
   readonly memory: MemoryStore<RememberedFacts>
   readonly progress: MemoryStore<Progress>

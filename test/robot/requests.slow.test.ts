@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
-import { NO_PROGRESS } from '../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../src/incident/state/progress.js'
 import { connectCluster } from '../../src/kafka/cluster/connect.js'
 import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
-import type { RecordPorts } from '../../src/recovery/read/ports.js'
+import type { IncidentPorts } from '../../src/recovery/read/ports.js'
 import { readAssessment } from '../../src/recovery/read/read-assessment.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { broker, log, offline } from '../../src/simulator/scenarios/parts.js'
@@ -42,7 +42,7 @@ async function usualIncident() {
     replicaLogInfoApiKey: null,
   })
   onTestFinished(() => cluster.close())
-  const ports: RecordPorts = {
+  const ports: IncidentPorts = {
     memory: memoryStore(NOTHING_REMEMBERED),
     progress: memoryStore(NO_PROGRESS),
     servers: [],

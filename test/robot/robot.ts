@@ -341,7 +341,7 @@ class Robot {
   async #start(broker: number, step: RobotStep): Promise<void> {
     const { world } = this
     const { disks: changed = [] } = step
-    if (world.unfencedImage?.fencesUnasked)
+    if (world.unfencedImage?.fencesWithoutBrokers)
       throw new Stuck('starts a broker before the quorum has fenced all', step.title)
     // A supervisor that is already at work comes first.
     world.clock.advance(BOOT_MS)

@@ -212,7 +212,7 @@ export class World {
 
   /** Before Kafka 4.0, the first broker to register after a blackout is left alone in each ISR that it was in. */
   #fenceAllBut(broker: number): void {
-    const unfenced = this.unfencedImage?.fencesUnasked === false ? this.unfencedImage.partitions : []
+    const unfenced = this.unfencedImage?.fencesWithoutBrokers === false ? this.unfencedImage.partitions : []
     for (const { topic, partition, isr } of unfenced) {
       const one = this.cluster.partition(topic, partition)!
       const { current } = one.registration

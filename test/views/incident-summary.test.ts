@@ -1,6 +1,6 @@
 import { marked } from 'marked'
 import { describe, expect, test } from 'vitest'
-import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/state/record.js'
+import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/state/progress.js'
 import { withReportedElections } from '../../src/incident/updates/elections.js'
 import { utcText } from '../../src/lib/text/wording.js'
 import type { KeptReport } from '../../src/recovery/history/list-runs.js'

@@ -1,7 +1,7 @@
 import { rangesToReplay } from '../../incident/ledger/ledger.js'
 import { differingPartitionsOf } from '../../incident/outcome/replica-checks.js'
 import type { ReplicaRepair } from '../../incident/state/findings.js'
-import type { WatchedPartition } from '../../incident/state/record.js'
+import type { WatchedPartition } from '../../incident/state/progress.js'
 import { findPartition, hasLeader } from '../../kafka/cluster/partition-map.js'
 import { isCompacted, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'

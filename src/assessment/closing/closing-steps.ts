@@ -1,6 +1,6 @@
 import { isRecent, isSettled } from '../../incident/outcome/lifecycle.js'
 import { shownOutcomes } from '../../incident/outcome/outcome.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import { type Assessment, hasBroker } from '../assessment.js'
 import { moveGroupsBack } from '../consumers/rewind.js'
 import { stepAfter } from '../steps/advise.js'

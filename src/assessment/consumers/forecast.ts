@@ -1,7 +1,7 @@
 import { affectedGroup, type ConsumerReport, consumerReportOf } from '../../incident/consumers/consumer-report.js'
 import { concernsGroups } from '../../incident/consumers/observe-groups.js'
 import { earlierTruncationsIn, truncationOffset } from '../../incident/consumers/observe-truncations.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import { groupInOldLog, refersToOldLog } from '../../incident/state/truncation.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'

@@ -1,5 +1,5 @@
 import type { GroupMove } from '../../incident/state/group-events.js'
-import type { WatchedPartition } from '../../incident/state/record.js'
+import type { WatchedPartition } from '../../incident/state/progress.js'
 import { type FollowedGroup, isPending } from '../../incident/state/truncation.js'
 import { hasLeader } from '../../kafka/cluster/partition-map.js'
 import type { Assessment } from '../assessment.js'

@@ -1,4 +1,4 @@
-import type { RecordedLoss } from '../../incident/state/record.js'
+import type { RecordedLoss } from '../../incident/state/progress.js'
 import { isOfLog } from '../../incident/state/unknown-loss-list.js'
 import { UNKNOWN_LOSS_CAUSES, type UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import { brokersOf } from '../../kafka/replication/unknown-losses.js'

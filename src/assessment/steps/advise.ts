@@ -1,6 +1,6 @@
 import type { Declaration } from '../../incident/detectors/declarations.js'
+import type { Incident, StepSummary } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
-import type { Incident, StepSummary } from '../../incident/state/record.js'
 import { update } from '../../incident/update.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type Blocker, startBlockersOf } from './check-start.js'

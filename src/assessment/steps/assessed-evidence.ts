@@ -7,7 +7,7 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { committedIn } from '../../kafka/replication/committed.js'
 import { compactedGaps } from '../../kafka/replication/log-ranges.js'
 import { rangesOf, unknownLossesOf } from '../../kafka/replication/loss.js'
-import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { mergeRanges, type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { SharedParts } from '../../kafka/replication/shared-parts.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { heldLogsOf } from './cost.js'
@@ -60,7 +60,7 @@ function keyOf(losses: readonly UnknownLoss[]): string {
 function withCommittedEarlier(
   { state, replicas }: Partition,
   evidence: PartitionEvidence,
-  consumed: readonly LostRange[],
+  consumed: readonly OffsetRange[],
 ): PartitionEvidence {
   if (consumed.length === 0 && replicas.every(({ access, held }) => access === 'live' || held === null)) return evidence
   const known = evidence.replicas.flatMap((replica) => knownLog(replica) ?? [])
@@ -74,7 +74,7 @@ function rangesElsewhere(
   { incident, reading }: World,
   { state, replicas }: Partition,
   evidence: PartitionEvidence,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   const watched = findPartition(incident.progress.partitions, state)
   if (watched === undefined) return NONE
   const known = evidence.replicas.flatMap((replica) => knownLog(replica) ?? [])

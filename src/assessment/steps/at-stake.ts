@@ -9,7 +9,7 @@ import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { isCountedOn, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
+import { type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { rangesTruncatedOnReturn } from './findings.js'
 import { electionCandidateOf } from './outlook.js'
@@ -64,7 +64,7 @@ function stakeOf(
   world: World,
   partition: Partition,
   broker: number,
-  known: readonly LostRange[],
+  known: readonly OffsetRange[],
   unread: UnreadCause | null,
 ): RecordsAtStake {
   const { secured, givenUp } = partition

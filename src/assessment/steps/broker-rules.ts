@@ -1,6 +1,6 @@
 import { hasLeadershipStayedInIsr } from '../../incident/detectors/led-to-read.js'
 import { lastStopOrStartOf } from '../../incident/nodes/restart-holds.js'
-import { brokerAskedToStart } from '../../incident/state/record.js'
+import { brokerAskedToStart } from '../../incident/state/progress.js'
 import { canDestroyRecords } from '../../incident/state/start-faults.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { isZookeeperBlackout, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'

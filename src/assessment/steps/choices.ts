@@ -1,4 +1,4 @@
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'

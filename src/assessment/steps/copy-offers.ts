@@ -1,4 +1,4 @@
-import type { CopyTarget } from '../../incident/state/record.js'
+import type { CopyTarget } from '../../incident/state/progress.js'
 import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import {
   lacksRecordsOf,

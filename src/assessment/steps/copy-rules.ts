@@ -1,4 +1,4 @@
-import type { CopyTarget } from '../../incident/state/record.js'
+import type { CopyTarget } from '../../incident/state/progress.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'

@@ -3,7 +3,7 @@ import { lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js
 import { presumedCommittedIn } from '../../kafka/replication/committed.js'
 import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { byEpoch, distinctOffsets, rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges, type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { hasAllCommitted, isTrusted } from '../../kafka/replication/role-trust.js'
 import {
@@ -135,7 +135,7 @@ function comparedHarms(
   const lacked = new Map(
     replicas.map(({ held }) => [held, held && held !== leader ? rangesLackedBy(leader, held) : []]),
   )
-  const lackedOf = ({ held }: Replica): readonly LostRange[] => lacked.get(held) ?? []
+  const lackedOf = ({ held }: Replica): readonly OffsetRange[] => lacked.get(held) ?? []
   if (replicas.every((replica) => lackedOf(replica).length === 0)) return {}
   // Only the best log counts for moved offsets. Records that it lacks were superseded by an earlier election.
   const [best] = replicasAndOldDisksBestFirst({ state, replicas }, () => true)
@@ -171,8 +171,8 @@ export function heldLogsOf(replicas: readonly Replica[]): ReplicaLog[] {
  * Example: the killed broker 1 holds 0-423 with checkpoint 300, and broker 2 of the ELR holds 0-299. If broker 2
  * stopped cleanly, 300-423 are uncommitted. If it lost power too, it may have acknowledged them and then lost them.
  */
-function possiblyCommittedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
-  let possible: readonly LostRange[] = heldLogsOf(replicas).flatMap(rangesOf)
+function possiblyCommittedRanges(state: PartitionState, replicas: readonly Replica[]): readonly OffsetRange[] {
+  let possible: readonly OffsetRange[] = heldLogsOf(replicas).flatMap(rangesOf)
   for (const { broker, log, access, stop, isFlushed, isSuspect, mayHaveGrown } of replicas) {
     const wasNotKilled = access === 'live' || stop === 'clean' || isFlushed
     if (log === null || mayHaveGrown || !hasAllCommitted({ broker, isSuspect }, state, wasNotKilled)) continue

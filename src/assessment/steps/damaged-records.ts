@@ -1,7 +1,13 @@
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import {
+  commonRanges,
+  mergeRanges,
+  type OffsetRange,
+  offsetsIn,
+  withoutRanges,
+} from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { replicaOnBroker } from './partition.js'
 import type { ProposedStep, RecordsToSave } from './step.js'
@@ -39,7 +45,7 @@ export function isOnlyDamage(world: World, wanted: readonly RecordsToSave[]): bo
 }
 
 function saveFromOtherReplica(world: World, damaged: readonly RecordsToSave[]): ProposedStep | null {
-  const wanted = new PartitionMap<readonly LostRange[]>()
+  const wanted = new PartitionMap<readonly OffsetRange[]>()
   for (const records of damaged) wanted.set(records, mergeRanges(records.replicas.flatMap(({ ranges }) => ranges)))
   const partitions = world.partitions.filter(({ state }) => wanted.get(state) !== undefined)
   for (const source of ['disk', 'broker'] as const) {
@@ -64,7 +70,7 @@ function saveFromOtherReplica(world: World, damaged: readonly RecordsToSave[]): 
   return null
 }
 
-function damagedOn({ incident }: World, partition: TopicPartition, broker: number): readonly LostRange[] {
+function damagedOn({ incident }: World, partition: TopicPartition, broker: number): readonly OffsetRange[] {
   const watched = findPartition(incident.progress.partitions, partition)
   return watched?.damaged?.find((replica) => replica.broker === broker)?.ranges ?? NONE
 }

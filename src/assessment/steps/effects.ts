@@ -4,7 +4,7 @@ import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.j
 import { knownLeader } from '../../kafka/cluster/snapshot.js'
 import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { recordsAtStakeOn } from './at-stake.js'
@@ -77,7 +77,7 @@ export function effectsOf(
  */
 function effectOn(
   partition: Partition,
-  lacked: readonly LostRange[],
+  lacked: readonly OffsetRange[],
   unknown: readonly number[],
   elected?: number | null,
 ): StepEffect {

@@ -8,7 +8,7 @@ import {
 } from '../../kafka/replication/log-ranges.js'
 import { byEpoch, rangesOf } from '../../kafka/replication/loss.js'
 import { predictedWinner, winnerOrNull } from '../../kafka/replication/predicted-winner.js'
-import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { mergeRanges, type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { emptyLog, type StopKind, winnerOfReturn } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
@@ -241,7 +241,7 @@ function unsavedOf(
   if (replica === null || held == null) return null
   let lost = leaders === 'all' ? rangesLackedBy(emptyLog(broker), held) : NONE
   const from = tailStart(tail, held)
-  let maybeLost: readonly LostRange[] = from === null ? NONE : byEpoch(held, from, held.logEndOffset)
+  let maybeLost: readonly OffsetRange[] = from === null ? NONE : byEpoch(held, from, held.logEndOffset)
   for (const leader of replicas) {
     if (leaders === 'all' || !leaders.includes(leader.broker)) continue
     // A suspect leader whose log is unknown may be empty, so assume that it lacks everything.
@@ -344,7 +344,7 @@ export const MAX_SAVES_OF_EMPTIED_LEADER = 3
 export function rangesTruncatedOnReturn(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
   { held, passedByRetention }: Replica,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   const leaderLog = replicas.find(({ broker }) => broker === state.leader)?.log ?? null
   if (leaderLog === null || held === null) return NONE
   const lacked = olderThan(state.leaderEpoch, rangesLackedBy(leaderLog, held))
@@ -361,7 +361,7 @@ function findingsWithLeader({ state, replicas, secured, saves }: Partition): Par
   const leader = replicas.find(({ broker }) => broker === state.leader)
   const away = replicas.filter(({ access }) => access === 'away')
   const leaderLog = leader?.log ?? null
-  const lostBy = (replica: Replica): readonly LostRange[] =>
+  const lostBy = (replica: Replica): readonly OffsetRange[] =>
     withoutRanges(rangesTruncatedOnReturn({ state, replicas }, replica), secured)
   // Stopping the leader gains nothing if its log would be elected again.
   const wouldReplaceLeader = (replica: Replica): boolean =>
@@ -375,7 +375,7 @@ function findingsWithLeader({ state, replicas, secured, saves }: Partition): Par
   // Save what producers have written to an emptied leader, because it is truncated once the original log leads again.
   const savesLeader =
     holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MAX_SAVES_OF_EMPTIED_LEADER
-  const ofReusedEpochs = ({ source, held }: Replica): readonly LostRange[] =>
+  const ofReusedEpochs = ({ source, held }: Replica): readonly OffsetRange[] =>
     source === 'disk' && held !== null && leaderLog !== null
       ? rangesOfReusedEpochs(leaderLog, held, state.leaderEpoch)
       : NONE

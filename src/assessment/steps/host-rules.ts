@@ -2,7 +2,7 @@ import { dirsOfTarget } from '../../incident/disks/copies.js'
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { lookAt } from '../../incident/disks/host-reads.js'
 import { isController } from '../../incident/nodes/node-state.js'
-import type { HostRead } from '../../incident/state/record.js'
+import type { HostRead } from '../../incident/state/progress.js'
 import {
   canDestroyRecords,
   faultHidesRecords,

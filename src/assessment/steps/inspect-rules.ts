@@ -1,6 +1,6 @@
 import { formerVotersOf } from '../../incident/nodes/node-state.js'
+import type { Progress } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
-import type { Progress } from '../../incident/state/record.js'
 import { hasInspection } from '../../incident/updates/disk-reads.js'
 import type { Broker } from '../../kafka/cluster/snapshot.js'
 import type { Action, ProposedStep } from './step.js'

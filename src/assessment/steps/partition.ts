@@ -5,7 +5,7 @@ import type { PartitionEvidence, ReplicaLog, ReplicaStanding } from '../../kafka
 import { sameEpochs } from '../../kafka/cluster/same-reads.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { isEmptyLog, rankOrder } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
@@ -41,9 +41,9 @@ export interface Replica extends ReplicaOrigin {
    * The offsets of `held` that the leader lacked before its retention passed them, or null if there are none. The logs
    * no longer show that, and they are still to be saved. Example: broker 2 was elected without 13-14, and now starts at 20.
    */
-  readonly passedByRetention: readonly LostRange[] | null
+  readonly passedByRetention: readonly OffsetRange[] | null
   /** The offsets on its disk that the leader has either deleted or never had. Null if there are none that can be saved. */
-  readonly leftBehind: readonly LostRange[] | null
+  readonly leftBehind: readonly OffsetRange[] | null
   /** Where the replica's records can be read now in order to save them. Null if they are out of reach. */
   readonly source: 'broker' | 'disk' | null
   /**
@@ -79,9 +79,9 @@ export interface Partition {
   readonly state: PartitionState
   readonly replicas: readonly Replica[]
   /** The offsets that need no further saving, because they are saved or the operator has given them up. */
-  readonly secured: readonly LostRange[]
+  readonly secured: readonly OffsetRange[]
   /** Of `secured`, the offsets that the operator has given up. */
-  readonly givenUp: readonly LostRange[]
+  readonly givenUp: readonly OffsetRange[]
   /** How many times its records have been saved in the current leader epoch. */
   readonly saves: number
   /** The logs as the brokers reported them. Null if they were not read, or the forecast has changed the state since. */
@@ -217,9 +217,9 @@ export interface StartEffect {
 export interface UnsavedOffsets {
   readonly replica: Replica
   /** The offsets that a possible leader is known to lack. */
-  readonly diverged: readonly LostRange[]
+  readonly diverged: readonly OffsetRange[]
   /** The offsets that a possible leader may lack, because its log was not read or starts above them. */
-  readonly doubtful: readonly LostRange[]
+  readonly doubtful: readonly OffsetRange[]
 }
 
 /** The fields of a replica that are the same in every partition of a class. */

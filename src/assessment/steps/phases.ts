@@ -1,5 +1,5 @@
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
-import type { StepSummary } from '../../incident/state/record.js'
+import type { StepSummary } from '../../incident/state/progress.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { leavesQuorumToOperator, type RecoveryAdvice, type Step } from './step.js'
 import { isPartOfLogCopy } from './step-key.js'

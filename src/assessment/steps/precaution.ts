@@ -1,7 +1,7 @@
 import type { Reading } from '../../incident/state/reading.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { byEpoch, rangesOf } from '../../kafka/replication/loss.js'
-import { type LostRange, offsetsIn, within, withoutRanges } from '../../kafka/replication/ranges.js'
+import { type OffsetRange, offsetsIn, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Partition, Replica } from './partition.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from './save-rate.js'
 
@@ -61,11 +61,11 @@ export function exceedsShare({ log }: Replica, share: number): boolean {
  * The unsaved records among the newest `share` bytes of a log. The share changes as other partitions recover and the
  * disk fills. To avoid a new save each time, the result is empty for a log that does not fit, once half of its share is saved.
  */
-export function newestRecords({ secured }: Partition, replica: Replica, share: number): readonly LostRange[] {
+export function newestRecords({ secured }: Partition, replica: Replica, share: number): readonly OffsetRange[] {
   const { log } = replica
   if (log === null) return []
   const { logStartOffset, logEndOffset } = log
-  const unsavedOfLast = (offsets: number): readonly LostRange[] =>
+  const unsavedOfLast = (offsets: number): readonly OffsetRange[] =>
     withoutRanges(byEpoch(log, logEndOffset - Math.max(1, Math.floor(offsets)), logEndOffset), secured)
   const isCapped = exceedsShare(replica, share)
   const offsets = (logEndOffset - logStartOffset) * (isCapped ? share / bytesOf(log) : 1)
@@ -85,7 +85,10 @@ export function unsavedSizeOf({ secured }: Partition, log: ReplicaLog): { offset
  * ones can be the whole log of a broker that was down for weeks. They get a save of their own, which the operator can
  * skip without giving up anything else.
  */
-export function nextOfUnknownBranch(ranges: readonly LostRange[], secured: readonly LostRange[]): readonly LostRange[] {
+export function nextOfUnknownBranch(
+  ranges: readonly OffsetRange[],
+  secured: readonly OffsetRange[],
+): readonly OffsetRange[] {
   const last = ranges.at(-1)
   if (last === undefined) return ranges
   const newest = within(ranges, last.to + 1 - NEWEST_OF_BRANCH, last.to + 1)

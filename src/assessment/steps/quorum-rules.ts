@@ -1,6 +1,6 @@
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { type Evidence, nodeStateOf, votersOf } from '../../incident/nodes/node-state.js'
-import { brokerAskedToStart } from '../../incident/state/record.js'
+import { brokerAskedToStart } from '../../incident/state/progress.js'
 import { isRunning } from '../../kafka/cluster/nodes.js'
 import { majorityAmong } from '../../kafka/cluster/voter-set.js'
 import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep } from './step.js'
@@ -104,7 +104,7 @@ export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: 
 }
 
 /** The step that says what the operator has to put right on the hosts before any step can restore the quorum. */
-export function heldQuorumStep(
+export function quorumObstacleStep(
   world: World,
   held: NonNullable<(Action & { readonly kind: 'restoreQuorum' })['held']>,
 ): ProposedStep {

@@ -14,7 +14,7 @@ import {
 import { isDynamic } from '../../kafka/cluster/voter-set.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { isAccountedFor, isDeclaredLost, questionAbout } from './host-rules.js'
-import { heldQuorumStep } from './quorum-rules.js'
+import { quorumObstacleStep } from './quorum-rules.js'
 import { stopForRebuildText } from './quorum-text.js'
 import { stopNodesForQuorum } from './restart-rules.js'
 import type { ProposedStep, QuorumRebuild, QuorumRestoreBlocker } from './step.js'
@@ -64,7 +64,8 @@ export function rebuildSteps(
   if (target === undefined || (!isDynamicQuorum && candidates.length + byHand.length < majorityOf(nodes))) return []
   // No step creates a directory, because its volume may not be mounted yet, and a later mount would hide the rebuilt log.
   const lacking = usable.filter(({ missingDirs }) => missingDirs !== undefined)
-  if (lacking.length > 0) return [heldQuorumStep(world, { obstacle: 'missingDirectory', nodes: lacking, faults: [] })]
+  if (lacking.length > 0)
+    return [quorumObstacleStep(world, { obstacle: 'missingDirectory', nodes: lacking, faults: [] })]
   const isOutdated = ({ isVoter, log, problem }: NodeOnHost): boolean =>
     isVoter && log !== null && (log.isDamaged || (isDynamicQuorum && problem === null))
   const cleared = nodes.filter((node) => node !== target && (isOutdated(node) || rivals.includes(node)))

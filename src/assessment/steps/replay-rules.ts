@@ -1,5 +1,5 @@
 import { rangesToReplay, salvagesOf, seenRangesLackedBy, withTruncated } from '../../incident/ledger/ledger.js'
-import type { WatchedPartition } from '../../incident/state/record.js'
+import type { WatchedPartition } from '../../incident/state/progress.js'
 import { isLeftOutOfReplay } from '../../incident/state/recovery-options.js'
 import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'

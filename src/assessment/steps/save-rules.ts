@@ -2,7 +2,7 @@ import { nodeStateOf } from '../../incident/nodes/node-state.js'
 import type { PartitionRanges } from '../../incident/state/event.js'
 import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets, rangesOf } from '../../kafka/replication/loss.js'
-import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { mergeRanges, type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { logCopyOffers } from './copy-offers.js'
 import { MAX_SAVES_OF_EMPTIED_LEADER, partitionsByRisk, risksOfPartition } from './findings.js'
@@ -30,7 +30,7 @@ const URGENT_SAVE_BYTES = 64 * 1024 * 1024
 interface Wanted {
   readonly partition: Partition
   readonly replicas: RecordsToSave['replicas']
-  readonly diverged: readonly LostRange[]
+  readonly diverged: readonly OffsetRange[]
   /** Whether the precaution leaves older records of the log unsaved. */
   readonly isCapped?: boolean
 }
@@ -167,7 +167,7 @@ export function saveFromDisk(world: World, due = UNSAVED_FINDINGS): ProposedStep
 export function saveRangesFromDisk(
   world: World,
   broker: number,
-  parts: readonly { readonly partition: Partition; readonly ranges: readonly LostRange[] }[],
+  parts: readonly { readonly partition: Partition; readonly ranges: readonly OffsetRange[] }[],
 ): ProposedStep {
   const wanted = parts.map(
     ({ partition, ranges }): Wanted => ({ partition, replicas: [{ broker, ranges }], diverged: ranges }),
@@ -197,10 +197,10 @@ function wantedFrom(
     const entries = unsaved.filter(({ replica }) => isSource(replica))
     if (entries.length + newest.length === 0) continue
     const replicas: RecordsToSave['replicas'][number][] = []
-    let diverged: readonly LostRange[] = NONE
+    let diverged: readonly OffsetRange[] = NONE
     for (const replica of partition.replicas) {
       const entry = entries.find((candidate) => candidate.replica === replica)
-      const own: readonly LostRange[] = entry?.diverged ?? NONE
+      const own: readonly OffsetRange[] = entry?.diverged ?? NONE
       const isTailDue = extent !== 'urgent' || replica.isRefilled || replica.broker === lastLeader(partition.state)
       const tail = isTailDue ? (entry?.doubtful ?? NONE) : NONE
       const ranges = mergeRanges(own.concat(tail, replica === exposed ? newest : NONE))

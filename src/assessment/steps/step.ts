@@ -3,7 +3,7 @@ import type { StrayHolder, StrayLogsLeftOut } from '../../incident/disks/stray-l
 import type { PartitionRanges } from '../../incident/state/event.js'
 import type { ReplicaRepair } from '../../incident/state/findings.js'
 import type { GroupMove } from '../../incident/state/group-events.js'
-import type { Progress, StepSummary } from '../../incident/state/record.js'
+import type { Progress, StepSummary } from '../../incident/state/progress.js'
 import { REMEDY_RISK_CODES, type StartFault } from '../../incident/state/start-faults.js'
 import type { PartitionOffset } from '../../kafka/cluster/consumers.js'
 import type { LogEnd, NodeOnHost } from '../../kafka/cluster/nodes.js'
@@ -12,7 +12,7 @@ import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapsho
 import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
 import type { ThrottleSetting } from '../../kafka/cluster/throttles.js'
 import type { VoterChange } from '../../kafka/cluster/voter-set.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import type { DecidedPartition } from '../plan/plan.js'
 import { ACKNOWLEDGED_CODES } from '../plan/plan.js'
 import type { RecoveryCost } from './cost.js'
@@ -46,7 +46,7 @@ export type StepRiskCode = (typeof STEP_RISK_CODES)[number]
 
 /** The offsets to save of one partition, by the replica that holds them. */
 export interface RecordsToSave extends TopicPartition {
-  readonly replicas: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
+  readonly replicas: readonly { readonly broker: number; readonly ranges: readonly OffsetRange[] }[]
 }
 
 /** The reassignment of one partition from its current replicas to new ones. */
@@ -443,7 +443,7 @@ export interface StepEffect {
   /** Whether it comes online. */
   readonly recovers: boolean
   /** The offsets that its replicas lose, whether or not they are saved or were counted before. */
-  readonly lacked: readonly LostRange[]
+  readonly lacked: readonly OffsetRange[]
   /** The replicas of which more may be truncated, each with the cause. */
   readonly unknownOn: readonly UnknownLoss[]
   /**

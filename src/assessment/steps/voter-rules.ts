@@ -1,5 +1,5 @@
 import { nodeStateOf } from '../../incident/nodes/node-state.js'
-import type { StepResult } from '../../incident/state/record.js'
+import type { StepResult } from '../../incident/state/progress.js'
 import { isRemediable, RIVAL_METADATA, type StartFault } from '../../incident/state/start-faults.js'
 import {
   areVotersProven,
@@ -28,7 +28,7 @@ import {
   questionAbout,
   stoppedControllerOf,
 } from './host-rules.js'
-import { heldQuorumStep } from './quorum-rules.js'
+import { quorumObstacleStep } from './quorum-rules.js'
 import { stallText } from './quorum-text.js'
 import { rebuildSteps } from './rebuild-rules.js'
 import { stopNodesForQuorum } from './restart-rules.js'
@@ -305,5 +305,5 @@ function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly
 function blockedQuorumStep(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumRestoreBlocker): ProposedStep {
   const faults = nodes.flatMap((node) => (node.isVoter ? obstaclesOf(world, node) : []))
   const isAnswered = (node: NodeOnHost): boolean => obstacle === 'unreadVoter' && isAccountedFor(world, node)
-  return heldQuorumStep(world, { obstacle, nodes: nodes.filter((node) => !isAnswered(node)), faults })
+  return quorumObstacleStep(world, { obstacle, nodes: nodes.filter((node) => !isAnswered(node)), faults })
 }

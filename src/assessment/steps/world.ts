@@ -11,7 +11,6 @@ import {
 } from '../../incident/ledger/ledger.js'
 import { LogOrigins } from '../../incident/origin/log-origin.js'
 import { replicaOriginOf } from '../../incident/origin/replica-origin.js'
-import type { Reading } from '../../incident/state/reading.js'
 import {
   type CopyTarget,
   type Incident,
@@ -20,7 +19,8 @@ import {
   type SeenLog,
   type StepSummary,
   type WatchedPartition,
-} from '../../incident/state/record.js'
+} from '../../incident/state/progress.js'
+import type { Reading } from '../../incident/state/reading.js'
 import { isUnknownOn } from '../../incident/state/unknown-loss-list.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'

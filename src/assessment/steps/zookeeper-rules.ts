@@ -1,7 +1,7 @@
 import { lookAt } from '../../incident/disks/host-reads.js'
 import { stopsAndStartsOf } from '../../incident/nodes/restart-holds.js'
 import { emptiedAmong } from '../../incident/origin/log-origin.js'
-import type { HostRead, Progress } from '../../incident/state/record.js'
+import type { HostRead, Progress } from '../../incident/state/progress.js'
 import { type ReplicaLog, replicaLogOf } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'

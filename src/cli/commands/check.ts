@@ -14,7 +14,7 @@ import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
 import { deploymentOf } from '../tasks/deployment.js'
-import { recordPortsOf } from '../tasks/record-ports.js'
+import { incidentPortsOf } from '../tasks/incident-ports.js'
 
 /**
  * Shows what one failure would cost, and tests the permissions and the access to the hosts. It exits with 1 if a
@@ -32,7 +32,7 @@ export const check: CommandHandler<ConnectionOptions & JsonOption & AllOption> =
     const checked = await context.interruption.whileReading(checkCluster(cluster))
     const { snapshot, configuredVoters } = checked
     const read = await context.interruption.whileReading(
-      readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, snapshot }),
+      readAssessment(cluster, incidentPortsOf(connected), { durationMs: requestTimeoutMs, snapshot }),
     )
     const assessment = { ...read, reading: { ...read.reading, configuredVoters } }
     const costs = failureCostsOf({ ...checked, voters: voterRunModesOf(assessment) })

@@ -16,9 +16,9 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { type Connected, whileConnected } from '../tasks/connected.js'
 import { deploymentOf, noteWait } from '../tasks/deployment.js'
-import { seenFolder } from '../tasks/journals.js'
+import { DEMO_PORTS, incidentPortsOf } from '../tasks/incident-ports.js'
+import { incidentStateFolder } from '../tasks/journals.js'
 import { summaryIn } from '../tasks/read-summary.js'
-import { DEMO_PORTS, recordPortsOf } from '../tasks/record-ports.js'
 
 export interface ScreenOptions {
   readonly refreshMs?: number
@@ -89,7 +89,7 @@ export function servicesOf(
   { drafts, reports, salvages, seen }: ConsoleFolders,
   demo: DemoHands | null,
 ): ConsoleServices {
-  const { cluster, journals, requestTimeoutMs, hosts, recordFolder } = connected
+  const { cluster, journals, requestTimeoutMs, hosts, incidentFolder } = connected
   const salvageIndex = demo === null ? inStateFolder('salvage-index') : join(seen, 'salvage-index')
   return {
     cluster,
@@ -99,7 +99,7 @@ export function servicesOf(
     drafts: nodeDraftStorage(drafts),
     folders: { reports, salvages, salvageIndex },
     recordPorts: {
-      ...recordPortsOf(connected),
+      ...incidentPortsOf(connected),
       supervision: new SupervisionReader(hosts),
       service: new ServiceReader(hosts),
       groups: new GroupFollower('background'),
@@ -109,7 +109,7 @@ export function servicesOf(
     method: options.electionMethod ?? RECOVERY_DEFAULTS.electionMethod,
     refreshMs: options.refreshMs ?? REFRESH_MS,
     recoveryDurationMs: RECOVERY_DEFAULTS.recoveryDurationMs,
-    summary: (clusterId, progress) => summaryIn({ reports, seen: recordFolder }, clusterId, progress),
+    summary: (clusterId, progress) => summaryIn({ reports, seen: incidentFolder }, clusterId, progress),
   }
 }
 
@@ -139,7 +139,7 @@ function placeOf(
 
 function ownFolders(): ConsoleFolders {
   const { reports } = stateFolders()
-  return { drafts: inStateFolder('drafts'), reports, salvages: inStateFolder('salvages'), seen: seenFolder() }
+  return { drafts: inStateFolder('drafts'), reports, salvages: inStateFolder('salvages'), seen: incidentStateFolder() }
 }
 
 /** Fails before Ink is loaded if the console could not run on this terminal. */

@@ -11,7 +11,7 @@ import { closingLines } from '../../views/advice-text.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { nextLines } from '../../views/command-line.js'
-import { leftOf, skipRemark } from '../../views/plan.js'
+import { skipRemark, unresolvedSkipsOf } from '../../views/plan.js'
 import { ageText, isAcknowledged, planText, requestsText, staleText, termsText } from '../../views/plan-text.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import { type ConsumersOption, RECOVERY_DEFAULTS, type RecoveryOptions } from '../options/recovery.js'
@@ -114,7 +114,7 @@ async function dryRun(
   const terms = termsOf(planned, options)
   const consumers = await consumersOf(context, connected, plan, options)
   const requests = await interruption.whileReading(requestsFor(connected, plan, terms))
-  noteReported(output, [...leftOf(plan).map(skipRemark), ...stale], all, !output.json)
+  noteReported(output, [...unresolvedSkipsOf(plan).map(skipRemark), ...stale], all, !output.json)
   if (output.json) for (const line of termsText(terms)) output.note(line)
   if (output.json) noteDanger(output, connected, assessment)
   if (output.json)

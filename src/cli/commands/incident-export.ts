@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { hasNothingToRemember } from '../../incident/detectors/remembered.js'
 import { serializeRememberedFacts } from '../../incident/detectors/seen-empty-file.js'
 import { exportText, type IncidentExport } from '../../incident/files/export-file.js'
-import { progressText } from '../../incident/files/record-file.js'
+import { progressText } from '../../incident/files/progress-file.js'
 import { seenPlacementsText } from '../../incident/files/seen-placements-file.js'
 import { salvageFoldersIn } from '../../incident/ledger/ledger.js'
 import { isDuring } from '../../incident/outcome/lifecycle.js'
@@ -17,7 +17,7 @@ import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import type { Output } from '../process/output.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
-import { journalsIn, localStores, ordersLeftOn, seenFolder } from '../tasks/journals.js'
+import { incidentStateFolder, journalsIn, localStores, ordersLeftOn } from '../tasks/journals.js'
 
 /**
  * Writes a cluster's incident state and election reports to one file, so that a colleague can continue on another
@@ -30,9 +30,9 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
   const remembered = await localStores().memory.load(clusterId)
   const progress = await localStores().progress.load(clusterId)
   const placements = await localStores().directories.load(clusterId)
-  const runs = await repairRunsOf(seenFolder(), clusterId)
+  const runs = await repairRunsOf(incidentStateFolder(), clusterId)
   if (hasNothingToRemember(remembered) && progress.id === null && placements.directories.length + runs.length === 0) {
-    throw new CliError(EXIT.failed, `nothing is recorded of cluster ${clusterId} in ${seenFolder()}`)
+    throw new CliError(EXIT.failed, `nothing is recorded of cluster ${clusterId} in ${incidentStateFolder()}`)
   }
   const kept = await reportsOf(stateFolders().reports, clusterId, (at) => isDuring(progress, at))
   for (const problem of kept.problems) output.note(`warning: ${problem}`)

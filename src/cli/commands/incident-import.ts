@@ -5,11 +5,11 @@ import { contradictedDeclarationAlarms } from '../../incident/detectors/declarat
 import type { RememberedFacts } from '../../incident/detectors/remembered.js'
 import { parseRememberedFacts } from '../../incident/detectors/seen-empty-file.js'
 import { type IncidentExport, parseExport } from '../../incident/files/export-file.js'
-import { progressOf } from '../../incident/files/record-file.js'
+import { progressOf } from '../../incident/files/progress-file.js'
 import { seenPlacementsOf } from '../../incident/files/seen-placements-file.js'
 import { loadIncident, record } from '../../incident/incident-stores.js'
 import { salvageFoldersIn } from '../../incident/ledger/ledger.js'
-import type { Incident, Progress } from '../../incident/state/record.js'
+import type { Incident, Progress } from '../../incident/state/progress.js'
 import { addRepairRuns, type RunRecord, runRecordOf } from '../../incident/state/repair-runs.js'
 import type { SeenCluster } from '../../incident/state/seen-placements.js'
 import { isEarlier } from '../../incident/updates/merge.js'
@@ -25,7 +25,7 @@ import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { importInspection } from '../tasks/import-inspection.js'
 import { type Candidates, candidateClusters, type IncidentOptions } from '../tasks/incident-cluster.js'
-import { localStores, seenFolder } from '../tasks/journals.js'
+import { incidentStateFolder, localStores } from '../tasks/journals.js'
 
 interface Parts {
   readonly remembered: RememberedFacts
@@ -135,7 +135,7 @@ async function merge(
     directories: parts.placements,
   }
   const after = await record(stores, clusterId, { type: 'imported', incident, at: new Date() })
-  const addedRuns = await addRepairRuns(seenFolder(), clusterId, parts.runs)
+  const addedRuns = await addRepairRuns(incidentStateFolder(), clusterId, parts.runs)
   return { ...after, changed: changed || addedRuns > 0 || !isDeepStrictEqual(before, after) }
 }
 

@@ -10,7 +10,7 @@ import { withServers } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
-import { localStores, seenFolder } from '../tasks/journals.js'
+import { incidentStateFolder, localStores } from '../tasks/journals.js'
 import { summaryIn } from '../tasks/read-summary.js'
 
 interface ShowOptions extends IncidentOptions {
@@ -28,7 +28,7 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
     )
   }
   const { summary, problems } = await summaryIn(
-    { reports: stateFolders().reports, seen: seenFolder() },
+    { reports: stateFolders().reports, seen: incidentStateFolder() },
     clusterId,
     progress,
   )

@@ -11,7 +11,7 @@ import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { noteProblems } from '../process/notes.js'
 import { withCluster } from '../tasks/connected.js'
-import { assessmentFor } from '../tasks/record-ports.js'
+import { assessmentFor } from '../tasks/incident-ports.js'
 
 export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption> = (context, options) =>
   withCluster(context, options, async (connected) => {

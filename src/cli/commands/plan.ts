@@ -7,7 +7,7 @@ import { closingLines } from '../../views/advice-text.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { nextLines } from '../../views/command-line.js'
-import { leftOf, skipRemark } from '../../views/plan.js'
+import { skipRemark, unresolvedSkipsOf } from '../../views/plan.js'
 import { isAcknowledged, planText, requestsText, termsText } from '../../views/plan-text.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { ConsumersOption, PlacementOptions, RecoveryOptions, SelectionOptions } from '../options/recovery.js'
@@ -54,7 +54,7 @@ export const plan: CommandHandler<PlanOptions> = async (context, options, args) 
       await writeNewFile(file, planFilePieces(plan))
       output.note(`written: ${file}`)
     }
-    noteReported(output, leftOf(plan).map(skipRemark), all, !asJson)
+    noteReported(output, unresolvedSkipsOf(plan).map(skipRemark), all, !asJson)
     if (asJson) for (const line of termsText(terms)) output.note(line)
     if (asJson) noteDanger(output, connected, assessment)
     const old = viewIsOld(snapshot)

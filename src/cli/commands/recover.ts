@@ -8,8 +8,8 @@ import { baseIdOf } from '../../assessment/steps/world.js'
 import { record } from '../../incident/incident-stores.js'
 import type { IncidentTotals } from '../../incident/outcome/totals.js'
 import { fromControllersText, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { previewDryRun } from '../../recovery/drive/approval/ceremony.js'
 import { unknownTopicText } from '../../recovery/drive/approval/choose-options.js'
+import { previewDryRun } from '../../recovery/drive/approval/previews.js'
 import { type DriveSession, POLL_MS } from '../../recovery/drive/drive-session.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
 import { takeBackGivingUp } from '../../recovery/drive/perform/perform.js'
@@ -26,7 +26,7 @@ import { endLines, stoppedLines } from '../../views/recover-text.js'
 import { headingOf } from '../../views/status-screen.js'
 import { labelled, nextStepLines, offerLines, screenWidth } from '../../views/steps-text.js'
 import { voterLines } from '../../views/voters.js'
-import { pathToJson } from '../json/dry-run-json.js'
+import { dryRunPreviewToJson } from '../json/dry-run-json.js'
 import { timesToJson } from '../json/outcome-json.js'
 import { type PerformedJson, performedToJson, type StepJson, stepsToJson } from '../json/steps-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
@@ -186,7 +186,7 @@ async function drive(
     output.document({
       ...recoverToJson(driver, ended, summary.totals),
       ...timesToJson(summary),
-      ...(path && { dryRun: pathToJson(path) }),
+      ...(path && { dryRun: dryRunPreviewToJson(path) }),
     })
   const run = {
     last: assessment,

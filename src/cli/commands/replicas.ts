@@ -10,7 +10,7 @@ import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { isSpoken } from '../../views/lines.js'
 import { skipRemark } from '../../views/plan.js'
-import { seenView } from '../../views/records-text.js'
+import { divergingRecordsView } from '../../views/records-text.js'
 import { documentText } from '../../views/render.js'
 import { listedPartitions, replicasText } from '../../views/replicas-text.js'
 import { replicasToJson } from '../json/replicas-json.js'
@@ -20,8 +20,8 @@ import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { noteProblems, noteReported } from '../process/notes.js'
 import { withCluster } from '../tasks/connected.js'
+import { assessmentFor } from '../tasks/incident-ports.js'
 import { startProgress } from '../tasks/progress.js'
-import { assessmentFor } from '../tasks/record-ports.js'
 import { givenSelection, noteAmbiguousNames, selectionIn } from '../tasks/selection.js'
 import { noteDanger } from '../tasks/steps-around.js'
 
@@ -98,7 +98,7 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
               times: times ?? undefined,
               isSpoken: isSpoken(process.env),
             })),
-        ...documentText((seen ?? []).flatMap(seenView), { width: output.columns, all: true }),
+        ...documentText((seen ?? []).flatMap(divergingRecordsView), { width: output.columns, all: true }),
         ...closingLines(assessment, connected.connection, output.columns),
       ])
     }

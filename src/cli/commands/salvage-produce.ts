@@ -2,7 +2,7 @@ import { unendedTransactions } from '../../assessment/consumers/hanging-transact
 import { openTransactionLines } from '../../assessment/consumers/impact-lines.js'
 import { confirmedName } from '../../assessment/plan/election-policy.js'
 import { deletedRangesOf } from '../../incident/ledger/deletions.js'
-import { NO_PROGRESS } from '../../incident/state/record.js'
+import { NO_PROGRESS } from '../../incident/state/progress.js'
 import { systemClock } from '../../lib/clock.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import { replayStep } from '../../recovery/drive/named/cluster-steps.js'

@@ -12,7 +12,7 @@ import type { ConnectionOptions } from '../../views/command-line.js'
 import { plainText, type TextLine } from '../../views/lines.js'
 import { statusScreen } from '../../views/status-screen.js'
 import { statusText } from '../../views/status-text.js'
-import { nextStepLines, screenWidth, wholePathLines } from '../../views/steps-text.js'
+import { fullStepListLines, nextStepLines, screenWidth } from '../../views/steps-text.js'
 import { outcomesToJson } from '../json/outcome-json.js'
 import { statusToJson } from '../json/status-json.js'
 import { stepsToJson } from '../json/steps-json.js'
@@ -160,7 +160,7 @@ function show(
             seen,
             ordersLeft: ordersLeft.length,
           }),
-          ...(assessment.steps.length === 0 ? [] : ['', ...wholePathLines(assessment, screenWidth(width)), '']),
+          ...(assessment.steps.length === 0 ? [] : ['', ...fullStepListLines(assessment, screenWidth(width)), '']),
           ...nextStepLines(assessment, connection, width),
         ]
       : statusScreen(current, assessment, { name, readOnly, connection, columns: width, above })

@@ -11,7 +11,7 @@ import { beforeElectionLines, closingLines } from '../../views/advice-text.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { formatCommand } from '../../views/command-line.js'
-import { leftOf, skipRemark } from '../../views/plan.js'
+import { skipRemark, unresolvedSkipsOf } from '../../views/plan.js'
 import { planText, requestsText } from '../../views/plan-text.js'
 import { replicasText } from '../../views/replicas-text.js'
 import { comparedIn, replicasToJson } from '../json/replicas-json.js'
@@ -89,7 +89,7 @@ async function finish(
   const { plan, snapshot, assessment } = planned
   const show = options.showReplicaInfo === true
   const texts = { width: output.columns, all: options.all === true }
-  const left = leftOf(plan).map(skipRemark)
+  const left = unresolvedSkipsOf(plan).map(skipRemark)
   if (!output.json) {
     output.text([
       clusterHeading(snapshot, connected.name, connected.readOnly),

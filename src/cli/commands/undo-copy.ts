@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { readHeader } from '../../disks/copy/journal.js'
-import { checkUndo } from '../../disks/copy/undo-copy.js'
+import { previewUndo } from '../../disks/copy/undo-copy.js'
 import type { Disks } from '../../hosts/disks.js'
 import { counted, shareText } from '../../lib/text/wording.js'
 import { undoCopyStep } from '../../recovery/drive/named/host-steps.js'
@@ -30,7 +30,7 @@ export const undoCopyCommand: CommandHandler<UndoCopyOptions> = async (context, 
 
 async function undo(context: CommandContext, options: UndoCopyOptions, folder: string, disks: Disks) {
   const { output, interruption } = context
-  const check = await interruption.whileReading(checkUndo(folder, disks))
+  const check = await interruption.whileReading(previewUndo(folder, disks))
   const { clusterId, target, isHeld } = check
   // `isHeld` means that an interrupted copy still keeps the broker from starting. Its undo leaves no partition out.
   const possible = check.partitions.filter(({ refusal }) => isHeld || refusal === null)

@@ -5,7 +5,7 @@ import { topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import { consumersOf } from '../../recovery/drive/approval/preflight.js'
 import type { DryRunPreview } from '../../recovery/drive/ports/operator.js'
 
-export function pathToJson({ dryRun, ifKilled, offline, preflight }: DryRunPreview) {
+export function dryRunPreviewToJson({ dryRun, ifKilled, offline, preflight }: DryRunPreview) {
   return {
     ...dryRunToJson(dryRun),
     // An estimate, absent if the steps bring no partition online.

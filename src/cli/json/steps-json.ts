@@ -1,5 +1,5 @@
 import type { RecoveryAdvice, Step, StepRiskCode } from '../../assessment/steps/step.js'
-import type { StepSummary } from '../../incident/state/record.js'
+import type { StepSummary } from '../../incident/state/progress.js'
 import { type TopicPartition, topicPartitionOf } from '../../kafka/cluster/snapshot.js'
 import type { PerformedStep } from '../../recovery/drive/drive-session.js'
 

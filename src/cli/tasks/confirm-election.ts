@@ -22,7 +22,7 @@ import { clusterHeading } from '../../views/cluster-heading.js'
 import type { Document } from '../../views/document.js'
 import { electionSummary, electionTitle, risksText, unsavedView } from '../../views/election.js'
 import type { TextLine } from '../../views/lines.js'
-import { leftView, planDetails, refusedView, type ShownSaving, termsView } from '../../views/plan.js'
+import { notPlannedView, planDetails, refusedView, type ShownSaving, termsView } from '../../views/plan.js'
 import { documentText } from '../../views/render.js'
 import { readAnywayWords } from '../../views/taken-text.js'
 import type { AcceptOption } from '../options/recovery.js'
@@ -94,7 +94,7 @@ export function electionDialog(
     isShown = true
     if (isFirst && isAsked) {
       note([clusterHeading(snapshot, connected.name, connected.readOnly), ...opening])
-      show([...planDetails(plan.partitions, terms, all), ...leftView(whole, all), ...refusedView(terms)])
+      show([...planDetails(plan.partitions, terms, all), ...notPlannedView(whole, all), ...refusedView(terms)])
       note([''])
     }
     if (isFirst) note(beforeElectionLines(assessment, output.stderrColumns))

@@ -27,12 +27,12 @@ import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { deploymentOf } from './deployment.js'
 import {
+  incidentStateFolder,
   type Journals,
   journalsIn,
   noteRemembered,
   noteUnfinishedJournals,
-  seenEmptyIn,
-  seenFolder,
+  rememberedFactsIn,
 } from './journals.js'
 import { TargetGuard } from './target-guard.js'
 
@@ -57,7 +57,7 @@ export interface Connected {
   /** The store of the facts that are remembered between runs, such as which brokers were seen with empty logs. */
   readonly memory: RememberedFactsStore
   /** The folder of the incident state. */
-  readonly recordFolder: string
+  readonly incidentFolder: string
   /** `host:port` of the bootstrap servers and controllers. They locate the incident state while nothing answers. */
   readonly servers: readonly string[]
   /** The operator's commands for a broker's host, from the options or the profile. Null if there are none. */
@@ -116,7 +116,15 @@ export async function whileConnected<T>(
 export interface Target
   extends Pick<
     Connected,
-    'name' | 'deployment' | 'readOnly' | 'journals' | 'memory' | 'repairCommands' | 'hosts' | 'servers' | 'recordFolder'
+    | 'name'
+    | 'deployment'
+    | 'readOnly'
+    | 'journals'
+    | 'memory'
+    | 'repairCommands'
+    | 'hosts'
+    | 'servers'
+    | 'incidentFolder'
   > {
   /** The caller closes the cluster. @throws NoBrokerReachableError, RefusedError */
   connect(remembered?: RememberedBrokers): Promise<Connected>
@@ -181,16 +189,16 @@ export async function resolveTarget(
     deployment,
     readOnly: settings.readOnly,
     journals,
-    memory: seenEmptyIn(servers, journalFolder),
+    memory: rememberedFactsIn(servers, journalFolder),
     repairCommands,
     hosts: deployment
       ? new Hosts(null, settings.readOnly, null, deployment.supervisor)
       : await openHosts(options, profile, settings.readOnly, () => ({
-          folder: journalFolder ?? seenFolder(),
+          folder: journalFolder ?? incidentStateFolder(),
           servers,
         })),
     servers,
-    recordFolder: journalFolder ?? seenFolder(),
+    incidentFolder: journalFolder ?? incidentStateFolder(),
   }
   const guard = new TargetGuard(context, settings, local)
   await guard.checkChoice()
@@ -223,7 +231,7 @@ export async function resolveTarget(
 async function open(
   settings: ConnectionSettings,
   options: ConnectOptions,
-  { hosts, recordFolder, servers, memory }: Omit<Target, 'connect'>,
+  { hosts, incidentFolder, servers, memory }: Omit<Target, 'connect'>,
   metadataCopies: readonly string[],
 ): Promise<ConnectedCluster> {
   const brokers = sessionOptions(settings, options)
@@ -236,7 +244,7 @@ async function open(
   const { NodeReader } = await import('../../recovery/read/read-nodes.js')
   const reader = new NodeReader(hosts, metadataCopies)
   const readNodes: ReadNodes = async (leads) => {
-    const incidents = await progressAt(recordFolder, servers)
+    const incidents = await progressAt(incidentFolder, servers)
     const facts = await Promise.all(incidents.map(({ clusterId }) => loadFacts(memory, clusterId)))
     const mounts = facts.flatMap(({ declarations = [] }) =>
       declarations.flatMap((one) => (one.disks === 'readable' ? one.mounts : [])),
@@ -250,7 +258,7 @@ async function open(
     return reader.read([...leads, ...ofControllers, ...seen], mounts)
   }
   const hasDisputedCopy = async (id: string): Promise<boolean> =>
-    (await progressAt(recordFolder, servers)).some(
+    (await progressAt(incidentFolder, servers)).some(
       ({ clusterId, progress }) =>
         clusterId === id &&
         progress.looks?.some(({ faults }) =>

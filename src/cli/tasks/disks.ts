@@ -7,7 +7,7 @@ import { brokerDiskAccess } from '../../recovery/drive/ports/performing.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { namesCluster } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
-import { seenFolder } from './journals.js'
+import { incidentStateFolder } from './journals.js'
 import { withSession } from './session.js'
 
 /**
@@ -27,7 +27,7 @@ export async function withDisks<T>(
     })
   }
   const hosts = await openHosts(options, undefined, options.readOnly === true, () => ({
-    folder: seenFolder(),
+    folder: incidentStateFolder(),
     servers: [],
   }))
   hosts.note = context.output.note

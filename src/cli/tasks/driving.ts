@@ -11,8 +11,8 @@ import { programOn } from '../../views/program.js'
 import type { SalvageOptions } from '../options/salvage.js'
 import type { CommandContext } from '../process/context.js'
 import type { Connected } from './connected.js'
+import { incidentPortsOf } from './incident-ports.js'
 import { type OperatorOptions, withOperator } from './operator.js'
-import { recordPortsOf } from './record-ports.js'
 import type { Session, SessionRead } from './session.js'
 
 /** This user's state folders. An option may override `salvages`. */
@@ -56,7 +56,7 @@ export function driveSession(session: Session, options: DriveOptions): DriveSess
 export function drivePortsOf(connected: Connected, { maxBytesPerSecond }: SalvageOptions): DrivePorts {
   const { cluster, journals, readOnly, requestTimeoutMs, reportName } = connected
   return {
-    ...recordPortsOf(connected),
+    ...incidentPortsOf(connected),
     cluster,
     journals,
     readOnly,

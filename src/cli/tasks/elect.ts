@@ -23,8 +23,8 @@ import { noteFailures } from '../process/notes.js'
 import { electionDialog } from './confirm-election.js'
 import type { Connected } from './connected.js'
 import { drivePortsOf, ownFolders } from './driving.js'
+import { assessmentFor } from './incident-ports.js'
 import { type OperatorOptions, withOperator } from './operator.js'
-import { assessmentFor } from './record-ports.js'
 
 export type ElectionOptions = RecoveryOptions & SalvageBeforeOption & Pick<OperatorOptions, 'yes' | 'all'>
 

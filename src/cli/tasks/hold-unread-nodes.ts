@@ -170,8 +170,8 @@ async function possibleHolds({ supervisor, unnamed }: Deployment): Promise<Hold[
   })
   return [
     ...(await Promise.all(named)).flat(),
-    ...unnamed.flatMap(({ state, wayOn }) =>
-      isChange(wayOn) ? { broker: null, name: state.name, change: wayOn } : [],
+    ...unnamed.flatMap(({ state, howToIdentify }) =>
+      isChange(howToIdentify) ? { broker: null, name: state.name, change: howToIdentify } : [],
     ),
   ]
 }

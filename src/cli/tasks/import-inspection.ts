@@ -14,7 +14,7 @@ import type { IncidentOptions } from './incident-cluster.js'
 import { type Session, type SessionRead, withSession } from './session.js'
 
 /** The ports for importing an inspection. They include this reading's cluster if a broker answers. */
-export function joinPortsOf({ ports }: Session, { connected }: SessionRead): InspectionImportPorts {
+export function importPortsOf({ ports }: Session, { connected }: SessionRead): InspectionImportPorts {
   const requestTimeoutMs = connected?.requestTimeoutMs ?? 0
   return { ...ports, cluster: connected?.cluster ?? null, clock: systemClock, requestTimeoutMs }
 }
@@ -37,7 +37,7 @@ export function importInspection(
     const { logs, text, notes } = await importInspectionIntoIncident(
       reading.assessment,
       inspection,
-      joinPortsOf(session, reading),
+      importPortsOf(session, reading),
       file,
     )
     const { assessment, connection } = await session.read()

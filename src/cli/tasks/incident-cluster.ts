@@ -8,7 +8,7 @@ import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { resolveOptions, serversOf, whileConnected } from './connected.js'
 import { deploymentOf } from './deployment.js'
-import { seenFolder } from './journals.js'
+import { incidentStateFolder } from './journals.js'
 
 export interface IncidentOptions extends ConnectionOptions, JsonOption {
   readonly cluster?: string
@@ -28,7 +28,7 @@ export interface Candidates {
 export async function candidateClusters(context: CommandContext, options: IncidentOptions): Promise<Candidates> {
   const named = options.cluster
   if (!namesCluster(options)) {
-    return { clusterIds: named === undefined ? await storedClusterIds(seenFolder()) : [named], servers: [] }
+    return { clusterIds: named === undefined ? await storedClusterIds(incidentStateFolder()) : [named], servers: [] }
   }
   const servers = serversOf((await resolveOptions(context, options)).settings, await deploymentOf(context, options))
   const answering = await whileConnected(context, options, async ({ cluster }) => {
@@ -45,8 +45,8 @@ export async function candidateClusters(context: CommandContext, options: Incide
   const known = answering ?? named
   if (known !== undefined) return { clusterIds: [known], servers }
   const recorded = [
-    ...(await progressAt(seenFolder(), servers)),
-    ...(await loadRememberedFactsByServers(seenFolder(), servers)),
+    ...(await progressAt(incidentStateFolder(), servers)),
+    ...(await loadRememberedFactsByServers(incidentStateFolder(), servers)),
   ]
   return { clusterIds: [...new Set(recorded.map(({ clusterId }) => clusterId))], servers }
 }
@@ -67,6 +67,6 @@ export async function onlyCluster(
   }
   if (clusterId !== undefined) return { ...candidates, clusterId }
   throw servers.length === 0
-    ? new CliError(EXIT.failed, `no incident is recorded in ${seenFolder()}`)
+    ? new CliError(EXIT.failed, `no incident is recorded in ${incidentStateFolder()}`)
     : new CliError(EXIT.unreachable, 'no broker answers, and no cluster is recorded at these servers: try --cluster')
 }

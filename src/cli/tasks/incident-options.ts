@@ -2,7 +2,7 @@ import { record } from '../../incident/incident-stores.js'
 import { withAddedOptions } from '../../incident/state/recovery-options.js'
 import { update } from '../../incident/update.js'
 import { recordOptions, unknownTopicText } from '../../recovery/drive/approval/choose-options.js'
-import { takingUpEvent } from '../../recovery/drive/perform/perform.js'
+import { skipsTakenBackEvent } from '../../recovery/drive/perform/perform.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type Session, type SessionRead, withIncident } from './session.js'
 
@@ -22,7 +22,7 @@ export async function withStepTakenUp(
   id: string,
   dryRun = false,
 ): Promise<SessionRead> {
-  const event = takingUpEvent(read.assessment, id)
+  const event = skipsTakenBackEvent(read.assessment, id)
   if (event === null) return read
   if (dryRun) return withIncident(read, update(read.assessment.incident, event))
   await record(session.ports, read.assessment.reading.snapshot.clusterId, event)

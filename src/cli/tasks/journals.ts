@@ -26,15 +26,15 @@ export function journalsIn(folder: string = stateFolders().journal): Journals {
 }
 
 /** The store of the facts that are remembered between runs. `folder` replaces this user's folder, as in a demo. */
-export function seenEmptyIn(servers: readonly string[], folder?: string): RememberedFactsStore {
-  return rememberedFactsFileStore(folder ?? seenFolder(), servers)
+export function rememberedFactsIn(servers: readonly string[], folder?: string): RememberedFactsStore {
+  return rememberedFactsFileStore(folder ?? incidentStateFolder(), servers)
 }
 
 /** This user's incident state, for commands that contact no cluster. */
 export function localStores(): Required<Omit<IncidentStores, 'runs'>> {
-  const folder = seenFolder()
+  const folder = incidentStateFolder()
   return {
-    memory: seenEmptyIn([]),
+    memory: rememberedFactsIn([]),
     progress: migratingProgressStore(folder),
     directories: nodeDirectoriesStore(folder),
   }
@@ -46,7 +46,10 @@ export async function noteRemembered(
   servers: readonly string[],
   folder?: string,
 ): Promise<void> {
-  for (const { clusterId, remembered } of await loadRememberedFactsByServers(folder ?? seenFolder(), servers)) {
+  for (const { clusterId, remembered } of await loadRememberedFactsByServers(
+    folder ?? incidentStateFolder(),
+    servers,
+  )) {
     const lines = rememberedWarningLines(remembered)
     if (lines.length === 0) continue
     output.note(
@@ -57,7 +60,7 @@ export async function noteRemembered(
 }
 
 /** The folder in which this user's incident state is stored, for all clusters. */
-export function seenFolder(): string {
+export function incidentStateFolder(): string {
   return inStateFolder('seen')
 }
 

@@ -18,8 +18,8 @@ import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { noteProblems } from '../process/notes.js'
 import type { Connected } from './connected.js'
+import { incidentPortsOf } from './incident-ports.js'
 import { startProgress } from './progress.js'
-import { recordPortsOf } from './record-ports.js'
 
 export function planningOptions(options: RecoveryOptions): PlanningOptions {
   return {
@@ -42,7 +42,7 @@ export async function planFor(
   const progress = startProgress(context.output)
   const planning = { ...planningOptions(options), ...overrides, onProgress: progress.readingLogs }
   const planned = await context.interruption
-    .whileReading(readPlan(connected.cluster, recordPortsOf(connected), selection, planning))
+    .whileReading(readPlan(connected.cluster, incidentPortsOf(connected), selection, planning))
     .finally(progress.stop)
   noteProblems(context.output, planned.snapshot.problems)
   const old = viewIsOld(planned.snapshot)
@@ -56,7 +56,7 @@ export function savedPlanFor(
   saved: Plan,
   options: PlanningOptions,
 ): Promise<Planned> {
-  return interruption.whileReading(readSavedPlan(connected.cluster, recordPortsOf(connected), saved, options))
+  return interruption.whileReading(readSavedPlan(connected.cluster, incidentPortsOf(connected), saved, options))
 }
 
 /** Like `exitOfPlan`, but also fails if the metadata may be stale, because other partitions may then be offline. */

@@ -1,7 +1,7 @@
 import { commandExitText } from '../../hosts/run-command.js'
 import { salvageFoldersIn } from '../../incident/ledger/ledger.js'
 import { isDuring } from '../../incident/outcome/lifecycle.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import { repairRunsOf } from '../../incident/state/repair-runs.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'

@@ -1,6 +1,6 @@
 import { noteLogDirs } from '../../lib/files/log-directories.js'
 import { storedClusterIds } from '../../lib/files/node-cluster-store.js'
-import { localStores, seenFolder } from './journals.js'
+import { incidentStateFolder, localStores } from './journals.js'
 
 /**
  * Registers the log directories in every cluster's incident state as places not to write to, because a broker that is
@@ -8,7 +8,7 @@ import { localStores, seenFolder } from './journals.js'
  */
 export async function noteRecordedLogDirs(): Promise<void> {
   try {
-    for (const clusterId of await storedClusterIds(seenFolder())) {
+    for (const clusterId of await storedClusterIds(incidentStateFolder())) {
       await Promise.allSettled([declared, watched, placed].map(async (dirsOf) => noteLogDirs(await dirsOf(clusterId))))
     }
   } catch {

@@ -1,6 +1,6 @@
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { withClosingSteps } from '../../assessment/closing/closing-steps.js'
-import type { Incident, Progress } from '../../incident/state/record.js'
+import type { Incident, Progress } from '../../incident/state/progress.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
 import { MAX_ADDED } from '../../kafka/cluster/tool-connection.js'
 import type { Endpoint } from '../../kafka/config/endpoint.js'
@@ -8,15 +8,15 @@ import { formatAddress } from '../../kafka/protocol/transport/address.js'
 import { runAtOnce } from '../../lib/slices.js'
 import type { DiskDeclarationPorts } from '../../recovery/drive/declarations/statement.js'
 import { assessFromRecord } from '../../recovery/read/from-record.js'
-import type { RecordPorts } from '../../recovery/read/ports.js'
+import type { IncidentPorts } from '../../recovery/read/ports.js'
 import { type ReadOptions, readAssessment } from '../../recovery/read/read-assessment.js'
 import { ServiceReader } from '../../recovery/service/service-reader.js'
 import { SupervisionReader } from '../../recovery/supervision/supervision-reader.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { type Connected, type RememberedBrokers, resolveTarget, type Target } from './connected.js'
+import { incidentPortsOf } from './incident-ports.js'
 import { noteRemembered } from './journals.js'
-import { recordPortsOf } from './record-ports.js'
 import { AddressTakenError } from './target-guard.js'
 import { noteUnreachedNodes } from './unreached-nodes.js'
 
@@ -43,14 +43,14 @@ type SessionReadOptions = Pick<ReadOptions, 'directories' | 'assumed'>
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */
 export interface Session {
   readonly target: Target
-  readonly ports: RecordPorts & DiskDeclarationPorts
+  readonly ports: IncidentPorts & DiskDeclarationPorts
   /** The folder of the incident state. */
   readonly folder: string
   /** @throws NoBrokerReachableError if no broker answers and no incident is open */
   read(options?: SessionReadOptions): Promise<SessionRead>
 }
 
-export type OwnPorts = Partial<RecordPorts> & { readonly hostPatienceMs?: number }
+export type OwnPorts = Partial<IncidentPorts> & { readonly hostPatienceMs?: number }
 
 /**
  * Runs `use` with a session. `stateFolder` replaces this user's folder for journals and the incident state, and `own`
@@ -68,12 +68,12 @@ export async function withSession<T>(
     if (!isKnown) context.output.note(line)
   }
   const ports = {
-    ...recordPortsOf(target),
+    ...incidentPortsOf(target),
     supervision: new SupervisionReader(target.hosts, hostPatienceMs),
     service: new ServiceReader(target.hosts),
     ...own,
   }
-  const folder = target.recordFolder
+  const folder = target.incidentFolder
   let connected: Connected | null = null
   const readLive = async (wanted: SessionReadOptions, remembered?: RememberedBrokers): Promise<SessionRead> => {
     connected ??= await target.connect(remembered)

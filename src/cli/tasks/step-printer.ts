@@ -3,7 +3,7 @@ import type { Step } from '../../assessment/steps/step.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { counted } from '../../lib/text/wording.js'
-import { isStepOnHost } from '../../recovery/drive/approval/ceremony.js'
+import { isStepOnHost } from '../../recovery/drive/approval/previews.js'
 import {
   commandLinesOf,
   type DriveEvent,

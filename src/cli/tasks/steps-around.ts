@@ -6,7 +6,7 @@ import { dangerLines, screenWidth } from '../../views/steps-text.js'
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
 import type { Connected } from './connected.js'
-import { assessmentFor } from './record-ports.js'
+import { assessmentFor } from './incident-ports.js'
 
 // Commands such as `plan` and `elect` do only one part of a recovery. These functions print what else has to be done.
 

@@ -14,7 +14,7 @@ import type { CommandContext } from '../process/context.js'
 interface GuardedTarget {
   readonly deployment: Deployment | null
   readonly hosts: Hosts
-  readonly recordFolder: string
+  readonly incidentFolder: string
   readonly servers: readonly string[]
 }
 
@@ -94,7 +94,9 @@ export class TargetGuard {
   }
 
   async #openIncidents(): Promise<OpenIncident[]> {
-    return (await progressAt(this.target.recordFolder, this.target.servers)).filter(({ progress }) => isOpen(progress))
+    return (await progressAt(this.target.incidentFolder, this.target.servers)).filter(({ progress }) =>
+      isOpen(progress),
+    )
   }
 
   /** The id of the cluster on the disks of the containers or pods, if it is not an `expected` one. Otherwise null. */

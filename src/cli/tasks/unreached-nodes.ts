@@ -68,7 +68,7 @@ export async function noteUnnamedNodes(
   { output, interruption }: CommandContext,
   nodes: readonly UnnamedNode[],
 ): Promise<void> {
-  const described = nodes.map(async ({ state, logCommand, wayOn }) => {
+  const described = nodes.map(async ({ state, logCommand, howToIdentify }) => {
     const last = await readLastStartFromServerLog(localDisks, { serverLog: null, logCommand })
     // Such a node is in a crash loop, so its log may end with a start that is still under way.
     const { failure } = await failureOfStoppedNode(localDisks, undefined, state, last, true)
@@ -76,7 +76,9 @@ export async function noteUnnamedNodes(
       `warning: Nothing shows the node id of ${state.name}.`,
       failure?.text,
       state.obstacle,
-      typeof wayOn === 'string' ? wayOn : 'The command recover offers to hold it, and then reads the id on its disk.',
+      typeof howToIdentify === 'string'
+        ? howToIdentify
+        : 'The command recover offers to hold it, and then reads the id on its disk.',
       ...state.marks.map((mark) => markSentences('It', mark)),
     ]
   })

@@ -1,5 +1,5 @@
 import type { Step } from '../../assessment/steps/step.js'
-import { canDemoPerform } from '../../recovery/drive/approval/ceremony.js'
+import { canDemoPerform } from '../../recovery/drive/approval/previews.js'
 import { parseTypedReply, takesPaths } from '../../recovery/drive/declarations/statement.js'
 import { skipWarningText } from '../../recovery/drive/perform/perform.js'
 import {

@@ -10,7 +10,7 @@ import { untilStopped } from '../../lib/deadline.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { AssessedCluster, DriveSession, StepAttemptResult } from '../../recovery/drive/drive-session.js'
 import { Driver } from '../../recovery/drive/driver.js'
-import { takingUpEvent } from '../../recovery/drive/perform/perform.js'
+import { skipsTakenBackEvent } from '../../recovery/drive/perform/perform.js'
 import { StepProgressMeter, stepProgressText } from '../../recovery/drive/ports/meter.js'
 import {
   type ConfirmationAnswer,
@@ -104,7 +104,7 @@ export class RecoveryRun {
         await this.#driver.skip(step, { assessment })
         return { kind: 'done', texts: [`Skipped: ${step.title}`] }
       }
-      const event = takingUpEvent(assessment)
+      const event = skipsTakenBackEvent(assessment)
       if (event !== null)
         await record(this.session.portsAt({ assessment }), assessment.reading.snapshot.clusterId, event)
       return { kind: 'done', texts: ['The skipped steps are taken up again.'] }

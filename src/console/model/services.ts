@@ -2,11 +2,11 @@ import type { DraftStorage } from '../../assessment/plan/draft.js'
 import type { MethodChoice } from '../../assessment/plan/election-method.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import type { DiskDeclarationPorts } from '../../recovery/drive/declarations/statement.js'
 import type { StepQuestion } from '../../recovery/drive/ports/operator.js'
 import type { DrivePorts } from '../../recovery/drive/ports/performing.js'
-import type { RecordPorts } from '../../recovery/read/ports.js'
+import type { IncidentPorts } from '../../recovery/read/ports.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
 
 /**
@@ -14,7 +14,7 @@ import type { IncidentSummary } from '../../views/incident-summary.js'
  */
 export interface ConsoleServices
   extends Pick<DrivePorts, 'cluster' | 'journals' | 'folders' | 'replayRate' | 'requestTimeoutMs'> {
-  readonly recordPorts: RecordPorts & DiskDeclarationPorts
+  readonly recordPorts: IncidentPorts & DiskDeclarationPorts
   readonly drafts: DraftStorage
   readonly method: MethodChoice
   readonly refreshMs: number

@@ -1,7 +1,7 @@
 import type { ForecastStep } from '../../assessment/dry-run.js'
 import type { StepRiskCode } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/words.js'
-import type { StepSummary } from '../../incident/state/record.js'
+import type { StepSummary } from '../../incident/state/progress.js'
 import { displayWidth } from '../../lib/text/display-width.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { DryRunPreview } from '../../recovery/drive/ports/operator.js'

@@ -52,7 +52,7 @@ interface OpenedCopy {
  * Previews a copy without writing. It reads the ends of the logs only, so the copy can still find damage.
  * @throws RefusedError as copyLogs does, but the target may still run
  */
-export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
+export async function previewCopy(request: CopyRequest): Promise<CopyCheck> {
   const opened = await openCopy(request, true)
   const { check } = await planWithRoom(request, opened, 'sizes')
   return { clusterId: request.clusterId, target: opened.target, isHeld: opened.isHeld, ...check }

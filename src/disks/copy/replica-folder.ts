@@ -91,7 +91,7 @@ export async function holdsJournalledLog(
   log: JournalledLog,
   depth: 'sizes' | 'contents',
 ): Promise<boolean> {
-  if (hasLedSince(folder, log)) return false
+  if (hasLedOrFollowedSince(folder, log)) return false
   const isSegment = ({ name, bytes }: { name: string; bytes: number }): boolean => name.endsWith('.log') && bytes > 0
   const sizes = new Map(folder.files.filter(isSegment).map(({ name, bytes }) => [name, bytes]))
   const segments = log.files.filter(isSegment)
@@ -106,6 +106,6 @@ export async function holdsJournalledLog(
 /**
  * Whether the folder has a newer leader epoch than the journalled log, so that the replica has led or followed since.
  */
-export function hasLedSince(folder: TargetFolder, log: JournalledLog): boolean {
+export function hasLedOrFollowedSince(folder: TargetFolder, log: JournalledLog): boolean {
   return (folder.lastEpoch ?? -1) > (log.lastEpoch ?? -1)
 }

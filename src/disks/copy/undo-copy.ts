@@ -10,7 +10,7 @@ import { isHeld, withHeldDirs } from './held-dirs.js'
 import { HEADER_NAME, type JournalEntry, type JournalHeader, keptPath, readEntries, readHeader } from './journal.js'
 import { matchesJournal, preserveLog } from './kept-log.js'
 import { copyFile } from './owned-files.js'
-import { findTargetFolder, hasLedSince, holdsJournalledLog } from './replica-folder.js'
+import { findTargetFolder, hasLedOrFollowedSince, holdsJournalledLog } from './replica-folder.js'
 import { type CopyCheck, type CopyOptions, type CopyResult, PartitionRefusal } from './request.js'
 import {
   checkJobs,
@@ -26,7 +26,7 @@ import {
  * Previews an undo without writing. It lists the partitions that the copy has changed.
  * @throws as undoCopy does
  */
-export async function checkUndo(folder: string, disks = localDisks): Promise<CopyCheck> {
+export async function previewUndo(folder: string, disks = localDisks): Promise<CopyCheck> {
   const { header, dirs } = await openCopyFolder(disks, folder)
   const check = await checkJobs(disks, await planUndoJobs(folder, dirs, 'sizes'), folder)
   return {
@@ -89,7 +89,7 @@ async function planUndoJobs(
     if (entry.state !== 'copied' && (await holdsJournalledLog(target, entry.displaced, depth))) {
       return { ...unchanged, perform: (context) => finishExchange(context, target, entry, 'undone') }
     }
-    const change = hasLedSince(target, entry.copied)
+    const change = hasLedOrFollowedSince(target, entry.copied)
       ? `has led or followed in epoch ${target.lastEpoch}`
       : 'has changed'
     throw new PartitionRefusal(`${target.path} ${change} since the copy: an undo could lose records`)

@@ -3,8 +3,8 @@ import type { Ownership } from '../../hosts/files.js'
 import type { KafkaReaction, RemedyRiskCode } from '../../incident/state/start-faults.js'
 import { shellWord } from '../../lib/text/command-text.js'
 import type { Change } from '../remedy/changes.js'
+import type { BrokerFacts } from './broker-facts.js'
 import type { KafkaVariant } from './node.js'
-import type { BrokerFacts } from './scene.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 /** The file changes with which the program can fix a fault in one file or folder. */

@@ -7,6 +7,7 @@ import { isDamagedCheckpoint, LOG_START_CHECKPOINT } from '../log-dir/checkpoint
 import { isLogFolder } from '../log-dir/entries.js'
 import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { isDraft } from '../remedy/changes.js'
+import { type BrokerFacts, isCurrentLogWithRecords, mayRevealDeletedRecords } from './broker-facts.js'
 import {
   type FaultyPath,
   faultIf,
@@ -18,7 +19,6 @@ import {
   type StartCheck,
   sameReactionInAllKafkaVariants,
 } from './check.js'
-import { type BrokerFacts, isCurrentLogWithRecords, mayRevealDeletedRecords } from './scene.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 /** Maximum paths that a risk names. */

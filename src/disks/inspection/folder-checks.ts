@@ -6,18 +6,6 @@ import { count } from '../../lib/text/wording.js'
 import { CHECK_AFTER_RENAME, parseFolder } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import {
-  faultIf,
-  faultInEachLogWhere,
-  findFaultsInEachLog,
-  moveAsideChange,
-  type Remedy,
-  remedyAutomaticIfProven,
-  replaceFileChanges,
-  type StartCheck,
-  salvageCommandText,
-  sameReactionInAllKafkaVariants,
-} from './check.js'
-import {
   type BrokerFacts,
   currentLogsOfPartition,
   endOffsetOfLog,
@@ -35,7 +23,19 @@ import {
   mayRevealDeletedRecords,
   partitionStateOfLog,
   wasInSyncOrOnlyReplica,
-} from './scene.js'
+} from './broker-facts.js'
+import {
+  faultIf,
+  faultInEachLogWhere,
+  findFaultsInEachLog,
+  moveAsideChange,
+  type Remedy,
+  remedyAutomaticIfProven,
+  replaceFileChanges,
+  type StartCheck,
+  salvageCommandText,
+  sameReactionInAllKafkaVariants,
+} from './check.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 const WRITE_TOPIC_ID = `Write the topic's id into it, as "version: 0" and "topic_id: ID". In ZooKeeper mode, only move it out.`

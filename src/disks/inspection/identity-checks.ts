@@ -3,6 +3,16 @@ import { storageFormatCommand } from '../../kafka/cluster/format-command.js'
 import { HELD_META, holdStateOf, isBlankDir, META_PROPERTIES, metaPropertiesText } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import {
+  type BrokerFacts,
+  expectedClusterIdOf,
+  hasCurrentTopicId,
+  hasParsableTopicId,
+  hasUnreadDir,
+  isCurrentLogWithRecords,
+  mayBeAssignedToBroker,
+  wasInSyncOrOnlyReplica,
+} from './broker-facts.js'
+import {
   type FaultyPath,
   faultIf,
   type Remedy,
@@ -12,16 +22,6 @@ import {
   sameReactionInAllKafkaVariants,
 } from './check.js'
 import { lostIdentityAdvice } from './lost-identity.js'
-import {
-  type BrokerFacts,
-  expectedClusterIdOf,
-  hasCurrentTopicId,
-  hasParsableTopicId,
-  hasUnreadDir,
-  isCurrentLogWithRecords,
-  mayBeAssignedToBroker,
-  wasInSyncOrOnlyReplica,
-} from './scene.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 const NEW_ID =

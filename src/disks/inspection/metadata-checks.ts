@@ -10,6 +10,15 @@ import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import type { Change } from '../remedy/changes.js'
 import {
+  type BrokerFacts,
+  hasOtherTopicId,
+  hasQuorumWithoutNode,
+  isCurrentLogWithRecords,
+  isOfDeletedTopic,
+  mayBeAssignedToBroker,
+  partitionStateOfLog,
+} from './broker-facts.js'
+import {
   type FaultyPath,
   faultIf,
   MOVE_OUT_OF_LOG_DIR_TEXT,
@@ -21,15 +30,6 @@ import {
   salvageCommandText,
 } from './check.js'
 import { segmentNameAt } from './metadata-log.js'
-import {
-  type BrokerFacts,
-  hasOtherTopicId,
-  isBesideQuorum,
-  isCurrentLogWithRecords,
-  isOfDeletedTopic,
-  mayBeAssignedToBroker,
-  partitionStateOfLog,
-} from './scene.js'
 import { isUnmigrated } from './settings-checks.js'
 import { BOOTSTRAP_CHECKPOINT_FILE, type LogDirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
 
@@ -196,7 +196,7 @@ function mayBeOnlyCopy({ role, hasAllPartitions }: BrokerFacts): boolean {
  * in one epoch.
  */
 function isNeededForElection(facts: BrokerFacts): boolean {
-  return facts.role === 'voter' && !isBesideQuorum(facts)
+  return facts.role === 'voter' && !hasQuorumWithoutNode(facts)
 }
 
 /**
@@ -222,7 +222,7 @@ function isDamaged(damage: MetadataFacts['damage']): damage is NonNullable<Metad
  * copy only while a quorum works without it.
  */
 function canFetchAgain(meta: LogDirFacts['meta'], facts: BrokerFacts): boolean {
-  const isNeedless = facts.role === 'broker' || (facts.role === 'voter' && isBesideQuorum(facts))
+  const isNeedless = facts.role === 'broker' || (facts.role === 'voter' && hasQuorumWithoutNode(facts))
   return isNeedless && facts.hasAllPartitions && meta?.clusterId === facts.clusterId
 }
 
@@ -267,7 +267,7 @@ function isRival(metadata: MetadataFacts, facts: BrokerFacts): boolean {
 function sharesNoTopicWithQuorum({ topics }: MetadataFacts, facts: BrokerFacts): boolean {
   const own = [...(topics ?? [])].flatMap(([id, fate]) => (fate === 'deleted' ? [] : id))
   const hasBoth = own.length > 0 && facts.topicIds.size > 0 && !facts.topicIds.has(null)
-  return isBesideQuorum(facts) && facts.hasAllPartitions && hasBoth && !own.some((id) => facts.topicIds.has(id))
+  return hasQuorumWithoutNode(facts) && facts.hasAllPartitions && hasBoth && !own.some((id) => facts.topicIds.has(id))
 }
 
 function hasRivalHistory({ epochs }: MetadataFacts, { hasRivalMetadata, quorumEpochs }: BrokerFacts): boolean {

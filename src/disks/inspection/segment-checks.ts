@@ -5,6 +5,16 @@ import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import type { SegmentFlaw } from '../log-dir/segment-flaws.js'
 import { type Change, isDraft } from '../remedy/changes.js'
 import {
+  type BrokerFacts,
+  isCurrentLogWithRecords,
+  isLedByOtherBroker,
+  isOfDeletedTopic,
+  isOnlyReplica,
+  isSavedToLogEnd,
+  isTiered,
+  mayBeAssignedToBroker,
+} from './broker-facts.js'
+import {
   type FaultyPath,
   faultIf,
   faultInEachLogWhere,
@@ -18,16 +28,6 @@ import {
   salvageCommandText,
   sameReactionInAllKafkaVariants,
 } from './check.js'
-import {
-  type BrokerFacts,
-  isCurrentLogWithRecords,
-  isLedByOtherBroker,
-  isOfDeletedTopic,
-  isOnlyReplica,
-  isSavedToLogEnd,
-  isTiered,
-  mayBeAssignedToBroker,
-} from './scene.js'
 import type { LogDirFacts, LogFacts, UnexpectedLogFile } from './start-facts.js'
 
 const MAY_BE_TIERED =

@@ -4,9 +4,9 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isDynamic } from '../../kafka/cluster/voter-set.js'
 import { METADATA_FOLDER } from '../log-dir/folder-names.js'
 import { nearbyLogDirsText } from '../log-dir/nearby-log-dirs.js'
+import { type BrokerFacts, endOffsetOfLog, isCurrentLogWithRecords } from './broker-facts.js'
 import { faultIf, reactionOnlyInKraft, type StartCheck, sameReactionInAllKafkaVariants } from './check.js'
 import { isWhole, type MetadataLog } from './metadata-log.js'
-import { type BrokerFacts, endOffsetOfLog, isCurrentLogWithRecords } from './scene.js'
 
 /**
  * These checks compare a node's settings with those under which its disks were written. They give advice, and have no

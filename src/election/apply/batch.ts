@@ -11,7 +11,7 @@ import { ClusterLostError } from './reading.js'
 import { reorderStep } from './reorder-step.js'
 import { sameOrder } from './restore-guard.js'
 import { restoreStep } from './restore-step.js'
-import { lookNow, type Run } from './run.js'
+import { type Run, readStatesNow } from './run.js'
 
 export interface BatchResult {
   /** One outcome for each partition of the batch. */
@@ -64,7 +64,7 @@ export async function runBatch(run: Run, planned: readonly PlannedPartition[], b
 async function readFinalStates(run: Run, candidates: readonly Candidate[]): Promise<void> {
   if (candidates.length === 0) return
   try {
-    const states = await lookNow(run, candidates)
+    const states = await readStatesNow(run, candidates)
     for (const one of candidates) correctByLaterState(one, states.get(one.name))
   } catch (error) {
     run.emit({ type: 'notice', text: `the new leaders could not be read again: ${errorText(error)}` })

@@ -4,7 +4,7 @@ import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Candidate, undecided, type Verdict } from './candidate.js'
 import { recheckCandidate, verdictOnState } from './recheck.js'
-import { enterPhase, lookNow, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
+import { enterPhase, noteInJournal, pauseBeforeRetry, type Run, readNow, readStatesNow } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
 
 /**
@@ -161,7 +161,7 @@ async function untilLeadersShow(
   }
   let pending = [...sent]
   for (let look = 1; pending.length > 0; look += 1) {
-    const states = await lookNow(run, pending)
+    const states = await readStatesNow(run, pending)
     for (const candidate of pending) {
       const state = states.get(candidate.name)
       if (state === undefined) continue

@@ -5,7 +5,7 @@ import type { Candidate } from './candidate.js'
 import { LEADER_LOST } from './outcome.js'
 import { isOlder } from './reading.js'
 import { verdictOnState } from './recheck.js'
-import { lookNow, type Run } from './run.js'
+import { type Run, readStatesNow } from './run.js'
 
 /**
  * Corrects a verdict from a state that was read after the orders were restored. By then the leader may have appeared
@@ -70,7 +70,7 @@ export async function findLeadersOfStale(run: Run, candidates: readonly Candidat
   for (let look = 1; pending.length > 0; look += 1) {
     let states: ReadonlyMap<string, PartitionState>
     try {
-      states = await lookNow(run, pending)
+      states = await readStatesNow(run, pending)
     } catch (error) {
       run.emit({ type: 'notice', text: `the current leaders could not be read again: ${errorText(error)}` })
       return

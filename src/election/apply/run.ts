@@ -31,7 +31,7 @@ export function readNow(run: Run, partitions: readonly TopicPartition[]): Promis
 }
 
 /** Reads only the partition states, to poll for leaders. That is not enough for the check before a write. */
-export function lookNow(run: Run, partitions: readonly TopicPartition[]): Promise<FreshStates['states']> {
+export function readStatesNow(run: Run, partitions: readonly TopicPartition[]): Promise<FreshStates['states']> {
   return readStatesAlone(run.cluster, partitions, run.plan.clusterId, run.ports.clock, run.policy)
 }
 

@@ -8,7 +8,7 @@ import { readStates } from '../apply/reading.js'
 import { judgeRestore, reassignmentJson } from '../apply/restore-guard.js'
 import type { FoundJournal } from '../journal/found.js'
 import type { RestoreOptions, RestoreReport } from './restore.js'
-import { sortOut } from './restore-journals.js'
+import { restorableJournalsOf } from './restore-journals.js'
 
 export interface RestorePreview extends Pick<RestoreReport, 'inPlace' | 'left' | 'gone'> {
   /** The partitions whose order would be restored, with their present and original orders. */
@@ -31,7 +31,7 @@ export async function planRestore(
   const inPlace: TopicPartition[] = []
   const left: OrderLeft[] = []
   const gone: RestorePreview['gone'][number][] = []
-  const { usable, notes } = sortOut(journals, options.clusterId)
+  const { usable, notes } = restorableJournalsOf(journals, options.clusterId)
   /**
    * Each partition's order once the journals of later runs are restored. Null if a later run's order cannot be
    * restored, which also blocks all earlier ones.

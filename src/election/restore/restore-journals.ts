@@ -10,7 +10,7 @@ export interface Usable {
  * Selects this cluster's journals that can be restored, and explains the others in `notes`. They are sorted newest
  * first, because a later run's original order is the one that an earlier run left behind.
  */
-export function sortOut(
+export function restorableJournalsOf(
   journals: readonly FoundJournal[],
   clusterId: string,
 ): { usable: readonly Usable[]; notes: readonly string[]; complete: boolean } {

@@ -15,7 +15,7 @@ import type { LeftOrder } from '../journal/contents.js'
 import type { JournalEntry } from '../journal/entry.js'
 import { type FoundJournal, findRestorable } from '../journal/found.js'
 import { type Journal, type JournalPlace, startJournal, takeOverJournal } from '../journal/journal.js'
-import { sortOut, type Usable } from './restore-journals.js'
+import { restorableJournalsOf, type Usable } from './restore-journals.js'
 import type { RestoreWait } from './wait-text.js'
 
 /**
@@ -71,14 +71,14 @@ export async function restoreReplicaOrder(
 ): Promise<RestoreReport> {
   if (options.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is restored'))
   const place: JournalPlace = { ...ports.journals, now: () => ports.clock.now() }
-  const seen = sortOut(journals, options.clusterId)
+  const seen = restorableJournalsOf(journals, options.clusterId)
   if (seen.usable.length === 0) return reportOn(seen)
   const bytes = seen.usable.reduce(
     (sum, { orders }) => sum + 8192 + orders.reduce((all, { topic }) => all + 240 + 18 * topic.length, 0),
     0,
   )
   const own = await startJournal(place, { purpose: 'restore', planId: null, clusterId: options.clusterId, bytes })
-  const now = sortOut(await rereadJournals(journals, place, own), options.clusterId)
+  const now = restorableJournalsOf(await rereadJournals(journals, place, own), options.clusterId)
   const { usable } = now
   const report = reportOn(now)
   const standing = new Set<string>()
@@ -90,7 +90,7 @@ export async function restoreReplicaOrder(
   return report
 }
 
-function reportOn({ notes, complete }: ReturnType<typeof sortOut>): OpenReport {
+function reportOn({ notes, complete }: ReturnType<typeof restorableJournalsOf>): OpenReport {
   return { restored: [], inPlace: [], requests: 0, left: [], gone: [], unknown: [], notes: [...notes], complete }
 }
 

@@ -33,7 +33,7 @@ export interface UnnamedNode {
   /** Prints the end of its log. */
   readonly logCommand: Argv
   /** The hold after which its disk can show the id, or else a sentence that says what to do. */
-  readonly wayOn: NodeChange | string
+  readonly howToIdentify: NodeChange | string
   /** Removes its hold. Absent if it has none. */
   readonly release?: NodeChange
 }

@@ -5,7 +5,7 @@ import { leaderShortenedByCommits } from '../losses/unknown-losses.js'
 import { withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
 import { changed } from '../state/change-watched.js'
 import type { GroupMove, GroupsReading, PartitionCommits } from '../state/group-events.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
 import {
   type Commit,
   type FollowedGroup,

@@ -2,13 +2,13 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges, type LostRange, within } from '../../kafka/replication/ranges.js'
+import { commonRanges, type OffsetRange, within } from '../../kafka/replication/ranges.js'
 import { endOfEpoch } from '../../kafka/replication/truncation.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { mayLackRecords } from '../ledger/ledger.js'
 import { changed } from '../state/change-watched.js'
 import type { TornAt } from '../state/group-events.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
 import { groupInOldLog, isProvenByCommit, type Truncation } from '../state/truncation.js'
 import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 
@@ -17,7 +17,7 @@ import { brokersUnknownIn } from '../state/unknown-loss-list.js'
  * epoch history shows it however far the log has grown since. It is lower if the leader has brought a stale tail: with
  * epoch 3 up to offset 600, while `lacked` has epoch 4 from offset 500, the logs differ from 500.
  */
-export function truncationOffset(leader: ReplicaLog, leaderEpoch: number, lacked: readonly LostRange[]): number {
+export function truncationOffset(leader: ReplicaLog, leaderEpoch: number, lacked: readonly OffsetRange[]): number {
   const kept = endOfEpoch(leader.epochs, leader.epochs.length, leader.logEndOffset, leaderEpoch)
   const hasOnlyLaterEpochs = (leader.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY) > leaderEpoch
   const newer = lacked.filter(
@@ -94,9 +94,9 @@ type Point = Pick<Truncation, 'leaderEpoch' | 'offset'>
  */
 export function earlierTruncationsIn(
   leader: ReplicaLog,
-  lacked: readonly LostRange[],
+  lacked: readonly OffsetRange[],
   known: readonly Point[],
-): { readonly leaderEpoch: number; readonly offset: number; readonly range: LostRange }[] {
+): { readonly leaderEpoch: number; readonly offset: number; readonly range: OffsetRange }[] {
   const found: ReturnType<typeof earlierTruncationsIn> = []
   for (const range of lacked.toSorted((a, b) => (b.epoch ?? 0) - (a.epoch ?? 0) || a.from - b.from)) {
     const all = [...known, ...found]
@@ -129,14 +129,14 @@ function truncationAtLeaderChange(
 }
 
 /** The offsets that the leader lacks (`cut`), and that none of these truncations accounts for. */
-function unexplained(cut: readonly LostRange[], truncations: readonly Point[]): LostRange[] {
+function unexplained(cut: readonly OffsetRange[], truncations: readonly Point[]): OffsetRange[] {
   return cut.filter(
     ({ from, epoch }) =>
       !truncations.some(({ offset, leaderEpoch }) => offset !== null && offset <= from && (epoch ?? 0) <= leaderEpoch),
   )
 }
 
-function wasCommitted(ranges: readonly LostRange[], { logs }: WatchedPartition): boolean {
+function wasCommitted(ranges: readonly OffsetRange[], { logs }: WatchedPartition): boolean {
   return logs.some(
     ({ log }) => commonRanges(ranges, within(rangesOf(log), 0, log.highWatermark ?? log.logEndOffset)).length > 0,
   )

@@ -9,8 +9,8 @@ import {
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import {
+  effectOfElectionTrigger,
   effectOfReturn,
-  effectOfTouch,
   isHarmful,
   type LeaderEffect,
   unwrittenLog,
@@ -62,7 +62,7 @@ export interface PredictedElection extends TopicPartition {
 
 /** Returns null if the partition has a leader, or if no running replica would become its leader. */
 export function predictElection(evidence: PartitionEvidence, context: AlarmContext): PredictedElection | null {
-  const now = effectOfTouch(evidence, context)
+  const now = effectOfElectionTrigger(evidence, context)
   if (now.kind === 'leads' || now.kind === 'unknown') return predictionOf(now, [], evidence, context)
   if (now.kind !== 'staysOffline') return null
   const woken = leaderAfterKilledBrokerStarts(evidence, context)

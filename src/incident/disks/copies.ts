@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { IncidentEvent } from '../state/event.js'
-import type { CopyTarget, Progress } from '../state/record.js'
+import type { CopyTarget, Progress } from '../state/progress.js'
 
 // Pure updates of the incident state for a log copy, in which a surviving broker takes logs from a readable disk.
 

@@ -7,7 +7,7 @@ import { type Declaration, type DiskState, declarationAppliesToNextStart } from 
 import { isSurelyEmptied, seenEmptyLogLookup } from '../detectors/seen-empty.js'
 import type { SeenEmptyPartition } from '../detectors/seen-partition.js'
 import { nodeRecordOf } from '../state/node-records.js'
-import { hasGivenUpLogs, type Incident, type SeenLog } from '../state/record.js'
+import { hasGivenUpLogs, type Incident, type SeenLog } from '../state/progress.js'
 import { dirsOfTarget } from './copies.js'
 import { partitionsWithUnseenLogOn } from './unseen-logs.js'
 

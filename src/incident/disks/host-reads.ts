@@ -1,6 +1,6 @@
 import type { IncidentEvent } from '../state/event.js'
 import { type NodeRecord, nodeRecordOf } from '../state/node-records.js'
-import type { HostRead, Progress } from '../state/record.js'
+import type { HostRead, Progress } from '../state/progress.js'
 
 /**
  * The last inspection (look) of a broker's disks on its host, unless the broker has run since. `logDir` is the

@@ -11,8 +11,8 @@ import {
 import { countUp } from '../../lib/groups.js'
 import { anyLogHasRecords } from '../detectors/all-empty.js'
 import { type Declaration, declaresAllDisksLost } from '../detectors/declarations.js'
+import type { Incident } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import type { Incident } from '../state/record.js'
 import { brokerDisksLookup } from './disks.js'
 
 /**

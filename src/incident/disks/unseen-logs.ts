@@ -1,4 +1,4 @@
-import { hasStayedDown, isUntruncated, type Progress, type WatchedPartition } from '../state/record.js'
+import { hasStayedDown, isUntruncated, type Progress, type WatchedPartition } from '../state/progress.js'
 import { isUnknownOn } from '../state/unknown-loss-list.js'
 
 /**

@@ -3,8 +3,8 @@ import type { ClusterStore } from '../../lib/files/cluster-store.js'
 import { freeName } from '../../lib/files/free-name.js'
 import { nodeClusterStore, type StoredFormat, storedAt } from '../../lib/files/node-cluster-store.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import { NO_PROGRESS, type Progress } from '../state/record.js'
-import { PROGRESS_FORMAT, parsingProgress, progressLines } from './record-file.js'
+import { NO_PROGRESS, type Progress } from '../state/progress.js'
+import { PROGRESS_FORMAT, parsingProgress, progressLines } from './progress-file.js'
 
 const FORMAT: StoredFormat<Progress> = {
   prefix: 'incident-',

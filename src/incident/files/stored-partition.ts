@@ -4,7 +4,7 @@ import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isoTime } from '../../lib/iso-time.js'
 import { brokerLists, orNone } from '../../lib/shared-lists.js'
 import type { ReplicaCheck } from '../state/findings.js'
-import { type SavedRanges, type SeenLog, type WatchedPartition, WITHHELD_CAUSES } from '../state/record.js'
+import { type SavedRanges, type SeenLog, type WatchedPartition, WITHHELD_CAUSES } from '../state/progress.js'
 import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from '../state/truncation.js'
 import { lossesOfKeys, lossListOf, type UnknownLossKeys } from '../state/unknown-loss-list.js'
 

@@ -3,13 +3,13 @@ import { type ReplicaLog, showsDeletion } from '../../kafka/cluster/replica-log.
 import { INTERNAL_TOPICS, lastLeader, type PartitionState, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { olderThan, rangesLackedBy, rangesOfUnknownBranch } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, mergeRanges, type OffsetRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { hasLeadershipStayedInIsr } from '../detectors/led-to-read.js'
 import { showsOriginalStart } from '../origin/log-origin.js'
 import type { DeletionEvidence, ServedAgain } from '../state/findings.js'
+import { type Incident, logsSeenIn, type Progress, type WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import { type Incident, logsSeenIn, type Progress, type WatchedPartition } from '../state/record.js'
 
 // DeleteRecords and retention reach only the replicas that run, and a kill can undo them. Example: broker 1 deletes up
 // to offset 890 and dies. The stale broker 2 is elected with 0-299, and serves those again. Offsets 300-899 are saved
@@ -113,7 +113,7 @@ function deletionsShownBy(
   witness: ReplicaLog,
   logs: readonly ReplicaLog[],
   state: PartitionState,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   if (witness.hasMissingSegments) return NONE
   const showsBranch = witness.epochs.length > 0 || (state.leader === null && lastLeader(state) === witness.broker)
   return logs
@@ -128,7 +128,7 @@ function deletionsShownBy(
 function deletedBeyond(
   { logEndOffset }: ReplicaLog,
   { epochs: [first], logStartOffset }: ReplicaLog,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   return first === undefined || logEndOffset >= logStartOffset
     ? NONE
     : [{ epoch: first.epoch, from: logEndOffset, to: logStartOffset - 1 }]
@@ -144,7 +144,7 @@ function deletedBeyond(
 function witnessesAmong(
   before: WatchedPartition,
   seen: readonly ReplicaLog[],
-  cut: readonly LostRange[],
+  cut: readonly OffsetRange[],
   { leader }: PartitionState,
   read: readonly ReplicaLog[],
 ): ReplicaLog[] {
@@ -164,7 +164,7 @@ function leftBehindAtTakeover(
   before: WatchedPartition,
   state: PartitionState,
   now: ReplicaLog | undefined,
-): LostRange[] {
+): OffsetRange[] {
   if (before.state?.leader !== null) return []
   const seen = logsSeenIn(before)
   const leader = seen.find(({ broker }) => broker === state.leader) ?? now
@@ -177,7 +177,7 @@ export function leftBehindOnDisk(
   leader: ReplicaLog,
   state: PartitionState,
   { incident, reading }: { readonly incident: Incident; readonly reading: Reading },
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   // A log that is tracked already was compared before retention could raise the leader's start above it.
   const isTracked = findPartition(incident.progress.partitions, state)?.logs.some(
     (seen) => seen.log.broker === log.broker && seen.source === 'disk',
@@ -187,7 +187,7 @@ export function leftBehindOnDisk(
 }
 
 /** The offsets of `log` that the witness has deleted. This excludes a diverged branch, which the witness never had. */
-function rangesDeletedBy(witness: ReplicaLog, log: ReplicaLog): readonly LostRange[] {
+function rangesDeletedBy(witness: ReplicaLog, log: ReplicaLog): readonly OffsetRange[] {
   const end = witness.historyStart ?? witness.logStartOffset
   if (end <= log.logStartOffset || witness.hasMissingSegments) return NONE
   const held = within(rangesOf(log), 0, end)
@@ -202,7 +202,7 @@ export function wouldServeDeleted(watched: WatchedPartition | undefined, log: Re
 
 function servedAgainBy(
   leader: ReplicaLog,
-  deleted: readonly LostRange[],
+  deleted: readonly OffsetRange[],
   evidence?: DeletionEvidence,
 ): ServedAgain | undefined {
   const [end, from] = [endOfServed(leader, deleted), leader.logStartOffset]
@@ -215,7 +215,7 @@ function servedAgainBy(
 /**
  * The offset after the last of `ranges` that the leader has, or null. All its earlier records are on the same branch.
  */
-export function endOfServed(leader: ReplicaLog, ranges: readonly LostRange[] = NONE): number | null {
+export function endOfServed(leader: ReplicaLog, ranges: readonly OffsetRange[] = NONE): number | null {
   const served = commonRanges(ranges, rangesOf(leader))
   return served.length === 0 ? null : Math.max(...served.map(({ to }) => to + 1))
 }
@@ -234,7 +234,7 @@ export function withLeaderStart(watched: WatchedPartition, start: number): Watch
 export function deletedRangesOf(
   progress: Progress,
   partition: Pick<PartitionState, 'topic' | 'partition' | 'topicId'>,
-): LostRange[] {
+): OffsetRange[] {
   return [progress, ...(progress.earlier ?? [])].flatMap(({ partitions }) => {
     const { deleted = [], state } = findPartition(partitions, partition) ?? {}
     return sameTopic(partition, state?.topicId ?? null) ? deleted : []

@@ -1,11 +1,11 @@
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, type OffsetRange, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { newlyWatched } from '../state/change-watched.js'
 import type { PartitionRanges } from '../state/event.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
 import { ledgerOf, preservedIn, rangesToReplay, seenRangesLackedBy, withSalvage, withTruncated } from './ledger.js'
 
 /** What one step adds to a partition's ledger, in offsets. */
@@ -56,8 +56,8 @@ export class LedgerForecast {
   /** Enters a truncation. A replica that returns later loses the same offsets, so `ranges` has only the new ones. */
   truncate(
     partition: TopicPartition,
-    lacked: readonly LostRange[],
-  ): LedgerDifference & { readonly ranges: readonly LostRange[] } {
+    lacked: readonly OffsetRange[],
+  ): LedgerDifference & { readonly ranges: readonly OffsetRange[] } {
     if (lacked.length === 0) return NO_DIFFERENCE
     const forecast = this.#forecastOf(partition)
     const { now, later: before } = forecast
@@ -75,7 +75,7 @@ export class LedgerForecast {
    * The offsets that were once seen or saved, or that a planned step saves, and that neither `leader` nor any of `logs`
    * has. Those that already count as truncated are left out.
    */
-  seenOutside(partition: TopicPartition, leader: ReplicaLog, logs: readonly ReplicaLog[]): readonly LostRange[] {
+  seenOutside(partition: TopicPartition, leader: ReplicaLog, logs: readonly ReplicaLog[]): readonly OffsetRange[] {
     const now = this.#recorded.get(partition)
     if (now === undefined) return NONE
     const lacked = seenRangesLackedBy(leader, this.#changed.get(partition)?.later ?? now, this.missingFolders, logs)

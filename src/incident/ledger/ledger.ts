@@ -2,9 +2,9 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import { compactedGaps, unmatchedIn } from '../../kafka/replication/log-ranges.js'
 import { allRangesOf, rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, mergeRanges, type OffsetRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
-import { logsSeenIn, type Progress, type SavedRanges, type WatchedPartition } from '../state/record.js'
+import { logsSeenIn, type Progress, type SavedRanges, type WatchedPartition } from '../state/progress.js'
 
 /**
  * What became of each offset that a replica had, and that the partition's leader lacks. No offset is in two of the
@@ -16,27 +16,27 @@ import { logsSeenIn, type Progress, type SavedRanges, type WatchedPartition } fr
  */
 export interface Ledger {
   /** A finished replay has sent them, or found that the topic does not need them. */
-  readonly replayed: readonly LostRange[]
+  readonly replayed: readonly OffsetRange[]
   /** A salvage holds them, and the replay has left them out, because a replica had deleted them. */
-  readonly deleted: readonly LostRange[]
+  readonly deleted: readonly OffsetRange[]
   /** A salvage holds them, and the replay has left them out, because they are older than retention.ms. */
-  readonly expired: readonly LostRange[]
+  readonly expired: readonly OffsetRange[]
   /** A salvage holds them, and they await their replay. */
-  readonly saved: readonly LostRange[]
+  readonly saved: readonly OffsetRange[]
   /** No salvage at hand holds them, and the topic shows that another run has replayed them. */
-  readonly replayedElsewhere: readonly LostRange[]
+  readonly replayedElsewhere: readonly OffsetRange[]
   /**
    * No salvage holds them, but a running replica of their branch had deleted them, so they do not count as truncated.
    */
-  readonly purged: readonly LostRange[]
+  readonly purged: readonly OffsetRange[]
   /** They were saved in a folder that this machine cannot open, so no step can replay them. */
-  readonly salvageMissing: readonly LostRange[]
+  readonly salvageMissing: readonly OffsetRange[]
   /** The operator has given them up, or has declared their disk lost. */
-  readonly givenUp: readonly LostRange[]
+  readonly givenUp: readonly OffsetRange[]
   /** An offline replica held them when it was last read. */
-  readonly onDisk: readonly LostRange[]
+  readonly onDisk: readonly OffsetRange[]
   /** They are gone, and no one has given them up. */
-  readonly lost: readonly LostRange[]
+  readonly lost: readonly OffsetRange[]
 }
 
 /**
@@ -45,7 +45,7 @@ export interface Ledger {
  */
 export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): Ledger {
   let open = watched.cut
-  const take = (ranges: readonly LostRange[]): readonly LostRange[] => {
+  const take = (ranges: readonly OffsetRange[]): readonly OffsetRange[] => {
     const taken = commonRanges(open, ranges)
     open = withoutRanges(open, ranges)
     return taken
@@ -77,17 +77,17 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
 }
 
 /** The offsets below the leader's log start, which it has either deleted or never had. They do not count as truncated. */
-export function leftBehindIn({ ofUnknownBranch = NONE, cut }: WatchedPartition): readonly LostRange[] {
+export function leftBehindIn({ ofUnknownBranch = NONE, cut }: WatchedPartition): readonly OffsetRange[] {
   return withoutRanges(ofUnknownBranch, cut)
 }
 
 /** The truncated offsets that a save has preserved, whether or not they were replayed. */
-export function preservedIn({ replayed, deleted, expired, saved, replayedElsewhere }: Ledger): readonly LostRange[] {
+export function preservedIn({ replayed, deleted, expired, saved, replayedElsewhere }: Ledger): readonly OffsetRange[] {
   return replayed.concat(deleted, expired, saved, replayedElsewhere)
 }
 
 /** The truncated offsets that count as a loss, or will if no replica brings them back. */
-export function unsavedIn({ salvageMissing, givenUp, onDisk, lost }: Ledger): readonly LostRange[] {
+export function unsavedIn({ salvageMissing, givenUp, onDisk, lost }: Ledger): readonly OffsetRange[] {
   return salvageMissing.concat(givenUp, onDisk, lost)
 }
 
@@ -106,7 +106,7 @@ export function mayLackRecords({ cut, unknownLosses }: WatchedPartition): boolea
 }
 
 /** The offsets that a salvage holds or an earlier incident has replayed, whether or not the leader lacks them. */
-export function savedRangesOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
+export function savedRangesOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly OffsetRange[] {
   const { saved, earlier } = watched
   if (earlier === undefined && saved.length === 0) return NONE
   const salvages = withoutMissing(saved.concat(earlier?.saved ?? NONE), missingFolders)
@@ -114,23 +114,26 @@ export function savedRangesOf(watched: WatchedPartition, missingFolders: Readonl
 }
 
 /** The offsets that need no further save, because they are saved or the operator has given them up. */
-export function securedRangesOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
+export function securedRangesOf(
+  watched: WatchedPartition,
+  missingFolders: ReadonlySet<string>,
+): readonly OffsetRange[] {
   const saved = savedRangesOf(watched, missingFolders)
   return saved.length === 0 ? watched.givenUp : watched.givenUp.concat(saved)
 }
 
 /** The offsets that the operator has given up one by one, whether or not the leader lacks them. */
-export function givenUpRangesOf({ givenUp }: WatchedPartition): readonly LostRange[] {
+export function givenUpRangesOf({ givenUp }: WatchedPartition): readonly OffsetRange[] {
   return givenUp
 }
 
 /** The offsets of a log below `offset` that a leader was seen to lack. */
-export function truncatedBelow(offset: number, { cut }: WatchedPartition, log: ReplicaLog): readonly LostRange[] {
+export function truncatedBelow(offset: number, { cut }: WatchedPartition, log: ReplicaLog): readonly OffsetRange[] {
   return cut.length === 0 ? NONE : commonRanges(within(cut, 0, offset), rangesOf(log))
 }
 
 /** Leaves out the offsets that an earlier incident has counted already. */
-export function ofThisIncident({ earlier }: WatchedPartition, ranges: readonly LostRange[]): readonly LostRange[] {
+export function ofThisIncident({ earlier }: WatchedPartition, ranges: readonly OffsetRange[]): readonly OffsetRange[] {
   return withoutRanges(ranges, earlier?.cut ?? NONE)
 }
 
@@ -161,7 +164,7 @@ export function withSalvage(watched: WatchedPartition, save: Omit<SavedRanges, '
 }
 
 /** The partition once its leader lacks these offsets too. */
-export function withTruncated(watched: WatchedPartition, ranges: readonly LostRange[]): WatchedPartition {
+export function withTruncated(watched: WatchedPartition, ranges: readonly OffsetRange[]): WatchedPartition {
   return { ...watched, cut: mergeRanges(watched.cut.concat(ofThisIncident(watched, ranges))) }
 }
 
@@ -174,7 +177,7 @@ export function seenRangesOutside(
   logs: readonly ReplicaLog[],
   watched: WatchedPartition,
   missingFolders: ReadonlySet<string>,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   const saved = salvagesOf(watched, missingFolders)
     .flatMap(({ ranges }) => ranges)
     .filter(({ epoch }) => epoch !== null)
@@ -196,7 +199,7 @@ export function seenRangesLackedBy(
   watched: WatchedPartition,
   missingFolders: ReadonlySet<string>,
   others: readonly ReplicaLog[] = NONE,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   return unmatchedIn(leader, seenRangesOutside(others, watched, missingFolders))
 }
 
@@ -204,7 +207,7 @@ export function seenRangesLackedBy(
  * A log's records of dropped epochs (`rangesOfDroppedEpochs`), with the epoch under which its broker has reported them.
  * Example: the batch at offset 1 has epoch 4, and was seen as epoch 0. A disk that shows it with epoch 4 lacks nothing.
  */
-export function asOnceReported(log: ReplicaLog, dropped: readonly LostRange[]): readonly LostRange[] {
+export function asOnceReported(log: ReplicaLog, dropped: readonly OffsetRange[]): readonly OffsetRange[] {
   if (dropped.length === 0) return NONE
   const own = rangesOf(log)
   const others = withoutRanges(own, dropped)
@@ -215,7 +218,7 @@ export function asOnceReported(log: ReplicaLog, dropped: readonly LostRange[]): 
 }
 
 /** The offsets that await their replay. Kafka's internal topics are never replayed. */
-export function rangesToReplay(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
+export function rangesToReplay(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly OffsetRange[] {
   return INTERNAL_TOPICS.has(watched.topic) || watched.cut.length === 0 ? NONE : ledgerOf(watched, missingFolders).saved
 }
 
@@ -224,9 +227,9 @@ export function rangesToReplay(watched: WatchedPartition, missingFolders: Readon
  * of its own if the leader loses it later.
  */
 export function rangesSettledBy(
-  replay: readonly LostRange[],
+  replay: readonly OffsetRange[],
   { cut, writtenOff = NONE }: WatchedPartition,
-): LostRange[] {
+): OffsetRange[] {
   // Readings cannot track the truncation of records without a leader epoch, so the replay's own comparison counts.
   const withoutEpoch = replay.filter(({ epoch }) => epoch === null)
   return mergeRanges(withoutEpoch.concat(commonRanges(replay, cut.concat(writtenOff))))
@@ -257,16 +260,16 @@ export function allSalvageFoldersIn(progress: Progress): string[] {
 }
 
 /** The brokers whose offline replicas held some of `ranges` when they were last read. */
-export function brokersHolding(watched: WatchedPartition, ranges: readonly LostRange[]): number[] {
+export function brokersHolding(watched: WatchedPartition, ranges: readonly OffsetRange[]): number[] {
   return offlineLogsOf(watched).flatMap((log) => (commonRanges(ranges, log.ranges).length > 0 ? log.broker : []))
 }
 
 /** The salvage folders that have some of `ranges`. */
-export function foldersHolding({ saved }: WatchedPartition, ranges: readonly LostRange[]): string[] {
+export function foldersHolding({ saved }: WatchedPartition, ranges: readonly OffsetRange[]): string[] {
   return saved.flatMap((salvage) => (commonRanges(ranges, salvage.ranges).length > 0 ? salvage.folder : []))
 }
 
-function offlineLogsOf({ state, logs }: WatchedPartition): { broker: number; ranges: readonly LostRange[] }[] {
+function offlineLogsOf({ state, logs }: WatchedPartition): { broker: number; ranges: readonly OffsetRange[] }[] {
   return logs
     .filter(({ log }) => state?.offlineReplicas.includes(log.broker) === true)
     .map(({ log, salvageable }) => ({ broker: log.broker, ranges: allRangesOf(salvageable ?? log) }))

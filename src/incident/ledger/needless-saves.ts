@@ -1,8 +1,8 @@
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { sameTopic } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges, type LostRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
-import { mayReplicasDiffer, type SavedRanges, type WatchedPartition } from '../state/record.js'
+import { commonRanges, type OffsetRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
+import { mayReplicasDiffer, type SavedRanges, type WatchedPartition } from '../state/progress.js'
 import { ledgerOf } from './ledger.js'
 
 /**
@@ -46,7 +46,7 @@ export function isHeldInSync(
  * A precaution takes a whole log, so retention soon passes its first records. Those count as held if the log has later
  * ones of the save, since two logs that have one offset in the same epoch are equal below it.
  */
-function holdsOrHasDeleted(log: ReplicaLog, saved: readonly LostRange[]): boolean {
+function holdsOrHasDeleted(log: ReplicaLog, saved: readonly OffsetRange[]): boolean {
   const kept = log.hasMissingSegments ? saved : within(saved, log.logStartOffset, Number.POSITIVE_INFINITY)
   return kept.length > 0 && withoutRanges(kept, rangesOf(log)).length === 0
 }

@@ -1,4 +1,4 @@
-import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
+import { type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 
 /**
  * Why a log may hold more records than are known.
@@ -10,18 +10,18 @@ export type UnreadCause = 'mayHoldMore' | 'notCompared'
 /** The records that a truncation removes. No field has a default, so that a missing fact cannot read as "nothing". */
 export interface RecordsAtStake {
   /** The offsets that were read, and that the leader lacks. */
-  readonly known: readonly LostRange[]
+  readonly known: readonly OffsetRange[]
   /** Null only if `known` is proven to be complete. */
   readonly unread: UnreadCause | null
-  readonly saved: readonly LostRange[]
+  readonly saved: readonly OffsetRange[]
   /** 'all' includes the records that were never read. */
-  readonly givenUp: readonly LostRange[] | 'all'
+  readonly givenUp: readonly OffsetRange[] | 'all'
 }
 
 /** What becomes of the records at stake. `unsaved` records are known, and neither saved nor given up. */
 export type RecordSafety =
   | { readonly kind: 'safe' | 'saved' | 'givenUp' }
-  | { readonly kind: 'unsaved'; readonly ranges: readonly LostRange[] }
+  | { readonly kind: 'unsaved'; readonly ranges: readonly OffsetRange[] }
   | { readonly kind: 'notRead'; readonly cause: UnreadCause }
 
 /**

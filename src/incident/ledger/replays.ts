@@ -1,9 +1,15 @@
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import {
+  commonRanges,
+  mergeRanges,
+  type OffsetRange,
+  offsetsIn,
+  withoutRanges,
+} from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import type { PartitionRanges, ReplayedPartition } from '../state/event.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
 import { foldersHolding, leftBehindIn, rangesSettledBy } from './ledger.js'
 
 /**
@@ -60,7 +66,8 @@ function replayed(before: WatchedPartition, replay: ReplayedPartition): WatchedP
   const { leftWrong: _, leftOut, ...watched } = before
   const { ranges, belowLogStart = NONE } = replay
   const settled = rangesSettledBy(ranges, watched)
-  const stillLeftOut = (earlier: readonly LostRange[] = NONE): readonly LostRange[] => withoutRanges(earlier, settled)
+  const stillLeftOut = (earlier: readonly OffsetRange[] = NONE): readonly OffsetRange[] =>
+    withoutRanges(earlier, settled)
   // The records of a diverged branch can lie below the log start too. No one has deleted them, so they stay withheld.
   const explained = commonRanges(belowLogStart, leftBehindIn(watched).concat(watched.deleted ?? NONE))
   const deleted = mergeRanges(stillLeftOut(leftOut?.deleted).concat(commonRanges(explained, settled)))
@@ -88,6 +95,6 @@ function withEarlierReplayed(watched: WatchedPartition, { ranges }: ReplayedPart
 }
 
 /** Notes that the leader has copies of these offsets, which another run has replayed. */
-export function withCopies(watched: WatchedPartition, { ranges }: PartitionRanges): WatchedPartition {
+export function withReplayedElsewhere(watched: WatchedPartition, { ranges }: PartitionRanges): WatchedPartition {
   return { ...watched, replayedElsewhere: mergeRanges(ranges.concat(watched.replayedElsewhere ?? NONE)) }
 }

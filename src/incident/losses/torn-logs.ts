@@ -3,7 +3,7 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { isInIsrOrElr, type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { lossOf } from '../../kafka/replication/loss.js'
 import { changed } from '../state/change-watched.js'
-import { isTornOrDamaged, isWholeLog, type Progress, type SeenLog, type WatchedPartition } from '../state/record.js'
+import { isTornOrDamaged, isWholeLog, type Progress, type SeenLog, type WatchedPartition } from '../state/progress.js'
 import { isUnknownOn, withUnknownLossOn } from '../state/unknown-loss-list.js'
 
 /**

@@ -8,7 +8,7 @@ import { partitionAtEpoch, type WipedPartition } from '../detectors/seen-partiti
 import { ledgerOf, preservedIn, savedRangesOf, securedRangesOf } from '../ledger/ledger.js'
 import type { Knowledge } from '../origin/disk-knowledge.js'
 import { beginsAgain } from '../origin/log-origin.js'
-import type { WatchedPartition } from '../state/record.js'
+import type { WatchedPartition } from '../state/progress.js'
 
 type Lost = NonNullable<WatchedPartition['lost']>
 

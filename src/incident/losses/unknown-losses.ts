@@ -1,14 +1,14 @@
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, knownLeader, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { lossOf } from '../../kafka/replication/loss.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { mayBeAheadOfLeader, type RoleHolder } from '../../kafka/replication/role-trust.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { logReadFromBroker } from '../detectors/held-logs.js'
 import type { Knowledge } from '../origin/disk-knowledge.js'
 import { hasLostItsLog } from '../origin/log-origin.js'
-import { isAheadOfMetadata, logsSeenIn, type SeenLog, type WatchedPartition } from '../state/record.js'
+import { isAheadOfMetadata, logsSeenIn, type SeenLog, type WatchedPartition } from '../state/progress.js'
 import { groupInOldLog, groupsFirstAffectedBy, isProvenByCommit, type Truncation } from '../state/truncation.js'
 import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 
@@ -109,7 +109,7 @@ export function offsetsShownOnlyByCommits(watched: WatchedPartition): number {
  *
  * Example: the longest log that was read ends at 180, and a group has committed offset 241. So 180-240 were committed.
  */
-export function rangesShownOnlyByCommits(watched: WatchedPartition | undefined): readonly LostRange[] {
+export function rangesShownOnlyByCommits(watched: WatchedPartition | undefined): readonly OffsetRange[] {
   if (watched?.commits === undefined || watched.state?.leader !== null || watched.logs.length === 0) return NONE
   const { state, commits, held, cut, saved } = watched
   const offset = Math.max(

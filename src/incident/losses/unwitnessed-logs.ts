@@ -1,7 +1,7 @@
 import { lastLeader, partitionNamed } from '../../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import { withUnknownLosses } from '../state/change-watched.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
 import { causeOn } from '../state/unknown-loss-list.js'
 
 /**

@@ -11,8 +11,8 @@ import {
   nodesWith,
   type Voter,
 } from '../state/node-records.js'
+import { brokerAskedToStart, type Progress, type TimelineEntry } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import { brokerAskedToStart, type Progress, type TimelineEntry } from '../state/record.js'
 import { pendingChangesOf } from './restart-holds.js'
 
 export function hasNoQuorum({ problems }: Pick<ClusterSnapshot, 'problems'>): boolean {

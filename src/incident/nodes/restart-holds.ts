@@ -1,6 +1,6 @@
 import { nodeRecordOf } from '../state/node-records.js'
+import type { Progress, StepSummary, TimelineEntry } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import type { Progress, StepSummary, TimelineEntry } from '../state/record.js'
 
 // A restart hold stops a node so that its supervisor (systemd, Docker or Kubernetes) cannot restart it. These functions
 // look up a node's holds, stops and starts in the incident's timeline, which lists the steps and their results.

@@ -2,8 +2,8 @@ import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot
 import { seenEmptyLogLookup } from '../detectors/seen-empty.js'
 import { type BrokerDisks, brokerDisksLookup } from '../disks/disks.js'
 import { awaitedStrayHolders } from '../disks/stray-logs.js'
+import type { Incident } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import type { Incident } from '../state/record.js'
 import { LogOrigins } from './log-origin.js'
 
 /**

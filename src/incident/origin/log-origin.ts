@@ -23,8 +23,8 @@ import { hasRecordsBeforeEpoch, isTrimmed, logReadFromBroker } from '../detector
 import { firstRecordEpochKind, isLateEnoughToBeEmptied } from '../detectors/led-to-read.js'
 import type { BrokerDisks, ReplicaDataFate } from '../disks/disks.js'
 import { lookAt } from '../disks/host-reads.js'
+import type { Incident, Progress, SeenLog, WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import type { Incident, Progress, SeenLog, WatchedPartition } from '../state/record.js'
 import { isUnknownOn } from '../state/unknown-loss-list.js'
 import { beganAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
 import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
@@ -82,14 +82,14 @@ export class LogOrigins {
   of(broker: number, log: ReplicaLog | null, state: PartitionState, watched: WatchedPartition | undefined): Origin {
     const signs = this.#signs
     // If the leader's log was emptied, every ISR member has truncated to it.
-    const ledSince = typeof state.leader === 'number' ? signs.seenEmptyIn(state.leader, state) : undefined
+    const ledSince = typeof state.leader === 'number' ? signs.rememberedFactsIn(state.leader, state) : undefined
     if (
       ledSince !== undefined &&
       state.isr.includes(broker) &&
       originAfterSighting(ledSince, signs.leaderLogOf(state)) === 'emptied'
     )
       return 'emptied'
-    const since = signs.seenEmptyIn(broker, state)
+    const since = signs.rememberedFactsIn(broker, state)
     if (since !== undefined) return originAfterSighting(since, log)
     if (log === null) return signs.declaredEmptied.has(broker) ? 'replaced' : 'unknown'
     const config = signs.configOf(state)
@@ -175,7 +175,7 @@ export class LogOrigins {
 
   /** The leader epoch from which the log began again at offset 0, or undefined if it was not seen emptied. */
   emptiedIn(broker: number, state: PartitionState): number | undefined {
-    return this.#signs.seenEmptyIn(broker, state)
+    return this.#signs.rememberedFactsIn(broker, state)
   }
 }
 

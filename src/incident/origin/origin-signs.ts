@@ -10,8 +10,8 @@ import {
 import { groupBrokersByDeclaration } from '../detectors/declarations.js'
 import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from '../detectors/held-logs.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from '../detectors/seen-empty.js'
+import type { Incident, WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import type { Incident, WatchedPartition } from '../state/record.js'
 import { mayHaveBegunAgain } from './log-shapes.js'
 
 /**
@@ -24,7 +24,7 @@ export interface OriginSigns {
   /** Whether `judgeReading` cannot tell if its leader, or the replica that would lead, was emptied. */
   isDoubted(partition: TopicPartition): boolean
   /** The leader epoch from which the log began again at offset 0, or undefined if it was not seen emptied. */
-  seenEmptyIn(broker: number, partition: TopicPartition): number | undefined
+  rememberedFactsIn(broker: number, partition: TopicPartition): number | undefined
   /** The brokers that are declared to have lost the data of some log directory. */
   readonly declaredEmptied: ReadonlySet<number>
   /** Whether the broker is known to have run since it lost that data. */
@@ -60,7 +60,7 @@ export function originSignsOf(incident: Incident, reading: Reading): OriginSigns
   return {
     leaderLogOf: (state) => logOfLeader(state, logs.get(partitionName(state))),
     isDoubted: (partition) => doubted.size > 0 && doubted.has(partitionName(partition)),
-    seenEmptyIn(broker, partition) {
+    rememberedFactsIn(broker, partition) {
       const seen = emptyLog(broker, partition)
       return isSurelyEmptied(seen) ? seen?.leaderEpoch : undefined
     },

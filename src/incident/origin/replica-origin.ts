@@ -1,7 +1,7 @@
 import type { PartitionEvidence, ReplicaLog, UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import type { ReplicaDataFate } from '../disks/disks.js'
-import type { WatchedPartition } from '../state/record.js'
+import type { WatchedPartition } from '../state/progress.js'
 import { causeOn } from '../state/unknown-loss-list.js'
 import type { LogOrigins } from './log-origin.js'
 

@@ -3,7 +3,7 @@ import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/sn
 import { anyLogHasRecords } from '../detectors/all-empty.js'
 import { logReadFromBroker } from '../detectors/held-logs.js'
 import type { BrokerDisks } from '../disks/disks.js'
-import { isUntruncated, type Progress, type WatchedPartition } from '../state/record.js'
+import { isUntruncated, type Progress, type WatchedPartition } from '../state/progress.js'
 import { brokersUnknownIn } from '../state/unknown-loss-list.js'
 import { leadingLog, type OriginSigns } from './origin-signs.js'
 

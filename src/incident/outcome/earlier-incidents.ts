@@ -1,7 +1,7 @@
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { partitionName, sameTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { olderThan } from '../../kafka/replication/log-ranges.js'
-import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, mergeRanges, type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { ledgerOf, leftBehindIn, rangesToReplay } from '../ledger/ledger.js'
 import { offsetsShownOnlyByCommits } from '../losses/unknown-losses.js'
@@ -16,7 +16,7 @@ import {
   type Progress,
   type SavedRanges,
   type WatchedPartition,
-} from '../state/record.js'
+} from '../state/progress.js'
 import { isPending, type Truncation } from '../state/truncation.js'
 import { isOfLog, lossesLeftBy, lossListOf } from '../state/unknown-loss-list.js'
 import { openFindingsOf, withoutFindings } from './replica-checks.js'
@@ -65,7 +65,7 @@ function inheritedPartition(watched: WatchedPartition, missingFolders: ReadonlyS
   // Keep the unknown loss of a log that was read from its disk, because nothing else marks that log as incomplete.
   const isOnDisk = (broker: number): boolean =>
     logs.some(({ log, source }) => log.broker === broker && source === 'disk')
-  const partsOfSalvages = (partOf: (ranges: readonly LostRange[]) => readonly LostRange[]): SavedRanges[] =>
+  const partsOfSalvages = (partOf: (ranges: readonly OffsetRange[]) => readonly OffsetRange[]): SavedRanges[] =>
     watched.saved.map((save) => ({ ...save, ranges: partOf(save.ranges) })).filter(({ ranges }) => ranges.length > 0)
   const truncations = (watched.truncations ?? NONE).flatMap((one): Truncation | [] =>
     one.groups.some(isPending) ? { ...one, isOfEarlierIncident: true } : [],
@@ -152,9 +152,10 @@ export function withEarlierLossesSaved(progress: Progress, saves: readonly Parti
   return { ...progress, earlier: progress.earlier.map((one) => ({ ...one, partitions: one.partitions.map(settled) })) }
 }
 
-function withoutLossOf(found: readonly LostRange[], { lost, ...watched }: WatchedPartition): WatchedPartition {
+function withoutLossOf(found: readonly OffsetRange[], { lost, ...watched }: WatchedPartition): WatchedPartition {
   const [held, cut] = [withoutRanges(watched.held, found), withoutRanges(watched.cut, found)]
-  const hasOldRecords = (ranges: readonly LostRange[]): boolean => olderThan(lost?.leaderEpoch ?? 0, ranges).length > 0
+  const hasOldRecords = (ranges: readonly OffsetRange[]): boolean =>
+    olderThan(lost?.leaderEpoch ?? 0, ranges).length > 0
   const isAllFound = hasOldRecords(found) && !hasOldRecords(held.concat(cut))
   return { ...watched, held, cut, ...(lost !== undefined && !isAllFound && { lost }) }
 }

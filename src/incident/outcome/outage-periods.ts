@@ -1,6 +1,6 @@
 import { addTo } from '../../lib/groups.js'
 import { latestOf } from '../state/node-records.js'
-import type { Progress } from '../state/record.js'
+import type { Progress } from '../state/progress.js'
 import { SERVICE_STATES, type ServiceHistory, type ServiceState, WHOLE_CLUSTER } from '../state/service-history.js'
 
 /** A time in which at least one partition of a topic was in this state. Its ends are known only as readings show them. */

@@ -1,9 +1,9 @@
 import { findPartition, type PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { groupByTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { commonRanges, type LostRange } from '../../kafka/replication/ranges.js'
+import { commonRanges, type OffsetRange } from '../../kafka/replication/ranges.js'
 import { changed } from '../state/change-watched.js'
 import { latestOf } from '../state/node-records.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
 import { historiesByPartition, offlineSince, type ServiceHistory } from '../state/service-history.js'
 import type { LastKept, Truncation } from '../state/truncation.js'
 import { unseenElectionOf } from '../state/unknown-loss-list.js'
@@ -32,7 +32,7 @@ export interface RecordWindow {
 
 /** The records of one saved file, with their timestamps in ms since 1970. */
 export interface SavedTimes extends TopicPartition {
-  readonly ranges: readonly LostRange[]
+  readonly ranges: readonly OffsetRange[]
   readonly firstTimestamp: number | null
   readonly lastTimestamp: number | null
 }

@@ -20,8 +20,8 @@ import type {
   ServedAgain,
   TransactionFinding,
 } from '../state/findings.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
-import { mayReplicasDiffer } from '../state/record.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
+import { mayReplicasDiffer } from '../state/progress.js'
 
 // Kafka calls a replica in sync by its end offset alone. After an unclean election, such a replica can still hold
 // records that the leader never had. These functions choose the batches to compare, judge them, and track the repairs.

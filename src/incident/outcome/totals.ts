@@ -21,7 +21,7 @@ import {
   type RecordedLoss,
   type WatchedPartition,
   type WithheldCause,
-} from '../state/record.js'
+} from '../state/progress.js'
 import { keysOfLosses, type UnknownLossKeys, unseenElectionOf } from '../state/unknown-loss-list.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 

@@ -12,7 +12,7 @@ import {
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { mayLackRecords } from '../ledger/ledger.js'
 import type { TransactionFinding } from '../state/findings.js'
-import type { Progress } from '../state/record.js'
+import type { Progress } from '../state/progress.js'
 
 const STATE_TOPIC = '__transaction_state'
 /** Batches that could not be read are tried again only after this time, since each attempt can fetch megabytes. */

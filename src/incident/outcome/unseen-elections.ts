@@ -6,7 +6,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { mayLackRecords } from '../ledger/ledger.js'
 import { changed } from '../state/change-watched.js'
-import type { Progress, UnseenElection } from '../state/record.js'
+import type { Progress, UnseenElection } from '../state/progress.js'
 import { isOfLog, lossListOf, unseenElectionOf } from '../state/unknown-loss-list.js'
 import { isDuring, RECENT_MS, timesLedAgain } from './lifecycle.js'
 

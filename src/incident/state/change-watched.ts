@@ -1,7 +1,7 @@
 import type { UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import { byTopicPartition, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { NONE } from '../../lib/shared-lists.js'
-import type { Progress, WatchedPartition } from './record.js'
+import type { Progress, WatchedPartition } from './progress.js'
 import { withUnknownLossOn } from './unknown-loss-list.js'
 
 // The incident state tracks (watches) each partition whose records may be truncated. These helpers change that list.

@@ -11,7 +11,7 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isRebuilt, observeDirectories } from './observe-directories.js'
-import type { Incident } from './record.js'
+import type { Incident } from './progress.js'
 import { findSeen, replicasOffDisk, type SeenCluster, type SeenDirectory } from './seen-placements.js'
 
 /** The part of a reading that only views of log directories need. */

@@ -1,7 +1,7 @@
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { VoterEntry } from '../../kafka/cluster/voter-set.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import type { ReadingWithAlarmFindings } from '../detectors/alarms.js'
 import type { Declaration } from '../detectors/declarations.js'
 import type { ReplicaLogLookup } from '../detectors/held-logs.js'
@@ -10,7 +10,6 @@ import type { ElectionWithEvidence, SavedLog } from '../detectors/unread-disks.j
 import type { ReplicaCheck, ReplicaRepair, TransactionFinding } from './findings.js'
 import type { GroupMove, GroupsReading, TornAt } from './group-events.js'
 import type { DirectoriesRead } from './observe-directories.js'
-import type { Reading } from './reading.js'
 import type {
   CopyTarget,
   HandledDisk,
@@ -22,19 +21,20 @@ import type {
   StepResult,
   StepSummary,
   WatchedPartition,
-} from './record.js'
+} from './progress.js'
+import type { Reading } from './reading.js'
 import type { LastKept } from './truncation.js'
 
 export interface PartitionRanges extends TopicPartition {
-  readonly ranges: readonly LostRange[]
+  readonly ranges: readonly OffsetRange[]
 }
 
 /** What an election knows of a partition. A later reading may no longer show it. */
 export interface ElectionFacts extends TopicPartition {
   /** The offsets that the elected leader lacks. */
-  readonly cut: readonly LostRange[]
+  readonly cut: readonly OffsetRange[]
   /** The offsets that running replicas truncate. The operator has confirmed that. */
-  readonly confirmed: readonly LostRange[]
+  readonly confirmed: readonly OffsetRange[]
   /** Whether replicas may keep different records below the start of an epoch history, where Kafka truncates nothing. */
   readonly mayDiffer: boolean
 }
@@ -48,7 +48,7 @@ export interface DiskLog {
   /** The leader's log that `log` was compared with. The incident state keeps none once all replicas are in sync. */
   readonly leaderLog?: ReplicaLog
   /** The offsets below the leader's log start, which the leader has either deleted or never had. */
-  readonly ofUnknownBranch?: readonly LostRange[]
+  readonly ofUnknownBranch?: readonly OffsetRange[]
   /** Set if `log` is only what the disk still shows of a damaged log. */
   readonly isDamaged?: true
   /** Set if the broker was killed, and part of the log was not checked for damage. */
@@ -214,12 +214,12 @@ export interface ReplayedPartition extends PartitionRanges {
   /** Counts the records that are in the topic, by the offsets from which they were saved. */
   readonly records: {
     /** Counts the records in these ranges, from every replay so far. */
-    within(ranges: readonly LostRange[]): number
+    within(ranges: readonly OffsetRange[]): number
     /** Counts the records outside these ranges, but only those that this replay was asked for. */
-    requestedOutside(ranges: readonly LostRange[]): number
+    requestedOutside(ranges: readonly OffsetRange[]): number
   }
   /** The offsets of `leftWrong.withheld` that lie below some log start. */
-  readonly belowLogStart?: readonly LostRange[]
+  readonly belowLogStart?: readonly OffsetRange[]
   /** Whether nothing was sent, because all records that the topic lacks are older than retention.ms. */
   readonly isExpired?: boolean
   readonly leftWrong?: NonNullable<WatchedPartition['leftWrong']>

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 
 // The findings of the checks after a recovery, as the incident state stores them. The closing steps act on them.
 
@@ -18,12 +18,12 @@ export interface ServedAgain {
 /** The seemingly deleted offsets that are known to be on the deleting replica's branch. */
 export interface DeletionEvidence {
   /** The offsets below a log start that a running broker has reported. */
-  readonly proven: readonly LostRange[]
+  readonly proven: readonly OffsetRange[]
   /**
    * `proven`, plus the offsets whose deletion only a disk or a shortened epoch history suggests. Lost files look the
    * same.
    */
-  readonly likely: readonly LostRange[]
+  readonly likely: readonly OffsetRange[]
 }
 
 /** The result of comparing the batches of a partition's replicas after a recovery. See replica-checks.ts. */

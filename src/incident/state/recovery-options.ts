@@ -1,5 +1,5 @@
 import { isReplayedOnRequest } from '../../kafka/cluster/system-topics.js'
-import type { Progress, RecoveryOptions } from './record.js'
+import type { Progress, RecoveryOptions } from './progress.js'
 
 /** Whether no step replays the topic, because of its kind or because the operator has left it out. */
 export function isLeftOutOfReplay({ options }: Progress, topic: string): boolean {

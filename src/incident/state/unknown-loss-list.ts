@@ -1,7 +1,7 @@
 import { UNKNOWN_LOSS_CAUSES, type UnknownLoss, type UnknownLossCause } from '../../kafka/cluster/replica-log.js'
 import { brokersOf, isDiskLost } from '../../kafka/replication/unknown-losses.js'
 import { NONE, orNone, SharedLists } from '../../lib/shared-lists.js'
-import type { RecordedLoss, UnseenElection, WatchedPartition } from './record.js'
+import type { RecordedLoss, UnseenElection, WatchedPartition } from './progress.js'
 
 // A partition's `unknownLosses` say why it may have lost more records than were counted. Most entries name one broker's
 // log, for example one that was not read before an election. An entry without a broker stands for an unclean election

@@ -25,7 +25,7 @@ import {
   isUntruncated,
   type Progress,
   type WatchedPartition,
-} from '../state/record.js'
+} from '../state/progress.js'
 import { isUnknownOn, lossesLeftBy, withUnknownLossOn } from '../state/unknown-loss-list.js'
 
 /** Whether the incident state holds an inspection of the broker's disks, and the broker has not run since. */

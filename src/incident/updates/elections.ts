@@ -1,12 +1,12 @@
 import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
-import { type LostRange, mergeRanges } from '../../kafka/replication/ranges.js'
+import { mergeRanges, type OffsetRange } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { withTruncated } from '../ledger/ledger.js'
 import { timesLedAgain } from '../outcome/lifecycle.js'
 import { changed } from '../state/change-watched.js'
 import type { ElectionFacts } from '../state/event.js'
 import { nodesWith } from '../state/node-records.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
 import { withUnknownLossOn } from '../state/unknown-loss-list.js'
 
 /** What the report of an election says about one partition. */
@@ -19,7 +19,7 @@ export interface ReportedElection extends ElectionFacts {
   /** The brokers whose logs were not compared with the new leader's. */
   readonly unreadOn: readonly number[]
   /** The folder and offsets of its saved records, or null if none was saved. */
-  readonly salvage: { readonly folder: string; readonly ranges: readonly LostRange[] } | null
+  readonly salvage: { readonly folder: string; readonly ranges: readonly OffsetRange[] } | null
   /** Whether an empty log was elected, and others had records. */
   readonly isEmptied: boolean
 }

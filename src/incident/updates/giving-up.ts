@@ -4,7 +4,7 @@ import { withoutRanges } from '../../kafka/replication/ranges.js'
 import { partitionAtEpoch } from '../detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks } from '../detectors/unread-disks.js'
 import { brokerDisksLookup } from '../disks/disks.js'
-import { hasGivenUpLogs, type Incident, type WatchedPartition } from '../state/record.js'
+import { hasGivenUpLogs, type Incident, type WatchedPartition } from '../state/progress.js'
 import { isUnknownOn } from '../state/unknown-loss-list.js'
 import { withDiskUpdated, withLogsMarkedRead, withMountUnasked } from './disk-reads.js'
 

@@ -1,6 +1,6 @@
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
 
 /** A partition that is seen with a leader for the first time since its outage. */
 export interface LedAgain {

@@ -20,7 +20,7 @@ import {
   type TimelineEntry,
   type WatchedPartition,
   wasRead,
-} from '../state/record.js'
+} from '../state/progress.js'
 import { withAddedOptions } from '../state/recovery-options.js'
 import { mergeServiceHistories } from '../state/service-history.js'
 import { mergeTruncations } from '../state/truncation.js'

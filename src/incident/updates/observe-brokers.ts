@@ -22,7 +22,6 @@ import { hasNoQuorum, observeNodes, startedVoters } from '../nodes/observe-nodes
 import { finishedRestartHolds, isRestartHold } from '../nodes/restart-holds.js'
 import { type LogOnBroker, withUnknownLosses } from '../state/change-watched.js'
 import { changedNodes, type NodeChanges, type NodeRecord, nodeRecordOf } from '../state/node-records.js'
-import type { Reading } from '../state/reading.js'
 import {
   brokerAskedToStart,
   type FailedDir,
@@ -33,7 +32,8 @@ import {
   type Progress,
   type StepSummary,
   type TimelineEntry,
-} from '../state/record.js'
+} from '../state/progress.js'
+import type { Reading } from '../state/reading.js'
 
 /** A broker that stops within this time after a step asked for its stop is taken to have been stopped for that step. */
 const ASKED_FOR_MS = 3_600_000

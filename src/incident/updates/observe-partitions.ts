@@ -12,9 +12,15 @@ import {
   sameTopic,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
-import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy } from '../../kafka/replication/log-ranges.js'
+import {
+  compactedGaps,
+  missingFrom,
+  olderThan,
+  rangesLackedBy,
+  truncatedRangesOf,
+} from '../../kafka/replication/log-ranges.js'
 import { allRangesOf, rangesBelowHistories, rangesOf, rangesOfDroppedEpochs } from '../../kafka/replication/loss.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { withTruncations } from '../consumers/observe-truncations.js'
@@ -30,8 +36,8 @@ import { leaderShortenedByCommits, passedOver } from '../losses/unknown-losses.j
 import { leaderThatLostItsTail, unwitnessedBrokerOf, withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
 import { type Knowledge, knowledgeOf } from '../origin/disk-knowledge.js'
 import { newlyWatched } from '../state/change-watched.js'
+import { type Incident, isExact, logsSeenIn, type SeenLog, type WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import { type Incident, isExact, logsSeenIn, type SeenLog, type WatchedPartition } from '../state/record.js'
 import { brokersUnknownIn, isOfLog, lossesLeftBy, lossListOf, withUnknownLossOn } from '../state/unknown-loss-list.js'
 import { type LedAgain, withLedAgain } from './led-again.js'
 
@@ -196,7 +202,7 @@ function writtenOffIn(
   { logs, writtenOff = NONE }: WatchedPartition,
   state: PartitionState,
   knowledge: Knowledge,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   const gone = logs.filter(
     (seen) => isGivenUp(seen, state, knowledge) || knowledge.disks(seen.log.broker).fateOf(state, seen) === 'lost',
   )
@@ -227,7 +233,7 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
   )
 }
 
-function isSameRange(a: LostRange, b: LostRange): boolean {
+function isSameRange(a: OffsetRange, b: OffsetRange): boolean {
   return a.from === b.from && a.to === b.to && a.epoch === b.epoch
 }
 
@@ -306,7 +312,7 @@ function withLogs(
   // Among replicas in sync, a change of leader drops the uncommitted tail, and its producers send it again. That tail
   // counts only once the partition is offline.
   const mayBeHandedOver = state.leader !== null && state.isr.length > 1
-  const counted = (log: ReplicaLog): readonly LostRange[] =>
+  const counted = (log: ReplicaLog): readonly OffsetRange[] =>
     mayBeHandedOver && state.isr.includes(log.broker)
       ? within(rangesOf(log), 0, leaderLog?.highWatermark ?? log.highWatermark ?? log.logEndOffset)
       : rangesOf(log)
@@ -319,7 +325,7 @@ function withLogs(
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = olderThan(state.leaderEpoch, relabelled.length === 0 ? held : withoutRanges(held, relabelled))
   const cutBefore = ofThisIncident(watched, withCutOfTakeover(watched, takeover, leaderLog))
-  const cut = leaderLog === undefined ? cutBefore : cutFrom(leaderLog, known, older, cutBefore)
+  const cut = leaderLog === undefined ? cutBefore : truncatedRangesOf(leaderLog, known, older, cutBefore)
   const isFirstWholeRead = (broker: number): boolean =>
     (state.leader === null || state.leader === broker) &&
     watched.state?.leader === null &&
@@ -369,7 +375,7 @@ function withEpochsDroppedAtTakeover(
   { ofDroppedEpochs = NONE }: WatchedPartition,
   takeover: Takeover | null,
   leaderLog: ReplicaLog | undefined,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   if (!takeover?.isFirstLeader || leaderLog === undefined) return ofDroppedEpochs
   const dropped = rangesOfDroppedEpochs(takeover.log, leaderLog, takeover.outageEpoch)
   return dropped.length === 0 ? ofDroppedEpochs : mergeRanges(ofDroppedEpochs.concat(dropped))
@@ -386,7 +392,7 @@ function withCutOfTakeover(
   { logs, cut }: WatchedPartition,
   takeover: Takeover | null,
   leaderLog: ReplicaLog | undefined,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   if (takeover === null || mayLeadWithOtherLog(takeover.log, leaderLog, takeover.outageEpoch)) return cut
   const lacked = logs
     .filter(({ source }) => takeover.isFirstLeader || source === 'disk')
@@ -419,7 +425,7 @@ function isOlderReading(log: ReplicaLog, recorded: SeenLog, { leader, leaderEpoc
 function hasShrunk(
   log: ReplicaLog,
   before: SeenLog | undefined,
-  secured: readonly LostRange[],
+  secured: readonly OffsetRange[],
   state: PartitionState,
 ): boolean {
   if (before === undefined || !hasRole(log.broker, state)) return false

@@ -1,6 +1,6 @@
-import { type LostRange, mergeRanges } from '../../kafka/replication/ranges.js'
+import { mergeRanges, type OffsetRange } from '../../kafka/replication/ranges.js'
 import { withSalvage } from '../ledger/ledger.js'
-import type { SavedRanges, SeenLog, WatchedPartition } from '../state/record.js'
+import type { SavedRanges, SeenLog, WatchedPartition } from '../state/progress.js'
 
 /**
  * Updates what the incident state knows of a partition, after some of its records were saved to a folder.
@@ -25,6 +25,6 @@ export function observeSave(watched: WatchedPartition, save: Omit<SavedRanges, '
  * Whether a save has found records beyond the end of a log as it was read. Example: broker 1 was read with an empty
  * log, and this program then fetched and saved offsets 0-19, which producers wrote while that broker was being stopped.
  */
-function reachBeyond(ranges: readonly LostRange[], { source, leaderEpoch, log }: SeenLog): boolean {
+function reachBeyond(ranges: readonly OffsetRange[], { source, leaderEpoch, log }: SeenLog): boolean {
   return source === 'broker' && ranges.some(({ epoch, to }) => epoch === leaderEpoch && to >= log.logEndOffset)
 }

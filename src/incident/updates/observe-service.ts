@@ -1,5 +1,5 @@
+import type { Progress, WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
-import type { Progress, WatchedPartition } from '../state/record.js'
 import { historiesByPartition, offlineSince, withService } from '../state/service-history.js'
 
 /**

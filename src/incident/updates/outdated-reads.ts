@@ -8,7 +8,6 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import type { BrokerDisks } from '../disks/disks.js'
 import { changedNodes, latestOf, nodeRecordOf } from '../state/node-records.js'
-import type { Reading } from '../state/reading.js'
 import {
   brokerAskedToStart,
   type HandledDisk,
@@ -17,7 +16,8 @@ import {
   type SeenLog,
   type WatchedPartition,
   wasRead,
-} from '../state/record.js'
+} from '../state/progress.js'
+import type { Reading } from '../state/reading.js'
 import { EPOCHS_OF_A_LEADERSHIP } from './observe-brokers.js'
 
 /**

@@ -2,14 +2,14 @@ import { NONE } from '../../lib/shared-lists.js'
 import type { PartitionEvidence, ReplicaLog } from '../cluster/replica-log.js'
 import { hasRole, type PartitionState } from '../cluster/snapshot.js'
 import { allRangesOf, byEpoch, distinctOffsets, type Loss, lackedElsewhere, rangesOf } from './loss.js'
-import { commonRanges, type LostRange } from './ranges.js'
+import { commonRanges, type OffsetRange } from './ranges.js'
 
 /**
  * A lower bound of the committed offsets: those below the high watermark of any log. A checkpointed high watermark
  * lags by seconds, so if several logs have a role (ISR, ELR or last known ELR), the offsets that they all hold count
  * too. Example: with logs 0-14 and 0-12 in the ELR, 0-12 are committed even if both checkpoints say 10.
  */
-export function committedIn(state: PartitionState, logs: readonly ReplicaLog[]): readonly LostRange[] {
+export function committedIn(state: PartitionState, logs: readonly ReplicaLog[]): readonly OffsetRange[] {
   const below = logs.flatMap((log) =>
     log.highWatermark === null ? [] : byEpoch(log, log.logStartOffset, log.highWatermark),
   )
@@ -21,7 +21,7 @@ export function committedIn(state: PartitionState, logs: readonly ReplicaLog[]):
  * The offsets that have to be treated as committed. Beside those of `committedIn`, they are all offsets of a log whose
  * high watermark is unknown, as after the loss of its checkpoint.
  */
-export function presumedCommittedIn(state: PartitionState, logs: readonly ReplicaLog[]): readonly LostRange[] {
+export function presumedCommittedIn(state: PartitionState, logs: readonly ReplicaLog[]): readonly OffsetRange[] {
   return committedIn(state, logs).concat(logs.flatMap((log) => (log.highWatermark === null ? allRangesOf(log) : [])))
 }
 

@@ -1,13 +1,13 @@
 import { NONE } from '../../lib/shared-lists.js'
 import type { ReplicaLog } from '../cluster/replica-log.js'
 import { byEpoch, lossOf, rangesOf } from './loss.js'
-import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from './ranges.js'
+import { commonRanges, mergeRanges, type OffsetRange, within, withoutRanges } from './ranges.js'
 import { epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
 
 // Compares the logs of one partition by ranges of offsets. A record is identified by its offset and its leader epoch.
 
 /** The offsets of `other` that `leader` lacks. A log without any epoch can only be compared by its end offset. */
-export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
+export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly OffsetRange[] {
   return hasUnknownEpochs(leader) || hasUnknownEpochs(other)
     ? byEpoch(other, leader.logEndOffset, other.logEndOffset)
     : lossOf(leader, other).ranges
@@ -24,7 +24,7 @@ export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly 
  * The same doubt applies to a leader with missing segments: Kafka has deleted nothing, yet the followers adopt its log
  * start.
  */
-export function rangesOfUnknownBranch(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
+export function rangesOfUnknownBranch(leader: ReplicaLog, other: ReplicaLog): readonly OffsetRange[] {
   const [first] = leader.epochs
   if (first === undefined || other.logStartOffset >= leader.logStartOffset) return NONE
   if (leader.hasMissingSegments) return within(rangesOf(other), 0, leader.logStartOffset)
@@ -41,14 +41,14 @@ export function rangesOfReusedEpochs(
   leader: ReplicaLog,
   onDisk: ReplicaLog,
   leaderEpoch: number,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   return leaderEpoch < 0
     ? NONE
     : rangesLackedBy(leader, onDisk).filter(({ epoch }) => epoch !== null && epoch >= leaderEpoch)
 }
 
 /** The ranges that are known to have been written before a leader epoch. */
-export function olderThan(leaderEpoch: number, ranges: readonly LostRange[]): LostRange[] {
+export function olderThan(leaderEpoch: number, ranges: readonly OffsetRange[]): OffsetRange[] {
   return ranges.filter(({ epoch }) => epoch !== null && epoch < leaderEpoch)
 }
 
@@ -58,13 +58,13 @@ export function olderThan(leaderEpoch: number, ranges: readonly LostRange[]): Lo
  * that it fetches, and the cleaner may have removed the earlier ones. Example: epoch 1 begins at offset 10, and 10-14
  * are compacted away. A follower that catches up then counts 10-14 as epoch 0, and neither log lacks anything.
  */
-export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
+export function missingFrom(log: ReplicaLog, ranges: readonly OffsetRange[]): readonly OffsetRange[] {
   const unmatched = unmatchedIn(log, ranges)
   return unmatched.length === 0 ? unmatched : within(unmatched, agreedEnd(log, ranges), Number.POSITIVE_INFINITY)
 }
 
 /** The offset after the last one that a log has in the same epoch as `ranges`, or 0 if there is none. */
-function agreedEnd(log: ReplicaLog, ranges: readonly LostRange[]): number {
+function agreedEnd(log: ReplicaLog, ranges: readonly OffsetRange[]): number {
   return commonRanges(ranges, rangesOf(log)).reduce((end, { to }) => Math.max(end, to + 1), 0)
 }
 
@@ -72,7 +72,7 @@ function agreedEnd(log: ReplicaLog, ranges: readonly LostRange[]): number {
  * The parts of `ranges`, which may come from diverged logs, that a log does not have in the same epoch. Offsets below
  * its start do not count: retention has deleted them.
  */
-export function unmatchedIn(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
+export function unmatchedIn(log: ReplicaLog, ranges: readonly OffsetRange[]): readonly OffsetRange[] {
   return withoutRanges(within(ranges, epochsKnownFrom(log), Number.POSITIVE_INFINITY), rangesOf(log))
 }
 
@@ -83,8 +83,8 @@ export function unmatchedIn(log: ReplicaLog, ranges: readonly LostRange[]): read
 export function compactedGaps(
   leader: ReplicaLog,
   known: readonly ReplicaLog[],
-  cut: readonly LostRange[],
-): readonly LostRange[] {
+  cut: readonly OffsetRange[],
+): readonly OffsetRange[] {
   const histories = known.map(rangesOf)
   const unmatched = histories.flatMap((ranges) => unmatchedIn(leader, ranges))
   if (unmatched.length === 0) return NONE
@@ -102,12 +102,12 @@ export function compactedGaps(
  * @param held the offsets that any replica was seen to hold
  * @param before the offsets that counted as truncated until now
  */
-export function cutFrom(
+export function truncatedRangesOf(
   leader: ReplicaLog,
   known: readonly ReplicaLog[],
-  held: readonly LostRange[],
-  before: readonly LostRange[],
-): LostRange[] {
+  held: readonly OffsetRange[],
+  before: readonly OffsetRange[],
+): OffsetRange[] {
   const lacked = (log: ReplicaLog) => within(unmatchedIn(log, before), 0, agreedEnd(leader, rangesOf(log)))
   const inGaps = before.length === 0 ? NONE : known.flatMap(lacked)
   const notComparable = within(before, 0, epochsKnownFrom(leader)).concat(before.filter(({ epoch }) => epoch === null))

@@ -10,7 +10,7 @@ import {
   type UnknownLoss,
 } from '../cluster/replica-log.js'
 import { isUnreachedEpoch } from '../cluster/snapshot.js'
-import { type LostRange, within } from './ranges.js'
+import { type OffsetRange, within } from './ranges.js'
 import { SharedParts } from './shared-parts.js'
 import { agreement, type EpochHistory, epochAt, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
 
@@ -76,7 +76,7 @@ function mayHaveDiverged({ logStartOffset, epochs: [first] }: EpochHistory, foll
  * The parts of `lacked` below the start of one of these logs' epoch histories. Kafka detects no divergence there, so a
  * follower may keep those records although its leader lacks them.
  */
-export function rangesBelowHistories(lacked: readonly LostRange[], logs: readonly ReplicaLog[]): LostRange[] {
+export function rangesBelowHistories(lacked: readonly OffsetRange[], logs: readonly ReplicaLog[]): OffsetRange[] {
   return within(lacked, 0, Math.max(0, ...logs.map(({ historyStart }) => historyStart ?? 0)))
 }
 
@@ -108,8 +108,8 @@ function lossWithoutRanges(broker: number, offsets: 0 | null): ReplicaLoss {
 }
 
 /** [from, end) of a log, split where its epoch changes. */
-export function byEpoch(log: EpochHistory, from: number, end: number): LostRange[] {
-  const ranges: LostRange[] = []
+export function byEpoch(log: EpochHistory, from: number, end: number): OffsetRange[] {
+  const ranges: OffsetRange[] = []
   const { epochs, logStartOffset, logEndOffset } = log
   // Index -1 stands for the records before the first epoch.
   for (let index = -1; index < epochs.length; index += 1) {
@@ -122,12 +122,12 @@ export function byEpoch(log: EpochHistory, from: number, end: number): LostRange
 }
 
 /** All offsets of a log, with or without a leader epoch. */
-export function allRangesOf(log: ReplicaLog): LostRange[] {
+export function allRangesOf(log: ReplicaLog): OffsetRange[] {
   return byEpoch(log, log.logStartOffset, log.logEndOffset)
 }
 
 /** The offsets of a log whose leader epochs are known. */
-export function rangesOf(log: ReplicaLog): LostRange[] {
+export function rangesOf(log: ReplicaLog): OffsetRange[] {
   return allRangesOf(log).filter(({ epoch }) => epoch !== null)
 }
 
@@ -144,7 +144,7 @@ export function rangesOfDroppedEpochs(
   before: ReplicaLog,
   after: ReplicaLog,
   outageEpoch: number,
-): readonly LostRange[] {
+): readonly OffsetRange[] {
   if (!isUnreachedEpoch(before.epochs.at(-1)?.epoch ?? 0, { leaderEpoch: outageEpoch })) return NONE
   const reached = before.epochs.findLast(({ epoch }) => epoch <= outageEpoch)?.epoch
   const reported = rangesOf(after).find(({ epoch }) => epoch === reached)
@@ -153,7 +153,7 @@ export function rangesOfDroppedEpochs(
 }
 
 /** The number of distinct pairs of epoch and offset in these ranges, which may overlap. */
-export function distinctOffsets(ranges: readonly LostRange[]): number {
+export function distinctOffsets(ranges: readonly OffsetRange[]): number {
   if (ranges.length === 0) return 0
   let count = 0
   for (const same of Map.groupBy(ranges, ({ epoch }) => epoch).values()) {
@@ -180,7 +180,7 @@ export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[
 }
 
 /** The offsets that a leader lacks, and that only saved records, an earlier reading or a group's commit show. */
-export function lackedElsewhere(leader: EpochHistory, { elsewhere }: PartitionEvidence): readonly LostRange[] {
+export function lackedElsewhere(leader: EpochHistory, { elsewhere }: PartitionEvidence): readonly OffsetRange[] {
   return elsewhere === undefined ? NONE : within(elsewhere, epochsKnownFrom(leader), Number.POSITIVE_INFINITY)
 }
 
@@ -233,7 +233,7 @@ export interface ReplicaLoss {
    */
   readonly offsets: number | null
   /** The lost offsets. If `offsets` is null, more may be lost. */
-  readonly ranges: readonly LostRange[]
+  readonly ranges: readonly OffsetRange[]
 }
 
 export interface Loss {

@@ -1,8 +1,8 @@
 import { count, counted } from '../../lib/text/wording.js'
-import { type LostRange, mergeRanges, offsetsIn } from './ranges.js'
+import { mergeRanges, type OffsetRange, offsetsIn } from './ranges.js'
 
 /** Such as "offsets 10 to 19, 25 and 2 more ranges", with at most `most` ranges named. */
-export function offsetRangesText(ranges: readonly LostRange[], most: number): string {
+export function offsetRangesText(ranges: readonly OffsetRange[], most: number): string {
   const merged = mergeRanges(ranges)
   const named = merged
     .slice(0, most)

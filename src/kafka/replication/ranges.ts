@@ -1,10 +1,10 @@
 // Set operations on ranges of offsets. The same offset in two leader epochs stands for two different records. Despite
-// its name, a `LostRange` is any such range, whether its records are lost or not.
+// its name, a `OffsetRange` is any such range, whether its records are lost or not.
 
 /** The parts of `ranges` that no range of `others` has with the same epoch, in order. */
-export function withoutRanges(ranges: readonly LostRange[], others: readonly LostRange[]): readonly LostRange[] {
+export function withoutRanges(ranges: readonly OffsetRange[], others: readonly OffsetRange[]): readonly OffsetRange[] {
   if (ranges.length === 0 || others.length === 0) return ranges
-  const left: LostRange[] = []
+  const left: OffsetRange[] = []
   for (const range of ranges) {
     const { from: first, to, epoch } = range
     const same = others.filter((other) => other.epoch === epoch && other.to >= first && other.from <= to)
@@ -20,8 +20,8 @@ export function withoutRanges(ranges: readonly LostRange[], others: readonly Los
 }
 
 /** The parts of `ranges` from offset `from` up to (not including) `end`. */
-export function within(ranges: readonly LostRange[], from: number, end: number): LostRange[] {
-  const parts: LostRange[] = []
+export function within(ranges: readonly OffsetRange[], from: number, end: number): OffsetRange[] {
+  const parts: OffsetRange[] = []
   for (const range of ranges) {
     const first = Math.max(range.from, from)
     const last = Math.min(range.to, end - 1)
@@ -32,8 +32,8 @@ export function within(ranges: readonly LostRange[], from: number, end: number):
 }
 
 /** The ranges that can be saved in one file, in which offsets and epochs must ascend. The others are skipped. */
-export function ascendingPart(ranges: readonly LostRange[]): LostRange[] {
-  const part: LostRange[] = []
+export function ascendingPart(ranges: readonly OffsetRange[]): OffsetRange[] {
+  const part: OffsetRange[] = []
   for (const range of ranges) {
     const last = part.at(-1)
     if (last === undefined || (last.to < range.from && (last.epoch ?? -1) <= (range.epoch ?? -1))) part.push(range)
@@ -41,14 +41,14 @@ export function ascendingPart(ranges: readonly LostRange[]): LostRange[] {
   return part
 }
 
-export function offsetsIn(ranges: readonly LostRange[]): number {
+export function offsetsIn(ranges: readonly OffsetRange[]): number {
   return ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0)
 }
 
 /** The union of the ranges, in as few as possible, by epoch and then offset. */
-export function mergeRanges(ranges: readonly LostRange[]): LostRange[] {
+export function mergeRanges(ranges: readonly OffsetRange[]): OffsetRange[] {
   if (ranges.length < 2) return ranges.slice()
-  const merged: LostRange[] = []
+  const merged: OffsetRange[] = []
   for (const range of [...ranges].sort((a, b) => (a.epoch ?? -1) - (b.epoch ?? -1) || a.from - b.from)) {
     const last = merged.at(-1)
     if (last === undefined || last.epoch !== range.epoch || last.to + 1 < range.from) merged.push(range)
@@ -59,12 +59,12 @@ export function mergeRanges(ranges: readonly LostRange[]): LostRange[] {
 }
 
 /** The parts of `ranges` that `others` has too. */
-export function commonRanges(ranges: readonly LostRange[], others: readonly LostRange[]): readonly LostRange[] {
+export function commonRanges(ranges: readonly OffsetRange[], others: readonly OffsetRange[]): readonly OffsetRange[] {
   return withoutRanges(ranges, withoutRanges(ranges, others))
 }
 
 /** A range of offsets in one leader epoch. Both ends are inclusive, and `epoch` is null if it is unknown. */
-export interface LostRange {
+export interface OffsetRange {
   readonly from: number
   readonly to: number
   readonly epoch: number | null

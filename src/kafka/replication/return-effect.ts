@@ -83,7 +83,7 @@ function elrAfterReturn(
 }
 
 /** Predicts what any trigger of an election would do now, such as a timer, a reordering or a returning broker. */
-export function effectOfTouch(evidence: PartitionEvidence, context: EffectContext): LeaderEffect {
+export function effectOfElectionTrigger(evidence: PartitionEvidence, context: EffectContext): LeaderEffect {
   if (evidence.state.leader !== null) return { kind: 'hasLeader' }
   const { state } = evidence
   const acceptable = acceptableAsLeader(state, context.brokers)

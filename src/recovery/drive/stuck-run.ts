@@ -1,6 +1,6 @@
 import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
 import { record } from '../../incident/incident-stores.js'
-import { isStepOnHost } from './approval/ceremony.js'
+import { isStepOnHost } from './approval/previews.js'
 import type { DriveRun } from './drive-run.js'
 import type { AssessedCluster } from './drive-session.js'
 import { offerRelease, readMarkedNodes } from './nodes/release-holds.js'

@@ -3,7 +3,7 @@ import { type UnreadDisk, withoutUnreadLogsWhere } from '../../incident/detector
 import { brokerDisksLookup } from '../../incident/disks/disks.js'
 import { type IncidentStores, loadFacts } from '../../incident/incident-stores.js'
 import { isReplayed } from '../../incident/ledger/ledger.js'
-import { NO_PROGRESS } from '../../incident/state/record.js'
+import { NO_PROGRESS } from '../../incident/state/progress.js'
 import { foldersOf, type KeptRun } from './kept-run.js'
 
 /** The work that remains after an election, according to the present incident state. */

@@ -1,7 +1,7 @@
 import { nodeProgressStore } from '../../incident/files/store.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { isDuring } from '../../incident/outcome/lifecycle.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import { withReportedElections } from '../../incident/updates/elections.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import { reportsOf } from './list-runs.js'

@@ -10,7 +10,7 @@ import {
 } from '../../incident/outcome/transaction-checks.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
 import type { TransactionFinding } from '../../incident/state/findings.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import {
   type BatchesCluster,

@@ -134,7 +134,7 @@ export function clusterOf(found: readonly Found[], problems: ReadonlyMap<number,
       isBroker:
         registered !== undefined || (node?.process == null ? image === null : hasBrokerRole(node.settings.values)),
       isUnfenced: registered?.fenced === false,
-      isFencedSoon: registered?.fenced === false && image?.fencesUnasked === true,
+      isFencedSoon: registered?.fenced === false && image?.fencesWithoutBrokers === true,
       ...(node !== undefined && diskOf(node, clusterId)),
       ...(node?.process != null && isReplaced(node, voters) && { isReplaced: true as const }),
       ...(entry && { entry }),

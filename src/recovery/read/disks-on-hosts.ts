@@ -1,8 +1,8 @@
 import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
 import type { Disks } from '../../hosts/disks.js'
 import type { Hosts } from '../../hosts/hosts.js'
+import type { Progress } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
-import type { Progress } from '../../incident/state/record.js'
 
 /** The disks of all brokers, each on the host where it was last known to run. */
 export function disksOnHosts(hosts: Hosts, reading: Reading, progress: Progress): Disks {

@@ -1,20 +1,20 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { loadIncident } from '../../incident/incident-stores.js'
 import { canOrderStarts } from '../../incident/outcome/lifecycle.js'
+import type { Incident } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
-import type { Incident } from '../../incident/state/record.js'
 import { type ClusterSnapshot, withoutLeader } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { missingFoldersOf } from './missing-salvages.js'
 import { observeAndAssess } from './observe-and-assess.js'
-import type { RecordPorts } from './ports.js'
+import type { IncidentPorts } from './ports.js'
 
 /**
  * Assesses the cluster from the incident state alone, which is what earlier runs have stored on this machine. That is
  * for when a step has stopped the last running broker. Returns null if no incident is open, or if no broker ran when it
  * began, because those steps need the hosts. Rejects if the state is damaged.
  */
-export async function assessFromRecord(ports: RecordPorts, clusterId: string, now: Date): Promise<Assessment | null> {
+export async function assessFromRecord(ports: IncidentPorts, clusterId: string, now: Date): Promise<Assessment | null> {
   const incident = await loadIncident(ports, clusterId)
   if (!canOrderStarts(incident.progress)) return null
   const missingFolders = await missingFoldersOf(incident.progress, ports.hasSalvage)

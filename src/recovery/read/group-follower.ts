@@ -6,7 +6,7 @@ import { type IncidentStores, recordApplied } from '../../incident/incident-stor
 import { rangesShownOnlyByCommits } from '../../incident/losses/unknown-losses.js'
 import { isRecent } from '../../incident/outcome/lifecycle.js'
 import type { GroupsReading } from '../../incident/state/group-events.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import { update } from '../../incident/update.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'

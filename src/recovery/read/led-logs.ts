@@ -1,6 +1,6 @@
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { unavailableReplicasOf } from '../../incident/detectors/led-to-read.js'
-import type { Incident } from '../../incident/state/record.js'
+import type { Incident } from '../../incident/state/progress.js'
 import {
   type ClusterSnapshot,
   isUnderReplicated,
@@ -16,7 +16,7 @@ import type { LogStartLookup } from './leader-starts.js'
  * state last saw them, those that may lose records when an unavailable replica returns, and those that may serve
  * deleted records. A broker is declared emptied if the operator has said that it lost its disks.
  */
-export function ledToRead(
+export function onlinePartitionsToRead(
   snapshot: ClusterSnapshot,
   { remembered, progress }: Incident,
   startOf?: LogStartLookup,

@@ -1,7 +1,7 @@
 import { access } from 'node:fs/promises'
 import { join } from 'node:path'
 import { allSalvageFoldersIn } from '../../incident/ledger/ledger.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import { MANIFEST_NAME } from '../../salvage/manifest-file.js'
 
 export function hasSalvageOnDisk(folder: string): Promise<boolean> {

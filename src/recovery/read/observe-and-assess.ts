@@ -9,15 +9,15 @@ import { type IncidentStores, notKept, recordApplied } from '../../incident/inci
 import { isOpen } from '../../incident/outcome/lifecycle.js'
 import { hasNewUnseenElection } from '../../incident/outcome/unseen-elections.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
+import type { Incident } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
-import type { Incident } from '../../incident/state/record.js'
 import { observing, update } from '../../incident/update.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import type { RecordPorts } from './ports.js'
+import type { IncidentPorts } from './ports.js'
 
 type AssessPorts = IncidentStores &
   Pick<
-    RecordPorts,
+    IncidentPorts,
     | 'servers'
     | 'canInspect'
     | 'holdMs'

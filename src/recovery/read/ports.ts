@@ -2,8 +2,8 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { OperatorChoices } from '../../assessment/steps/choices.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
+import type { Progress } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
-import type { Progress } from '../../incident/state/record.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { Service } from '../../kafka/cluster/service.js'
 import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
@@ -42,7 +42,7 @@ export interface Supervision {
 }
 
 /** The local stores and helpers that one poll of the cluster (a reading) needs besides the cluster itself. */
-export interface RecordPorts extends IncidentStores {
+export interface IncidentPorts extends IncidentStores {
   /** The addresses at which the cluster is reached. */
   readonly servers: readonly string[]
   /** Finds the reordered assignments and unfinished journals of interrupted elections. Never rejects. */

@@ -4,8 +4,8 @@ import { electionsBy, type MethodChoice } from '../../assessment/plan/election-m
 import { keepFacts, loadFacts, notKept, recordedLogs } from '../../incident/incident-stores.js'
 import { hasNothingToWipe } from '../../incident/origin/log-origin.js'
 import { canOrderStarts, isOpen } from '../../incident/outcome/lifecycle.js'
+import { NO_PROGRESS } from '../../incident/state/progress.js'
 import type { Reading } from '../../incident/state/reading.js'
-import { NO_PROGRESS } from '../../incident/state/record.js'
 import { impairedIn } from '../../incident/state/service-history.js'
 import { alarmsAndPossiblyEmptiedLeaders } from '../../incident/updates/detect.js'
 import { takeSnapshot } from '../../kafka/cluster/cluster.js'
@@ -23,11 +23,11 @@ import { withCheckedReplicas } from './check-replicas.js'
 import { configuredVoters } from './configured-voters.js'
 import { GroupFollower } from './group-follower.js'
 import { LeaderStarts } from './leader-starts.js'
-import { ledToRead } from './led-logs.js'
+import { onlinePartitionsToRead } from './led-logs.js'
 import { withLoggedTears } from './logged-tears.js'
 import { missingFoldersOf } from './missing-salvages.js'
 import { observeAndAssess } from './observe-and-assess.js'
-import type { ClusterToRead, RecordPorts } from './ports.js'
+import type { ClusterToRead, IncidentPorts } from './ports.js'
 import { type DirectoryQuery, withDirectories } from './read-directories.js'
 import { brokersReturned, type Facts, type LogOptions, readLogs } from './read-logs.js'
 import { type MoveOptions, NO_MOVES, readMoves, withThrottles } from './read-moves.js'
@@ -53,7 +53,7 @@ export interface ReadOptions extends LogOptions, MoveOptions {
  */
 export async function readAssessment(
   cluster: ClusterToRead,
-  ports: RecordPorts,
+  ports: IncidentPorts,
   options: ReadOptions,
 ): Promise<Assessment> {
   const { snapshot: given, previous } = options
@@ -88,7 +88,7 @@ export async function readAssessment(
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
     holdsNothing: (broker, state, leaderLog) => hasNothingToWipe(stored.progress, state, broker, leaderLog),
     alsoRead: (snapshot) => [
-      ...ledToRead(snapshot, { remembered: facts.before, progress: stored.progress }, startOf),
+      ...onlinePartitionsToRead(snapshot, { remembered: facts.before, progress: stored.progress }, startOf),
       ...(options.alsoRead?.(snapshot) ?? []),
     ],
   })
@@ -166,7 +166,7 @@ function isServiceKnown({ incident, reading }: Assessment): boolean {
  * Tests whether leaders and coordinators serve. That is due once no step is left, or the next one waits for followers
  * to catch up, which a faulty leader would prevent.
  */
-async function withService(cluster: ClusterToRead, ports: RecordPorts, advice: Assessment): Promise<Assessment> {
+async function withService(cluster: ClusterToRead, ports: IncidentPorts, advice: Assessment): Promise<Assessment> {
   const { steps, incident, choices } = advice
   const { snapshot } = advice.reading
   const action = steps[0]?.action

@@ -4,7 +4,7 @@ import { type IncidentStores, loadDirectories, recordApplied } from '../../incid
 import { describeDirectories } from '../../incident/state/directories.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
 import type { DirectoriesRead } from '../../incident/state/observe-directories.js'
-import type { Incident } from '../../incident/state/record.js'
+import type { Incident } from '../../incident/state/progress.js'
 import { findSeen, NOTHING_SEEN, type SeenCluster } from '../../incident/state/seen-placements.js'
 import { update } from '../../incident/update.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'

@@ -8,7 +8,7 @@ import { ledWithoutLoss, otherLeaderText } from '../../election/apply/other-lead
 import { type Cluster, takeSnapshot } from '../../kafka/cluster/cluster.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { byTopicPartition, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
-import type { ClusterToRead, RecordPorts } from './ports.js'
+import type { ClusterToRead, IncidentPorts } from './ports.js'
 import { type ReadOptions, readAssessment } from './read-assessment.js'
 
 export type PlanningOptions = PlanRequest & Pick<ReadOptions, 'durationMs' | 'onProgress'>
@@ -16,7 +16,7 @@ export type PlanningOptions = PlanRequest & Pick<ReadOptions, 'durationMs' | 'on
 /** Assesses the cluster, and plans the election of the selected partitions. It does not write to the cluster. */
 export async function readPlan(
   cluster: ClusterToRead,
-  ports: RecordPorts,
+  ports: IncidentPorts,
   selection: Selection,
   options: PlanningOptions,
 ): Promise<Planned> {
@@ -36,7 +36,7 @@ export async function readPlan(
 /** Assesses a saved plan against the present logs, which may have changed. @throws RefusedError for another cluster */
 export async function readSavedPlan(
   cluster: ClusterToRead,
-  ports: RecordPorts,
+  ports: IncidentPorts,
   saved: Plan,
   { durationMs, method, accepted }: Pick<PlanningOptions, 'durationMs' | 'method' | 'accepted'>,
 ): Promise<Planned> {

@@ -1,4 +1,4 @@
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import { type BatchCluster, type BatchSearch, intactPart } from '../../kafka/cluster/intact-batches.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ServiceFault } from '../../kafka/cluster/service.js'

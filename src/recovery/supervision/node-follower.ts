@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Disks } from '../../hosts/disks.js'
 import { RELEASE_KIND, stopsAndStartsOf } from '../../incident/nodes/restart-holds.js'
-import type { Progress } from '../../incident/state/record.js'
+import type { Progress } from '../../incident/state/progress.js'
 import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import { answeredWithin } from '../../lib/deadline.js'

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RememberedFacts } from '../../incident/detectors/remembered.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
-import { operatorFacts, type Progress } from '../../incident/state/record.js'
+import { operatorFacts, type Progress } from '../../incident/state/progress.js'
 import type { SeenCluster } from '../../incident/state/seen-placements.js'
 import type { ClusterStore } from '../../lib/files/cluster-store.js'
 import { errorText } from '../../lib/text/error-text.js'

@@ -11,7 +11,7 @@ import { NONE } from '../../lib/shared-lists.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { pendingStopOrStartCommand } from '../drive/nodes/host-command.js'
 import { assessFromRecord } from '../read/from-record.js'
-import type { ClusterToRead, RecordPorts } from '../read/ports.js'
+import type { ClusterToRead, IncidentPorts } from '../read/ports.js'
 import { type ReadOptions, readAssessment } from '../read/read-assessment.js'
 import type { LagCluster } from '../wait/follower-lag.js'
 import type { WaitProgress } from '../wait/wait-meter.js'
@@ -27,7 +27,7 @@ import { Tracker } from './tracker.js'
 export interface WatchSources extends ScheduleSources {
   readonly cluster: ClusterToRead & LagCluster
   readonly watcher: Watcher
-  readonly ports: RecordPorts
+  readonly ports: IncidentPorts
   readonly method: MethodChoice
   /** The time limit for the logs that an assessment reads itself. */
   readonly requestTimeoutMs: number

@@ -12,7 +12,7 @@ import { MAX_PATHS_PER_COMMAND } from '../../hosts/shell.js'
 import { type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Loss, ReplicaLoss } from '../../kafka/replication/loss.js'
 import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import { counting, type OnCount } from '../../lib/counting.js'
@@ -150,7 +150,7 @@ function replicaLoss(elected: ElectedPartition, broker: number, logs: readonly S
   const { leaderLog, possibleLeaders } = elected
   const leaders: readonly EpochHistory[] = possibleLeaders?.filter((log) => log.broker !== broker) ?? [leaderLog]
   const losses = logs.flatMap(({ log }) => leaders.map((leader) => lossOf(leader, log)))
-  const ranges: LostRange[] = []
+  const ranges: OffsetRange[] = []
   for (const loss of losses) ranges.push(...withoutRanges(loss.ranges, ranges))
   ranges.sort((a, b) => a.from - b.from)
   return { broker, offsets: losses.every(({ offsets }) => offsets !== null) ? offsetsIn(ranges) : null, ranges }
@@ -279,7 +279,7 @@ export async function intactSalvageFiles(
 
 /** The offsets that an election's salvage already holds. Replicas overlap, so these are not saved again from a disk. */
 export class AlreadySavedOffsets {
-  private readonly ranges = new Map<string, LostRange[]>()
+  private readonly ranges = new Map<string, OffsetRange[]>()
 
   constructor(files: SalvageManifest['files']) {
     for (const file of files) {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
-import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, mergeRanges, type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Place, Span } from '../reading/places.js'
 import { COPY_EPOCH, type ProducerId } from './sent-batch.js'
 
@@ -94,9 +94,9 @@ const CONFIRMED_EPOCHS = 8
 export function rangesLabelledBy(
   producers: readonly ProducerId[],
   { name, leaderEpoch }: { readonly name: string; readonly leaderEpoch: number },
-  ranges: readonly LostRange[],
-  own: readonly LostRange[],
-): LostRange[] {
+  ranges: readonly OffsetRange[],
+  own: readonly OffsetRange[],
+): OffsetRange[] {
   const sentIn = Array.from({ length: CONFIRMED_EPOCHS }, (_, age) => leaderEpoch - age)
   const confirmed = producers.flatMap((producer) => {
     const label = labelOf({ producer })
@@ -109,7 +109,7 @@ export function rangesLabelledBy(
 }
 
 /** The offsets that a label stands for if it is of the leader epoch of one of `ranges`, and overlaps that range. */
-function spansAt(label: Label, savedPartition: string, ranges: readonly LostRange[]): Span[] {
+function spansAt(label: Label, savedPartition: string, ranges: readonly OffsetRange[]): Span[] {
   return ranges.flatMap(({ epoch, from: offset, to }) => {
     if (epoch === null) return []
     // Positions wrap around, so try the label's start both before and after the range's first offset.

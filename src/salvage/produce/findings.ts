@@ -1,5 +1,5 @@
 import type { ReplayedPartition } from '../../incident/state/event.js'
-import { WITHHELD_CAUSES } from '../../incident/state/record.js'
+import { WITHHELD_CAUSES } from '../../incident/state/progress.js'
 import { count } from '../../lib/text/wording.js'
 import { type Span, sizeOf } from '../reading/places.js'
 import { OTHER_TOPIC_EPOCHS } from './target.js'

@@ -1,5 +1,5 @@
 import type { TopicLimits } from '../../kafka/cluster/records.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import type { Copies } from './copies.js'
 import type { RaceLedger } from './race-ledger.js'
 import type { SavedSource } from './saved-history.js'
@@ -27,5 +27,5 @@ export interface PartitionHistory {
   readonly includeUncommitted: boolean
   readonly includeDeleted: boolean
   /** The offsets that a replica other than the leader had deleted. */
-  readonly deleted: readonly LostRange[]
+  readonly deleted: readonly OffsetRange[]
 }

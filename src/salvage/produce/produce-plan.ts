@@ -9,7 +9,7 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isReplayedOnRequest, systemTopic } from '../../kafka/cluster/system-topics.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { type Clock, systemClock } from '../../lib/clock.js'
 import { counting, type OnCount } from '../../lib/counting.js'
 import { RefusedError } from '../../lib/refused.js'
@@ -46,7 +46,7 @@ export interface PlanPorts {
   /** Looks up the cluster's salvages that this machine remembers. By default there are none. */
   readonly knownSalvages?: (clusterId: string) => Promise<KnownSalvages>
   /** Looks up the offsets that the incident state knows to be deleted. By default there are none. */
-  readonly deletedIn?: (partition: SavedPartition) => readonly LostRange[]
+  readonly deletedIn?: (partition: SavedPartition) => readonly OffsetRange[]
 }
 
 export interface ProducePlan {

@@ -1,7 +1,7 @@
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import type { StoredRecord } from '../../kafka/records/stored-record.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import { PlaceBits } from '../reading/packed-places.js'
@@ -170,7 +170,7 @@ export class RecordChoice {
    */
   private pass({ holders }: HistoryBatch, offset: number, mayBeCovered: boolean): void {
     const { nextOffset } = this
-    const isSaved = ({ from, to }: LostRange): boolean => from <= nextOffset && offset <= to
+    const isSaved = ({ from, to }: OffsetRange): boolean => from <= nextOffset && offset <= to
     this.hasHole ||= offset > nextOffset && !holders.some(({ ranges }) => ranges.some(isSaved))
     this.hasHole ||= !mayBeCovered && this.state.survey.keys === null
     this.nextOffset = offset + 1
@@ -288,7 +288,7 @@ function unsavedOffsets(
   log: EpochHistory,
   present: readonly SentBatch[],
 ): readonly Span[] {
-  const savedIn = (some: readonly SavedSource[]): LostRange[] =>
+  const savedIn = (some: readonly SavedSource[]): OffsetRange[] =>
     some.flatMap(({ saved }) => saved.files.flatMap(({ ranges }) => ranges))
   const named = sources.filter(({ isNamed }) => isNamed)
   const held = new PlaceSet([...spansFrom(log, log.logStartOffset), ...withEpochs(savedIn(sources))])
@@ -307,6 +307,6 @@ function unsavedOffsets(
   return new PlaceSet(withEpochs([...withoutRanges(gaps, deleted), ...withoutRanges(reported, known)])).spans
 }
 
-function withEpochs(ranges: readonly LostRange[]): Span[] {
+function withEpochs(ranges: readonly OffsetRange[]): Span[] {
   return ranges.flatMap(({ epoch, from, to }) => (epoch === null ? [] : { epoch, from, to }))
 }

@@ -1,4 +1,4 @@
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { PlaceBits } from '../reading/packed-places.js'
 import type { Place } from '../reading/places.js'
 
@@ -13,17 +13,17 @@ export class ReplayedRecords {
   /** The records that earlier runs have sent from other folders. */
   readonly ofOtherFolders = new PlaceBits()
 
-  within(ranges: readonly LostRange[]): number {
+  within(ranges: readonly OffsetRange[]): number {
     const isWithin = (place: Place): boolean => cover(ranges, place)
     return this.requested.count(isWithin) + this.ofOtherFolders.count(isWithin)
   }
 
-  requestedOutside(ranges: readonly LostRange[]): number {
+  requestedOutside(ranges: readonly OffsetRange[]): number {
     return this.requested.count((place) => !cover(ranges, place))
   }
 }
 
-function cover(ranges: readonly LostRange[], place: Place): boolean {
+function cover(ranges: readonly OffsetRange[], place: Place): boolean {
   return ranges.some(
     ({ epoch, from, to }) => (epoch === null || epoch === place.epoch) && from <= place.offset && place.offset <= to,
   )

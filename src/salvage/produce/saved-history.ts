@@ -2,7 +2,7 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { recordCursor } from '../../kafka/records/read-records.js'
 import type { StoredRecord } from '../../kafka/records/stored-record.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import type { SalvagedFile } from '../manifest.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
 import { byPlace, placeOf, spanOf } from '../reading/places.js'
@@ -23,7 +23,7 @@ export interface SavedSource {
 export interface Holder {
   /** The folder, or null for the leader's log. */
   readonly source: SavedSource | null
-  readonly ranges: readonly LostRange[]
+  readonly ranges: readonly OffsetRange[]
 }
 
 /** One batch, however many logs hold it. */

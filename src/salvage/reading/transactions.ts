@@ -1,7 +1,7 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { recordsOf } from '../../kafka/records/read-records.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { byPlace, countBefore, type Place, PlaceSet, placeOf, spanOf } from './places.js'
 
 /** `open` means that no saved marker ends the transaction. The elected leader's log may have one. */
@@ -55,7 +55,7 @@ export class Transactions {
   private readonly read = new PlaceSet()
 
   /** Notes offsets that were read, including those that compaction has emptied. */
-  cover(ranges: readonly LostRange[]): void {
+  cover(ranges: readonly OffsetRange[]): void {
     for (const { epoch, from, to } of ranges) if (epoch !== null) this.read.addSpan({ epoch, from, to })
   }
 

@@ -3,7 +3,7 @@ import type { OpenedSalvage } from '../reading/open-salvage.js'
 import type { SavedPartition } from '../reading/saved-partition.js'
 import { savedBatches } from '../reading/saved-partition.js'
 import type { Transactions } from '../reading/transactions.js'
-import { type OffsetRange, type ShownEntry, shownIn } from './shown-record.js'
+import { type OffsetSpan, type ShownEntry, shownIn } from './shown-record.js'
 
 /**
  * Selects records of a partition. `from` and `to` are inclusive offsets. `broker` selects the files that were saved
@@ -36,7 +36,7 @@ export async function* savedEntries(
   }
 }
 
-function rangesOf({ ranges }: SalvagedFile, { from = 0, to = Number.MAX_SAFE_INTEGER }: ShownPart): OffsetRange[] {
+function rangesOf({ ranges }: SalvagedFile, { from = 0, to = Number.MAX_SAFE_INTEGER }: ShownPart): OffsetSpan[] {
   return ranges
     .map((range) => ({ from: Math.max(range.from, from), to: Math.min(range.to, to) }))
     .filter((range) => range.from <= range.to)

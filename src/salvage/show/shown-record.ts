@@ -2,7 +2,7 @@ import type { KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
 import { type InternalRecord, internalRecord } from '../../kafka/records/internal-record.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { recordsOf } from '../../kafka/records/read-records.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { type ControlKind, controlKind, type TransactionOutcome } from '../reading/transactions.js'
 
 /** A record, with the facts from its batch's header. */
@@ -40,13 +40,13 @@ interface ShownUnreadable {
 export type ShownEntry = ShownRecord | ShownMarker | ShownUnreadable
 
 /** Offsets, both inclusive. */
-export type OffsetRange = Pick<LostRange, 'from' | 'to'>
+export type OffsetSpan = Pick<OffsetRange, 'from' | 'to'>
 
 /** Yields the entries of a batch that lie within these ranges. */
 export function* shownIn(
   topic: string,
   batch: RecordBatch,
-  ranges: readonly OffsetRange[],
+  ranges: readonly OffsetSpan[],
   transaction: ShownRecord['transaction'],
 ): Generator<ShownEntry, void, undefined> {
   const { baseOffset, lastOffset, leaderEpoch: epoch } = batch

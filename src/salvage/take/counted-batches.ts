@@ -1,7 +1,7 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { recordsOf } from '../../kafka/records/read-records.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 
 /** The number of records that an election truncates, and their time span. */
 export interface CountedRecords {
@@ -22,7 +22,7 @@ export function sumOf(a: CountedRecords, b: CountedRecords): CountedRecords {
 }
 
 /** Counts a batch's data records within these ranges. It decompresses the batch only if the header is not enough. */
-export function countedIn(batch: RecordBatch, ranges: readonly LostRange[]): CountedRecords {
+export function countedIn(batch: RecordBatch, ranges: readonly OffsetRange[]): CountedRecords {
   if (batch.isControl || batch.records === 0) return NO_RECORDS
   const whole = {
     records: batch.records,

@@ -4,7 +4,7 @@ import { TransportError } from '../../kafka/protocol/transport/transport-error.j
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
-import { type LostRange, mergeRanges, within } from '../../kafka/replication/ranges.js'
+import { mergeRanges, type OffsetRange, within } from '../../kafka/replication/ranges.js'
 import type { Clock } from '../../lib/clock.js'
 import type { LogSource } from './log-source.js'
 
@@ -68,7 +68,7 @@ export class GrowingLogs implements LogSource {
   }
 
   /** The offsets of a partition that were copied. */
-  rangesOf(partition: TopicPartition): LostRange[] {
+  rangesOf(partition: TopicPartition): OffsetRange[] {
     const tail = this.#tails.get(partitionName(partition))
     if (tail === undefined) return []
     const ranges = tail.batches.map((batch) => ({

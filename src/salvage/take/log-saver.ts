@@ -1,6 +1,6 @@
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { within } from '../../kafka/replication/ranges.js'
 import { SegmentFile } from '../folder/segment-file.js'
 import type { SalvagedFile } from '../manifest.js'
@@ -54,7 +54,7 @@ export class LogSaver {
    * them.
    * @throws the system's error
    */
-  async write(batches: readonly RecordBatch[], read: readonly LostRange[]): Promise<void> {
+  async write(batches: readonly RecordBatch[], read: readonly OffsetRange[]): Promise<void> {
     let pending: RecordBatch[] = []
     let bytes = this.open?.file.bytes ?? 0
     for (const batch of batches) {
@@ -82,7 +82,7 @@ export class LogSaver {
    * @param read all offsets that were read. The last file also accounts for those after its last batch, and is empty if
    * compaction has left no batch.
    */
-  async finish(read: readonly LostRange[] = []): Promise<void> {
+  async finish(read: readonly OffsetRange[] = []): Promise<void> {
     const ranges = within(read, this.namedEnd, Number.POSITIVE_INFINITY)
     const [first] = ranges
     if (first !== undefined) this.open ??= this.segment(first.from)
@@ -124,7 +124,7 @@ export class LogSaver {
     }
   }
 
-  private async append(batches: readonly RecordBatch[], read: readonly LostRange[]): Promise<void> {
+  private async append(batches: readonly RecordBatch[], read: readonly OffsetRange[]): Promise<void> {
     const last = batches.at(-1)
     if (this.open === null || last === undefined) return
     const { file, baseOffset, saved } = this.open

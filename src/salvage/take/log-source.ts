@@ -1,11 +1,11 @@
 import type { Gap } from '../../disks/log-dir/stored-log.js'
 import type { FetchedRecords, FetchLimits, WantedRecords } from '../../kafka/cluster/records.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 
 export interface LogRequest extends WantedRecords {
   /** The wanted range that contains `offset`. A disk can hold several copies of a log, with different epochs. */
-  readonly range: LostRange
+  readonly range: OffsetRange
 }
 
 /** A mounted log was not read from the requested offset up to `end` (exclusive). A later attempt may succeed. */

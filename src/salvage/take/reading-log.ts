@@ -2,7 +2,7 @@ import type { Gap } from '../../disks/log-dir/stored-log.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { within } from '../../kafka/replication/ranges.js'
 import { count } from '../../lib/text/wording.js'
 import type { LogSaver, PartitionToSave, SavedRecords } from './log-saver.js'
@@ -39,9 +39,9 @@ export class ReadingLog {
    * Wanted offsets that the replica holds in a form that cannot be saved. Whatever else is missing was merely not read,
    * so a new kind of failure can never pass for damage.
    */
-  readonly damaged: LostRange[] = []
+  readonly damaged: OffsetRange[] = []
   /** Wanted offsets that the log start has passed since the plan was made, through retention or DeleteRecords. */
-  readonly deleted: LostRange[] = []
+  readonly deleted: OffsetRange[] = []
   private readonly cursor: LogCursor
   private tries = 0
   private failure: string | null = null
@@ -72,7 +72,7 @@ export class ReadingLog {
   }
 
   /** The wanted ranges that need no further reading. Until the log is finished, only those in its files count. */
-  get saved(): readonly LostRange[] {
+  get saved(): readonly OffsetRange[] {
     return this.finished ? this.cursor.read : this.saver.files.flatMap(({ ranges }) => ranges)
   }
 
@@ -282,10 +282,10 @@ class ContradictionError extends Error {
 class LogCursor {
   private index = 0
   private position: number
-  private readonly covered: LostRange[] = []
+  private readonly covered: OffsetRange[] = []
 
   /** @param ranges ascending, at least one */
-  constructor(private readonly ranges: readonly LostRange[]) {
+  constructor(private readonly ranges: readonly OffsetRange[]) {
     this.position = ranges[0]?.from ?? 0
   }
 
@@ -295,7 +295,7 @@ class LogCursor {
   }
 
   /** The range that is being read. */
-  get range(): LostRange | null {
+  get range(): OffsetRange | null {
     return this.ranges[this.index] ?? null
   }
 
@@ -305,7 +305,7 @@ class LogCursor {
   }
 
   /** The ranges that were read, including offsets that compaction has removed. */
-  get read(): readonly LostRange[] {
+  get read(): readonly OffsetRange[] {
     return this.covered
   }
 

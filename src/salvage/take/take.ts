@@ -4,7 +4,7 @@ import { readingDanger } from '../../kafka/cluster/failed-directories.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
+import { type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Clock } from '../../lib/clock.js'
 import { unlessStopped } from '../../lib/deadline.js'
 import { delayBeforeRetry, SAVE_RETRIES } from '../../lib/retry.js'
@@ -305,7 +305,7 @@ function stillMissing(
     const partition = byName.get(partitionName(missing))
     const retaken = partition?.served.find(({ broker }) => broker === missing.broker)?.ranges
     if (partition === undefined || retaken === undefined) return missing
-    const settled = ({ epoch }: LostRange): readonly LostRange[] => {
+    const settled = ({ epoch }: OffsetRange): readonly OffsetRange[] => {
       // The `*.old` files are deleted once nothing is missing, so only the very same records may take their place.
       if (folder.hasOldFiles(missing)) return retaken
       // On a disk, the epoch of unreadable offsets may have been a guess, so only the offsets are compared.

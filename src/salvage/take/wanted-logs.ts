@@ -1,5 +1,5 @@
 import type { ReplicaLoss } from '../../kafka/replication/loss.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 
 /** The offsets to fetch from one replica, to save them before an election truncates them. */
@@ -8,7 +8,7 @@ export interface WantedLog {
   /** Other replicas that lose the same records, and perhaps more. */
   readonly alsoOn: readonly number[]
   /** Ascending by offset. */
-  readonly ranges: readonly LostRange[]
+  readonly ranges: readonly OffsetRange[]
 }
 
 /** Ranges that one replica held. */
@@ -51,6 +51,6 @@ export function wantedLogs(
  * Returns the `held` ranges that also stand for `broker`'s records. Equal epochs and offsets mean equal records, so a
  * range without an epoch counts only for its own replica.
  */
-function sameRecords(broker: number, held: readonly HeldRanges[]): LostRange[] {
+function sameRecords(broker: number, held: readonly HeldRanges[]): OffsetRange[] {
   return held.flatMap((one) => (one.broker === broker ? one.ranges : one.ranges.filter(({ epoch }) => epoch !== null)))
 }

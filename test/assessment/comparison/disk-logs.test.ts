@@ -6,7 +6,7 @@ import type { Declaration } from '../../../src/incident/detectors/declarations.j
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { disksLeftUnread } from '../../../src/incident/detectors/unread-disks.js'
 import type { DiskLog, IncidentEvent } from '../../../src/incident/state/event.js'
-import { type Incident, NO_PROGRESS, type Progress } from '../../../src/incident/state/record.js'
+import { type Incident, NO_PROGRESS, type Progress } from '../../../src/incident/state/progress.js'
 import { update } from '../../../src/incident/update.js'
 import { mergeProgress } from '../../../src/incident/updates/merge.js'
 import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts.js'

@@ -4,7 +4,7 @@ import { record } from '../../../src/incident/incident-stores.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
 import { recordDiskDeclaration } from '../../../src/recovery/drive/declarations/declare.js'
-import type { RecordPorts } from '../../../src/recovery/read/ports.js'
+import type { IncidentPorts } from '../../../src/recovery/read/ports.js'
 import { readAssessment } from '../../../src/recovery/read/read-assessment.js'
 import { readPlan } from '../../../src/recovery/read/read-plan.js'
 import type { SimulatedPartition } from '../../../src/simulator/model/partition.js'
@@ -51,7 +51,7 @@ async function plansOf(
     )
   }
   const options = { durationMs: 200, strategy: 'rank', method: 'auto', accepted: new Set(ACCEPTABLE_CODES) } as const
-  const planWith = async (record: RecordPorts): Promise<readonly PlannedPartition[]> =>
+  const planWith = async (record: IncidentPorts): Promise<readonly PlannedPartition[]> =>
     (await readPlan(cluster, record, { kind: 'allOffline' }, options)).plan.partitions
   return { exact: await planWith(ports), open: await planWith(portsInMemory()) }
 }

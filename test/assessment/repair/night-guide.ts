@@ -1,7 +1,7 @@
 import { type Assessment, assess } from '../../../src/assessment/assessment.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import type { Reading } from '../../../src/incident/state/reading.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
 import { update } from '../../../src/incident/update.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName } from '../../../src/kafka/cluster/snapshot.js'

@@ -1,6 +1,6 @@
 import { worldOf } from '../../../src/assessment/steps/world.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { partition, snapshotOf } from '../repair/night.js'
 import { observedNight } from '../repair/night-guide.js'
 

@@ -4,7 +4,7 @@ import { risksOfPartition } from '../../../src/assessment/steps/findings.js'
 import { ElectOrWaitCosts, electOrWaitCostsOf } from '../../../src/assessment/steps/outlook.js'
 import type { Partition, Replica } from '../../../src/assessment/steps/partition.js'
 import { partitionClassOf, type World } from '../../../src/assessment/steps/world.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { replicaLog } from '../../recovery/scenario-evidence.js'
 import { runs } from '../../runs.js'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { assess } from '../../../src/assessment/assessment.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { hasMajorityRunning, type NodeOnHost } from '../../../src/kafka/cluster/nodes.js'
 import { snapshotOf } from '../repair/night.js'
 import { observedNight } from '../repair/night-guide.js'

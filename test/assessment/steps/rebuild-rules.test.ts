@@ -4,7 +4,7 @@ import { quorumRecoverySteps } from '../../../src/assessment/steps/voter-rules.j
 import { worldOf } from '../../../src/assessment/steps/world.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { observeNodes } from '../../../src/incident/nodes/observe-nodes.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import type { ControllerOnHost, NodeOnHost } from '../../../src/kafka/cluster/nodes.js'
 import { partition, snapshotOf } from '../repair/night.js'
 import { observedNight } from '../repair/night-guide.js'

@@ -13,8 +13,8 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { Assessment } from '../../../src/assessment/assessment.js'
 import type { StepJson } from '../../../src/cli/json/steps-json.js'
-import { joinPortsOf } from '../../../src/cli/tasks/import-inspection.js'
-import { seenFolder } from '../../../src/cli/tasks/journals.js'
+import { importPortsOf } from '../../../src/cli/tasks/import-inspection.js'
+import { incidentStateFolder } from '../../../src/cli/tasks/journals.js'
 import { withSession } from '../../../src/cli/tasks/session.js'
 import {
   type InspectedLog,
@@ -49,7 +49,7 @@ async function incident() {
   const [disk, file] = [join(folder, 'disk'), join(folder, 'broker-3.json')]
   await simulator.writeDisk(3, simulator.inspect().partition('orders', 0)!.logs.get(3)!.logDir, disk)
   await offline('inspect', '--log-dir', disk, '--output', file)
-  const progress = () => nodeProgressStore(seenFolder()).load(simulator.clusterId)
+  const progress = () => nodeProgressStore(incidentStateFolder()).load(simulator.clusterId)
   return {
     ...night,
     disk,
@@ -80,7 +80,7 @@ describe('inspect', () => {
     const written = await offline('inspect', '--log-dir', disk, '--output', `${file}.2`)
     expect(unwrapped(written.stdout)).toMatch(/next: .* incident import \S+json.2$/)
     expect(statSync(file).mode & 0o777).toBe(0o600)
-    expect(existsSync(seenFolder())).toBe(false)
+    expect(existsSync(incidentStateFolder())).toBe(false)
   })
 
   test('takes several paths after one flag, repeated flags and comma lists', async () => {
@@ -197,7 +197,7 @@ describe('incident import of an inspection', () => {
       const reading = await session.read()
       const action = { kind: 'inspect', broker: 3, mounts: [night.disk] } as const
       const performer = {
-        ...joinPortsOf(session, reading),
+        ...importPortsOf(session, reading),
         stop: new AbortController().signal,
       } as StepPortsWithOptionalCluster
       expect(performer.cluster).toBeNull()
@@ -260,7 +260,7 @@ describe('a broker that has run since its disk was read', () => {
       return importInspectionIntoIncident(
         withHistory(reading.assessment, history),
         inspection,
-        joinPortsOf(session, reading),
+        importPortsOf(session, reading),
       ).then(
         ({ text }) => text,
         ({ message }: Error) => message,
@@ -288,7 +288,7 @@ describe('a broker that has run since its disk was read', () => {
       await importInspectionIntoIncident(
         withHistory(reading.assessment, {}),
         readInspection(night.file),
-        joinPortsOf(session, reading),
+        importPortsOf(session, reading),
       )
       for (const [epoch, source] of [
         [70, 'disk'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { seenEmptyIn, seenFolder } from '../../../src/cli/tasks/journals.js'
+import { incidentStateFolder, rememberedFactsIn } from '../../../src/cli/tasks/journals.js'
 import { DISK_ANSWERS } from '../../../src/incident/detectors/declarations.js'
 import { nodeProgressStore } from '../../../src/incident/files/store.js'
 import { loadIncident } from '../../../src/incident/incident-stores.js'
@@ -16,7 +16,7 @@ async function outage() {
     topics: [{ name: 't', partitions: [{ partition: 0, ...state, logs: { 1: log(8), 3: log(8) } }] }],
   })
   async function declared() {
-    const stores = { memory: seenEmptyIn([]), progress: nodeProgressStore(seenFolder()) }
+    const stores = { memory: rememberedFactsIn([]), progress: nodeProgressStore(incidentStateFolder()) }
     const { declarations = [] } = (await loadIncident(stores, night.simulator.clusterId)).remembered
     return declarations.map(({ at: _, ...fact }) => fact)
   }

@@ -67,12 +67,12 @@ const withFirst = (request: CopyRequest, change: object): CopyRequest => ({
   partitions: [{ ...request.partitions[0]!, ...change }, request.partitions[1]!],
 })
 
-export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: Place): void {
+export function copyCases({ isLocal, previewCopy, copyLogs, undoCopy, connect }: Place): void {
   it('previews without writing, replaces the logs, keeps the old ones and leaves the source alone', async () => {
     const { root, source, target, folder, request } = await writeDisks()
     const [before, sourceBefore, old] = [tree(root), tree(source), tree(join(target, 't-0'))]
     const size = (files: Record<string, string>) => Object.values(files).join('').length
-    const check = await checkCopy(request)
+    const check = await previewCopy(request)
     expect(tree(root)).toEqual(before)
     expect(check.partitions[0]).toEqual({
       topic: 't',
@@ -107,11 +107,11 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
 
   it('previews a target that still runs, without the holes of its indexes', async () => {
     const { target, request } = await writeDisks()
-    const stopped = await checkCopy(request)
+    const stopped = await previewCopy(request)
     writeFiles(target, { [`t-0/${segmentName(10, '.index')}`]: '' })
     truncateSync(join(target, 't-0', segmentName(10, '.index')), 10_485_760)
     await lock(target)
-    expect((await checkCopy(request)).partitions).toEqual(stopped.partitions)
+    expect((await previewCopy(request)).partitions).toEqual(stopped.partitions)
   })
 
   it('lowers a log start that is higher on the target', async () => {
@@ -237,7 +237,7 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
             : join(folder, 't-0', 'displaced')
         mkdirSync(leftover, { recursive: true })
         writeFiles(leftover, { [A]: Buffer.alloc(800_000, 1) })
-        expect((await checkCopy(request)).partitions).toMatchObject([{ refusal: null }, { refusal: null }])
+        expect((await previewCopy(request)).partitions).toMatchObject([{ refusal: null }, { refusal: null }])
         expect(outcomes(await copyLogs(request))).toEqual(['copied', 'copied'])
       } finally {
         execFileSync('umount', [small])
@@ -374,7 +374,7 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
       cpSync(disks.target, target, { recursive: true })
       writeFiles(target, { [`t-0/${segmentName(0)}`]: largeSegment(0, 10, 60_000) })
       const [old, request] = [contents(target), { ...disks.request, target: { broker: 2, dirs: [target] } }]
-      const { bytes, displacedBytes, writtenBytes } = await checkCopy(request)
+      const { bytes, displacedBytes, writtenBytes } = await previewCopy(request)
       expect(writtenBytes).toBe(isBeside ? bytes : bytes + displacedBytes)
       expect(outcomes(await copyLogs(request))).toEqual(['copied', 'copied'])
       expect(keptLog(disks.folder).startsWith(isBeside ? `${mount}/kafka-recovery-` : disks.folder)).toBe(true)
@@ -445,7 +445,7 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
   it('refuses a folder that is inside a log directory through a symbolic link', async () => {
     const { root, target, request } = await writeDisks()
     symlinkSync(join(target, 't-0'), join(root, 'link'))
-    await expect(checkCopy({ ...request, folder: join(root, 'link', 'kept') })).rejects.toThrow(
+    await expect(previewCopy({ ...request, folder: join(root, 'link', 'kept') })).rejects.toThrow(
       /inside the Kafka log directory/,
     )
   })
@@ -468,7 +468,7 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
   })
 }
 
-export function undoCases({ isLocal, copyLogs, checkUndo, undoCopy }: Place): void {
+export function undoCases({ isLocal, copyLogs, previewUndo, undoCopy }: Place): void {
   async function copied(before: (disks: Disks) => void = () => {}) {
     const disks = await writeDisks()
     before(disks)
@@ -480,7 +480,7 @@ export function undoCases({ isLocal, copyLogs, checkUndo, undoCopy }: Place): vo
   it('restores logs and checkpoints after a start of the broker, keeps the copy, and can be repeated', async () => {
     const { source, target, folder, request, old } = await copied()
     writeFiles(target, { [`t-0/${segmentName(25, '.index')}`]: '', [`t-0/${segmentName(60, '.snapshot')}`]: 'new' })
-    expect(await checkUndo(folder)).toMatchObject({
+    expect(await previewUndo(folder)).toMatchObject({
       clusterId: request.clusterId,
       target: { broker: 2, dirs: [isLocal ? target : `broker-2:${target}`] },
       partitions: [{ refusal: null }, { refusal: null }],
@@ -590,13 +590,13 @@ export function undoCases({ isLocal, copyLogs, checkUndo, undoCopy }: Place): vo
   ])('rejects a journal with %s', async (_, edit, message) => {
     const { folder } = await copied()
     writeFiles(folder, { 't-0/journal.json': edit(tree(folder)['t-0/journal.json']!) })
-    await expect(checkUndo(folder)).rejects.toMatchObject({
+    await expect(previewUndo(folder)).rejects.toMatchObject({
       name: 'InputFileError',
       message: expect.stringMatching(message),
     })
   })
 
   it('rejects a folder without a journal', async () => {
-    await expect(checkUndo((await writeDisks()).source)).rejects.toThrow(/is not the folder of a copy/)
+    await expect(previewUndo((await writeDisks()).source)).rejects.toThrow(/is not the folder of a copy/)
   })
 }

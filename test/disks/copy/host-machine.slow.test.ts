@@ -1,7 +1,7 @@
 import { chmodSync, chownSync, existsSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { checkCopy, copyLogs } from '../../../src/disks/copy/copy-logs.js'
+import { copyLogs, previewCopy } from '../../../src/disks/copy/copy-logs.js'
 import { withHeldDirs } from '../../../src/disks/copy/held-dirs.js'
 import { runInProcess } from '../../cli/in-process.js'
 import { hostsBehind } from '../../hosts/prefixes.js'
@@ -77,7 +77,7 @@ describe.runIf(process.platform === 'linux')('a copy to a host', () => {
   it('is previewed and refused in read-only mode', async () => {
     const { root, request } = await writeDisks()
     const [before, remote] = [tree(root), betweenHosts(request, hostsBehind(['env'], '/none', true).disks())]
-    expect((await checkCopy(remote)).partitions).toMatchObject([{ refusal: null }, { refusal: null }])
+    expect((await previewCopy(remote)).partitions).toMatchObject([{ refusal: null }, { refusal: null }])
     await expect(copyLogs(remote)).rejects.toMatchObject({ reason: 'readOnly' })
     expect(tree(root)).toEqual(before)
   })

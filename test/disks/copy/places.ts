@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { checkCopy, copyLogs } from '../../../src/disks/copy/copy-logs.js'
+import { copyLogs, previewCopy } from '../../../src/disks/copy/copy-logs.js'
 import type { BrokerDirs, CopyOptions, CopyRequest } from '../../../src/disks/copy/request.js'
 import { systemCalls } from '../../../src/disks/copy/system-calls.js'
-import { checkUndo, undoCopy } from '../../../src/disks/copy/undo-copy.js'
+import { previewUndo, undoCopy } from '../../../src/disks/copy/undo-copy.js'
 import type { Disks } from '../../../src/hosts/disks.js'
 import { localDisks } from '../../../src/hosts/hosts.js'
 import { hostPath, pathOnHost } from '../../../src/lib/files/host-path.js'
@@ -27,9 +27,9 @@ export function place(prefix: (() => string[]) | null) {
   return {
     isLocal: prefix === null,
     connect,
-    checkCopy: (request: CopyRequest) => checkCopy(placed(request)),
+    previewCopy: (request: CopyRequest) => previewCopy(placed(request)),
     copyLogs: (request: CopyRequest, options?: CopyOptions) => copyLogs(placed(request), options),
-    checkUndo: (folder: string) => checkUndo(folder, connect()),
+    previewUndo: (folder: string) => previewUndo(folder, connect()),
     undoCopy: (folder: string) => undoCopy(folder, {}, connect()),
   }
 }

@@ -1,3 +1,4 @@
+import type { StartCheckContext } from '../../../src/disks/inspection/broker-facts.js'
 import {
   diagnoseStart,
   startCheckContextWithoutCluster,
@@ -6,7 +7,6 @@ import {
 import { inspectDirs } from '../../../src/disks/inspection/inspect-dirs.js'
 import { inspectedLogsOf, inspectionFileJson } from '../../../src/disks/inspection/inspection.js'
 import type { KafkaVariant } from '../../../src/disks/inspection/node.js'
-import type { StartCheckContext } from '../../../src/disks/inspection/scene.js'
 import { openLogDirs } from '../../../src/disks/log-dir/mounted-log-dir.js'
 import type { NodeConfig } from '../../../src/hosts/layout.js'
 import { localFiles } from '../../../src/hosts/local-files.js'

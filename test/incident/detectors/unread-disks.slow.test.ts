@@ -6,7 +6,7 @@ import { planPartition } from '../../../src/assessment/plan/plan-partition.js'
 import type { PartitionOutcome, RecoveryReport } from '../../../src/election/apply/outcome.js'
 import { leaderLogIn } from '../../../src/election/apply/partition-outcome.js'
 import { reportOf } from '../../../src/election/apply/report.js'
-import { applyNotingDisks, keepUnreadDisks } from '../../../src/election/note-election.js'
+import { applyNotingDisks, recordElection } from '../../../src/election/note-election.js'
 import { adviceToSaveUnreadDisks } from '../../../src/incident/detectors/unread-disks-advice.js'
 import { keepFacts } from '../../../src/incident/incident-stores.js'
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
@@ -81,7 +81,7 @@ async function electAll(night: PlayedNight): Promise<readonly PlannedPartition[]
     return reportOf(outcomes, { durationMs: 0, requests: 1, ordersLeft: [], openJournal: null })
   }
   const report = await applyNotingDisks(night.memory, plan, elect)
-  const { problem } = await keepUnreadDisks(night.memory, plan, report, REPORT)
+  const { problem } = await recordElection(night.memory, plan, report, REPORT)
   expect(problem).toBeNull()
   const elected = new Set(report.outcome.filter(({ result }) => result === 'elected').map(partitionName))
   return plan.partitions.filter((one) => elected.has(partitionName(one)))
@@ -150,7 +150,7 @@ describe('after an election that left a disk unread', () => {
     night.elect('ledger', 0, leader)
     const outcome = { ...outcomeOf(planned, leader), result: 'failed', ...leaderLogIn(planned, leader) } as const
     const report = reportOf([outcome], { durationMs: 0, requests: 1, ordersLeft: [], openJournal: null })
-    const { disks } = await keepUnreadDisks(night.memory, plan, report, REPORT)
+    const { disks } = await recordElection(night.memory, plan, report, REPORT)
     expect(disks).toMatchObject([{ broker: 3, partitions: [{ electedLeader: leader }] }])
     expect(await advice(night)).toContain('Before broker 3 starts again')
   })
@@ -229,7 +229,7 @@ describe('after an election that left a disk unread', () => {
     const replicas = planned!.evidence.replicas.map((log) => (log.broker === 1 ? notRead(1, 'late') : log))
     const plan = { ...late, partitions: [{ ...planned!, evidence: { ...planned!.evidence, replicas } }] }
     const report = reportOf([outcomeOf(planned!, 3)], { durationMs: 0, requests: 1, ordersLeft: [], openJournal: null })
-    const { disks } = await keepUnreadDisks(night.memory, plan, report, REPORT)
+    const { disks } = await recordElection(night.memory, plan, report, REPORT)
     expect(disks.map(({ broker }) => broker)).toEqual([2])
     expect((await night.memory.load('night')).unreadDisks.map(({ broker }) => broker)).toEqual([1, 2])
   })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { progressOf, progressText } from '../../../src/incident/files/record-file.js'
+import { progressOf, progressText } from '../../../src/incident/files/progress-file.js'
 import { BEGAN, SAMPLE_PROGRESS } from '../sample-progress.js'
 
 test('the lists that releases store by broker survive a reading and a writing, also in an earlier incident', () => {

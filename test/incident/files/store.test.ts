@@ -2,9 +2,9 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { progressLines, progressOf, progressText } from '../../../src/incident/files/record-file.js'
+import { progressLines, progressOf, progressText } from '../../../src/incident/files/progress-file.js'
 import { nodeProgressStore, progressAt } from '../../../src/incident/files/store.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { minutesIn, SAMPLE_PROGRESS } from '../sample-progress.js'
 
 let folder = ''

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { isHeldInSync, precautionsOf } from '../../../src/incident/ledger/needless-saves.js'
-import type { SavedRanges, WatchedPartition } from '../../../src/incident/state/record.js'
+import type { SavedRanges, WatchedPartition } from '../../../src/incident/state/progress.js'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 import { notRead, replicaLog } from '../../recovery/scenario-evidence.js'

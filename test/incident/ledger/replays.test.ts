@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { withReplay } from '../../../src/incident/ledger/replays.js'
 import { totalsOf } from '../../../src/incident/outcome/totals.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { finding, leftWrong } from '../../../src/salvage/produce/findings.js'
 import { ReplayedRecords } from '../../../src/salvage/produce/replayed-records.js'
 import { toPlaces } from '../../../src/salvage/reading/places.js'

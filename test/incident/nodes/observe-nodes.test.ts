@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { advisedNodes, observeNodes } from '../../../src/incident/nodes/observe-nodes.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { observeBrokers } from '../../../src/incident/updates/observe-brokers.js'
 import { hostCommandOf } from '../../../src/recovery/drive/nodes/host-command.js'
 import { blackoutOf } from '../../assessment/steps/blackout-world.js'

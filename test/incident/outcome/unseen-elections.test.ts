@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { totalsOf } from '../../../src/incident/outcome/totals.js'
 import { withUnseenElections } from '../../../src/incident/outcome/unseen-elections.js'
-import { NO_PROGRESS, type Progress } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS, type Progress } from '../../../src/incident/state/progress.js'
 import type { ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
 
 const at = (seconds: number) => new Date(Date.UTC(2030, 0, 1) + seconds * 1000)

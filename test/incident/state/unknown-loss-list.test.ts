@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { progressOf, progressText } from '../../../src/incident/files/record-file.js'
+import { progressOf, progressText } from '../../../src/incident/files/progress-file.js'
 import { newlyWatched } from '../../../src/incident/state/change-watched.js'
-import { NO_PROGRESS, type RecordedLoss } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS, type RecordedLoss } from '../../../src/incident/state/progress.js'
 import { lossesLeftBy } from '../../../src/incident/state/unknown-loss-list.js'
 import { UNKNOWN_LOSS_CAUSES } from '../../../src/kafka/cluster/replica-log.js'
 

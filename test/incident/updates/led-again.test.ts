@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { mergeProgress } from '../../../src/incident/updates/merge.js'
 
 test('an import keeps the partitions that either machine has seen get a leader, each at its last time', () => {

@@ -8,7 +8,7 @@ import {
   declarationAppliesToNextStart,
 } from '../../../src/incident/detectors/declarations.js'
 import { NOTHING_REMEMBERED, type RememberedFacts } from '../../../src/incident/detectors/remembered.js'
-import { NO_PROGRESS, type Progress, type SeenLog } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS, type Progress, type SeenLog } from '../../../src/incident/state/progress.js'
 import type { SeenCluster } from '../../../src/incident/state/seen-placements.js'
 import { mergePlacements } from '../../../src/incident/state/seen-placements.js'
 import { mergeProgress, mergeRemembered } from '../../../src/incident/updates/merge.js'

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 import { committedLossAtLeast } from '../../../src/kafka/replication/committed.js'
 import { distinctOffsets, lossOf } from '../../../src/kafka/replication/loss.js'
-import type { LostRange } from '../../../src/kafka/replication/ranges.js'
+import type { OffsetRange } from '../../../src/kafka/replication/ranges.js'
 import { agreement, epochsKnownFrom } from '../../../src/kafka/replication/truncation.js'
 import { outage } from '../../assessment/comparison/on-disk.js'
 import { histories, REPLICAS } from '../../recovery/histories.js'
@@ -23,7 +23,7 @@ import { lossUnder } from './loss-under.js'
 const RUNS = { numRuns: runs(750) }
 const pair = fc.tuple(fc.nat(REPLICAS - 1), fc.nat(REPLICAS - 1)).filter(([leader, follower]) => leader !== follower)
 
-function records(ranges: readonly LostRange[]): SimulatedRecord[] {
+function records(ranges: readonly OffsetRange[]): SimulatedRecord[] {
   return ranges.flatMap(({ from, to, epoch }) =>
     Array.from({ length: to - from + 1 }, (_, i) => ({ offset: from + i, epoch: epoch! })),
   )

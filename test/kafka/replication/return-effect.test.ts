@@ -5,8 +5,8 @@ import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/sna
 import { lastLeader } from '../../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import {
+  effectOfElectionTrigger,
   effectOfReturn,
-  effectOfTouch,
   isHarmful,
   type StopKind,
   stateAfterReturn,
@@ -158,12 +158,12 @@ describe('the effect of a return', () => {
     const { evidence, context } = outage({ isr: [], elr: [], lastKnownElr: [1] }, [log(1, 0), log(2, 90)])
     const effect = effectOfReturn(evidence, { broker: 3, stop: 'clean', disk: 'old' }, context)
     expect(effect).toMatchObject({ kind: 'leads', broker: 1, holds: 'nothing', mayLose: [2] })
-    expect(effectOfTouch(evidence, context)).toEqual(effect)
+    expect(effectOfElectionTrigger(evidence, context)).toEqual(effect)
   })
 
   it('of a killed ELR member: it leaves the ELR, which makes a last known leader with less the leader', () => {
     const { evidences, context } = scenarioCase('dead-elr-member-holds-the-designation')
-    expect(effectOfTouch(evidences[0]!, context)).toEqual({ kind: 'staysOffline' })
+    expect(effectOfElectionTrigger(evidences[0]!, context)).toEqual({ kind: 'staysOffline' })
     const effect = effectOfReturn(evidences[0]!, { broker: 2, stop: 'unclean', disk: 'old' }, context)
     expect(effect).toMatchObject({ broker: 1, by: 'lastKnownLeader', holds: 'less', mayLose: [3] })
     expect(isHarmful(effect, evidences[0]!)).toBe(true)
@@ -179,7 +179,7 @@ describe('the effect of a return', () => {
 
   it('of a last leader with the best log is no alarm, even where it ends a divergence', () => {
     const { evidence, context } = outage({ isr: [], elr: [], lastKnownElr: [1] }, [log(1, 50, 3), log(2, 90, 2)])
-    const effect = effectOfTouch(evidence, context)
+    const effect = effectOfElectionTrigger(evidence, context)
     expect(effect).toMatchObject({ broker: 1, holds: 'best', mayLose: [2] })
     expect(isHarmful(effect, evidence)).toBe(false)
   })
@@ -189,25 +189,25 @@ describe('the effect of a return', () => {
     const topicConfigs = new Map([
       ['t', { minInsyncReplicas: 1, uncleanLeaderElection: true, cleanupPolicy: 'delete', remoteStorage: false }],
     ])
-    expect(effectOfTouch(evidence, { ...context, topicConfigs })).toMatchObject({
+    expect(effectOfElectionTrigger(evidence, { ...context, topicConfigs })).toMatchObject({
       broker: 1,
       by: 'order',
       holds: 'less',
     })
-    expect(effectOfTouch(evidence, context)).toEqual({ kind: 'staysOffline' })
+    expect(effectOfElectionTrigger(evidence, context)).toEqual({ kind: 'staysOffline' })
   })
 
   it('is nothing where a leader is, and unknown where no ELR was told', () => {
     const { evidence, context } = outage({ isr: [], elr: null, lastKnownElr: null }, [log(2, 90)])
-    expect(effectOfTouch(evidence, context)).toEqual({ kind: 'unknown', among: [2] })
+    expect(effectOfElectionTrigger(evidence, context)).toEqual({ kind: 'unknown', among: [2] })
     const led = { ...evidence, state: { ...evidence.state, leader: 2 } }
-    expect(effectOfTouch(led, context)).toEqual({ kind: 'hasLeader' })
+    expect(effectOfElectionTrigger(led, context)).toEqual({ kind: 'hasLeader' })
   })
 
   it('is never an alarm for the best log, and always one for an empty log beside records', async () => {
     await fc.assert(
       fc.property(offlinePartitions(), ({ evidence, context }) => {
-        const effect = effectOfTouch(evidence, context)
+        const effect = effectOfElectionTrigger(evidence, context)
         fc.pre(effect.kind === 'leads')
         if (effect.kind !== 'leads') return
         if (effect.holds === 'best') expect(isHarmful(effect, evidence)).toBe(false)

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { checkCopy, copyLogs } from '../../../src/disks/copy/copy-logs.js'
+import { copyLogs, previewCopy } from '../../../src/disks/copy/copy-logs.js'
 import { withHeldDirs } from '../../../src/disks/copy/held-dirs.js'
 import { readEntry } from '../../../src/disks/copy/journal.js'
 import { lowerCheckpoints, writeOffsets } from '../../../src/disks/copy/offsets.js'
@@ -189,7 +189,7 @@ describe('before the election', () => {
       [COPIED, 'copy'],
       [UNDONE, 'undo'],
     ] as const) {
-      expect((await checkCopy(request(topics, kept(folder)))).partitions.filter(({ refusal }) => refusal)).toEqual([])
+      expect((await previewCopy(request(topics, kept(folder)))).partitions.filter(({ refusal }) => refusal)).toEqual([])
       expect(outcomes(await copyLogs(request(topics, kept(folder))))).toEqual(topics.map(() => 'copied'))
     }
     for (const topic of Object.keys(NAIVE)) {
@@ -224,7 +224,7 @@ describe('before the election', () => {
 
   it('the running broker can be previewed; an undo refuses it, and then restores its logs', async () => {
     await expect(undoCopy(kept('undo'))).rejects.toThrow(/Node 2 is running/)
-    const preview = await checkCopy(request(['whole'], kept('preview')))
+    const preview = await previewCopy(request(['whole'], kept('preview')))
     expect(preview.partitions).toMatchObject([{ refusal: null }])
     await stopTarget()
     expect(outcomes(await undoCopy(kept('undo')))).toEqual(['restored', 'restored'])

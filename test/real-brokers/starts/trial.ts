@@ -7,7 +7,7 @@ import { Operator, type Recovery } from './program.js'
 import { type Reaction, reactionTo } from './reaction.js'
 import type { Setup } from './setups.js'
 import { OWN, Stand } from './stand.js'
-import { checkCut, checkUndo, disksOf } from './undo-checks.js'
+import { checkCut, disksOf, previewUndo } from './undo-checks.js'
 import type { Verdict } from './verdict.js'
 import {
   falseAlarms,
@@ -136,7 +136,7 @@ export class Trial {
     const second = isChanged ? await operator.inspect() : recovery.isHeld ? null : first
     const wasCut = isChanged && cut !== null
     const undoing = [
-      ...(isChanged ? await checkUndo(stand, operator, damaged) : []),
+      ...(isChanged ? await previewUndo(stand, operator, damaged) : []),
       ...(wasCut ? await checkCut(stand, operator, this.#prefix, one, cut, { accepted, remedied, commands }) : []),
     ]
     const without = await this.#reactionTo(one, damaged)

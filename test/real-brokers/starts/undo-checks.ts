@@ -27,7 +27,7 @@ function violationOf(what: string, changes: readonly string[], said: readonly st
 }
 
 /** Undoes the operator's remedies, which has to bring back the damaged disks. */
-export async function checkUndo(
+export async function previewUndo(
   stand: Stand,
   operator: Operator,
   damaged: Image,
@@ -63,7 +63,7 @@ export async function checkCut(
   const what = `after SIG${signal} before "${missed}"`
   // Before the journal is written, there is no folder to undo.
   if (next === 'undo' && operator.remedyFolders().length > 0)
-    return checkUndo(stand, operator, damaged, `${what} and an undo`)
+    return previewUndo(stand, operator, damaged, `${what} and an undo`)
   const { steps } = await operator.recover(accepted)
   const changes = differences(withoutChance(remedied), withoutChance(capture(stand.root, ...OWN)))
   return violationOf(`${what} and a rerun, compared with a whole run`, changes, steps.slice(-1))

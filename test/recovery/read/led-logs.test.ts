@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Declaration } from '../../../src/incident/detectors/declarations.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { NO_PROGRESS, type Progress } from '../../../src/incident/state/record.js'
-import { ledToRead } from '../../../src/recovery/read/led-logs.js'
+import { NO_PROGRESS, type Progress } from '../../../src/incident/state/progress.js'
+import { onlinePartitionsToRead } from '../../../src/recovery/read/led-logs.js'
 import { WatchedNight } from '../watch/watched-night.js'
 
 const WELL = { leader: 1, leaderEpoch: 4, isr: [1, 2] }
@@ -23,5 +23,5 @@ test.each([
   const watched = { topic: 't', partition: 0, logs: [], state: { leaderEpoch: seenIn } }
   const progress = { ...NO_PROGRESS, brokers, partitions: seenIn === undefined ? [] : [watched] } as unknown as Progress
   const incident = { remembered: { ...NOTHING_REMEMBERED, declarations }, progress }
-  expect(ledToRead(snapshot, incident)).toEqual(isRead ? snapshot.partitions : [])
+  expect(onlinePartitionsToRead(snapshot, incident)).toEqual(isRead ? snapshot.partitions : [])
 })

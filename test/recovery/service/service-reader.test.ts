@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { statusOf } from '../../../src/assessment/status.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { ServiceReader } from '../../../src/recovery/service/service-reader.js'
 import { snapshotOf } from '../../assessment/repair/night.js'
 import { observedNight } from '../../assessment/repair/night-guide.js'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Disks } from '../../../src/hosts/disks.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { NodeFollower } from '../../../src/recovery/supervision/node-follower.js'
 
 test('a slow host is asked again at once while it shows the hold that a start is removing', async () => {

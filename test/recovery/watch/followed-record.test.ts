@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { NO_PROGRESS } from '../../../src/incident/state/record.js'
+import { NO_PROGRESS } from '../../../src/incident/state/progress.js'
 import { NOTHING_SEEN } from '../../../src/incident/state/seen-placements.js'
 import type { ClusterStore } from '../../../src/lib/files/cluster-store.js'
 import { FollowedRecord } from '../../../src/recovery/watch/followed-record.js'

@@ -34,7 +34,7 @@ async function shown(night: WatchedNight, live: Watch) {
   return live.current().outage!
 }
 
-const seenEmptyIn = ({ assessment }: Outage) =>
+const rememberedFactsIn = ({ assessment }: Outage) =>
   emptiedBrokersUnsafeToStart(assessment!.incident.remembered.seenEmpty, assessment!.reading.snapshot)
 
 describe.each([
@@ -47,7 +47,7 @@ describe.each([
     let live = night.watch({ ports: memoryPorts(memory) })
     const standing = await shown(night, live)
     expect(standing.alarms.map(({ code, broker }) => [code, broker])).toEqual([['emptyLogMayLead', 1]])
-    expect(seenEmptyIn(standing)).toEqual([])
+    expect(rememberedFactsIn(standing)).toEqual([])
     if (another) {
       await live.stop()
       live = night.watch({ ports: memoryPorts(memory) })
@@ -55,7 +55,7 @@ describe.each([
     stop(night)
     const after = await shown(night, live)
     expect(after.alarms).toEqual([])
-    expect(seenEmptyIn(after)).toMatchObject([{ broker: 1, partitions: [{ topic: 'a', partition: 0 }] }])
+    expect(rememberedFactsIn(after)).toMatchObject([{ broker: 1, partitions: [{ topic: 'a', partition: 0 }] }])
     // Its old log is gone: nothing waits for it.
     expect(after.partitions.map((one) => cellsOf(one, after).verdict)).toEqual([
       'waits for broker 9',
@@ -93,7 +93,7 @@ describe.each([
       }
       end(night)
       const after = await shown(night, live)
-      expect(seenEmptyIn(after)).toEqual([])
+      expect(rememberedFactsIn(after)).toEqual([])
       // What was elected is no danger any more: kept for the repair of its disk.
       expect(memory.kept.seenEmpty).toEqual(isElected ? [expect.objectContaining({ partitions: [] })] : [])
       await live.stop()

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { partingOf } from '../../../src/assessment/comparison/ruler.js'
 import { compareRecords, type SeenReplica } from '../../../src/salvage/compare/diverging-records.js'
-import { seenView } from '../../../src/views/records-text.js'
+import { divergingRecordsView } from '../../../src/views/records-text.js'
 import { documentText } from '../../../src/views/render.js'
 import { histories } from '../../recovery/histories.js'
 import { logEnd, type SimulatedLog, simulate } from '../../recovery/record-by-record.js'
@@ -57,12 +57,12 @@ it('says of equal logs that they do not differ', async () => {
     { kind: 'follow', broker: 2, fetch: 10 },
   ])
   const seen = await look(new PlayedCluster([history]), 2)
-  expect(documentText(seenView(seen), { width: null, all: true }).join('\n')).toMatch(
+  expect(documentText(divergingRecordsView(seen), { width: null, all: true }).join('\n')).toMatch(
     /^\n\S+: no difference between the logs that can be compared, up to their end at offset 10$/,
   )
-  expect(documentText(seenView(await look(new PlayedCluster([parted()]), 2)), { width: null, all: true })[1]).toMatch(
-    /from offset 10 on, where the logs diverge/,
-  )
+  expect(
+    documentText(divergingRecordsView(await look(new PlayedCluster([parted()]), 2)), { width: null, all: true })[1],
+  ).toMatch(/from offset 10 on, where the logs diverge/)
 })
 
 it('shows what a log lacks that is empty', async () => {

@@ -2,15 +2,15 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { ReplicaLoss } from '../../../src/kafka/replication/loss.js'
 import { distinctOffsets } from '../../../src/kafka/replication/loss.js'
-import type { LostRange } from '../../../src/kafka/replication/ranges.js'
+import type { OffsetRange } from '../../../src/kafka/replication/ranges.js'
 import { wantedLogs } from '../../../src/salvage/take/wanted-logs.js'
 import { lossUnder } from '../../kafka/replication/loss-under.js'
 import { histories, REPLICAS } from '../../recovery/histories.js'
 import { lostUnder, toldLog } from '../../recovery/record-by-record.js'
 import { runs } from '../../runs.js'
 
-const range = (from: number, to: number, epoch: number | null = 5): LostRange => ({ from, to, epoch })
-const loses = (broker: number, ...ranges: LostRange[]): ReplicaLoss => ({ broker, offsets: 1, ranges })
+const range = (from: number, to: number, epoch: number | null = 5): OffsetRange => ({ from, to, epoch })
+const loses = (broker: number, ...ranges: OffsetRange[]): ReplicaLoss => ({ broker, offsets: 1, ranges })
 const none = new Set<number>()
 
 describe('what is read from which replica', () => {

@@ -71,7 +71,7 @@ function unnamedNodeOf(container: Container, daemonNow: number): UnnamedNode {
   return {
     state: supervisedState({ container, hold: null, twin: null }, null, daemonNow),
     logCommand: logCommandOf(container),
-    wayOn: 'If its settings are not at the usual path, give --server-properties, with the path inside it.',
+    howToIdentify: 'If its settings are not at the usual path, give --server-properties, with the path inside it.',
   }
 }
 

@@ -30,7 +30,7 @@ export function unnamedNodeOf(scope: Scope, pod: Described, settings: PodSetting
     state: withOwnChanges(supervisedState(pod, [], Date.now()), scope, pod, Date.now()),
     logCommand: logCommandOf(scope, pod),
     ...(isChange(release) && { release }),
-    wayOn:
+    howToIdentify:
       typeof hold === 'string'
         ? `${hold}.`
         : (hold ?? 'If it is starting, run this again later. Otherwise follow docs/kubernetes.md for that pod.'),

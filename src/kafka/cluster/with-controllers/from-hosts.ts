@@ -113,7 +113,7 @@ export function readOnDisks({
  */
 function asFirstStartFindsIt(image: MetadataImage, nodes: readonly NodeOnHost[]): MetadataImage {
   const isServed = nodes.some(({ process }) => process === 'serving')
-  const isNeverFenced = nodes.length === 1 || (!image.fencesUnasked && brokersToFence(nodes).length > 0)
+  const isNeverFenced = nodes.length === 1 || (!image.fencesWithoutBrokers && brokersToFence(nodes).length > 0)
   if (isServed || !isNeverFenced) return image
   const none = new Set<number>()
   return { ...image, partitions: image.partitions.map((state) => withoutLeader(state, none)) }
@@ -127,7 +127,7 @@ const NO_TOPICS: MetadataImage = {
   topicConfigs: new Map(),
   configs: new ReplayedConfigs(),
   elr: false,
-  fencesUnasked: false,
+  fencesWithoutBrokers: false,
   pendingMoves: new Map(),
   history: { since: null, brokers: new Map(), partitions: new Map() },
 }

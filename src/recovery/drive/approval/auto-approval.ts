@@ -9,9 +9,9 @@ import type { HostCommandSettings } from '../nodes/host-command.js'
 import { makesSameChanges, planRemedies, type RemedyPlanPorts } from '../perform/perform-remedy.js'
 import type { ConfirmationAnswer, HostCommand, Obstacle, Operator, RemedyPlan, StepPreview } from '../ports/operator.js'
 import { isSameCommand } from '../ports/operator.js'
-import { type DryRunPorts, dryRunConfirmationPhrase, forecastOfStep, previewDryRun } from './ceremony.js'
 import { chooseOptions } from './choose-options.js'
 import { findObstacles, type PreflightPorts, transactionalTopicsToReplay } from './preflight.js'
+import { type DryRunPorts, dryRunConfirmationPhrase, forecastOfStep, previewDryRun } from './previews.js'
 
 const STEPS_THAT_RELY_ON_SAVES: ReadonlySet<Step['kind']> = new Set(['stop', 'start', 'elect', 'recreate', 'reassign'])
 

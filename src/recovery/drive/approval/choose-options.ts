@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import type { Assessment } from '../../../assessment/assessment.js'
 import { type IncidentStores, record } from '../../../incident/incident-stores.js'
-import type { RecoveryOptions } from '../../../incident/state/record.js'
+import type { RecoveryOptions } from '../../../incident/state/progress.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { roomForSave } from '../../../salvage/folder/room.js'
 import type { DryRunPreview, Operator, OptionsReply } from '../ports/operator.js'

@@ -10,7 +10,7 @@ import { type IncidentStores, record } from '../../../incident/incident-stores.j
 import { leftBehindOnDisk } from '../../../incident/ledger/deletions.js'
 import { isRecent } from '../../../incident/outcome/lifecycle.js'
 import type { DiskLog, IncidentEvent } from '../../../incident/state/event.js'
-import type { StepSummary } from '../../../incident/state/record.js'
+import type { StepSummary } from '../../../incident/state/progress.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../../incident/state/start-faults.js'
 import type { Cluster } from '../../../kafka/cluster/cluster.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'

@@ -1,5 +1,5 @@
 import { type Inspection, inspectedLogDirsOf } from '../../../disks/inspection/inspection.js'
-import type { HandledDisk } from '../../../incident/state/record.js'
+import type { HandledDisk } from '../../../incident/state/progress.js'
 import type { ClusterSnapshot } from '../../../kafka/cluster/snapshot.js'
 
 /**

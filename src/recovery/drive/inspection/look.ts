@@ -10,7 +10,7 @@ import { lookAt } from '../../../incident/disks/host-reads.js'
 import { isController, nodeNameOf } from '../../../incident/nodes/node-state.js'
 import { wasHeldLast } from '../../../incident/nodes/restart-holds.js'
 import type { IncidentEvent } from '../../../incident/state/event.js'
-import type { HostRead } from '../../../incident/state/record.js'
+import type { HostRead } from '../../../incident/state/progress.js'
 import {
   faultCausesText,
   faultText,

@@ -1,7 +1,7 @@
 import type { Assessment } from '../../../assessment/assessment.js'
 import type { Inspection } from '../../../disks/inspection/inspection.js'
 import { nodeStateOf } from '../../../incident/nodes/node-state.js'
-import type { SeenLog } from '../../../incident/state/record.js'
+import type { SeenLog } from '../../../incident/state/progress.js'
 import { type ReplicaLog, reportedLog } from '../../../kafka/cluster/replica-log.js'
 import { isCountedOn, lastLeader, partitionName } from '../../../kafka/cluster/snapshot.js'
 import { utcText } from '../../../lib/text/wording.js'

@@ -1,4 +1,5 @@
 import type { Assessment } from '../../../assessment/assessment.js'
+import type { StartCheckContext } from '../../../disks/inspection/broker-facts.js'
 import {
   diagnoseStart,
   type StartDiagnosis,
@@ -6,7 +7,6 @@ import {
 } from '../../../disks/inspection/diagnose.js'
 import { type InspectOptions, inspectDirs } from '../../../disks/inspection/inspect-dirs.js'
 import type { Inspection } from '../../../disks/inspection/inspection.js'
-import type { StartCheckContext } from '../../../disks/inspection/scene.js'
 import type { MountedLogDir, UnusableDir } from '../../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../../hosts/disks.js'
 import type { Layout } from '../../../hosts/layout.js'

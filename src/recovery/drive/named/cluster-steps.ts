@@ -1,6 +1,6 @@
 import type { FoundJournal } from '../../../election/journal/found.js'
 import { type RestoreOptions, type RestoreReport, restoreReplicaOrder } from '../../../election/restore/restore.js'
-import { sortOut } from '../../../election/restore/restore-journals.js'
+import { restorableJournalsOf } from '../../../election/restore/restore-journals.js'
 import type { IncidentStores } from '../../../incident/incident-stores.js'
 import { systemClock } from '../../../lib/clock.js'
 import { systemProcesses } from '../../../lib/files/process-table.js'
@@ -114,7 +114,7 @@ export function restoreStep(
     if (mayElect === false) throw new RefusedError('step', RESTORE_NOT_ALLOWED)
   }
   const { toRestore, clusterName, clusterId } = options
-  const maySend = sortOut(journals, clusterId).usable.some(({ orders }) => orders.length > 0)
+  const maySend = restorableJournalsOf(journals, clusterId).usable.some(({ orders }) => orders.length > 0)
   const sending = { cluster, check, phrase: `restore ${toRestore > 0 ? `${toRestore} ` : ''}${clusterName}` }
   return {
     write: { refused: 'nothing is restored', phrase: null, ...(maySend && sending) },

@@ -23,7 +23,7 @@ import {
   unfinishedOn,
 } from '../../../election/journal/found.js'
 import { assertJournalWritable } from '../../../election/journal/journal.js'
-import { applyNotingDisks, keepUnreadDisks } from '../../../election/note-election.js'
+import { applyNotingDisks, recordElection } from '../../../election/note-election.js'
 import type { UnreadDisk } from '../../../incident/detectors/unread-disks.js'
 import { record } from '../../../incident/incident-stores.js'
 import type { Capabilities } from '../../../kafka/cluster/cluster.js'
@@ -358,7 +358,7 @@ async function apply(
   const { elected = 0, failed = 0, unknown = 0 } = report.summary
   const saved = elected + failed + unknown === 0 ? null : await keepRun(folders.reports, { ...run, clusterName })
   const path = saved !== null && 'path' in saved ? saved.path : null
-  const { disks, problem } = await keepUnreadDisks(memory, plan, report, path)
+  const { disks, problem } = await recordElection(memory, plan, report, path)
   const problems = [
     ...(saved !== null && 'problem' in saved ? [`the report could not be kept: ${saved.problem}`] : []),
     ...(problem !== null && disks.length > 0 ? [problem] : []),

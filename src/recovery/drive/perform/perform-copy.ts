@@ -3,7 +3,7 @@ import type { Assessment } from '../../../assessment/assessment.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import { isPartOfLogCopy } from '../../../assessment/steps/step-key.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
-import { checkCopy, copyLogs } from '../../../disks/copy/copy-logs.js'
+import { copyLogs, previewCopy } from '../../../disks/copy/copy-logs.js'
 import type { CopyCheck, CopyOptions, CopyRequest, CopyResult } from '../../../disks/copy/request.js'
 import { undoCopy } from '../../../disks/copy/undo-copy.js'
 import type { Disks } from '../../../hosts/disks.js'
@@ -74,7 +74,7 @@ export async function previewOfCopy(
   const action = assessment.steps.find(({ kind }) => kind === 'copy')?.action
   if (!isPartOfLogCopy(step.action) || action?.kind !== 'copy') return []
   const request = requestOf(assessment, action, salvages, new Date(), hosts)
-  const { space, partitions, writtenBytes, keptIn } = await orSkip(step, checkCopy(request))
+  const { space, partitions, writtenBytes, keptIn } = await orSkip(step, previewCopy(request))
   const refused = partitions.filter(({ refusal }) => refusal !== null)
   const [first] = refused
   if (step.kind === 'stop' && refused.length === partitions.length) throw refusalOf(step, `${first?.refusal}`)

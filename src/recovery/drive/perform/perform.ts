@@ -81,7 +81,7 @@ export async function skipStep({ reading }: Assessment, step: Step, stores: Inci
 }
 
 /** The event that brings skipped steps back: those with this id, whatever their repetition suffix, or else all. Null if none was skipped. */
-export function takingUpEvent({ incident, reading }: Assessment, id?: string): IncidentEvent | null {
+export function skipsTakenBackEvent({ incident, reading }: Assessment, id?: string): IncidentEvent | null {
   const skipped = skippedStepsOf(incident).filter((step) => id === undefined || baseIdOf(step.id) === baseIdOf(id))
   return skipped.length === 0
     ? null

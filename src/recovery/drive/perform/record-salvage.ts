@@ -1,17 +1,17 @@
 import { resolve } from 'node:path'
 import { type IncidentStores, record } from '../../../incident/incident-stores.js'
 import type { IncidentEvent, PartitionRanges } from '../../../incident/state/event.js'
-import type { SalvageMaker } from '../../../incident/state/record.js'
+import type { SalvageMaker } from '../../../incident/state/progress.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
-import type { LostRange } from '../../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../../kafka/replication/ranges.js'
 import { mergeRanges } from '../../../kafka/replication/ranges.js'
 import { SalvageFolderError } from '../../../salvage/folder/folder-error.js'
 import type { SalvagedFile, SalvageManifest } from '../../../salvage/manifest.js'
 import { readManifest } from '../../../salvage/manifest-file.js'
 
 export function mergeRangesByPartition(
-  entries: readonly { readonly topic: string; readonly partition: number; readonly ranges: readonly LostRange[] }[],
+  entries: readonly { readonly topic: string; readonly partition: number; readonly ranges: readonly OffsetRange[] }[],
 ): PartitionRanges[] {
   return [...Map.groupBy(entries, partitionName).values()].flatMap((same) => {
     const [first] = same

@@ -11,7 +11,7 @@ import type { RecoveryEvent, RecoveryReport } from '../../../election/apply/outc
 import type { NodeChange } from '../../../hosts/supervisor.js'
 import type { DiskAnswer } from '../../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../../incident/state/event.js'
-import type { Progress, RecoveryOptions, StepSummary } from '../../../incident/state/record.js'
+import type { Progress, RecoveryOptions, StepSummary } from '../../../incident/state/progress.js'
 import type { NodeMark } from '../../../kafka/cluster/supervision.js'
 import type { SalvageEvent, SalvageReport } from '../../../salvage/events.js'
 import type { findingsIn } from '../../../salvage/produce/produce.js'

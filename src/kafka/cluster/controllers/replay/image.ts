@@ -20,7 +20,7 @@ export interface MetadataImage {
    * Whether the controllers fence a dead broker even while no broker runs. They do from Kafka 4.0 on, which the feature
    * levels show. Older controllers fence it only after another broker has registered.
    */
-  readonly fencesUnasked: boolean
+  readonly fencesWithoutBrokers: boolean
   /** The reassignments in progress, keyed by `partitionName`. */
   readonly pendingMoves: ReadonlyMap<string, PendingMove>
   readonly history: MetadataHistory

@@ -130,7 +130,7 @@ export class MetadataReplay {
       ),
       configs: new ReplayedConfigs(this.configs),
       elr: this.#elr,
-      fencesUnasked: this.#elr || this.#metadataVersion >= KAFKA_4_LEVEL,
+      fencesWithoutBrokers: this.#elr || this.#metadataVersion >= KAFKA_4_LEVEL,
       pendingMoves,
       history: {
         since: this.since === null ? null : new Date(this.since),

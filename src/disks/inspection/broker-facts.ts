@@ -8,7 +8,7 @@ import {
   partitionName,
   type TopicConfig,
 } from '../../kafka/cluster/snapshot.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { detectKafkaVariant, detectQuorumRole, type KafkaVariant, modeOfMetaVersions, type QuorumRole } from './node.js'
 import type { DiskFactsForStart, LogDirFacts, LogFacts } from './start-facts.js'
 
@@ -45,7 +45,7 @@ export interface StartCheckContext {
   /** The names of the partitions for which a running leader holds every record of this broker's log. */
   readonly spare: ReadonlySet<string>
   /** The offsets that are saved, or that the operator has given up, by partition name. */
-  readonly saved: ReadonlyMap<string, readonly LostRange[]>
+  readonly saved: ReadonlyMap<string, readonly OffsetRange[]>
 }
 
 /** Everything that the start checks know about a broker: its disks, their context, and lookups built from both. */
@@ -125,7 +125,7 @@ export function hasUnreadDir({ layout, dirs }: BrokerFacts): boolean {
 }
 
 /** Whether a quorum works while this node is stopped. It then has all metadata that is committed. */
-export function isBesideQuorum({ quorumEpochs }: BrokerFacts): boolean {
+export function hasQuorumWithoutNode({ quorumEpochs }: BrokerFacts): boolean {
   return quorumEpochs.size > 0
 }
 

@@ -5,7 +5,7 @@ import {
   type PartitionState,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
-import type { LostRange } from '../../kafka/replication/ranges.js'
+import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import type { RememberedFacts } from '../detectors/remembered.js'
 import type { DeletionEvidence, ReplicaCheck, ReplicaRepair, ServedAgain, TransactionFinding } from './findings.js'
@@ -305,7 +305,7 @@ export interface SavedRanges extends SalvageMaker {
   readonly folder: string
   /** The partition's leader epoch at the time of the save. */
   readonly leaderEpoch: number
-  readonly ranges: readonly LostRange[]
+  readonly ranges: readonly OffsetRange[]
 }
 
 /** A partition whose records may be truncated in this incident. */
@@ -315,9 +315,9 @@ export interface WatchedPartition extends TopicPartition {
   /** The replicas' logs as they were last read. Empty once every replica is in sync. */
   readonly logs: readonly SeenLog[]
   /** Every offset that any replica was seen with, by leader epoch. */
-  readonly held: readonly LostRange[]
+  readonly held: readonly OffsetRange[]
   /** The truncated offsets: the part of `held` that the leader's log lacked when it was last read. */
-  readonly cut: readonly LostRange[]
+  readonly cut: readonly OffsetRange[]
   /** One entry for each salvage that holds records of the partition. */
   readonly saved: readonly SavedRanges[]
   /**
@@ -325,38 +325,38 @@ export interface WatchedPartition extends TopicPartition {
    * still unavailable may hold them, and they must not be counted or saved a second time.
    */
   readonly earlier?: {
-    readonly cut: readonly LostRange[]
-    readonly replayed: readonly LostRange[]
+    readonly cut: readonly OffsetRange[]
+    readonly replayed: readonly OffsetRange[]
     readonly saved: readonly SavedRanges[]
   }
   /** Offsets that a save found damaged on a replica, so that retrying is pointless. */
-  readonly damaged?: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
+  readonly damaged?: readonly { readonly broker: number; readonly ranges: readonly OffsetRange[] }[]
   /** Offsets that could not be saved, and that the operator has given up. */
-  readonly givenUp: readonly LostRange[]
+  readonly givenUp: readonly OffsetRange[]
   /**
    * Offsets of logs that were given up whole or lost with their disks, and those that a confirmed election truncates.
    * Other replicas' copies are still saved.
    */
-  readonly writtenOff?: readonly LostRange[]
+  readonly writtenOff?: readonly OffsetRange[]
   /** Offsets that one replica had deleted while another log still held them. See deletions.ts. */
-  readonly deleted?: readonly LostRange[]
+  readonly deleted?: readonly OffsetRange[]
   /** The part of `deleted` that is known to be on the deleting replica's branch. */
   readonly deletionEvidence?: DeletionEvidence
   /** Offsets that the leader has either deleted or never had (`rangesOfUnknownBranch`). */
-  readonly ofUnknownBranch?: readonly LostRange[]
+  readonly ofUnknownBranch?: readonly OffsetRange[]
   /**
    * Offsets whose epochs the leader has dropped from its history, with the epochs that their batches show. `held` has
    * the same offsets as the leader reports them.
    */
-  readonly ofDroppedEpochs?: readonly LostRange[]
+  readonly ofDroppedEpochs?: readonly OffsetRange[]
   /** The deleted offsets that the leader serves again. */
   readonly servedAgain?: ServedAgain
   /** Saved offsets that a finished replay has sent or skipped. */
-  readonly produced: readonly LostRange[]
+  readonly produced: readonly OffsetRange[]
   /** The part of `produced` that the replay has skipped as deleted or expired. */
-  readonly leftOut?: { readonly deleted: readonly LostRange[]; readonly expired: readonly LostRange[] }
+  readonly leftOut?: { readonly deleted: readonly OffsetRange[]; readonly expired: readonly OffsetRange[] }
   /** Offsets that no salvage on this machine holds, but whose replayed copies are in the leader's log. */
-  readonly replayedElsewhere?: readonly LostRange[]
+  readonly replayedElsewhere?: readonly OffsetRange[]
   /** The number of records that were replayed. */
   readonly producedRecords: number
   /**

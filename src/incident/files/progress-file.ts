@@ -19,7 +19,7 @@ import {
   type StepSummary,
   type TimelineEntry,
   type WatchedPartition,
-} from '../state/record.js'
+} from '../state/progress.js'
 import { SERVICE_STATES, type ServiceHistory } from '../state/service-history.js'
 import { startFaultSchema } from '../state/start-faults.js'
 import { type NodeLists, withNodeLists, withNodeRecords } from './node-lists.js'

@@ -8,7 +8,7 @@ import { savedChoices } from '../../recovery/draft-store.js'
 import type { DiskDeclarationPorts } from '../../recovery/drive/declarations/statement.js'
 import type { HostCommand } from '../../recovery/drive/ports/operator.js'
 import { localPorts } from '../../recovery/local-ports.js'
-import type { RecordPorts } from '../../recovery/read/ports.js'
+import type { IncidentPorts } from '../../recovery/read/ports.js'
 import { type ReadOptions, readAssessment } from '../../recovery/read/read-assessment.js'
 import { roomForSave } from '../../salvage/folder/room.js'
 import type { Connected, Target } from './connected.js'
@@ -16,7 +16,7 @@ import type { Connected, Target } from './connected.js'
 /** Reads the cluster of a connected command, and works out the recovery steps. */
 export function assessmentFor(connected: Connected, options: Partial<ReadOptions> = {}): Promise<Assessment> {
   const { cluster, requestTimeoutMs } = connected
-  return readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, ...options })
+  return readAssessment(cluster, incidentPortsOf(connected), { durationMs: requestTimeoutMs, ...options })
 }
 
 /**
@@ -27,11 +27,11 @@ export const DEMO_PORTS = { holdMs: 0, choices: () => Promise.resolve(NO_CHOICES
 
 /**
  * Gives a reading and the driver their access to this machine: the incident state, the journals, the hosts and the
- * leaders that were chosen in the console. "Record" here means the incident state, not a Kafka record.
+ * leaders that were chosen in the console.
  */
-export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & DiskDeclarationPorts {
-  const { memory, journals, servers, recordFolder, hosts } = target
-  const ports = localPorts({ folder: recordFolder, memory, journals, servers, hosts })
+export function incidentPortsOf(target: Omit<Target, 'connect'>): IncidentPorts & DiskDeclarationPorts {
+  const { memory, journals, servers, incidentFolder, hosts } = target
+  const ports = localPorts({ folder: incidentFolder, memory, journals, servers, hosts })
   const holdMs = configuredHoldMs()
   return {
     ...ports,
