@@ -149,7 +149,7 @@ export class ElectOrWaitCosts {
  * of the class needs its own (see `costDependsOnOffsets`).
  */
 const outlooksByClass = new WeakMap<PartitionClass, ElectOrWaitCosts | null>()
-/** Caches per-partition outlooks by the array of replicas. A forecast save keeps that array, and does not change the costs. */
+/** Caches each partition's outlook by its array of replicas. A save that the dry run simulates keeps both unchanged. */
 const outlooksByReplicas = new WeakMap<Partition['replicas'], ElectOrWaitCosts>()
 /** Caches outlooks by `replicaStateKey`, so that classes which differ only in the order of their offsets share one. */
 const outlooksByRoles = new WeakMap<World['classes'], Map<string, ElectOrWaitCosts>>()

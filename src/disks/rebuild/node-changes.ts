@@ -46,7 +46,7 @@ export async function format(rebuild: Rebuild, node: number, namedDir: string | 
   })
 }
 
-/** Returns the id of a formatted directory. One that Kafka has never used gets an id now, because the rebuilt log names it. */
+/** Returns the id of a formatted directory. One that Kafka has never used gets an id now, for the voter set of the rebuilt log. */
 export async function ensureDirectoryId(rebuild: Rebuild, node: number, dir: string): Promise<string> {
   const meta = await metaIn(throughHold(rebuild.disks), dir)
   if (meta === null) throw new RefusedError('step', `${pathOnHost(dir)} on node ${node} has no ${META_PROPERTIES}.`)

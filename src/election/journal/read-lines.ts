@@ -15,7 +15,7 @@ export interface LinesRead {
   /** A line that was on the disk is lost, and may have named partitions. A write cut off by a crash is no damage. */
   readonly damaged: boolean
   /**
-   * Whether a newer version wrote the journal. This version then understands only part of it, and must not close it.
+   * Whether a newer version wrote the journal. This version then understands only part of it, and must not mark it finished.
    */
   readonly newer: boolean
   /** The sequence number with which a writer continues the journal. */

@@ -51,14 +51,15 @@ export function isUnwritten(
   }
   if (log.logEndOffset > 0) return false
   const isOnDisk = logReadFromBroker(log.broker, evidence) === null
-  // An unknown loss rules out the proof, with one exception: an inspected disk has one merely because the operator has
-  // not declared it intact yet.
+  // An unknown loss rules out the proof. The exception is this log's own broker, if its disk was inspected and it has
+  // not truncated since. Its loss is unknown merely because the operator has not declared the disk intact yet.
   if (brokersUnknownIn(watched).some((id) => id !== log.broker || !isOnDisk || !isUntruncated(progress, id)))
     return false
   const changes = wasUnwritten === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
   const last = before?.leader === null ? lastLeader(before) : null
   const isHandedOver = changes === 2 && state.leader === state.replicas[0] && last !== null && state.isr.includes(last)
   if ((changes === 1 && state.leader !== null) || isHandedOver) return true
+  // Under the same leader the earlier proof stands, unless no other replica is in sync and this directory is lost.
   if (changes === 0 && (state.isr.length > 1 || !isInLostDir(log))) return true
   // A replica that has lost its log, or was elected from outside the ISR and ELR, can be empty although records were
   // written.
@@ -68,7 +69,8 @@ export function isUnwritten(
       isInOriginalDir(log, state) && logs.every((seen) => seen.isDamaged !== true && seen.salvageable === undefined)
     )
   }
-  // A running broker may have refilled its directory, so the proof fails while an unavailable replica may hold records.
+  // A running broker may have refilled its directory, so a declaration is not enough. The directory must have old
+  // records of another partition that this broker leads (`hasHistory`), and every other replica must be read or lost.
   const isSettled = (id: number): boolean =>
     logReadFromBroker(id, evidence) !== null ||
     onDiskOf(id) !== undefined ||
