@@ -22,6 +22,7 @@ export function precautionsOf(watched: WatchedPartition): SavedRanges[] {
 /**
  * Whether every in-sync replica was read, and has each saved offset in the same leader epoch, below the high watermark.
  * An ISR below min.insync.replicas does not count, since the topic's owner wants more copies than that.
+ * A damaged log is not one of those copies.
  */
 export function isHeldInSync(
   { ranges, leaderEpoch }: SavedRanges,
@@ -35,11 +36,20 @@ export function isHeldInSync(
     watched.state !== null &&
     sameTopic(watched.state, state.topicId) &&
     logs.length === state.isr.length &&
-    logs.length >= Math.min(minIsr, state.replicas.length) &&
+    logs.filter((log) => !isDamagedBefore(ranges, log, watched)).length >= Math.min(minIsr, state.replicas.length) &&
     // An epoch that the partition had not reached at the save may have been used again since.
     ranges.every(({ epoch, to }) => epoch !== null && epoch <= leaderEpoch && to < highWatermark) &&
     logs.every((log) => holdsOrHasDeleted(log, ranges))
   )
+}
+
+/**
+ * Whether a save has found a damaged batch in this log, among or before the saved records. Kafka loads such a log whole
+ * after a clean stop, so its offsets look complete. But readers stop at the damage, and a log recovery truncates there.
+ */
+function isDamagedBefore(saved: readonly OffsetRange[], log: ReplicaLog, { damaged }: WatchedPartition): boolean {
+  const found = damaged?.find(({ broker }) => broker === log.broker)?.ranges ?? []
+  return found.some(({ from, to }) => to >= log.logStartOffset && saved.some((range) => range.to >= from))
 }
 
 /**

@@ -25,11 +25,12 @@ interface Case {
   readonly save?: Partial<SavedRanges>
   readonly state?: Partial<PartitionState>
   readonly leader?: Partial<ReplicaLog>
+  readonly damaged?: WatchedPartition['damaged']
   /** Null: it is not read. */
   readonly follower?: Partial<ReplicaLog> | null
 }
 
-function isHeld({ save, state, leader, follower }: Case): boolean {
+function isHeld({ save, state, leader, follower, damaged = [] }: Case): boolean {
   const log = (broker: number, change: Partial<ReplicaLog> = {}) => ({
     ...replicaLog(broker, { logStartOffset: 0, logEndOffset: 60, epochs: [[4, 0]] }),
     highWatermark: 60,
@@ -38,7 +39,7 @@ function isHeld({ save, state, leader, follower }: Case): boolean {
   const replicas = [log(1, leader), follower === null ? notRead(2, 'down') : log(2, follower), notRead(3, 'down')]
   return isHeldInSync(
     { ...SAVE, ...save },
-    WATCHED,
+    { ...WATCHED, damaged },
     { state: { ...STATE, ...state }, readAt: new Date(0), replicas },
     2,
   )
@@ -53,7 +54,22 @@ test('retention that has passed its first records does not keep a precaution', (
   expect(isHeld({ leader: { logStartOffset: 11, epochs: [{ epoch: 4, startOffset: 11 }] } })).toBe(true)
 })
 
+const damageAt = (broker: number, offset: number) => [{ broker, ranges: [{ epoch: 4, from: offset, to: offset }] }]
+
 test.each<[string, Case]>([
+  ['is on a replica outside the ISR', { damaged: damageAt(3, 9) }],
+  ['lies after the saved records', { damaged: damageAt(1, 50) }],
+  [
+    'has been deleted',
+    { damaged: damageAt(1, 9), leader: { logStartOffset: 10, epochs: [{ epoch: 4, startOffset: 10 }] } },
+  ],
+])('damage does not keep a precaution if it %s', (_, change) => {
+  expect(isHeld(change)).toBe(true)
+})
+
+test.each<[string, Case]>([
+  ['the only replica is damaged before them', { damaged: damageAt(1, 9), state: { replicas: [1], isr: [1] } }],
+  ['too few intact copies are left beside a damaged one', { damaged: damageAt(2, 49) }],
   ['an in-sync replica is not read', { follower: null, state: { replicas: [1] } }],
   ['an in-sync replica ends earlier', { follower: { logEndOffset: 49 } }],
   ['a replica has another epoch there', { follower: { epochs: [{ epoch: 5, startOffset: 0 }] } }],
