@@ -207,7 +207,9 @@ export class Shell {
     clearTimeout(this.#timer)
     const [first] = this.#pending
     const { stdin, stdout, stderr } = this.#child
-    for (const handle of [this.#child, ...[stdin, stdout, stderr].filter((stream) => stream instanceof Socket)]) {
+    // On a destroyed socket, each call would add a listener, until Node.js prints a warning.
+    const sockets = [stdin, stdout, stderr].filter((stream) => stream instanceof Socket)
+    for (const handle of [this.#child, ...sockets.filter(({ destroyed }) => !destroyed)]) {
       if (first === undefined) handle.unref()
       else handle.ref()
     }
