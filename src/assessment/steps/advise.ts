@@ -22,20 +22,16 @@ import {
   votersAndUnconfirmedStopsAfter,
   votersAndUnconfirmedStopsOf,
 } from './safeguards.js'
+import type { Action, LogDirChangedSinceLastRun, ProposedStep, RecoveryAdvice, Step } from './step.js'
+import { isPartOfLogCopy, stepKey } from './step-key.js'
 import {
-  type Action,
   brokerOfAction,
   holdsRestartingNode,
   isPrecaution,
   joinsWorkingQuorum,
-  type LogDirChangedSinceLastRun,
   mustKeepBrokerDown,
   nodesChangedBy,
-  type ProposedStep,
-  type RecoveryAdvice,
-  type Step,
-} from './step.js'
-import { isPartOfLogCopy, stepKey } from './step-key.js'
+} from './step-queries.js'
 import { stepTitleAndReason } from './text.js'
 import { STEP_TRAITS } from './traits.js'
 import { buildWorldInSlices, type LazyWorld, type World, worldOf } from './world.js'

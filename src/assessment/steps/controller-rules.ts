@@ -20,8 +20,9 @@ import {
 import { lastKnownHostname } from './inspect-rules.js'
 import { STALE_CAUGHT_UP_MS } from './quorum-rules.js'
 import { holdOf, restartingNodesToHold } from './restart-rules.js'
-import { brokerOfAction, type ProposedStep } from './step.js'
+import type { ProposedStep } from './step.js'
 import { stepKey } from './step-key.js'
+import { brokerOfAction } from './step-queries.js'
 import { skippedStepBaseIds, type World } from './world.js'
 
 /**

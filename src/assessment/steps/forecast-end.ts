@@ -1,7 +1,8 @@
 import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { findActiveAlarm } from './check-start.js'
 import { stepsAfterQuorumWait } from './controller-rules.js'
-import { type Action, type ForecastCut, holdsRestartingNode, inspectsHost, leavesQuorumToOperator } from './step.js'
+import type { Action, ForecastCut } from './step.js'
+import { holdsRestartingNode, inspectsHost, leavesQuorumToOperator } from './step-queries.js'
 import type { World } from './world.js'
 
 /** Why a forecast ends. It is `complete` after the start of an only broker, which is the whole recovery. */

@@ -1,8 +1,9 @@
 import { isRestartHold } from '../../incident/nodes/restart-holds.js'
 import type { StepSummary } from '../../incident/state/progress.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { leavesQuorumToOperator, type RecoveryAdvice, type Step } from './step.js'
+import type { RecoveryAdvice, Step } from './step.js'
 import { isPartOfLogCopy } from './step-key.js'
+import { leavesQuorumToOperator } from './step-queries.js'
 import { STEP_TRAITS, type StepPhase } from './traits.js'
 
 /**

@@ -3,8 +3,9 @@ import { type Evidence, nodeStateOf, votersOf } from '../../incident/nodes/node-
 import { brokerAskedToStart } from '../../incident/state/progress.js'
 import { isRunning } from '../../kafka/cluster/nodes.js'
 import { majorityAmong } from '../../kafka/cluster/voter-set.js'
-import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep } from './step.js'
+import type { Action, ProposedStep } from './step.js'
 import { stepKey } from './step-key.js'
+import { brokerOfAction, mustKeepBrokerDown } from './step-queries.js'
 import type { World } from './world.js'
 
 // Keeps the steps of a recovery from costing the KRaft quorum its majority. A combined node is both a broker and a

@@ -15,8 +15,9 @@ import {
   type UnsavedOffsets,
 } from './partition.js'
 import { exceedsShare, newestRecords, precautionBytesOf, precautionLimitText, precautionShareOf } from './precaution.js'
-import { brokerExaminedBy, type ProposedStep, type RecordsToSave, type StopCause } from './step.js'
+import type { ProposedStep, RecordsToSave, StopCause } from './step.js'
 import { stepKey } from './step-key.js'
+import { brokerExaminedBy } from './step-queries.js'
 import type { World } from './world.js'
 
 // The rules that save records to local files before a leader change truncates them. `diverged` offsets are those that a

@@ -3,7 +3,8 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { brokerList, counted } from '../../lib/text/wording.js'
 import type { Blocker } from './check-start.js'
-import { type LogDirChangedSinceLastRun, type Step, startsOnEmptiedDisk } from './step.js'
+import type { LogDirChangedSinceLastRun, Step } from './step.js'
+import { startsOnEmptiedDisk } from './step-queries.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
 /** The title and the reason of a step that starts a broker: what the start brings online, and what it risks. */

@@ -7,8 +7,9 @@ import { electWhereWaitingGainsNothing } from './elect-rules.js'
 import { partitionsByRisk } from './findings.js'
 import { replicaOnBroker } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
-import { type Action, brokerExaminedBy, type ProposedStep } from './step.js'
+import type { Action, ProposedStep } from './step.js'
 import { stepKey } from './step-key.js'
+import { brokerExaminedBy } from './step-queries.js'
 import type { World } from './world.js'
 
 /** These steps protect records regardless of which brokers run, so they never wait for a start. */

@@ -1,7 +1,8 @@
 import { strayStepId } from '../../incident/disks/stray-logs.js'
 import { restartHoldId } from '../../incident/nodes/restart-holds.js'
 import { canDestroyRecords } from '../../incident/state/start-faults.js'
-import { type Action, holdsRestartingNode } from './step.js'
+import type { Action } from './step.js'
+import { holdsRestartingNode } from './step-queries.js'
 
 /** The key of the wait for voters that run without a leader. It can be skipped, since an idle quorum looks the same. */
 export const STALLED_QUORUM_KEY = 'wait-fenced-stalled'

@@ -1,6 +1,7 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { brokerList, counted } from '../../lib/text/wording.js'
-import { type Action, brokerOfAction, isOnController, type Step } from './step.js'
+import type { Action, Step } from './step.js'
+import { brokerOfAction, isOnController } from './step-queries.js'
 
 export type Words = Pick<Step, 'title' | 'reason'>
 export type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }

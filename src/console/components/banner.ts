@@ -1,6 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { brokersKeptStopped } from '../../assessment/left-brokers.js'
-import { endsByItself, type Step } from '../../assessment/steps/step.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { endsByItself } from '../../assessment/steps/step-queries.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { viewIsOld } from '../../kafka/replication/reachability.js'
 import { brokerList } from '../../lib/text/wording.js'

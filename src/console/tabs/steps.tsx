@@ -1,7 +1,7 @@
 import { useCallback, useContext, useMemo } from 'react'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Selection } from '../../assessment/plan/select-partitions.js'
-import { endsByItself } from '../../assessment/steps/step.js'
+import { endsByItself } from '../../assessment/steps/step-queries.js'
 import { type Shortfall, shortfallOf, shownOutcomes } from '../../incident/outcome/outcome.js'
 import { capitalized, counted } from '../../lib/text/wording.js'
 import { stepProgressText } from '../../recovery/drive/ports/meter.js'

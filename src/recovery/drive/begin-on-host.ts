@@ -1,6 +1,7 @@
 import { isStartUnderWay } from '../../assessment/starts-under-way.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
-import { isStartThatRisksRecords, needsAcknowledgementByHand, type Step } from '../../assessment/steps/step.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { isStartThatRisksRecords, needsAcknowledgementByHand } from '../../assessment/steps/step-queries.js'
 import { stopOutageText } from '../../assessment/steps/stop-outage.js'
 import { verifyBeforeHolds } from '../../hosts/supervisors/preflight.js'
 import { record } from '../../incident/incident-stores.js'

@@ -1,6 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { diskWorkTexts } from '../../assessment/repair/disk-work.js'
-import { inspectsHost, type Step } from '../../assessment/steps/step.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { inspectsHost } from '../../assessment/steps/step-queries.js'
 import type { WaitProgress } from '../wait/wait-meter.js'
 import { AutoApproval } from './approval/auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'

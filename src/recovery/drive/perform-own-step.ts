@@ -1,5 +1,6 @@
 import { isOutageOver } from '../../assessment/steps/phases.js'
-import { inspectsHost, type Step } from '../../assessment/steps/step.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { inspectsHost } from '../../assessment/steps/step-queries.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import { confirmAndRecheck, previewStep } from './confirm-step.js'

@@ -1,5 +1,6 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import { inspectsHost, type Step } from '../../../assessment/steps/step.js'
+import type { Step } from '../../../assessment/steps/step.js'
+import { inspectsHost } from '../../../assessment/steps/step-queries.js'
 import { toStartFault } from '../../../disks/inspection/diagnose.js'
 import { inspectedLogDirsOf, inspectedLogsOf, isTorn } from '../../../disks/inspection/inspection.js'
 import { InUseError } from '../../../disks/log-dir/mounted-log-dir.js'

@@ -1,5 +1,6 @@
 import type { Assessment } from '../../../assessment/assessment.js'
-import { holdsRestartingNode, type Step } from '../../../assessment/steps/step.js'
+import type { Step } from '../../../assessment/steps/step.js'
+import { holdsRestartingNode } from '../../../assessment/steps/step-queries.js'
 
 // After a failed start, systemd, Docker or Kubernetes may keep restarting the node. A hold is a stop that they cannot
 // undo. The driver offers that hold before it ends the run, so that it leaves no crash loop behind.
