@@ -2,7 +2,6 @@ import { codeOf, onInternalError, uncaughtError } from '../lib/text/error-text.j
 import type { BuildProgram, CommandContext } from './process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from './process/exit.js'
 import type { Interruption } from './process/interruption.js'
-import { leaveProcess } from './process/interruption.js'
 import type { OutputStreams } from './process/terminal.js'
 
 const PROGRAMS: Readonly<Record<string, () => Promise<BuildProgram>>> = {
@@ -43,7 +42,7 @@ export async function main(
     return EXIT.failed
   })
   // Exit at once, because a connection to a broker that never answers must not keep the command alive.
-  leaveProcess(exit)
+  process.exit(exit)
 }
 
 /** Resolves to the first exception or rejection that no code catches. Node.js would print it with all its values. */

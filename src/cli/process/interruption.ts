@@ -1,4 +1,3 @@
-import { isatty } from 'node:tty'
 import { InterruptedError, SIGNAL_EXITS } from './exit.js'
 
 type Signal = keyof typeof SIGNAL_EXITS
@@ -28,7 +27,7 @@ export function listenForSignals(): Interruption {
   let deferred: ((line: string) => void) | null = null
   const onSignal = (signal: Signal) => {
     if (received !== null) {
-      if (deferred === null) leaveProcess(SIGNAL_EXITS[signal])
+      if (deferred === null) process.exit(SIGNAL_EXITS[signal])
       deferred(`${signal}: still stopping cleanly, please wait`)
       return
     }
@@ -66,22 +65,4 @@ export function listenForSignals(): Interruption {
       for (const signal of signals) process.off(signal, onSignal)
     },
   }
-}
-
-const TERMINALS = [0, 1, 2].filter((descriptor) => isatty(descriptor))
-
-/**
- * Exits the process with this code, even if the terminal has been hung up.
- *
- * After a hangup, Node 20 aborts in process.exit() because it cannot restore the terminal's modes (nodejs/node#51519,
- * measured on 20.20.2), and the core dump would contain passwords. So the process dies of SIGHUP instead, which shells
- * report as 129. Listeners of `exit` do not run in that case, so call this only after cleaning up.
- */
-export function leaveProcess(exit: number): never {
-  // A descriptor that is no longer a terminal has been hung up.
-  if (TERMINALS.some((descriptor) => !isatty(descriptor))) {
-    process.removeAllListeners('SIGHUP')
-    process.kill(process.pid, 'SIGHUP')
-  }
-  process.exit(exit)
 }
