@@ -4,7 +4,6 @@ import { SALVAGE_DEFAULTS } from '../options/salvage.js'
 /**
  * The flag of each option of `recover`, in the order in which the commands that continue a stopped run repeat them.
  * Null means that it is not repeated from here. The connection options have their own table.
- * @internal Exported for the test that compares it with the command's options.
  */
 export const RERUN_FLAGS = {
   salvage: '--salvage',

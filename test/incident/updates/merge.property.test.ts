@@ -8,7 +8,12 @@ import {
   declarationAppliesToNextStart,
 } from '../../../src/incident/detectors/declarations.js'
 import { NOTHING_REMEMBERED, type RememberedFacts } from '../../../src/incident/detectors/remembered.js'
-import { NO_PROGRESS, type Progress, type SeenLog } from '../../../src/incident/state/progress.js'
+import {
+  NO_PROGRESS,
+  type Progress,
+  type SeenLog,
+  type WatchedPartition,
+} from '../../../src/incident/state/progress.js'
 import type { SeenCluster } from '../../../src/incident/state/seen-placements.js'
 import { mergePlacements } from '../../../src/incident/state/seen-placements.js'
 import { mergeProgress, mergeRemembered } from '../../../src/incident/updates/merge.js'
@@ -232,7 +237,10 @@ describe('a finding that only one operator has', () => {
   const atEpoch = (leaderEpoch: number, changes: object): Progress => ({
     ...SAMPLE_PROGRESS,
     partitions: [
-      omitBy({ ...SAMPLE, state: { ...SAMPLE.state!, leaderEpoch }, produced: [], ...changes }, isUndefined),
+      omitBy(
+        { ...SAMPLE, state: { ...SAMPLE.state!, leaderEpoch }, produced: [], ...changes },
+        isUndefined,
+      ) as WatchedPartition,
     ],
   })
   const bothWays = (a: Progress, b: Progress) =>
@@ -252,7 +260,7 @@ describe('a finding that only one operator has', () => {
     for (const merged of bothWays(atEpoch(7, { [key]: value }), atEpoch(7, lacking)))
       expect(merged).toHaveProperty(key, value)
     for (const merged of bothWays(atEpoch(7, { [key]: value }), atEpoch(8, lacking)))
-      expect(merged?.[key]).toEqual(epochs === 'any' ? value : undefined)
+      expect(merged?.[key as keyof WatchedPartition]).toEqual(epochs === 'any' ? value : undefined)
   })
 
   test('the fault of a replay ends only with a replay after a later election', () => {
