@@ -51,6 +51,7 @@ export async function recordElection(
   const leaders = new Map(
     report.outcome.filter(({ result }) => result === 'elected').map((done) => [partitionName(done), done.leader]),
   )
+  // The partitions that this election has cost all their records.
   const emptied = planned.filter(
     (one) => one.loss.all === true && one.loss.atLeast > 0 && leaders.get(partitionName(one)) === one.designatedLeader,
   )
@@ -76,6 +77,7 @@ export function electedOf(
           result === 'unknown' ||
           code === LEADER_LOST ||
           code === 'otherLeader' ||
+          // This log is set only if the run may have sent a write, and the partition then got a leader.
           leaderLog !== undefined,
       )
       .map((one) => [partitionName(one), one.leader]),
@@ -88,8 +90,9 @@ export function electedOf(
 }
 
 /**
- * Keeps only the logs of unavailable replicas, which are not truncated until their broker starts. A replica that is up
- * but answered too late follows the new leader at once. The incident state still has it, in case it goes down first.
+ * Drops the logs of replicas that were up, but could not be read, for example because they answered too late. Such a
+ * replica follows the new leader at once, so there is no start before which to save it. The incident state still has
+ * it, in case it goes down first. What remains are the logs of unavailable replicas.
  */
 function unavailableAmong(disks: readonly UnreadDisk[], partitions: readonly PlannedPartition[]): UnreadDisk[] {
   const evidences = new Map(partitions.map(({ evidence }) => [partitionName(evidence.state), evidence]))

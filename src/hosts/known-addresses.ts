@@ -10,7 +10,10 @@ export function knownAddressesFile(folder: string, clusterId: string): string {
   return join(folder, `addresses-${clusterFileName(clusterId)}.json`)
 }
 
-/** The host on which each broker last ran. A damaged file counts as none, since the next reading writes it again. */
+/**
+ * The host on which each broker last ran, since Kafka may report no address for a broker that is down. A damaged file
+ * counts as empty, and is replaced when the cluster next reports its brokers.
+ */
 export function knownAddresses(path: string): Promise<ReadonlyMap<number, string>> {
   return readFile(path, 'utf8')
     .then((text) => new Map(contents.parse(JSON.parse(text)).brokers.map(({ id, host }) => [id, host])))

@@ -11,7 +11,7 @@ export interface RecordFigures {
   /** How many of the truncated offsets are saved. Those that are neither saved nor lost can still be saved. */
   readonly saved: number
   readonly lost: number
-  /** Whether a group has committed offsets that no known log contains. The loss may then exceed what it consumed. */
+  /** Whether a group has committed offsets that no known log contains. The amounts are then only lower bounds. */
   readonly hasConsumedUnseen: boolean
   /** When more will be saved, such as "500 offsets will be saved in step 4". */
   readonly savedLater?: string
@@ -31,7 +31,7 @@ export interface RecordFigures {
   readonly isUndecided: boolean
   /** Set for a summary while steps are left, which may still need a save. */
   readonly isOpen?: boolean
-  /** Set for a summary. See `IncidentSummary.knownSince`. */
+  /** Set for a summary: the first reading of the last outage. Losses before that time cannot be ruled out. */
   readonly knownSince?: Date
   /** What is saved although nothing is truncated, such as "only as a precaution". */
   readonly otherSaves?: string
@@ -49,11 +49,11 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
     figures
   const isDoubted = lostEntirely.length + unknown.length > 0 || unread.mayHoldMore
   const atLeast = isDoubted || unread.partitions > 0 || figures.hasConsumedUnseen ? 'at least ' : ''
-  const noAmount = isUndecided ? 'not known yet' : isDoubted ? 'unknown' : null
+  const unknownAmountText = isUndecided ? 'not known yet' : isDoubted ? 'unknown' : null
   const nothing = `nothing${unread.brokers.length === 0 ? '' : ' in the logs that were read'}`
   const where = truncatedIn === undefined ? '' : ` in ${counted(truncatedIn, 'partition')}`
-  const none = savedLater ? 'none yet' : 'none of them'
-  const share = saved === 0 ? none : saved === truncated ? `all ${count(saved)}` : `${count(saved)} of them`
+  const noneSavedText = savedLater ? 'none yet' : 'none of them'
+  const share = saved === 0 ? noneSavedText : saved === truncated ? `all ${count(saved)}` : `${count(saved)} of them`
   const doubts = [
     ...(unknown.length === 0 ? [] : [partitionsText(unknown)]),
     ...(unread.mayHoldMore ? ['unread logs'] : []),
@@ -64,12 +64,12 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
     lost > 0 && `${atLeast}${offsetsText(lost)}`,
     doubts.length > 0 && `unknown in ${doubts.join(' and ')}`,
   ].filter(Boolean)
-  const noLoss =
-    truncated === 0 ? (noAmount ?? nothing) : saved < truncated && !savedLater ? `${nothing} so far` : nothing
+  const lostTextIfNone =
+    truncated === 0 ? (unknownAmountText ?? nothing) : saved < truncated && !savedLater ? `${nothing} so far` : nothing
   const since =
     isDoubted || figures.knownSince === undefined ? '' : ` since ${utcText(figures.knownSince)}; unknown before that`
-  const noNeed = isDoubted || isOpen ? 'nothing' : 'not needed'
-  const noSave = isUndecided ? 'not known yet' : (figures.otherSaves ?? noNeed)
+  const unneededSaveText = isDoubted || isOpen ? 'nothing' : 'not needed'
+  const savedTextIfNoTruncation = isUndecided ? 'not known yet' : (figures.otherSaves ?? unneededSaveText)
   const logs = unread.partitions === 0 ? 'logs' : counted(unread.partitions, 'partition')
   const { restarted = [] } = figures
   const readable = unread.brokers.filter((broker) => !restarted.includes(broker))
@@ -82,15 +82,15 @@ export function recordFacts(figures: RecordFigures): RecordFacts {
   return {
     truncated:
       truncated === 0
-        ? ['Truncated', noAmount ?? nothing, noAmount === null ? 'plain' : 'unknown']
+        ? ['Truncated', unknownAmountText ?? nothing, unknownAmountText === null ? 'plain' : 'unknown']
         : ['Truncated', `${atLeast}${offsetsText(truncated)}${where}`],
-    saved: ['Saved', truncated === 0 ? noSave : `${share}${savedLater ? `; ${savedLater}` : ''}`],
+    saved: ['Saved', truncated === 0 ? savedTextIfNoTruncation : `${share}${savedLater ? `; ${savedLater}` : ''}`],
     lost: [
       'Lost',
-      `${losses.join('; ') || noLoss}${since}`,
+      `${losses.join('; ') || lostTextIfNone}${since}`,
       lostEntirely.length + lost > 0
         ? 'danger'
-        : noAmount !== null && (isDoubted || truncated === 0)
+        : unknownAmountText !== null && (isDoubted || truncated === 0)
           ? 'unknown'
           : 'plain',
     ],

@@ -6,11 +6,14 @@ import type { EqualLogs, PlannedPartition } from './plan.js'
 import { rankedLogs } from './plan.js'
 
 /**
- * Explains why the best log ranks above the second, by the criterion that decided. Returns null if there is no second.
+ * Explains why the best log ranks above the second, by the criterion that decided (`RankCriterion` lists them in
+ * order). Returns null if there is no second.
  *
- * The leader epoch counts before the log end offset, and before the number of lost offsets. Say that broker 1 ends at
- * offset 100 in epoch 5, and broker 2 at offset 120 in epoch 4. Broker 1 ranks first: the leader of epoch 5 never had
- * broker 2's records after the point of divergence, and a follower truncates its log there (KIP-101).
+ * Two criteria come from the incident, and go first: whether an election endangers other replicas' records (`harm`),
+ * and whether a log began again at offset 0 (`origin`). If they do not decide, the leader epoch counts before the log
+ * end offset. Say that broker 1 ends at offset 100 in epoch 5, and broker 2 at offset 120 in epoch 4. Broker 1 ranks
+ * first: the leader of epoch 5 never had broker 2's records after the point of divergence, and a follower truncates its
+ * log there (KIP-101).
  */
 export function rankReason(
   logs: readonly ReplicaLog[],
@@ -51,7 +54,10 @@ export function rankReason(
   }
 }
 
-/** A clause that says why a broker ranks lower than under the rule of KIP-1275. */
+/**
+ * A clause that says why a broker ranks lower than its log alone would. KIP-1275 ranks by leader epoch and log end
+ * offset. A replica's standing is what the incident shows beyond those.
+ */
 export function standingReason(criterion: 'harm' | 'origin', broker: number): string {
   return criterion === 'origin'
     ? `the log of broker ${broker} began again at offset 0, and lacks the older records`

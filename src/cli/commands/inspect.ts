@@ -106,6 +106,7 @@ async function inspected(
   const owner = broker === undefined ? {} : { broker }
   const ifRunning = 'stop the broker first, or read it over the network with replicas'
   const named = await pathsOf(disks, paths)
+  // An empty remote path, as in `broker-3:`, stands for all log directories that are detected on that broker's host.
   // Skip unusable directories only if they were detected. One that the operator named may be mistyped, and is refused.
   const { usable, unusable } =
     remote?.path === '' ? await sortOutUnusable(disks, named) : { usable: paths, unusable: [] }

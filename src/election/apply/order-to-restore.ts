@@ -56,8 +56,9 @@ export type OrderResult =
   /** The topic was deleted or recreated, so our order no longer exists. */
   | { readonly kind: 'gone'; readonly reason: string }
   /**
-   * The order was not restored. If `stands`, `restore` must find it later. `reassignmentJson` is a file for restoring
-   * it by hand, or null if that would not be safe.
+   * The order was not restored, for a known reason. `stands` is true if our order is in effect, or may be again, so
+   * that the command `restore` must still find it in the journal. `reassignmentJson` is a file for restoring it by
+   * hand, or null if that would not be safe.
    */
   | {
       readonly kind: 'left'
@@ -90,9 +91,10 @@ export interface RestoreDeps {
   /** What to do while an unanswered election may still take effect: leave the order open, or wait that time out. */
   readonly ifElectionMayCome: 'open' | 'wait'
   /**
-   * What to do if another client has reordered the same replicas. `keep` keeps the order for `restore`, because an
-   * election on another machine may later restore our order as its original. `settle` drops it, and is for an operator
-   * who has asked for the restore and sees its result.
+   * What to do if another client has reordered the same replicas.
+   * - keep: remember our order for the command `restore`. The other client may be an election on another machine, which
+   * has taken our order for the original one, and will bring it back when it finishes.
+   * - settle: forget our order. This is for an operator who has asked for the restore, and sees its result.
    */
   readonly ifOthersReordered: 'keep' | 'settle'
 }
@@ -161,7 +163,8 @@ export function nextStep(one: Pending, reading: FreshStates, deps: RestoreDeps):
       }
       return leftAs(verdict, order, deps)
     case 'original':
-      // During a reassignment, our order and the original target can both show at once.
+      // One assignment can show both orders. Example: our order is [4, 1, 2, 3], and a reassignment to [1, 2, 3] then
+      // removes broker 4. What is left of our order is the original one.
       one.seen ||= showsElectionOrder(order, state.replicas)
       // Our reordering may not be visible yet, so the original order does not prove that nothing is left to do.
       if (one.sends === 0 && !one.seen && deps.ifNeverSeen === 'open') {

@@ -19,9 +19,10 @@ import { readStates } from './reading.js'
 type ClusterToRecreate = ClusterToMove & Pick<Cluster, 'readReplicaLogs'>
 
 /**
- * Brings back partitions whose replicas are all lost, without their records: reassigns each to live brokers, elects
- * unclean, and submits the reassignment again if it is still pending. Offsets restart at 0, and an old broker that
- * returns later deletes its replica. Never rejects; the caller journals it first, and may run it again.
+ * Brings back partitions whose replicas are all lost, without their records. It reassigns each to live brokers, and
+ * runs an unclean election. Kafka does not complete a reassignment in that election, so a pending one is submitted
+ * again. Offsets restart at 0, and an old broker that returns later deletes its replica. Never rejects; the caller
+ * journals it first, and may run it again.
  */
 export function recreateEmpty(
   cluster: ClusterToRecreate,
@@ -60,11 +61,14 @@ function nextWrite(view: MoveView, empty: readonly number[]): NextWrite {
   const { leader } = state
   if (leader !== null) {
     if (taken && move.to.some((id) => id === leader)) return nextForLed(view)
-    // The reassignment is complete, and this broker's view has not caught up yet.
+    // The reassignment is complete, and this broker's view has not caught up yet. Returning the write that was accepted
+    // last makes `runMoves` wait for it to show, without sending it again.
     if (view.accepted !== null && move.to.some((id) => id === leader)) return view.accepted
     return { problem: `${leaderText(leader)} leads it by now, so it was not recreated` }
   }
   const alive = state.replicas.filter(acceptableAsLeader(state, brokers))
+  // A live replica may hold records, unless it was read as empty, or this move has added it. `move.from` includes the
+  // replicas that an earlier reassignment was adding, so only those in `to` alone are this move's own.
   const old = alive.filter((id) => !empty.includes(id) && (move.from.includes(id) || !move.to.includes(id)))
   if (old.length > 0) {
     return { problem: `it has a live replica that may hold records, on ${brokerList(old)}: elect a leader instead` }

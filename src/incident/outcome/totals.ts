@@ -42,7 +42,10 @@ export interface PartitionTotals extends TopicPartition, Totals, UnknownLossKeys
   readonly safety: RecordSafety['kind']
   /** Why the partition may have lost more than `cut`. */
   readonly unknownLosses: readonly RecordedLoss[]
-  /** Set if the leader was out of sync, and an unread replica may have had a later log start. */
+  /**
+   * Set if the leader may serve records that had been deleted. It was out of sync, and a replica that was not read may
+   * have had a later log start.
+   */
   readonly mayServeDeleted?: true
   /**
    * Offsets outside `cut` that a group's commit shows the leader to lack. This is a lower bound of the unknown loss.
@@ -103,7 +106,10 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
    * Absent while steps are left.
    */
   readonly disksToRead?: readonly number[]
-  /** Offsets below a new leader's log start that it may never have had, and how many of them are saved. */
+  /**
+   * Offsets that a replica had below a new leader's log start, and how many of them are saved. The leader has either
+   * deleted them or never had them, so they do not count as truncated.
+   */
   readonly ofUnknownBranch?: readonly (TopicPartition & {
     readonly offsets: number
     readonly saved: number
@@ -203,8 +209,8 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
 }
 
 /**
- * The totals of the partitions whose cost does not depend on a step: they have lost records, or had an unseen election.
- * In a large outage, those are few of the watched ones.
+ * The totals of the partitions that have a loss already, whatever the remaining steps do, or had an election that this
+ * program did not observe. In a large outage, those are few of the watched ones.
  */
 export function knownLossesOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
   const partitions = progress.partitions.filter(
@@ -219,6 +225,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
   const cut = withoutRanges(watched.cut, ledger.purged)
   const saved = preservedIn(ledger)
   const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
+  // `ledger.saved` has only the offsets that await their replay, while `saved` includes the replayed ones.
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
   const shownByCommits = offsetsShownOnlyByCommits(watched)
   const isStale = watched.truncations?.some((one) => one.isUnclean && !one.isOfEarlierIncident) === true

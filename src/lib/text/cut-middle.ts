@@ -3,7 +3,7 @@ import { terminalText } from './terminal-text.js'
 
 /**
  * Shortens a name to `width` columns by removing its middle, since similar names differ at either end. The `-12` of
- * `topic-12` is kept whenever there is room for it. Topic names have up to 249 characters.
+ * `topic-12` is kept whenever there is room for it.
  */
 export function cutMiddle(text: string, width: number, ellipsis: string): string {
   const safe = terminalText(text)

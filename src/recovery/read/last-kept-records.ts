@@ -14,8 +14,8 @@ import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.j
 import { batchesIn } from '../../kafka/records/read-batches.js'
 
 /**
- * Fetches the timestamp of the last record before each truncation, which bounds the time span of the lost records. The
- * next reading retries the fetches that time out.
+ * Fetches the timestamp of the last record before each truncation, which bounds the time span of the lost records. A
+ * fetch that times out is retried when the cluster is next read.
  */
 export async function findLastKeptRecords(
   cluster: BatchesCluster,
@@ -27,6 +27,7 @@ export async function findLastKeptRecords(
   const deadline = performance.now() + durationMs
   const partitions: LastKept[] = []
   const readOn = async (leader: number, truncations: readonly WantedRecords[]): Promise<void> => {
+    // Skip a leader that may have a failing disk, because a read error takes a whole log directory offline.
     if ((await readReadingDanger(cluster, leader)) !== null) return
     const left = new Set(truncations.map((one) => ({ ...one, offset: one.offset - 1 })))
     const fetch = async (some: readonly WantedRecords[]): Promise<FetchedRecords[]> =>

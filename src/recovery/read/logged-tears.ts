@@ -43,6 +43,7 @@ export async function loggedTearEvents(
 ): Promise<IncidentEvent[]> {
   const { snapshot } = assessment.reading
   const log = (await answeredWithin(ANSWER_MS, searchServerLog(disks, broker, TRUNCATION_PHRASE))) ?? ''
+  // An incident's id is the time at which it began.
   const since = new Date(assessment.incident.progress.id ?? snapshot.readAt)
   const ends = truncationsInServerLog(log, since).flatMap((truncation) => {
     const state = findPartition(snapshot.partitions, truncation)
@@ -73,6 +74,7 @@ export async function endsThatNoLogContinues(
       stored.get(partitionName(state)),
     ].filter((log) => log !== undefined)
     if (logs.some((log) => continuesAt(log, offset))) return []
+    // The lost records are older than the current leader epoch, and than any epoch that begins at or after the tear.
     const next = logs.flatMap(({ epochs }) => epochs.find(({ startOffset }) => startOffset >= offset)?.epoch ?? [])
     const leaderEpoch = Math.min(state.leaderEpoch, ...next) - 1
     return { topic: state.topic, partition: state.partition, state, offset, leaderEpoch }
@@ -92,7 +94,7 @@ export async function withLoggedTears(
   const running = brokers.filter(({ state }) => state === 'up')
   const events = (await Promise.all(running.map(({ id }) => loggedTearEvents(assessment, id, disks, cluster)))).flat()
   if (events.length === 0) return assessment
-  // A failed write is ignored here, because it raises its own alarm.
+  // A failed write is ignored here. `observeAndAssess` writes to the same state, and raises an alarm if it cannot.
   await record(ports, clusterId, ...events).catch(() => {})
   return { ...assessment, incident: events.reduce(update, incident) }
 }

@@ -23,6 +23,7 @@ export class MetadataFetches {
       if (this.#isFetching && offset < before) this.#interruptions += 1
       this.#isFetching = offset >= before
     }
+    // The fetches of a crash loop are not reported as `activity`, so that they do not extend the wait.
     if (this.#interruptions > MAX_INTERRUPTIONS)
       return {
         text: `Node ${broker} keeps losing contact with the controller, as in a crash loop. Read its log.`,

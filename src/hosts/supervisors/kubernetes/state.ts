@@ -33,8 +33,8 @@ export function allowsExec(member: Member): boolean {
 }
 
 /**
- * When a kubelet stops reporting, Kubernetes marks its pods as not ready, and leaves the rest of their status as it
- * was.
+ * Whether the pod's kubelet has stopped reporting. Kubernetes then marks the pod as not ready, and leaves the rest of
+ * its status as it was. A readiness gate can cause the same two conditions, so they prove nothing for a pod with one.
  */
 function isMachineSilent({ pod }: Member): boolean {
   return (
@@ -53,6 +53,7 @@ export function supervisedState(member: Member, events: readonly ObjectEvent[], 
     uptimeMs: startedAt ? Math.max(0, nowMs - Date.parse(startedAt)) : null,
     restarts: status?.restartCount ?? 0,
     lastExit: lastExitOf(member, events),
+    // `withOwnChanges` adds the marks, which are this program's temporary changes to the pod, such as a hold.
     marks: [],
     ...(obstacle !== undefined && { obstacle: obstacle.replace(/[. ]*$/, '.') }),
   }

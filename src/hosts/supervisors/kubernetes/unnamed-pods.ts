@@ -12,7 +12,11 @@ import type { PodSettingsReader } from './settings-reader.js'
 import { allowsExec, lastTerminationOf, supervisedState } from './state.js'
 import { logCommandOf } from './supervisor.js'
 
-/** Describes a pod whose node id is unknown. In a crash loop its volumes can be read only after a hold by pod name. */
+/**
+ * Describes a pod whose node id is unknown, and how to identify it. The id is on the pod's volumes, but a container in
+ * a crash loop allows no shell. Such a pod is offered a hold, which keeps Kafka from starting and adds a helper
+ * container that reads the volumes. That hold goes by the pod's name, since there is no id yet.
+ */
 export function unnamedNodeOf(scope: Scope, pod: Described, settings: PodSettingsReader): UnnamedNode {
   async function readAgain(): Promise<Described> {
     const members = membersNamed(await readObjects(scope), [pod.name]).filter(({ name }) => name === pod.name)

@@ -12,10 +12,11 @@ import { readUnit, STOPPED_WITH, unitStateOf } from './unit-state.js'
 const SAFE_UNIT = /^\w[\w@.:-]*$/
 
 /**
- * Adds the nodes' systemd units to the supervisor of a host prefix.
+ * Adds systemd to `prefix`, the supervisor that only has the shell which --host-prefix opens on each host.
  * @param isRequested whether the operator has given --systemd, so that an unattended run may change units too
  */
 export function withSystemd(prefix: Supervisor, isRequested: boolean): Supervisor {
+  // The unit of each node, as `stateOf` has last read it. `plan` reads nothing, so it knows only these nodes.
   const learned = new Map<number, UnitNode | string | null>()
   const hasSystemd = new WeakMap<Shell, boolean>()
   const read = async (broker: number, disks: Disks): Promise<UnitNode | string | null> => {
@@ -59,7 +60,7 @@ export function withSystemd(prefix: Supervisor, isRequested: boolean): Superviso
   }
 }
 
-/** Returns a clause if the unit's state says nothing about the node, and null if the node has no unit. */
+/** Reads a node's unit. Returns null if it has none, or else a string that says why its unit cannot be used. */
 async function readUnitNode(broker: number, disks: Disks): Promise<UnitNode | string | null> {
   const settings = await disks.settingsOf(broker)
   const own = settings.found?.ownUnit ?? null

@@ -19,7 +19,9 @@ export function withEpochOf(
  * KRaft compares logs by epoch and offset, and trusts that each epoch has one leader. Controllers that are restored from
  * a backup use epochs a second time. Example: the backup ends in epoch 1, and broker 2 has copied an epoch 2 that began
  * at 09:00. The restored controller begins another epoch 2 at 11:00. Kafka takes the two for one, so the broker keeps
- * leaders that the controller never chose. A copy with an epoch that the controllers have not reached is as foreign.
+ * leaders that the controller never chose.
+ *
+ * A copy is also from another history if it has an epoch that the controllers have not reached.
  */
 export function isOfOtherHistory(copy: QuorumEpochs, controllers: QuorumEpochs): boolean {
   const newest = [...controllers.keys()].at(-1) ?? Number.POSITIVE_INFINITY

@@ -55,6 +55,7 @@ function permissionObstacle(missing: NeededPermission): Obstacle {
   return {
     code: 'noPermission',
     text: `${capitalized(missingPermissionText(missing))}.`,
+    // Without the save, a later step would truncate the records for good. Any other refused step can be retried.
     blocks: missing.purpose === 'save',
   }
 }

@@ -6,10 +6,10 @@ import { type Files, readEnd, unusable } from '../../../hosts/files.js'
 import type { Layout, LogSources } from '../../../hosts/layout.js'
 
 /**
- * Reads what a broker's server log says about its last start, from the log command or else from the file. Returns a string that
- * says why the log cannot be read, or null if neither source is configured.
- * @param after the `end` of an earlier result. Entries up to there are ignored. Without it, the node's other logs
- * are read too. They cannot be combined with it, because they give no fixed place to continue from.
+ * Reads what a broker's server log says about its last start, from the log command or else from the file. Returns a
+ * string that says why the log cannot be read, or null if neither source is configured.
+ * @param after the `end` of an earlier result, up to which entries are ignored. If it is given, `otherLogs` are not
+ * read, because they have no fixed place to continue from.
  */
 export async function readLastStartFromServerLog(
   files: Files,
@@ -30,8 +30,10 @@ function unknownFormatText(log: string): string {
 }
 
 /**
- * Reads the logs that were written after the server log, oldest first. A JVM that cannot start leaves server.log as the
- * last good run wrote it. All times are of the host's own clock, and a log that cannot be read is left out.
+ * Reads the output of a start that failed before Kafka opened its server log. A JVM that cannot start leaves server.log
+ * as the last good run wrote it. The result has the newest of the other files, if that is newer than the server log,
+ * and then the journal from the later of these two times on. All times are of the host's own clock, and a log that
+ * cannot be read is left out.
  */
 async function logsNewerThan(
   files: Files,

@@ -23,6 +23,7 @@ export function finishedReplays(plan: ProducePlan, report: ProduceReport): Reado
 export function replayedEvent(plan: ProducePlan, report: ProduceReport, at: Date): IncidentEvent {
   const stored = finishedReplays(plan, report)
   const findingsOf = Map.groupBy(findingsIn(plan, report), partitionName)
+  // Only the folders that were named for this replay count as replayed. The others were read to complete the history.
   const named = plan.folders.filter(({ isNamed }) => isNamed)
   const partitions = [...plan.routes, ...plan.finished].flatMap(({ to: { topic, partition }, expired }) => {
     const name = partitionName({ topic, partition })
@@ -44,8 +45,8 @@ export function replayedEvent(plan: ProducePlan, report: ProduceReport, at: Date
 }
 
 /**
- * Records a replay that was made outside the steps. A replay into another topic or cluster is not recorded, because the
- * original topic still lacks the records.
+ * Records a replay that the operator has asked for directly, as with `salvage produce`, and not as a step of `recover`.
+ * A replay into another topic or cluster is not recorded, because the original topic still lacks the records.
  */
 export async function recordReplay(stores: IncidentStores, plan: ProducePlan, report: ProduceReport): Promise<void> {
   const isIntoOwnTopics = plan.routes.concat(plan.finished).every(({ saved, to }) => saved.topic === to.topic)

@@ -146,6 +146,7 @@ export const metadata = api({
           : describeTopic(context, topic, withOperations)
       }
       const topic = cluster.topics.get(name)
+      // `needs` is checked only in `faultFor`, which an unknown topic never reaches. That topic must be refused too.
       if (!cluster.authorizer.allowsOnTopic('DESCRIBE', name)) {
         return missingTopic(ErrorCode.TOPIC_AUTHORIZATION_FAILED, name, ZERO_UUID)
       }
