@@ -9,7 +9,7 @@ import type { UnknownLoss } from '../kafka/cluster/replica-log.js'
 import { byTopicPartition, INTERNAL_TOPICS, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { committedIn, presumedCommittedIn } from '../kafka/replication/committed.js'
 import { distinctOffsets } from '../kafka/replication/loss.js'
-import { commonRanges, offsetsIn } from '../kafka/replication/ranges.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import { canReadingSettle, mayYieldRecords } from '../kafka/replication/unknown-losses.js'
 import { countBefore, countUp } from '../lib/groups.js'
 import { NONE } from '../lib/shared-lists.js'
@@ -214,8 +214,7 @@ function entered(
 ): PartitionEffect {
   const { state, logs, leaderLog, recovers, unknownOn, beginsEmpty } = effect
   const isLed = recovers && leaderLog !== null
-  // If the log begins again, the offsets that were seen earlier must not pass for all that it had.
-  const seenEarlier = isLed && beginsEmpty === null ? ledgers.seenOutside(state, leaderLog, logs) : NONE
+  const seenEarlier = isLed ? ledgers.seenOutside(state, leaderLog, logs) : NONE
   const watched = findPartition(incident.progress.partitions, state)
   const consumed = isLed ? rangesShownOnlyByCommits(watched) : NONE
   const { ranges, ...amounts } = ledgers.truncate(state, effect.lacked.concat(seenEarlier, consumed))
@@ -223,6 +222,8 @@ function entered(
   const committed =
     truncated === 0 ? 0 : distinctOffsets(commonRanges(ranges, committedIn(state, logs).concat(consumed)))
   const shownByCommits = offsetsIn(commonRanges(ranges, consumed))
+  // A log may have grown since it was seen, so saving the offsets seen earlier does not save all that it had.
+  const mayHaveHadMore = beginsEmpty === 'now' && withoutRanges(ranges, seenEarlier).length === 0
   return {
     topic: state.topic,
     partition: state.partition,
@@ -237,7 +238,7 @@ function entered(
       committed > 0 || (truncated > 0 && commonRanges(ranges, presumedCommittedIn(state, logs)).length > 0),
     // A log that is read later may still have the consumed offsets.
     lost: unknownOn.some(mayYieldRecords) ? lost - shownByCommits : lost,
-    isLostEntirely: beginsEmpty !== null && (truncated === 0 ? beginsEmpty === 'now' : lost > 0),
+    isLostEntirely: beginsEmpty !== null && (lost > 0 || mayHaveHadMore),
     servesDeleted: isLed && wouldServeDeleted(watched, leaderLog),
   }
 }

@@ -193,6 +193,12 @@ test.each([
   expect(surprises(runs, account)).toEqual([])
 })
 
+test('an election of an empty log counts the offsets that were seen on a disk before it was lost', async () => {
+  const { runs } = await readsOf(await incidentOf(729))
+  expect(runs.flatMap(disagreements)).toEqual([])
+  expect(runs.find(({ steps }) => steps[0]?.step.kind === 'elect')?.totals).toMatchObject({ truncated: 11, lost: 11 })
+})
+
 test.each([475, 524])('an emptied broker that has led on its new disk is awaited, with seed %i', async (seed) => {
   const { read } = await readsOf(await incidentOf(seed))
   const awaited = read.flatMap((assessment) => {
