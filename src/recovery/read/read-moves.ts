@@ -61,13 +61,13 @@ export async function readMoves(
 }
 
 /**
- * Reads the replication throttles if replicas may have to move, or at the final checks, which report the throttles that
- * a killed run has left. Topics are read only if a broker has a rate, since this program never leaves a topic's list of
- * throttled replicas without one.
+ * Reads the replication throttles if replicas may have to move, if the leaders were tested, or if no step is left. A
+ * killed run may have left throttles behind, although Kafka has finished its moves. Topics are read only if a broker has
+ * a rate, since this program never leaves a topic's list of throttled replicas without one.
  */
 export async function withThrottles(cluster: ClusterToRead, assessment: Assessment): Promise<Assessment> {
   const { snapshot, service, logSizes } = assessment.reading
-  if (service === undefined && logSizes === undefined) return assessment
+  if (assessment.steps.length > 0 && service === undefined && logSizes === undefined) return assessment
   const brokers = answeringBrokers(snapshot)
   const rates = await cluster.throttles(brokers, [])
   const topics = (): string[] => [...groupByTopic(snapshot.partitions).keys()]
