@@ -23,7 +23,7 @@ import {
 import { SERVICE_STATES, type ServiceHistory } from '../state/service-history.js'
 import { startFaultSchema } from '../state/start-faults.js'
 import { type NodeLists, withNodeLists, withNodeRecords } from './node-lists.js'
-import { MAX_PLAIN_PARTITIONS, packed, plain, unpacked } from './packed-partitions.js'
+import { MAX_PLAIN_PARTITIONS, Packer, unpacked } from './packed-partitions.js'
 import { check, date, type Fields, flag, ids, topicPartition, watched, watchedOf } from './stored-partition.js'
 
 // The file in which the progress of an incident is kept between runs. It is one JSON object, with the partitions on
@@ -32,7 +32,8 @@ import { check, date, type Fields, flag, ids, topicPartition, watched, watchedOf
 
 /**
  * The format that is written. Older ones are still read. From format 2 on, many partitions are compressed (packed).
- * From format 3 on, a partition has `unknownLosses` in place of `unknownOn` and `lostOn`.
+ * From format 3 on, they are packed field by field, and a partition has `unknownLosses` in place of `unknownOn` and
+ * `lostOn`.
  */
 export const PROGRESS_FORMAT = 3
 
@@ -219,6 +220,10 @@ const PARTITIONS_IN_A_LINE = 50
 const LAST_LINE = ']}'
 const NEWLINE = 0x0a
 
+const packer = new Packer()
+/** The partitions of an earlier incident seldom change, but are written with every step of the present one. */
+const packsOfEarlier = new WeakMap<object, string[][]>()
+
 /** Yields the file's text in pieces. The partitions come last. */
 export function* progressLines(
   clusterId: string,
@@ -232,16 +237,20 @@ export function* progressLines(
   const head = JSON.stringify({ format: PROGRESS_FORMAT, clusterId, ...rest, partitions: [] })
   yield head.slice(0, -LAST_LINE.length)
   let separator = '\n'
-  for (const some of chunks(partitions, PARTITIONS_IN_A_LINE)) {
-    yield separator + (isPacked ? JSON.stringify(packed(some)) : plain(some).slice(1, -1))
+  for (const some of isPacked ? packer.packs(partitions) : chunks(partitions, PARTITIONS_IN_A_LINE)) {
+    const json = JSON.stringify(some)
+    yield separator + (isPacked ? json : json.slice(1, -1))
     separator = ',\n'
   }
   yield `\n${LAST_LINE}\n`
 }
 
 function withPackedPartitions(incident: Pick<EarlierIncident, 'partitions'>): object {
-  if (incident.partitions.length <= MAX_PLAIN_PARTITIONS) return incident
-  return { ...incident, partitions: [...chunks(incident.partitions, PARTITIONS_IN_A_LINE)].map(packed) }
+  const { partitions } = incident
+  if (partitions.length <= MAX_PLAIN_PARTITIONS) return incident
+  const packs = packsOfEarlier.get(partitions) ?? [...new Packer().packs(partitions)]
+  packsOfEarlier.set(partitions, packs)
+  return { ...incident, partitions: packs }
 }
 
 export function progressText(clusterId: string, progress: Progress): string {

@@ -36,7 +36,7 @@ const GOOD = progressText('c', SAMPLE_PROGRESS)
 
 test.each([false, true])('a record is JSON, reads the same in any layout, and not if cut (packed: %s)', (isPacked) => {
   const [first] = SAMPLE_PROGRESS.partitions
-  const partitions = Array.from({ length: 120 }, (_, partition) => ({ ...first!, partition }))
+  const partitions = Array.from({ length: 450 }, (_, partition) => ({ ...first!, partition }))
   const value = { ...SAMPLE_PROGRESS, partitions }
   const text = [...progressLines('c', value, isPacked)].join('')
   for (const layout of [text, JSON.stringify(JSON.parse(text)), JSON.stringify(JSON.parse(text), null, 2)]) {
@@ -55,7 +55,7 @@ test.each([
   ['with a wrong value', GOOD.replace('"to":19', '"to":"19"'), 'is damaged'],
   [
     'with damaged packing',
-    [...progressLines('c', SAMPLE_PROGRESS, true)].join('').replace(/(\n".{40}).{4}/, '$1AAAA'),
+    [...progressLines('c', SAMPLE_PROGRESS, true)].join('').replace(/(\n\[".{20}).{4}/, '$1AAAA'),
     'is damaged',
   ],
   ['of another cluster', progressText('d', SAMPLE_PROGRESS), 'is damaged'],
