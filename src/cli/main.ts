@@ -28,11 +28,12 @@ export async function main(
     process.stdout.write(`${packageVersion()}\n`)
     return
   }
-  const [{ listenForSignals }, { keepMemoryLow }] = await Promise.all([
+  const [{ listenForSignals }, { keepMemoryLow, tuneForFewPasses }] = await Promise.all([
     import('./process/interruption.js'),
     import('./tasks/v8-settings.js'),
   ])
   keepMemoryLow(argv)
+  tuneForFewPasses()
   const exit = await runCommandLine(program, argv, process, listenForSignals(), firstUncaught()).catch((error) => {
     // The code that reports errors could not be loaded. Without this handler, `firstUncaught` would swallow the error,
     // and Node.js would exit with 0.
