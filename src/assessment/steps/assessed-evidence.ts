@@ -2,14 +2,15 @@ import { ofThisIncident, seenRangesOutside } from '../../incident/ledger/ledger.
 import { rangesShownOnlyByCommits } from '../../incident/losses/unknown-losses.js'
 import { passedOverBrokerOf, seemsUnwritten } from '../../incident/origin/log-origin.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { knownLog, type PartitionEvidence, type UnknownLoss } from '../../kafka/cluster/replica-log.js'
+import { knownLogsOf, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { sameList } from '../../kafka/cluster/same-reads.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { committedIn } from '../../kafka/replication/committed.js'
 import { compactedGaps } from '../../kafka/replication/log-ranges.js'
 import { rangesOf, unknownLossesOf } from '../../kafka/replication/loss.js'
 import { mergeRanges, type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
-import { SharedParts } from '../../kafka/replication/shared-parts.js'
-import { NONE } from '../../lib/shared-lists.js'
+import { sharedLosses } from '../../kafka/replication/unknown-losses.js'
+import { NONE, orNone } from '../../lib/shared-lists.js'
 import { heldLogsOf } from './cost.js'
 import { mayReturnWithRecords, type Partition } from './partition.js'
 import { withStanding } from './ranking.js'
@@ -37,23 +38,17 @@ export function assessedEvidence(world: World, partition: Partition, evidence: P
     : ranked
 }
 
-const unknownLosses = new SharedParts<NonNullable<PartitionEvidence['unknownOn']>[number]>()
-
 /** Lists, for each replica that could be elected, the replicas that may then lose records which no one has read. */
 function withUnknownLosses(partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
   const unknownOn = partition.replicas.flatMap((candidate) => {
     const { access, broker: leader, log } = candidate
     if (access !== 'live' || partition.state.leader !== null) return []
-    const replicas = brokersWithUnknownLoss(partition, candidate).map((broker) => unknownLossOn(partition, broker, log))
-    const key = keyOf(replicas)
-    if (key === keyOf(unknownLossesOf({ evidence, designatedLeader: leader }))) return []
-    return unknownLosses.of(`${leader} ${key}`, () => ({ leader, replicas }))
+    const unknown = brokersWithUnknownLoss(partition, candidate)
+    const replicas = sharedLosses(unknown.map((broker) => unknownLossOn(partition, broker, log)))
+    const shown = unknownLossesOf({ evidence, designatedLeader: leader })
+    return sameList(replicas, shown, (a, b) => a.broker === b.broker && a.cause === b.cause) ? [] : { leader, replicas }
   })
-  return unknownOn.length === 0 ? evidence : { ...evidence, unknownOn: unknownLosses.list(unknownOn) }
-}
-
-function keyOf(losses: readonly UnknownLoss[]): string {
-  return losses.map(({ broker, cause }) => `${broker} ${cause}`).join()
+  return unknownOn.length === 0 ? evidence : { ...evidence, unknownOn: orNone(unknownOn) }
 }
 
 /** Adds the offsets that are known to have been committed, although the logs that can be read now do not show that. */
@@ -63,7 +58,7 @@ function withCommittedEarlier(
   consumed: readonly OffsetRange[],
 ): PartitionEvidence {
   if (consumed.length === 0 && replicas.every(({ access, held }) => access === 'live' || held === null)) return evidence
-  const known = evidence.replicas.flatMap((replica) => knownLog(replica) ?? [])
+  const known = knownLogsOf(evidence)
   const committed = committedIn(state, heldLogsOf(replicas)).concat(consumed)
   const committedEarlier = mergeRanges(withoutRanges(committed, committedIn(state, known)))
   return committedEarlier.length === 0 ? evidence : { ...evidence, committedEarlier }
@@ -77,7 +72,7 @@ function rangesElsewhere(
 ): readonly OffsetRange[] {
   const watched = findPartition(incident.progress.partitions, state)
   if (watched === undefined) return NONE
-  const known = evidence.replicas.flatMap((replica) => knownLog(replica) ?? [])
+  const known = knownLogsOf(evidence)
   const seen = replicas.flatMap(({ broker, held }) =>
     held === null || known.some((log) => log.broker === broker)
       ? []

@@ -6,7 +6,8 @@ import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
 import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { NONE } from '../../lib/shared-lists.js'
+import { sharedLosses } from '../../kafka/replication/unknown-losses.js'
+import { NONE, orNone } from '../../lib/shared-lists.js'
 import { recordsAtStakeOn } from './at-stake.js'
 import { heldLogsOf } from './cost.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
@@ -85,8 +86,9 @@ function effectOn(
   const recovers = elected !== undefined
   const leader = recovers ? elected : knownLeader(state.leader)
   const leaderLog = replicaOnBroker(replicas, leader)?.log ?? null
-  const unknownOn = unknown.map((broker) => unknownLossOn(partition, broker, leaderLog))
-  return { state, logs: heldLogsOf(replicas), leader, leaderLog, recovers, lacked, unknownOn, beginsEmpty: null }
+  const unknownOn = sharedLosses(unknown.map((broker) => unknownLossOn(partition, broker, leaderLog)))
+  const logs = orNone(heldLogsOf(replicas))
+  return { state, logs, leader, leaderLog, recovers, lacked: orNone(lacked), unknownOn, beginsEmpty: null }
 }
 
 /**

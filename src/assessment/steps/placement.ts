@@ -1,7 +1,8 @@
 import { strayHoldersIn } from '../../incident/disks/stray-logs.js'
-import { bytesToCopy } from '../../kafka/cluster/log-sizes.js'
+import { bytesToCopy, sizedLogOn } from '../../kafka/cluster/log-sizes.js'
 import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { countUp } from '../../lib/groups.js'
+import { brokerLists, orNone } from '../../lib/shared-lists.js'
 import { DiskSpace } from './disk-space.js'
 import type { PlannedMove } from './step.js'
 import { runsWithoutGoneDirs, type World } from './world.js'
@@ -80,9 +81,9 @@ export function movesOffGoneBrokers(world: World, states: readonly PartitionStat
       .filter((id) => !isr.includes(id) && (!target.includes(id) || addedByMoves?.get(name)?.includes(id)))
       .map((broker) => ({ broker, bytes: bytesFor(broker) }))
     const lacking = Math.max(0, target.length - to.length)
-    return to.length === 0
-      ? []
-      : [{ topic, topicId, partition, from, to, replaces: target, copies, isBegun, lacking, full }]
+    if (to.length === 0) return []
+    const lists = { to: brokerLists.of(to), replaces: target, copies: orNone(copies) }
+    return [{ topic, topicId, partition, from, ...lists, isBegun, lacking, full: brokerLists.of(full) }]
   })
 }
 
@@ -96,7 +97,7 @@ function loadAndSpaceOf(world: World): { load: Map<number, number>; space: DiskS
       countUp(load, id)
       const bytes =
         state.isr.includes(id) || !replicaReturns(world, state, id) ? null : bytesToCopy(logSizes, state, id)
-      if (bytes) space.take(id, bytes, logSizes?.get(state)?.get(id)?.logDir)
+      if (bytes) space.take(id, bytes, sizedLogOn(logSizes, state, id)?.logDir)
     }
   }
   return { load, space }

@@ -95,7 +95,8 @@ export function designatedLeadersText(plan: Plan): string {
   return `{"partitions": ${[...listPieces(partitions, entry)].join('')}}\n`
 }
 
-const ENTRIES_IN_A_PIECE = 500
+/** A piece then has under 128 kB. V8 frees a larger string much later. */
+const ENTRIES_IN_A_PIECE = 50
 
 function* listPieces<Entry>(entries: readonly Entry[], toJson: (entry: Entry) => object): Generator<string> {
   if (entries.length === 0) return yield '[]'

@@ -107,7 +107,7 @@ export function consumerReportOf(
     groups: partitions.flatMap((watched) =>
       (watched.truncations ?? []).flatMap((truncation, _, all) => {
         const { offset } = truncation
-        if (offset === null) return []
+        if (offset === null || truncation.groups.length === 0) return []
         const replayed =
           Math.max(replayable(progress, watched, missingFolders), toReplay?.get(watched) ?? 0) +
           replayedEarlier(watched, offset, truncation.leaderEpoch)

@@ -1,6 +1,6 @@
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { INTERNAL_TOPICS, sameTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { NONE } from '../../lib/shared-lists.js'
+import { NONE, orNone } from '../../lib/shared-lists.js'
 import { leaderShortenedByCommits } from '../losses/unknown-losses.js'
 import { withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
 import { changed } from '../state/change-watched.js'
@@ -114,13 +114,12 @@ function withCommits(
   }
   const present = byGroup(commits)
   const isGone = (group: FollowedGroup): boolean => isWhole && isPending(group) && !present.has(group.group)
+  const listed = [...groups.values()].filter(({ outcome }) => !isWhole || outcome !== 'unaffected')
   return {
     ...truncation,
     ...(log !== null && log.logStartOffset > offset && { logStartOffset: log.logStartOffset }),
     isChecked: isChecked || isWhole,
-    groups: [...groups.values()]
-      .filter(({ outcome }) => !isWhole || outcome !== 'unaffected')
-      .map((group) => (isGone(group) ? { ...group, outcome: 'noOffset' } : group)),
+    groups: orNone(listed.map((group) => (isGone(group) ? { ...group, outcome: 'noOffset' } : group))),
   }
 }
 

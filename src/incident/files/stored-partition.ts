@@ -1,5 +1,7 @@
 import { z } from 'zod'
-import { type ReplicaLog, UNKNOWN_LOSS_CAUSES } from '../../kafka/cluster/replica-log.js'
+import type { OwnLog } from '../../kafka/cluster/log-reading.js'
+import { type ReplicaLog, UNKNOWN_LOSS_CAUSES, writtenEpoch } from '../../kafka/cluster/replica-log.js'
+import { sharedEpochs } from '../../kafka/cluster/same-reads.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isoTime } from '../../lib/iso-time.js'
 import { brokerLists, orNone } from '../../lib/shared-lists.js'
@@ -169,6 +171,11 @@ export function watchedOf(stored: z.infer<typeof watched>): WatchedPartition {
   const { unknownOn: _, lostOn: __, ...parsed } = stored
   const { state: seen } = parsed
   const brokers = (list: readonly number[] | null): readonly number[] | null => list && brokerLists.of(list)
+  const logs: OwnLog[] = parsed.logs.map(({ log }) => log)
+  for (const log of logs) {
+    if (log.lastWrittenEpoch.kind === 'epoch') log.lastWrittenEpoch = writtenEpoch(log.lastWrittenEpoch.epoch)
+    log.epochs = sharedEpochs(log.epochs, logs[0]?.epochs ?? log.epochs)
+  }
   return {
     ...parsed,
     state: seen && {

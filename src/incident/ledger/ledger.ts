@@ -39,18 +39,32 @@ export interface Ledger {
   readonly lost: readonly OffsetRange[]
 }
 
+const EMPTY_LEDGER: Ledger = {
+  replayed: NONE,
+  deleted: NONE,
+  expired: NONE,
+  saved: NONE,
+  replayedElsewhere: NONE,
+  purged: NONE,
+  salvageMissing: NONE,
+  givenUp: NONE,
+  onDisk: NONE,
+  lost: NONE,
+}
+
 /**
  * Sorts the offsets that the leader lacks (`watched.cut`) into the lists of a ledger. Each goes to the first list that
  * takes it, in the order below. `missingFolders` are the salvages that this machine cannot open.
  */
 export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): Ledger {
   let open = watched.cut
+  if (open.length === 0) return EMPTY_LEDGER
   const take = (ranges: readonly OffsetRange[]): readonly OffsetRange[] => {
     const taken = commonRanges(open, ranges)
     open = withoutRanges(open, ranges)
     return taken
   }
-  const inSalvages = watched.saved.flatMap(({ ranges }) => ranges)
+  const inSalvages = rangesIn(watched.saved)
   const deleted = take(watched.leftOut?.deleted ?? NONE)
   const expired = take(watched.leftOut?.expired ?? NONE)
   const replayed = take(commonRanges(inSalvages, watched.produced))
@@ -61,7 +75,7 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
   // An operator who confirms an election or declares a disk lost counts on the salvage, and has not given it up.
   const salvageMissing = take(inSalvages)
   const writtenOff = take(watched.writtenOff ?? NONE)
-  const onDisk = take(open.length === 0 ? NONE : offlineLogsOf(watched).flatMap(({ ranges }) => ranges))
+  const onDisk = take(open.length === 0 ? NONE : rangesIn(offlineLogsOf(watched)))
   return {
     replayed,
     deleted,
@@ -108,9 +122,13 @@ export function mayLackRecords({ cut, unknownLosses }: WatchedPartition): boolea
 /** The offsets that a salvage holds or an earlier incident has replayed, whether or not the leader lacks them. */
 export function savedRangesOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly OffsetRange[] {
   const { saved, earlier } = watched
-  if (earlier === undefined && saved.length === 0) return NONE
-  const salvages = withoutMissing(saved.concat(earlier?.saved ?? NONE), missingFolders)
-  return salvages.flatMap(({ ranges }) => ranges).concat(earlier?.replayed ?? NONE)
+  if (earlier === undefined) return rangesIn(withoutMissing(saved, missingFolders))
+  return rangesIn(withoutMissing(saved.concat(earlier.saved), missingFolders)).concat(earlier.replayed)
+}
+
+/** The ranges of several salvages or logs, in one list. Nearly every partition has one at most. */
+function rangesIn(holders: readonly { readonly ranges: readonly OffsetRange[] }[]): readonly OffsetRange[] {
+  return holders.length > 1 ? holders.flatMap(({ ranges }) => ranges) : (holders[0]?.ranges ?? NONE)
 }
 
 /** The offsets that need no further save, because they are saved or the operator has given them up. */
@@ -178,12 +196,10 @@ export function seenRangesOutside(
   watched: WatchedPartition,
   missingFolders: ReadonlySet<string>,
 ): readonly OffsetRange[] {
-  const saved = salvagesOf(watched, missingFolders)
-    .flatMap(({ ranges }) => ranges)
-    .filter(({ epoch }) => epoch !== null)
-  const { ofDroppedEpochs: dropped } = watched
-  const inLogs = logs.flatMap((log) => (dropped ? rangesOf(log).concat(asOnceReported(log, dropped)) : rangesOf(log)))
-  const outside = withoutRanges(watched.held.concat(saved), watched.cut.concat(inLogs))
+  const saved = rangesIn(salvagesOf(watched, missingFolders)).filter(({ epoch }) => epoch !== null)
+  const { held, cut, ofDroppedEpochs: dropped = NONE } = watched
+  let outside = withoutRanges([...held, ...saved], cut)
+  for (const log of logs) outside = withoutRanges(withoutRanges(outside, rangesOf(log)), asOnceReported(log, dropped))
   if (outside.length === 0) return NONE
   return mergeRanges(
     withoutRanges(

@@ -1,4 +1,4 @@
-import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { type PartitionEvidence, type ReplicaLog, reportedLogsOf } from '../../kafka/cluster/replica-log.js'
 import { hasRole, knownLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { olderThan } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
@@ -29,7 +29,7 @@ export function totalLossOf(
   at: Date,
 ): Lost | undefined {
   const { state: before, lost, held, logs } = watched
-  const read = (evidence?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
+  const read = reportedLogsOf(evidence)
   // The loss is final once a replica has led, unless old records reappear. Until then a new declaration can revoke it.
   if (lost !== undefined && hasHadLeaderSince(lost, state)) {
     return read.some((log) => hasRecordsBeforeEpoch(lost.leaderEpoch, log)) ? undefined : lost

@@ -169,6 +169,17 @@ export function isInTotals(watched: WatchedPartition, missingFolders: ReadonlySe
  * (folders of saved records) that this machine cannot open.
  */
 export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
+  const known = knownTotals.get(progress)
+  if (known?.missingFolders === missingFolders) return known.totals
+  const totals = addedUp(progress, missingFolders)
+  knownTotals.set(progress, { missingFolders, totals })
+  return totals
+}
+
+/** The summary, the offers and the exit code of one run all need the totals of the same state. */
+const knownTotals = new WeakMap<Progress, { missingFolders: ReadonlySet<string>; totals: IncidentTotals }>()
+
+function addedUp(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
   const { partitions: watched } = progress
   const unreadBrokers = nodesWith(progress, 'isUnread')
   const costly = watched.filter((entry) => isInTotals(entry, missingFolders))

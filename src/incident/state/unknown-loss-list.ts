@@ -1,6 +1,6 @@
 import { UNKNOWN_LOSS_CAUSES, type UnknownLoss, type UnknownLossCause } from '../../kafka/cluster/replica-log.js'
-import { brokersOf, isDiskLost } from '../../kafka/replication/unknown-losses.js'
-import { NONE, orNone, SharedLists } from '../../lib/shared-lists.js'
+import { brokersOf, isDiskLost, sharedLosses } from '../../kafka/replication/unknown-losses.js'
+import { NONE, orNone } from '../../lib/shared-lists.js'
 import type { RecordedLoss, UnseenElection, WatchedPartition } from './progress.js'
 
 // A partition's `unknownLosses` say why it may have lost more records than were counted. Most entries name one broker's
@@ -8,10 +8,6 @@ import type { RecordedLoss, UnseenElection, WatchedPartition } from './progress.
 // that the program saw only afterwards.
 
 type WithLosses = Pick<WatchedPartition, 'unknownLosses'>
-
-const lists = new SharedLists<UnknownLoss>(
-  ({ broker, cause }) => broker * UNKNOWN_LOSS_CAUSES.length + UNKNOWN_LOSS_CAUSES.indexOf(cause),
-)
 
 /** The causes of an unknown loss that the incident state can hold, the gravest first. */
 export const RECORDED_CAUSES = [...UNKNOWN_LOSS_CAUSES, 'unseenElection'] as const
@@ -24,7 +20,7 @@ export function isOfLog(loss: RecordedLoss): loss is UnknownLoss {
 /** Sorts the losses by broker. Equal lists share one object, since most partitions of an outage have the same. */
 export function lossListOf(losses: readonly RecordedLoss[]): readonly RecordedLoss[] {
   const sorted = losses.toSorted((a, b) => (a.broker ?? -1) - (b.broker ?? -1))
-  return sorted.length > 0 && sorted.every(isOfLog) ? lists.of(sorted) : orNone(sorted)
+  return sorted.length > 0 && sorted.every(isOfLog) ? sharedLosses(sorted) : orNone(sorted)
 }
 
 /** Why the loss in this broker's log is unknown. Undefined if the loss is known. */

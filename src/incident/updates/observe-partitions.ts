@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { type PartitionEvidence, type ReplicaLog, reportedLogsOf } from '../../kafka/cluster/replica-log.js'
 import { sameList, sameRead, sameState } from '../../kafka/cluster/same-reads.js'
 import {
   byTopicPartition,
@@ -282,7 +282,7 @@ function withLogs(
   knowledge: Knowledge,
 ): WatchedPartition {
   const { origins } = knowledge
-  const read = (evidence?.replicas ?? []).map(reportedLog).filter((log) => log !== undefined)
+  const read = reportedLogsOf(evidence)
   const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
   const leaderLog = read.find(({ broker }) => broker === state.leader)
   const takeover = takeoverOf(watched, state)

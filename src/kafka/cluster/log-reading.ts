@@ -15,7 +15,7 @@ export interface ReplicaLogFailure {
   readonly reason: string
 }
 /** A log that the reader still owns, and may change to add its log directory. */
-type OwnLog = { -readonly [Key in keyof ReplicaLog]: ReplicaLog[Key] }
+export type OwnLog = { -readonly [Key in keyof ReplicaLog]: ReplicaLog[Key] }
 export type OwnRead = OwnLog | ReplicaNotRead
 export type ReplicaLogResults = PartitionMap<OwnRead>
 export type LogReadings = PartitionMap<LogReading>

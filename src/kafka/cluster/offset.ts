@@ -5,10 +5,11 @@ export class OffsetTooLargeError extends RangeError {
 
 /** @throws OffsetTooLargeError */
 export function offsetFromWire(value: bigint): number {
-  if (value > BigInt(Number.MAX_SAFE_INTEGER)) {
+  const offset = Number(value)
+  if (offset > Number.MAX_SAFE_INTEGER) {
     throw new OffsetTooLargeError(`offset ${value} is above 2^53-1 and can not be shown exactly`)
   }
-  return Number(value)
+  return offset
 }
 
 /** Returns null for a negative value, by which Kafka means "not reported". @throws OffsetTooLargeError */

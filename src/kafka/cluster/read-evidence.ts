@@ -10,13 +10,16 @@ import { byPartitionInSlices, PartitionMap } from './partition-map.js'
 import { readLogDirs } from './read-log-dirs.js'
 import { readBrokerLogs } from './read-replica-logs.js'
 import { eachCurrentReplica } from './replica-dirs.js'
-import type { NotReadCause, PartitionEvidence, ReplicaLog, ReplicaNotRead, ReplicaRead } from './replica-log.js'
-import { logBefore, sameEpochs, sameRead } from './same-reads.js'
+import type { NotReadCause, PartitionEvidence, ReplicaNotRead, ReplicaRead } from './replica-log.js'
+import { logBefore, sameRead, sharedEpochs } from './same-reads.js'
 import type { ClusterSession } from './session.js'
 import { isCountedOn, type LogDir, type PartitionState } from './snapshot.js'
 
-/** Maximum logs searched at once over all brokers. A search takes several times the memory of its result. */
-const LOGS_AT_ONCE = 50_000
+/**
+ * Maximum logs searched at once over all brokers. A search takes several times the memory of its result, and a short
+ * pass frees that before it has to be collected from the old generation.
+ */
+const LOGS_AT_ONCE = 10_000
 /** The minimum share of one broker, because each further pass over its logs repeats every round trip. */
 const LOGS_OF_ONE_BROKER = 2_500
 
@@ -94,15 +97,6 @@ function shareReads(replicas: readonly OwnRead[], before: readonly ReplicaRead[]
     return replica
   })
   return asBefore && before !== undefined ? before : reads
-}
-
-/** Reuses the equal entries of another replica's epoch history. The histories mostly differ only at their end. */
-function sharedEpochs(epochs: ReplicaLog['epochs'], known: ReplicaLog['epochs']): ReplicaLog['epochs'] {
-  if (sameEpochs(epochs, known)) return known
-  return epochs.map((entry, index) => {
-    const other = known[index]
-    return other?.epoch === entry.epoch && other.startOffset === entry.startOffset ? other : entry
-  })
 }
 
 function sharedFor<Value>(broker: number, known: Map<number, Value>, make: (broker: number) => Value): Value {

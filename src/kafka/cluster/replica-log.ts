@@ -131,6 +131,16 @@ export function knownLog(replica: ReplicaRead | undefined): ReplicaLog | undefin
   return reportedLog(replica) ?? diskLog(replica)?.log
 }
 
+/** The logs that the brokers have reported of a partition. None if its logs were not read. */
+export function reportedLogsOf(evidence: Pick<PartitionEvidence, 'replicas'> | undefined): ReplicaLog[] {
+  return evidence?.replicas.map(reportedLog).filter((log) => log !== undefined) ?? []
+}
+
+/** The logs of a partition that were reported, or read from a disk. */
+export function knownLogsOf({ replicas }: Pick<PartitionEvidence, 'replicas'>): ReplicaLog[] {
+  return replicas.map(knownLog).filter((log) => log !== undefined)
+}
+
 /** Whether a replica may hold records that no one has seen. */
 export function mayHoldUnseen(replica: ReplicaRead): boolean {
   return reportedLog(replica) === undefined && diskLog(replica)?.isWhole !== true

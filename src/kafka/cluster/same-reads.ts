@@ -107,6 +107,15 @@ export function sameEpochs(a: ReplicaLog['epochs'], b: ReplicaLog['epochs']): bo
   )
 }
 
+/** Reuses the equal entries of another replica's epoch history. The histories mostly differ only at their end. */
+export function sharedEpochs(epochs: ReplicaLog['epochs'], known: ReplicaLog['epochs']): ReplicaLog['epochs'] {
+  if (sameEpochs(epochs, known)) return known
+  return epochs.map((entry, index) => {
+    const other = known[index]
+    return other?.epoch === entry.epoch && other.startOffset === entry.startOffset ? other : entry
+  })
+}
+
 /**
  * Returns `now` with each unchanged partition replaced by its object in `before`, so that it takes memory only once.
  * Returns `before` itself if nothing has changed. Both lists must be sorted by topic, then partition.

@@ -359,9 +359,23 @@ export interface TopicPartition {
   readonly partition: number
 }
 
-/** Key of a partition in maps and sets; also its name in messages, as Kafka writes it. */
+/** The names that were made so far, by topic and partition. The cache is cleared when it is full. */
+const partitionNames = new Map<string, string[]>()
+const MAX_NAMED_TOPICS = 50_000
+
+/**
+ * Key of a partition in maps and sets; also its name in messages, as Kafka writes it. Each name is made once, because a
+ * new string has to be hashed and compared in full at each look-up, and every map would keep its own copy.
+ */
 export function partitionName({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`
+  let names = partitionNames.get(topic)
+  if (names === undefined) {
+    if (partitionNames.size >= MAX_NAMED_TOPICS) partitionNames.clear()
+    names = []
+    partitionNames.set(topic, names)
+  }
+  names[partition] ??= `${topic}-${partition}`
+  return names[partition]
 }
 
 /** Only the topic and the partition, for a request or a file that must not get the other fields. */

@@ -1,5 +1,6 @@
 import { NONE } from '../../lib/shared-lists.js'
 import type { ReplicaLog } from '../cluster/replica-log.js'
+import { sameEpochs } from '../cluster/same-reads.js'
 import { byEpoch, lossOf, rangesOf } from './loss.js'
 import { commonRanges, mergeRanges, type OffsetRange, within, withoutRanges } from './ranges.js'
 import { epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
@@ -85,11 +86,16 @@ export function compactedGaps(
   known: readonly ReplicaLog[],
   cut: readonly OffsetRange[],
 ): readonly OffsetRange[] {
-  const histories = known.map(rangesOf)
+  const histories = known.filter((log) => !isPrefixOf(leader, log)).map(rangesOf)
+  if (histories.length === 0) return NONE
   const unmatched = histories.flatMap((ranges) => unmatchedIn(leader, ranges))
-  if (unmatched.length === 0) return NONE
   const diverged = histories.flatMap((ranges) => missingFrom(leader, ranges))
   return withoutRanges(unmatched, [...cut, ...diverged])
+}
+
+/** Whether `log` has the epoch history of `whole`, and ends no later. Most replicas do, and need no comparison. */
+function isPrefixOf(whole: ReplicaLog, log: ReplicaLog): boolean {
+  return log.logEndOffset <= whole.logEndOffset && sameEpochs(log.epochs, whole.epochs)
 }
 
 /**

@@ -6,7 +6,7 @@ import {
   mayHoldUnseen,
   type PartitionEvidence,
   type ReplicaLog,
-  reportedLog,
+  reportedLogsOf,
   type UnknownLoss,
 } from '../cluster/replica-log.js'
 import { isUnreachedEpoch } from '../cluster/snapshot.js'
@@ -88,7 +88,7 @@ export function lossOnDisk(leader: EpochHistory, { log, isWhole }: LogOnDisk): R
 
 /** The logs that were read from the disks of unavailable replicas. */
 export function diskLogsOf({ replicas }: Pick<PartitionEvidence, 'replicas'>): LogOnDisk[] {
-  return replicas.flatMap((replica) => diskLog(replica) ?? [])
+  return replicas.map(diskLog).filter((disk) => disk !== undefined)
 }
 
 /** The log on this broker's disk. Undefined if the broker reported its log itself, or its disk was not read. */
@@ -128,7 +128,7 @@ export function allRangesOf(log: ReplicaLog): OffsetRange[] {
 
 /** The offsets of a log whose leader epochs are known. */
 export function rangesOf(log: ReplicaLog): OffsetRange[] {
-  return allRangesOf(log).filter(({ epoch }) => epoch !== null)
+  return byEpoch(log, log.epochs[0]?.startOffset ?? log.logEndOffset, log.logEndOffset)
 }
 
 /**
@@ -196,8 +196,8 @@ export function answeredLogs(
   eligible: readonly ReplicaLog[],
   evidence: Pick<PartitionEvidence, 'replicas'>,
 ): ReplicaLog[] {
-  const others = evidence.replicas.filter(({ broker }) => !eligible.some((log) => log.broker === broker))
-  return [...eligible, ...others.flatMap((replica) => reportedLog(replica) ?? [])]
+  const others = reportedLogsOf(evidence).filter(({ broker }) => !eligible.some((log) => log.broker === broker))
+  return [...eligible, ...others]
 }
 
 /** An offline partition, and the replica that is to lead it. */

@@ -1,22 +1,41 @@
-// Set operations on ranges of offsets. The same offset in two leader epochs stands for two different records. Despite
-// its name, a `OffsetRange` is any such range, whether its records are lost or not.
+import { NONE } from '../../lib/shared-lists.js'
+
+// Set operations on ranges of offsets. The same offset in two leader epochs stands for two different records.
 
 /** The parts of `ranges` that no range of `others` has with the same epoch, in order. */
 export function withoutRanges(ranges: readonly OffsetRange[], others: readonly OffsetRange[]): readonly OffsetRange[] {
   if (ranges.length === 0 || others.length === 0) return ranges
+  const ascending = sortedBy(others, byStart)
   const left: OffsetRange[] = []
   for (const range of ranges) {
     const { from: first, to, epoch } = range
-    const same = others.filter((other) => other.epoch === epoch && other.to >= first && other.from <= to)
-    if (same.length > 1) same.sort((a, b) => a.from - b.from)
     let from = first
-    for (const other of same) {
+    for (const other of ascending) {
+      if (other.epoch !== epoch || other.to < from || other.from > to) continue
       if (other.from > from) left.push({ from, to: other.from - 1, epoch })
-      from = Math.max(from, other.to + 1)
+      from = other.to + 1
     }
     if (from <= to) left.push(from === first ? range : { from, to, epoch })
   }
   return left
+}
+
+function byStart(a: OffsetRange, b: OffsetRange): number {
+  return a.from - b.from
+}
+
+function byEpochAndStart(a: OffsetRange, b: OffsetRange): number {
+  return (a.epoch ?? -1) - (b.epoch ?? -1) || a.from - b.from
+}
+
+/** Most lists are short and in order already, and even a sort of those takes longer than the work on them. */
+function sortedBy(ranges: readonly OffsetRange[], order: typeof byStart): readonly OffsetRange[] {
+  let previous: OffsetRange | undefined
+  for (const range of ranges) {
+    if (previous !== undefined && order(previous, range) > 0) return ranges.toSorted(order)
+    previous = range
+  }
+  return ranges
 }
 
 /** The parts of `ranges` from offset `from` up to (not including) `end`. */
@@ -49,7 +68,7 @@ export function offsetsIn(ranges: readonly OffsetRange[]): number {
 export function mergeRanges(ranges: readonly OffsetRange[]): OffsetRange[] {
   if (ranges.length < 2) return ranges.slice()
   const merged: OffsetRange[] = []
-  for (const range of [...ranges].sort((a, b) => (a.epoch ?? -1) - (b.epoch ?? -1) || a.from - b.from)) {
+  for (const range of sortedBy(ranges, byEpochAndStart)) {
     const last = merged.at(-1)
     if (last === undefined || last.epoch !== range.epoch || last.to + 1 < range.from) merged.push(range)
     else if (range.to > last.to) merged[merged.length - 1] = { ...last, to: range.to }
@@ -60,6 +79,7 @@ export function mergeRanges(ranges: readonly OffsetRange[]): OffsetRange[] {
 
 /** The parts of `ranges` that `others` has too. */
 export function commonRanges(ranges: readonly OffsetRange[], others: readonly OffsetRange[]): readonly OffsetRange[] {
+  if (ranges.length === 0 || others.length === 0) return NONE
   return withoutRanges(ranges, withoutRanges(ranges, others))
 }
 

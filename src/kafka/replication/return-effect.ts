@@ -1,3 +1,4 @@
+import { memoize } from 'es-toolkit/function'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../cluster/replica-log.js'
 import type { PartitionState } from '../cluster/snapshot.js'
 import { lastLeader } from '../cluster/snapshot.js'
@@ -198,8 +199,9 @@ function leaderLog(
   return replica?.shown ?? null
 }
 
-export function emptyLog(broker: number): ReplicaLog {
-  return {
+/** A log that was just created. All partitions of a lost disk share one object. */
+export const emptyLog = memoize(
+  (broker: number): ReplicaLog => ({
     kind: 'read',
     broker,
     logStartOffset: 0,
@@ -210,8 +212,8 @@ export function emptyLog(broker: number): ReplicaLog {
     highWatermark: 0,
     sizeBytes: null,
     logDir: null,
-  }
-}
+  }),
+)
 
 /**
  * Whether the predicted election destroys data: the leader holds less than others, or it is empty while some other

@@ -1,4 +1,5 @@
-import type { UnknownLoss } from '../cluster/replica-log.js'
+import { SharedLists } from '../../lib/shared-lists.js'
+import { UNKNOWN_LOSS_CAUSES, type UnknownLoss } from '../cluster/replica-log.js'
 
 // An unknown loss names a replica that may hold, or have held, more records than were counted, and says why.
 
@@ -19,4 +20,13 @@ export function canReadingSettle({ cause }: UnknownLoss): boolean {
 /** Each broker once, ascending. */
 export function brokersOf(losses: readonly UnknownLoss[]): number[] {
   return [...new Set(losses.map(({ broker }) => broker))].sort((a, b) => a - b)
+}
+
+const lists = new SharedLists<UnknownLoss>(
+  ({ broker, cause }) => broker * UNKNOWN_LOSS_CAUSES.length + UNKNOWN_LOSS_CAUSES.indexOf(cause),
+)
+
+/** The one object for all lists of these losses, since most partitions of an outage have the same. */
+export function sharedLosses(losses: readonly UnknownLoss[]): readonly UnknownLoss[] {
+  return lists.of(losses)
 }

@@ -1,6 +1,6 @@
 import { partitionsText } from '../../assessment/steps/words.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { reportedLog } from '../../kafka/cluster/replica-log.js'
+import { reportedLog, reportedLogsOf } from '../../kafka/cluster/replica-log.js'
 import type { ServiceFault } from '../../kafka/cluster/service.js'
 import {
   answeringBrokers,
@@ -99,7 +99,7 @@ export async function laggingFollowers(
       ? []
       : await cluster.readReplicaLogs(asked, { durationMs: ANSWER_MS, history: false, placements: true })
   const lagging = read.flatMap(({ state, replicas }) => {
-    const logs = replicas.flatMap((replica) => reportedLog(replica) ?? [])
+    const logs = reportedLogsOf({ replicas })
     const ahead = logs.find(({ broker }) => broker === state.leader)
     return logs.flatMap((log) =>
       ahead !== undefined && log.logEndOffset < ahead.logEndOffset ? { state, log, ahead } : [],

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { type PartitionEvidence, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { type PartitionEvidence, reportedLogsOf } from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { type CopyingReplica, type ReplicationThrottle, throttlesOn } from '../../kafka/cluster/throttles.js'
 import { formatAddress } from '../../kafka/protocol/transport/address.js'
@@ -45,7 +45,7 @@ export async function readThrottlesOn(
 /** The follower that will join the ISR next. A slower one may not be needed, so its lag must not end the wait. */
 function nearestFollower({ state, replicas }: PartitionEvidence): (CopyingReplica & { readonly lag: number })[] {
   const { topic, partition, isr } = state
-  const logs = replicas.flatMap((replica) => reportedLog(replica) ?? [])
+  const logs = reportedLogsOf({ replicas })
   const leader = logs.find(({ broker }) => broker === state.leader)
   const [nearest] = logs.filter(({ broker }) => !isr.includes(broker)).sort((a, b) => b.logEndOffset - a.logEndOffset)
   if (leader === undefined || nearest === undefined) return []

@@ -76,9 +76,9 @@ export class ByteReader {
   /** Unsigned variable length integer of at most 32 bits (KIP-482). */
   unsignedVarint(): number {
     let value = 0
-    for (let shift = 0; shift < 35; shift += 7) {
+    for (let factor = 1; factor <= 2 ** 28; factor *= 128) {
       const byte = this.#numbers.getUint8(this.#advance(1))
-      value += (byte & 0x7f) * 2 ** shift
+      value += (byte & 0x7f) * factor
       if ((byte & 0x80) === 0) {
         if (value > 0xffffffff) break
         return value

@@ -184,6 +184,7 @@ function structCodec(fields: Fields, context: Context): TypeCodec {
     if (field.tag === null) plain.push(named)
     else taggedFields.set(field.tag, named)
   }
+  const tagsInOrder = [...taggedFields].sort(([a], [b]) => a - b)
   const order = Object.keys(fields)
   const template = templateOf(fields)
   const readPlainFields = structReader(template, plain)
@@ -217,7 +218,7 @@ function structCodec(fields: Fields, context: Context): TypeCodec {
         }
         codec.write(w, given === undefined ? fallback : given)
       }
-      if (flexible) writeTaggedFields(w, taggedFields, value)
+      if (flexible) writeTaggedFields(w, tagsInOrder, value)
     },
   }
 }
@@ -250,15 +251,11 @@ function readTaggedFields(
 
 function writeTaggedFields(
   w: ByteWriter,
-  known: ReadonlyMap<number, NamedField>,
+  known: readonly (readonly [tag: number, field: NamedField])[],
   value: Record<string, unknown>,
 ): void {
-  if (known.size === 0) {
-    w.unsignedVarint(0)
-    return
-  }
   const present: { tag: number; content: Buffer }[] = []
-  for (const [tag, field] of [...known].sort(([a], [b]) => a - b)) {
+  for (const [tag, field] of known) {
     const given = value[field.name]
     if (given === undefined || isDeepStrictEqual(given, field.fallback)) continue
     const inner = new ByteWriter()

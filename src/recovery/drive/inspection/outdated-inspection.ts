@@ -2,7 +2,7 @@ import type { Assessment } from '../../../assessment/assessment.js'
 import type { Inspection } from '../../../disks/inspection/inspection.js'
 import { nodeStateOf } from '../../../incident/nodes/node-state.js'
 import type { SeenLog } from '../../../incident/state/progress.js'
-import { type ReplicaLog, reportedLog } from '../../../kafka/cluster/replica-log.js'
+import { type ReplicaLog, reportedLogsOf } from '../../../kafka/cluster/replica-log.js'
 import { isCountedOn, lastLeader, partitionName } from '../../../kafka/cluster/snapshot.js'
 import { utcText } from '../../../lib/text/wording.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
@@ -114,7 +114,7 @@ export function evidenceOfLogNewerThanInspection(
       return `the broker was seen with a later log of ${name}`
     }
     if (state.leader !== null) continue
-    const others = (reading.logs.get(name)?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
+    const others = reportedLogsOf(reading.logs.get(name))
     // Being the last leader does not prove that the broker ran, since Kafka can elect a broker that has just died.
     // Records of its leader epoch on another replica do prove it.
     const ledEpoch = state.leaderEpoch - 1

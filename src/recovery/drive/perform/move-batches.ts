@@ -1,7 +1,7 @@
 import { DiskSpace } from '../../../assessment/steps/disk-space.js'
 import type { PlannedMove } from '../../../assessment/steps/step.js'
 import { PARTITIONS_PER_WRITE } from '../../../kafka/cluster/cluster.js'
-import type { LogSizesRead } from '../../../kafka/cluster/log-sizes.js'
+import { type LogSizesRead, sizedLogOn } from '../../../kafka/cluster/log-sizes.js'
 import { countUp } from '../../../lib/groups.js'
 
 /**
@@ -29,7 +29,7 @@ export function nextBatch(
     for (const { broker } of move.copies) {
       countUp(replicas, broker)
       countUp(bytes, broker, bytesOf(move, broker) ?? 0)
-      space.take(broker, bytesOf(move, broker), sizes.get(move)?.get(broker)?.logDir)
+      space.take(broker, bytesOf(move, broker), sizedLogOn(sizes, move, broker)?.logDir)
       if ((replicas.get(broker) ?? 0) >= BATCH.replicas || (bytes.get(broker) ?? 0) >= BATCH.bytes) closed.add(broker)
     }
   }

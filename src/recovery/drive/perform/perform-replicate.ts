@@ -5,7 +5,13 @@ import { sameMembers } from '../../../election/apply/restore-guard.js'
 import { setThrottles, unreadThrottlesError } from '../../../election/apply/set-throttles.js'
 import { isSameDir } from '../../../incident/state/progress.js'
 import { RequestFailedError } from '../../../kafka/cluster/cluster.js'
-import { bytesToCopy, type LogSizes, type LogSizesRead, readLogSizes } from '../../../kafka/cluster/log-sizes.js'
+import {
+  bytesToCopy,
+  type LogSizes,
+  type LogSizesRead,
+  readLogSizes,
+  sizedLogOn,
+} from '../../../kafka/cluster/log-sizes.js'
 import { findPartition, PartitionMap } from '../../../kafka/cluster/partition-map.js'
 import {
   answeringBrokers,
@@ -265,7 +271,7 @@ class MoveRun {
     const sum = (move: PlannedMove, bytesOn: (broker: number) => number | null | undefined): number =>
       move.copies.reduce((bytes, { broker }) => bytes + (bytesOn(broker) ?? 0), 0)
     const leftOf = (move: PlannedMove): number => sum(move, (broker) => this.#bytesLeft(move, broker))
-    const heldOf = (move: PlannedMove): number => sum(move, (broker) => this.#sizes?.get(move)?.get(broker)?.bytes)
+    const heldOf = (move: PlannedMove): number => sum(move, (broker) => sizedLogOn(this.#sizes, move, broker)?.bytes)
     const left = [...this.#copying, ...this.#waiting].reduce((bytes, move) => bytes + leftOf(move), 0)
     const measured = { work: { left, unit: 'byte' }, progress: { moved: this.#moved } } as const
     const outrun = this.#copying.filter((move) => this.#outrun.isOutrun(move, heldOf(move), leftOf(move), atMs))
