@@ -2,6 +2,7 @@ import { gzipSync, zstdCompressSync } from 'node:zlib'
 import { compress as toSnappy } from 'snappyjs'
 import type { Compression } from './batch.js'
 import { compressBlock, compressBound } from './lz4-block.js'
+import { ReusedBuffer } from './reused-buffer.js'
 
 /** Compresses with the framing of Kafka's own producer. Brokers refuse LZ4 in any other framing. */
 export function compressed(compression: Compression, bytes: Buffer): Buffer {
@@ -29,9 +30,11 @@ const LZ4_PROBE_BYTES = 4 * 1024
 const LZ4_WORTHWHILE = 0.95
 const LZ4_STORED = 0x80000000
 
+const lz4Frame = new ReusedBuffer()
+
 function lz4(bytes: Buffer): Buffer {
   const pieces = piecesOf(bytes, LZ4_BLOCK_BYTES)
-  const frame = Buffer.allocUnsafe(LZ4_HEADER.length + 4 * (pieces.length + 1) + compressBound(bytes.length))
+  const frame = lz4Frame.of(LZ4_HEADER.length + 4 * (pieces.length + 1) + compressBound(bytes.length))
   let at = LZ4_HEADER.copy(frame)
   let shrinks = true
   for (const piece of pieces) {
@@ -42,7 +45,7 @@ function lz4(bytes: Buffer): Buffer {
     if (shrinks) at = frame.writeUInt32LE(size, at) + size
     else at = frame.writeUInt32LE(LZ4_STORED + piece.length, at) + piece.copy(frame, at + 4)
   }
-  return frame.subarray(0, frame.writeUInt32LE(0, at))
+  return Buffer.from(frame.subarray(0, frame.writeUInt32LE(0, at)))
 }
 
 /** Magic, version 1, readable from version 1 on. */

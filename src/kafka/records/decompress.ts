@@ -3,6 +3,7 @@ import { uncompress as unsnappy } from 'snappyjs'
 import type { Compression } from './batch.js'
 import { decompressBlock } from './lz4-block.js'
 import { MalformedBatchError } from './malformed-batch-error.js'
+import { ReusedBuffer } from './reused-buffer.js'
 
 /** Maximum decompressed size of one batch. A few compressed bytes can claim any size. */
 const MAX_DECOMPRESSED_BYTES = 128 * 1024 * 1024
@@ -84,7 +85,7 @@ const LZ4_UNCOMPRESSED = 0x80000000
 const LZ4_BLOCK_BYTES: Readonly<Record<number, number>> = { 4: 1 << 16, 5: 1 << 18, 6: 1 << 20, 7: 1 << 22 }
 
 /** Each block is decompressed here, and then copied at its real size. */
-let lz4Room = Buffer.alloc(0)
+const lz4Room = new ReusedBuffer()
 
 /** Decompresses one frame of independent blocks. Kafka refuses any other kind (Lz4BlockInputStream). */
 function lz4(bytes: Buffer): Buffer {
@@ -93,8 +94,7 @@ function lz4(bytes: Buffer): Buffer {
   const blockBytes = LZ4_BLOCK_BYTES[(bytes.readUInt8(5) >> 4) & 7]
   if (blockBytes === undefined) throw broken('an LZ4 frame with an impossible block size')
   const pieces = new Pieces()
-  if (lz4Room.length < blockBytes) lz4Room = Buffer.alloc(blockBytes)
-  const room = lz4Room.subarray(0, blockBytes)
+  const room = lz4Room.of(blockBytes)
   for (let at = 7 + ((flags & LZ4_FLAG.contentSize) === 0 ? 0 : 8); ;) {
     const head = bytes.readUInt32LE(at)
     at += 4

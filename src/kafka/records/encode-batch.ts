@@ -3,6 +3,7 @@ import { compressed } from './compress.js'
 import { copyBytes, viewOf } from './copy-bytes.js'
 import { crc32c } from './crc32c.js'
 import { AT, ATTRIBUTE, COMPRESSIONS, LENGTH_END } from './layout.js'
+import { ReusedBuffer } from './reused-buffer.js'
 import type { StoredRecord } from './stored-record.js'
 import { varintSize, writeVarint } from './varint.js'
 
@@ -39,10 +40,13 @@ export function encodeBatch(batch: NewBatch): Buffer {
   return sealBatch(framed({ ...batch, baseOffset, lastOffset }, encoded), batch.producer ?? null)
 }
 
+/** The uncompressed records of a draft, until `framed` has copied them. */
+const draftRecords = new ReusedBuffer()
+
 /** Builds a batch from records of other batches, with offsets from 0. `sealBatch` adds its producer and checksum. */
 export function draftBatch(records: readonly StoredRecord[], compression: Compression): Buffer {
   const baseTimestamp = records[0]?.timestamp ?? -1
-  const encoded = Buffer.allocUnsafe(records.reduce((sum, { start, end }) => sum + RECORD_HEAD_BYTES + end - start, 0))
+  const encoded = draftRecords.of(records.reduce((sum, { start, end }) => sum + RECORD_HEAD_BYTES + end - start, 0))
   const output = viewOf(encoded)
   let [source, input]: [Buffer, DataView] = [encoded, output]
   let at = 0
