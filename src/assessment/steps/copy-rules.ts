@@ -46,7 +46,8 @@ function askForTarget({ hosts }: World, offers: readonly LogCopyOffer[]): Propos
 /**
  * Saves the target's records that the copied log lacks, unless they are saved or given up already (`secured`). They
  * stay on disk, but only saved records can be replayed. `held` is the log that a replica was last seen with. The target
- * is stopped, so the save needs access to its disk, which a forecast assumes.
+ * is stopped, so its records can be saved only from its disk. Without access to that disk no save is proposed, except in
+ * a forecast, which assumes the access.
  */
 function saveDisplaced(world: World, broker: number, offers: readonly LogCopyOffer[]): ProposedStep | null {
   const wanted = offers.flatMap(({ partition, source: { held }, targets: [target] }) => {

@@ -56,6 +56,7 @@ function movesForWrites(world: World): PlannedMove[] {
   if (isFirst === undefined) return movesOffGoneBrokers(world, stuck)
   // These copies have no throttle and share the network, so the others begin once the chosen partitions take writes.
   const chosen = stuck.filter(isFirst)
+  // `settled` has that wait once the operator has skipped it, or the forecast has passed it.
   const isAnyCopying = !world.settled.has('wait-minIsr') && catchingUpToMinIsr(world).some(isFirst)
   return movesOffGoneBrokers(world, chosen.length > 0 || isAnyCopying ? chosen : stuck)
 }
@@ -72,6 +73,7 @@ function reassignStep(moves: readonly PlannedMove[]): ProposedStep | null {
 export function reassignWhereNothingIsAtStake(world: World): ProposedStep | null {
   const moves = movesForWrites(world)
   if (moves.length === 0) return null
+  // These brokers will not start again, but their disks are not declared gone or emptied.
   const readable = new Set(
     [...world.hosts.values()]
       .filter(({ disks }) => !disks.returns && !disks.pending.some(declaresAllDisksLost))
@@ -87,7 +89,7 @@ export function reassignReplicasOfGoneBrokers(world: World): ProposedStep | null
   return reassignStep(movesForWrites(world))
 }
 
-/** The moves that replace all other replicas on brokers that will not return, with those that have begun. */
+/** The moves that replace all other replicas on brokers that will not return. It includes moves that have begun. */
 export function replacementsOf(world: World): PlannedMove[] {
   if (world.reading.areMovesUnknown) return []
   return movesOffGoneBrokers(world, partitionsOnGoneBrokers(world)).filter((move) => isUsable(world, move))
@@ -95,7 +97,8 @@ export function replacementsOf(world: World): PlannedMove[] {
 
 /**
  * Waits while the pending reassignments are unknown, since no move can be planned without them. Example: [1, 2, 4] is
- * moving to [1, 2, 3], and so has the replicas [1, 2, 3, 4]. Replacing the gone broker 4 in those would add a fourth one.
+ * moving to [1, 2, 3], and so has the replicas [1, 2, 3, 4]. Replacing the gone broker 4 in that list would give the
+ * partition four replicas instead of three.
  */
 export function awaitPendingMoves(world: World): ProposedStep | null {
   const partitions = world.reading.areMovesUnknown ? partitionsOnGoneBrokers(world) : []

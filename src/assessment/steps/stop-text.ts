@@ -19,7 +19,7 @@ export function stopWords(action: ActionOf<'stop'>, names: string): Words {
   if (awaitsQuorum) {
     return {
       title: `Hold node ${broker} down, before it gets a quorum.`,
-      reason: `Other nodes are being restarted, and their votes could make broker ${broker} leader before its logs are compared with theirs.`,
+      reason: `Other nodes are being restarted. Once they form a quorum, Kafka could make broker ${broker} a partition's leader before its logs are compared with theirs.`,
     }
   }
   if (cause === 'restarts') {

@@ -34,7 +34,7 @@ interface InspectOptions extends JsonOption, ConnectionOptions {
 }
 
 const WHAT_TO_READ =
-  "give --broker ID with --host-prefix, which is env on the broker's own host; or --log-dir DIR for each directory"
+  "give --broker ID with --host-prefix (on the broker's own host: --host-prefix env), or --log-dir DIR for each directory"
 
 /** Damage and faults are findings, not failures: exit 0 means that the inspection is complete. */
 export const inspect: CommandHandler<InspectOptions> = async (context, options) => {
