@@ -214,7 +214,9 @@ export class Approval {
     const { truncated, lost, isUnknown, isLostEntirely } = allowance
     const name = partitionName(effect)
     if (effect.isLostEntirely && !isLostEntirely) return `${name} loses ALL its records`
-    if (effect.lost > lost) return `${name} loses ${count(effect.lost)} unsaved offsets, not ${count(lost)}`
+    // Offsets that only a group's commit shows cannot be saved, and are part of a total loss that was approved.
+    if (effect.lost - (isLostEntirely ? effect.shownByCommits : 0) > lost)
+      return `${name} loses ${count(effect.lost)} unsaved offsets, not ${count(lost)}`
     if (isUnknown || isLostEntirely) return null
     if (effect.unknownOn.length > 0) return `the loss of ${name} is no longer known`
     return effect.truncated > truncated && !mayGrow(allowance)

@@ -16,6 +16,8 @@ describe('an approved election', () => {
   const known = { truncated: 10, lost: 2, unknownOn: [] }
   const unknown = { ...known, unknownOn: [{ broker: 1, cause: 'unread' as const }] }
   const online = { ...known, isOfflineNow: false }
+  const total = { ...unknown, isLostEntirely: true }
+  const consumed = { truncated: 160, lost: 152, shownByCommits: 150 }
 
   it.each([
     ['the same', known, known, null],
@@ -28,6 +30,9 @@ describe('an approved election', () => {
     ['an unknown loss that is saved', unknown, { ...known, truncated: 5_000 }, null],
     ['an unknown loss that is not saved', unknown, { ...known, truncated: 5_000, lost: 3 }, /loses 3 unsaved/],
     ['a total loss', unknown, { ...unknown, isLostEntirely: true }, /loses ALL/],
+    ["a total loss whose size a group's commit shows", total, { ...total, ...consumed }, null],
+    ['a total loss of which fewer records are saved', total, { ...total, ...consumed, lost: 153 }, /loses 153 unsaved/],
+    ["a partial loss whose size a group's commit shows", unknown, { ...unknown, ...consumed }, /loses 152 unsaved/],
   ])('against %s', (_, shown, fresh, beyond) => {
     const found = new Approval([withEffect(shown)]).exceededBy(withEffect(fresh))
     if (beyond === null) expect(found).toBeNull()
