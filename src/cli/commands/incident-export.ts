@@ -10,8 +10,10 @@ import { repairRunsOf } from '../../incident/state/repair-runs.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { counted } from '../../lib/text/wording.js'
+import { interruptedText } from '../../recovery/history/interrupted-runs.js'
 import { reportContents, runByThisUser } from '../../recovery/history/kept-run.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
+import { readHistory } from '../../recovery/history/read-history.js'
 import { formatCommand } from '../../views/command-line.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
@@ -57,6 +59,9 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
     const what = counted(reordered, 'reordered assignment')
     output.note(`warning: journals are not exported: run kafka-recovery restore on this machine for ${what}`)
   }
+  const { interrupted } = await readHistory(stateFolders().reports, journalsIn())
+  for (const run of interrupted.filter((one) => one.clusterId === clusterId && isDuring(progress, one.startedAt)))
+    output.note(`warning: only this machine's history lists this election. ${interruptedText(run)}`)
   const folders = salvageFoldersIn(progress)
   if (output.json) {
     output.document({ file: resolve(file), clusterId, reports: reports.map(({ path }) => path), folders })

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { exitOfError, messageOf } from '../../../src/cli/process/exit.js'
+import { journalsIn } from '../../../src/cli/tasks/journals.js'
+import { startJournal } from '../../../src/election/journal/journal.js'
 import { rememberedFactsFileStore } from '../../../src/incident/detectors/seen-empty-file.js'
 import { exportText, parseExport } from '../../../src/incident/files/export-file.js'
 import { nodeProgressStore } from '../../../src/incident/files/store.js'
@@ -148,6 +150,21 @@ test('the export is private, has no command arguments, and replaces no file', as
     stderr: expect.stringContaining('exists already'),
   })
   expect(readFileSync(file, 'utf8')).toBe(text)
+})
+
+test('the export names a killed election of this incident, which has left no report to export', async () => {
+  const clusterId = await annExports()
+  for (const minute of [-60, 9]) {
+    const journals = journalsIn(join(root, 'ann', 'journal'))
+    const killed = { ...systemProcesses, self: () => ({ ...systemProcesses.self(), pid: 2 ** 30 }) }
+    const place = { ...journals, processes: killed, now: () => minutesIn(minute) }
+    const journal = await startJournal(place, { clusterId, planId: `plan${minute}`, purpose: 'apply', bytes: 10 })
+    const partitions = [{ topic: 't', partition: 0 }]
+    await journal.append({ type: 'about-to-elect', batch: 1, attempt: 1, kind: 'unclean', partitions })
+    await journal.suspend('killed')
+  }
+  const { exit, stderr } = await as('ann', 'incident', 'export', `${file}.2`)
+  expect([exit, stderr.match(/INTERRUPTED/g)?.length], stderr).toEqual([0, 1])
 })
 
 test.each<[string, (text: string) => string, string]>([
