@@ -5,6 +5,12 @@ import { commonRanges, type OffsetRange, within, withoutRanges } from '../../kaf
 import { mayReplicasDiffer, type SavedRanges, type WatchedPartition } from '../state/progress.js'
 import { ledgerOf } from './ledger.js'
 
+/** Records of a partition that are kept on this machine, although its replicas may hold them too. */
+export interface Precaution {
+  readonly watched: WatchedPartition
+  readonly save: SavedRanges
+}
+
 /**
  * The salvages (folders of saved records) of a partition of which no record is known to be truncated. They were saved
  * as a precaution, and can be deleted once `isHeldInSync` holds. Example: offsets 0-99 were saved before an unread

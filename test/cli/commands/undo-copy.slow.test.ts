@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -116,6 +117,38 @@ describe('the steps of a copy', () => {
     await expect(night.recover()).rejects.toThrow(/meta\.properties.* recover --step copy --skip/)
     await night.run('recover', '--step', 'copy', '--skip')
     expect(await night.next()).not.toMatchObject({ kind: 'copy' })
+  })
+})
+
+describe('a displaced log', () => {
+  /** A finished copy. The survivor's orders-0 was only shorter, and its orders-1 had 40 records of its own. */
+  async function copied() {
+    const night = await stopped()
+    const salvages = folder.path(`salvages ${incidents}`)
+    await night.run('recover', '--yes', '--salvage', salvages)
+    const copy = join(salvages, (await readdir(salvages)).find((name) => name.startsWith('copy-'))!)
+    const kept = () => ['orders-0', 'orders-1'].filter((name) => existsSync(join(copy, name, 'displaced')))
+    return { night, copy, kept }
+  }
+
+  test('stays while an undo is possible, and afterwards only if the in-sync replicas lack some of it', async () => {
+    const { night, copy, kept } = await copied()
+    await night.recover()
+    expect(kept()).toEqual(['orders-0', 'orders-1'])
+    await finish(night)
+    expect(kept()).toEqual(['orders-1'])
+    expect(unwrapped((await night.run('incident', 'show')).stdout)).toMatch(/Deleted 4,200 records .* of orders-0 from/)
+    expect(await readdir(join(copy, 'orders-0'))).toEqual(['journal.json'])
+  })
+
+  test('stays if it is damaged', async () => {
+    const { night, copy, kept } = await copied()
+    const segment = join(copy, 'orders-0/displaced/00000000000000000000.log')
+    const bytes = await readFile(segment)
+    bytes[bytes.length - 1]! ^= 1
+    await writeFile(segment, bytes)
+    await finish(night)
+    expect(kept()).toEqual(['orders-0', 'orders-1'])
   })
 })
 

@@ -1,9 +1,12 @@
+import { rm } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import type { Assessment } from '../../../assessment/assessment.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
 import { record } from '../../../incident/incident-stores.js'
-import { isHeldInSync, precautionsOf } from '../../../incident/ledger/needless-saves.js'
-import type { SavedRanges, StepResult, WatchedPartition } from '../../../incident/state/progress.js'
-import { partitionName } from '../../../kafka/cluster/snapshot.js'
+import { isHeldInSync, type Precaution, precautionsOf } from '../../../incident/ledger/needless-saves.js'
+import type { IncidentEvent } from '../../../incident/state/event.js'
+import type { StepResult } from '../../../incident/state/progress.js'
+import { partitionName, type TopicPartition, topicPartitionOf } from '../../../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../../../kafka/replication/ranges.js'
 import { untilStopped } from '../../../lib/deadline.js'
 import { lockFolder } from '../../../lib/files/folder-lock.js'
@@ -13,15 +16,12 @@ import { counted } from '../../../lib/text/wording.js'
 import { deleteSaved } from '../../../salvage/folder/delete-saved.js'
 import { readManifest } from '../../../salvage/manifest-file.js'
 import type { ConfirmedStepPorts, StepPortsWithOptionalCluster } from '../ports/performing.js'
-
-interface Precaution {
-  readonly watched: WatchedPartition
-  readonly save: SavedRanges
-}
+import { type DisplacedLog, displacedLogsOf } from './displaced-logs.js'
 
 /**
- * Once no step is left, deletes the records that steps have saved as a precaution, where the in-sync replicas are proven
- * to hold them. They are copies of customer data, and can be large. What cannot be proven now waits for a later run.
+ * Once no step is left, deletes the records that steps have saved as a precaution or kept for an undo, where the in-sync
+ * replicas are proven to hold them. They are copies of customer data, and can be large. What cannot be proven now waits
+ * for a later run.
  * @returns whether the incident state has changed
  */
 export async function deleteNeedlessSaves(
@@ -36,12 +36,16 @@ export async function deleteNeedlessSaves(
   const precautions = incident.progress.partitions
     .flatMap((watched) => precautionsOf(watched).map((save) => ({ watched, save })))
     .filter(({ save: { folder, isOfStep } }) => isOfStep && !reading.missingFolders.has(folder))
-  if (precautions.length === 0) return false
   let hasChanged = false
   try {
     const needless = await untilStopped(heldInSync(precautions, ports), ports.stop)
     for (const [folder, some] of Map.groupBy(needless, ({ save }) => save.folder)) {
       hasChanged = (await deleteFrom(folder, some, ports)) || hasChanged
+    }
+    const displaced = displacedLogsOf(incident.progress, reading.snapshot).then((logs) => heldInSync(logs, ports))
+    const copyFolderOf = ({ save }: DisplacedLog): string => dirname(dirname(save.folder))
+    for (const [folder, logs] of Map.groupBy(await untilStopped(displaced, ports.stop), copyFolderOf)) {
+      hasChanged = (await deleteDisplaced(reading.snapshot.clusterId, folder, logs, ports)) || hasChanged
     }
   } catch (error) {
     ports.onEvent({ type: 'note', text: `Records that were saved as a precaution stay on disk: ${errorText(error)}` })
@@ -49,10 +53,11 @@ export async function deleteNeedlessSaves(
   return hasChanged
 }
 
-async function heldInSync(
-  precautions: readonly Precaution[],
+async function heldInSync<Kept extends Precaution>(
+  precautions: readonly Kept[],
   { cluster, requestTimeoutMs: durationMs }: ConfirmedStepPorts,
-): Promise<Precaution[]> {
+): Promise<Kept[]> {
+  if (precautions.length === 0) return []
   const { found } = await cluster.readPartitions([...new Set(precautions.map(({ watched }) => watched))])
   const [evidence, limits] = await Promise.all([
     cluster.readReplicaLogs(found, { durationMs, history: true, placements: false }),
@@ -82,25 +87,59 @@ async function deleteFrom(
       filesOf.get(partitionName(watched))?.every(({ ranges }) => withoutRanges(ranges, save.ranges).length === 0),
     )
     if (proven.length === 0) return false
-    const partitions = proven.map(({ watched: { topic, partition } }) => ({ topic, partition }))
+    const partitions = proven.map(({ watched }) => topicPartitionOf(watched))
     const files = partitions.flatMap((partition) => filesOf.get(partitionName(partition)) ?? [])
-    const total = (unit: 'records' | 'bytes'): number => files.reduce((sum, file) => sum + file[unit], 0)
-    const what = `${counted(total('records'), 'record')} (${bytesText(total('bytes'))}) of ${partitionsText(partitions)} from ${folder}`
     const reason = 'They were saved as a precaution, and every in-sync replica has them.'
-    const step = { id: 'deleteSave', kind: 'deleteSave', title: `Delete ${what}.`, reason, broker: null, partitions }
-    const entry = (result: StepResult, text: string) =>
-      ({ type: 'step', step, result, text, at: ports.clock.now() }) as const
     // The incident state forgets the save before its files are deleted, so that it never counts on a missing file.
-    const forgotten = { type: 'saveDeleted', folder, partitions, at: ports.clock.now() } as const
-    await record(ports, manifest.clusterId, entry('begun', step.title), forgotten)
-    const ended = await deleteSaved(folder, manifest, partitions).then(
-      () => entry('done', `Deleted ${what}. ${reason}`),
-      (error: unknown) => entry('failed', `Could not delete ${what}: ${errorText(error)}. ${reason}`),
-    )
-    await record(ports, manifest.clusterId, ended)
-    ports.onEvent({ type: 'result', isDone: ended.result === 'done', text: ended.text })
+    const events = [{ type: 'saveDeleted', folder, partitions, at: ports.clock.now() }] as const
+    const deletion = { clusterId: manifest.clusterId, folder, partitions, files, reason, events }
+    await deleteAndRecord(deletion, () => deleteSaved(folder, manifest, partitions), ports)
     return true
   } finally {
     await release()
   }
+}
+
+/** Deletes displaced logs from the folder of their copy. Its journal stays. Returns whether they are gone. */
+function deleteDisplaced(
+  clusterId: string,
+  folder: string,
+  logs: readonly DisplacedLog[],
+  ports: ConfirmedStepPorts,
+): Promise<boolean> {
+  const partitions = logs.map(({ watched }) => topicPartitionOf(watched))
+  const reason = 'They were kept to undo the copy, which is no longer possible, and every in-sync replica has them.'
+  const remove = () => Promise.all(logs.map(({ save }) => rm(save.folder, { recursive: true })))
+  return deleteAndRecord({ clusterId, folder, partitions, files: logs, reason, events: [] }, remove, ports)
+}
+
+interface Deletion {
+  readonly clusterId: string
+  readonly folder: string
+  readonly partitions: readonly TopicPartition[]
+  readonly files: readonly { readonly records: number; readonly bytes: number }[]
+  readonly reason: string
+  /** What the incident state has to know before any file is deleted. */
+  readonly events: readonly IncidentEvent[]
+}
+
+/** Notes a deletion in the timeline before and after `remove`, and reports it. Returns whether it has succeeded. */
+async function deleteAndRecord(
+  { clusterId, folder, partitions, files, reason, events }: Deletion,
+  remove: () => Promise<unknown>,
+  ports: ConfirmedStepPorts,
+): Promise<boolean> {
+  const total = (unit: 'records' | 'bytes'): number => files.reduce((sum, file) => sum + file[unit], 0)
+  const what = `${counted(total('records'), 'record')} (${bytesText(total('bytes'))}) of ${partitionsText(partitions)} from ${folder}`
+  const step = { id: 'deleteSave', kind: 'deleteSave', title: `Delete ${what}.`, reason, broker: null, partitions }
+  const entry = (result: StepResult, text: string) =>
+    ({ type: 'step', step, result, text, at: ports.clock.now() }) as const
+  await record(ports, clusterId, entry('begun', step.title), ...events)
+  const ended = await remove().then(
+    () => entry('done', `Deleted ${what}. ${reason}`),
+    (error: unknown) => entry('failed', `Could not delete ${what}: ${errorText(error)}. ${reason}`),
+  )
+  await record(ports, clusterId, ended)
+  ports.onEvent({ type: 'result', isDone: ended.result === 'done', text: ended.text })
+  return ended.result === 'done'
 }
