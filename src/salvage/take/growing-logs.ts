@@ -6,6 +6,7 @@ import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.j
 import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
 import { mergeRanges, type OffsetRange, within } from '../../kafka/replication/ranges.js'
 import type { Clock } from '../../lib/clock.js'
+import { spanOf } from '../reading/places.js'
 import type { LogSource } from './log-source.js'
 
 /** Maximum size of the copy in memory. Later records exist only on the broker's disk. */
@@ -71,12 +72,7 @@ export class GrowingLogs implements LogSource {
   rangesOf(partition: TopicPartition): OffsetRange[] {
     const tail = this.#tails.get(partitionName(partition))
     if (tail === undefined) return []
-    const ranges = tail.batches.map((batch) => ({
-      from: batch.baseOffset,
-      to: batch.lastOffset,
-      epoch: batch.leaderEpoch,
-    }))
-    return within(mergeRanges(ranges), tail.start.offset, Number.POSITIVE_INFINITY)
+    return within(mergeRanges(tail.batches.map(spanOf)), tail.start.offset, Number.POSITIVE_INFINITY)
   }
 
   async fetch(_broker: number, wanted: readonly WantedRecords[]): Promise<FetchedRecords[]> {

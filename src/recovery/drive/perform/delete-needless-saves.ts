@@ -1,5 +1,4 @@
 import { rm } from 'node:fs/promises'
-import { dirname } from 'node:path'
 import type { Assessment } from '../../../assessment/assessment.js'
 import { partitionsText } from '../../../assessment/steps/words.js'
 import { record } from '../../../incident/incident-stores.js'
@@ -43,8 +42,7 @@ export async function deleteNeedlessSaves(
       hasChanged = (await deleteFrom(folder, some, ports)) || hasChanged
     }
     const displaced = displacedLogsOf(incident.progress, reading.snapshot).then((logs) => heldInSync(logs, ports))
-    const copyFolderOf = ({ save }: DisplacedLog): string => dirname(dirname(save.folder))
-    for (const [folder, logs] of Map.groupBy(await untilStopped(displaced, ports.stop), copyFolderOf)) {
+    for (const [folder, logs] of Map.groupBy(await untilStopped(displaced, ports.stop), (log) => log.copyFolder)) {
       hasChanged = (await deleteDisplaced(reading.snapshot.clusterId, folder, logs, ports)) || hasChanged
     }
   } catch (error) {

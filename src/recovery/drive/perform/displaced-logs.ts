@@ -6,8 +6,9 @@ import { mayReplicasDiffer, type Progress } from '../../../incident/state/progre
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { type ClusterSnapshot, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import { isIntact } from '../../../kafka/records/read-batches.js'
-import type { OffsetRange } from '../../../kafka/replication/ranges.js'
+import { mergeRanges, type OffsetRange } from '../../../kafka/replication/ranges.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
+import { spanOf } from '../../../salvage/reading/places.js'
 import { savedBatches } from '../../../salvage/reading/saved-partition.js'
 
 // A copy of logs keeps each log that it replaces (the displaced log), for an undo. Once the target is an in-sync
@@ -15,6 +16,7 @@ import { savedBatches } from '../../../salvage/reading/saved-partition.js'
 
 /** A displaced log in the copy's own folder. `save.folder` is the log's folder. */
 export interface DisplacedLog extends Precaution {
+  readonly copyFolder: string
   readonly records: number
   readonly bytes: number
 }
@@ -37,7 +39,7 @@ export async function displacedLogsOf(progress: Progress, snapshot: ClusterSnaps
       if (!contents) continue
       // An epoch that the copied log had not reached may have been used again since, for other records.
       const save = { folder: path, ranges: contents.ranges, leaderEpoch: entry.copied.lastEpoch ?? -1 }
-      found.push({ watched, save, records: contents.records, bytes: contents.bytes })
+      found.push({ watched, save, copyFolder: folder, records: contents.records, bytes: contents.bytes })
     }
   }
   return found
@@ -56,12 +58,8 @@ async function contentsOf(folder: string, { displaced }: JournalEntry): Promise<
     for (const { name, bytes } of segments) {
       for await (const batches of savedBatches(folder, { path: name, bytes })) {
         if (!batches.every(isIntact)) return null
-        for (const { baseOffset, lastOffset: to, leaderEpoch: epoch, records: count } of batches) {
-          const last = ranges.at(-1)
-          const continues = last?.epoch === epoch && last.to < baseOffset
-          ranges.splice(continues ? -1 : ranges.length, 1, { from: continues ? last.from : baseOffset, to, epoch })
-          records += count
-        }
+        ranges.push(...mergeRanges(batches.map(spanOf)))
+        for (const batch of batches) records += batch.records
       }
     }
   } catch (error) {

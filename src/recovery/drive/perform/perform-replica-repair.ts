@@ -6,7 +6,7 @@ import { savedRangesOf } from '../../../incident/ledger/ledger.js'
 import type { ReplicaRepair } from '../../../incident/state/findings.js'
 import { intactPart } from '../../../kafka/cluster/intact-batches.js'
 import { byPartition, findPartition, PartitionMap } from '../../../kafka/cluster/partition-map.js'
-import { reportedLog } from '../../../kafka/cluster/replica-log.js'
+import { reportedLog, reportedLogsOf } from '../../../kafka/cluster/replica-log.js'
 import { type PartitionState, partitionName, sameTopic } from '../../../kafka/cluster/snapshot.js'
 import { configuredStallMs } from '../../../kafka/config/hold-time.js'
 import { unmatchedIn } from '../../../kafka/replication/log-ranges.js'
@@ -163,7 +163,7 @@ class RepairRun {
       this.ports.onEvent({ type: 'note', text: "Waiting until the replicas have copied their leaders' logs." })
     const repaired = await this.#awaiting(moved, 'its replicas are not in sync yet', async (open) => {
       const logs = (await this.#logsOf(open, false)).flatMap(({ state, replicas }) =>
-        replicas.flatMap((replica) => (state.isr.includes(replica.broker) ? [] : (reportedLog(replica) ?? []))),
+        reportedLogsOf({ replicas }).filter(({ broker }) => !state.isr.includes(broker)),
       )
       return {
         ready: open.filter((repair) => sameMembers(this.#states.get(repair)?.isr ?? [], repair.to)),
