@@ -93,6 +93,8 @@ export interface BrokersByDeclaration {
    * directory counts only once its broker has stopped, because Kafka creates the missing logs at the next start.
    */
   readonly emptied: ReadonlySet<number>
+  /** Those of `emptied` that are known to have run since their loss. */
+  readonly ranEmptied: ReadonlySet<number>
   /** Running brokers whose current disks the operator has declared. */
   readonly explained: ReadonlySet<number>
 }
@@ -100,14 +102,14 @@ export interface BrokersByDeclaration {
 export function groupBrokersByDeclaration(declarations: readonly Declaration[] = []): BrokersByDeclaration {
   const brokersOf = (matches: (declaration: Declaration) => boolean): Set<number> =>
     new Set(declarations.filter((fact) => !fact.isController && matches(fact)).map(({ broker }) => broker))
+  const isEmptied = ({ disks, logDir, phase }: Declaration): boolean =>
+    phase !== 'failed' && (disks === 'emptied' || (disks !== 'intact' && logDir !== null))
   return {
     withoutRecords: brokersOf(
       (fact) => declarationAppliesToNextStart(fact) && fact.logDir === null && fact.disks !== 'intact',
     ),
-    emptied: brokersOf(
-      ({ disks, logDir, phase }) =>
-        phase !== 'failed' && (disks === 'emptied' || (disks !== 'intact' && logDir !== null)),
-    ),
+    emptied: brokersOf(isEmptied),
+    ranEmptied: brokersOf((fact) => isEmptied(fact) && fact.phase !== 'down'),
     explained: brokersOf(({ phase, contradiction }) => phase === 'returned' && contradiction === undefined),
   }
 }

@@ -33,6 +33,7 @@ import {
 } from '../detectors/seen-empty.js'
 import { hasRejoinedIsrWithNoRecordsAtRisk } from '../detectors/wiped-partition.js'
 import { buildEmptiedLogPredicate } from './blank-disks.js'
+import { isLateLogOfLostDisk, type LostDisks } from './late-log.js'
 
 /** Whether a leader's log was emptied by the loss of its disk, is the original one ('well'), or cannot be judged. */
 type Verdict = 'emptied' | 'well' | PossiblyEmptiedLeaders['why']
@@ -70,7 +71,10 @@ export function findEmptiedLeaders(
   // A broker that was seen with an emptied log is stopped at once, before the operator declares anything about its
   // disks. It is therefore treated as if it had been declared emptied.
   const seenEmptied = seen.map(({ broker }) => broker).filter((id) => surelyEmptiedLogsOfBroker(id, seen).length > 0)
-  const emptiedBrokers = new Set([...declared.emptied, ...seenEmptied])
+  const lost: LostDisks = {
+    emptied: new Set([...declared.emptied, ...seenEmptied]),
+    ranEmptied: new Set([...declared.ranEmptied, ...seenEmptied]),
+  }
   // `suspects` also holds partitions in which only a follower was emptied. Old records on their leaders are evidence
   // that the directories of those leaders were not replaced.
   const withOldRecords = suspects.flatMap((evidence) => {
@@ -117,14 +121,15 @@ export function findEmptiedLeaders(
   }
 
   /** Decides, where possible, whether a `maybeEmptied` leader was really emptied. */
-  function byDeclarations({ state, broker, log }: Leadership): Verdict {
+  function byDeclarations({ state, broker, log, away }: Leadership): Verdict {
     const { isr, replicas } = state
-    if (!replicas.some((id) => emptiedBrokers.has(id))) {
+    if (!replicas.some((id) => lost.emptied.has(id))) {
       // No replica is known to have lost a disk. The leader counts as healthy if its log ends at offset 0 and the
       // controllers show that all replicas kept their disks, or if the operator has declared the disks of the whole ISR.
       const isUnused = log?.logEndOffset === 0 && haveReplicasKeptDisks(state, controllers)
       return isUnused || isr.every((id) => declared.explained.has(id)) ? 'well' : 'maybeEmptied'
     }
+    if (!isLateLogOfLostDisk(broker, state, lost, (id) => !away.includes(id))) return 'maybeEmptied'
     // Restoring the old records means stopping every in-sync replica, so the alarm needs two of these three signs: the
     // leader is declared emptied, it is alone in the ISR, and its log has records. Records count as a sign because a log
     // without any has most often never been written to.

@@ -26,6 +26,7 @@ import { lookAt } from '../disks/host-reads.js'
 import type { Incident, Progress, SeenLog, WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
 import { isUnknownOn } from '../state/unknown-loss-list.js'
+import { isLateLogOfLostDisk } from './late-log.js'
 import { beganAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
 import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
 import { isPassedOverWhileUp, isUnwritten } from './unwritten-logs.js'
@@ -91,11 +92,11 @@ export class LogOrigins {
       return 'emptied'
     const since = signs.rememberedFactsIn(broker, state)
     if (since !== undefined) return originAfterSighting(since, log)
-    if (log === null) return signs.declaredEmptied.has(broker) ? 'replaced' : 'unknown'
+    if (log === null) return signs.declared.emptied.has(broker) ? 'replaced' : 'unknown'
     const config = signs.configOf(state)
     if (isTrimmed(log, config)) return 'original'
-    if (signs.declaredEmptied.size > 0 && fitsDeclaredLoss(log, state, watched, signs)) return 'emptied'
-    if (signs.declaredEmptied.has(broker) && mayHaveBegunAgain(log, config)) return 'replaced'
+    if (signs.declared.emptied.size > 0 && fitsDeclaredLoss(log, state, watched, signs)) return 'emptied'
+    if (signs.declared.emptied.has(broker) && mayHaveBegunAgain(log, config)) return 'replaced'
     return leadsWithoutOldRecords(log, state, watched, signs) ? 'suspect' : 'original'
   }
 
@@ -193,7 +194,7 @@ function fitsDeclaredLoss(
   log: ReplicaLog,
   state: PartitionState,
   watched: WatchedPartition | undefined,
-  { declaredEmptied, hasRunEmptied, configOf }: OriginSigns,
+  { declared }: OriginSigns,
 ): boolean {
   const {
     broker,
@@ -203,28 +204,19 @@ function fitsDeclaredLoss(
   // The partition was seen with records of an epoch that is older than anything in this log.
   const lacksHistory =
     beginsAgain(log, firstEpoch) && watched !== undefined && olderThan(firstEpoch, watched.held).length > 0
-  if (state.leader !== null) {
-    return (
-      state.leader === broker &&
-      declaredEmptied.has(broker) &&
-      (lacksHistory || isSoleIsrLeaderWithSuspectLog(log, state, configOf(state)))
-    )
-  }
-  if (first === undefined) return isEmptyLog(log) && declaredEmptied.has(broker)
+  // A leader without that proof is judged by `findEmptiedLeaders`, whose verdict arrives here as a sighting.
+  if (state.leader !== null) return lacksHistory && state.leader === broker && declared.emptied.has(broker)
+  if (first === undefined) return isEmptyLog(log) && declared.emptied.has(broker)
   const isOfEmptied = ({ log: other }: SeenLog): boolean =>
-    declaredEmptied.has(other.broker) && other.epochs[0]?.epoch === firstEpoch
+    declared.emptied.has(other.broker) && other.epochs[0]?.epoch === firstEpoch
   if (lacksHistory && watched.logs.some(isOfEmptied)) return true
   // An emptied leader may have written the whole log, if that begins shortly before the last leader's epoch.
   const beginsLate =
     isLateEnoughToBeEmptied(firstEpoch) && firstRecordEpochKind(firstEpoch, state.leaderEpoch - 1) !== 'older'
-  if (!beginsLate || !state.replicas.some((id) => declaredEmptied.has(id))) return false
-  // A topic whose first record came late looks the same. The log counts as such a topic only if every replica was
-  // compared, none has an older record, and no broker has run on a new disk.
-  const isCompared = (id: number): boolean =>
-    id === broker || declaredEmptied.has(id) || watched?.logs.some((seen) => seen.log.broker === id) === true
-  return (
-    lacksHistory || declaredEmptied.has(broker) || state.replicas.some((id) => hasRunEmptied(id) || !isCompared(id))
-  )
+  if (!beginsLate) return false
+  if (lacksHistory) return state.replicas.some((id) => declared.emptied.has(id))
+  const isCompared = (id: number): boolean => watched?.logs.some((seen) => seen.log.broker === id) === true
+  return isLateLogOfLostDisk(broker, state, declared, isCompared)
 }
 
 /**

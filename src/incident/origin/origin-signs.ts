@@ -12,6 +12,7 @@ import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from '../detect
 import { isSurelyEmptied, seenEmptyLogLookup } from '../detectors/seen-empty.js'
 import type { Incident, WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
+import type { LostDisks } from './late-log.js'
 import { mayHaveBegunAgain } from './log-shapes.js'
 
 /**
@@ -26,9 +27,7 @@ export interface OriginSigns {
   /** The leader epoch from which the log began again at offset 0, or undefined if it was not seen emptied. */
   rememberedFactsIn(broker: number, partition: TopicPartition): number | undefined
   /** The brokers that are declared to have lost the data of some log directory. */
-  readonly declaredEmptied: ReadonlySet<number>
-  /** Whether the broker is known to have run since it lost that data. */
-  hasRunEmptied(broker: number): boolean
+  readonly declared: LostDisks
   /** Whether this log's directory, or all disks of its broker, are declared to have lost their data. */
   isInLostDir(log: ReplicaLog): boolean
   /** Whether the controllers saw the broker start without this replica's directory. */
@@ -47,8 +46,7 @@ export function originSignsOf(incident: Incident, reading: Reading): OriginSigns
     doubts.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions.map(partitionName))),
   )
   const emptyLog = seenEmptyLogLookup(seenEmpty)
-  const { emptied } = groupBrokersByDeclaration(declarations)
-  const ranEmptied = groupBrokersByDeclaration(declarations.filter(({ phase }) => phase !== 'down')).emptied
+  const declared = groupBrokersByDeclaration(declarations)
   const intact = new Set(
     declarations.filter(({ disks, phase }) => disks === 'intact' && phase !== 'past').map(({ broker }) => broker),
   )
@@ -64,8 +62,7 @@ export function originSignsOf(incident: Incident, reading: Reading): OriginSigns
       const seen = emptyLog(broker, partition)
       return isSurelyEmptied(seen) ? seen?.leaderEpoch : undefined
     },
-    declaredEmptied: emptied,
-    hasRunEmptied: (broker) => ranEmptied.has(broker),
+    declared,
     isInLostDir: (log) =>
       declarations.some(
         ({ broker, disks, logDir }) =>
@@ -78,7 +75,7 @@ export function originSignsOf(incident: Incident, reading: Reading): OriginSigns
     },
     hasHistory,
     isInOriginalDir: (log, partition) =>
-      (intact.has(log.broker) && !emptied.has(log.broker)) || hasHistory(log, partition),
+      (intact.has(log.broker) && !declared.emptied.has(log.broker)) || hasHistory(log, partition),
     configOf: ({ topic }) => snapshot.topicConfigs.get(topic),
   }
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import type { Declaration } from '../../../src/incident/detectors/declarations.js'
 import {
   type DirectoryWithRecords,
   directoriesWithRecords,
@@ -156,6 +157,31 @@ describe('a leader whose log has nothing from before, while a replica is away', 
     expect(found([led(0, { unread: true })])).toEqual({ emptied: [], unsure: ['0 unread'] })
     expect(found([led(0, { unread: true, leader: 'notOnListener' })])).toEqual({ emptied: [], unsure: ['0 unread'] })
     expect(found([led(0, { unread: true, isr: [1, 2] })])).toEqual(WELL)
+  })
+})
+
+describe('a sole leader whose first record came late, beside a broker with an emptied directory', () => {
+  it.each([
+    ['a follower that is still down', 3, 'down', 'was read', false],
+    ['a follower that is still down', 3, 'down', 'is unread', true],
+    ['a follower that has run since', 3, 'past', 'was read', true],
+    ['the leader itself', 1, 'returned', 'was read', true],
+  ] as const)('%s (broker %i, %s), while the disk of broker 2 %s, is emptied: %s', (_, broker, phase, disk, is) => {
+    const declared: Declaration = {
+      broker,
+      disks: 'emptied',
+      logDir: '/other',
+      mounts: [],
+      at: new Date(0),
+      by: 'operator',
+      phase,
+      lastLed: null,
+    }
+    const holdsNothing = (id: number) => id === 2 && disk === 'was read'
+    const suspects = [led(0, { leaderEpoch: 5, epochs: [[4, 0]] })]
+    const evidence = { suspects, records: [], nothingWritten: false, holdsNothing }
+    const { emptied, unsure } = findEmptiedLeaders(evidence, [], new Map(brokers).set(2, 'down'), [], [declared])
+    expect([emptied.length, unsure.length]).toEqual(is ? [1, 0] : [0, 1])
   })
 })
 
