@@ -197,11 +197,10 @@ export async function modelProgram(
     async ending() {
       if (last === undefined) throw new Error('nothing was read')
       const summaryOf = async (progress: Progress) => {
-        const { summary, problems } = await summaryIn({ reports, seen: folder }, clusterId, progress, {
-          has: ports.hasSalvage,
-          // The model's records have no timestamps.
-          filesIn: async () => [],
-        })
+        // The model's records have no timestamps.
+        const saves = { has: ports.hasSalvage, filesIn: async () => [] }
+        const folders = { reports, seen: folder }
+        const { summary, problems } = await summaryIn(folders, clusterId, progress, saves, clock.now())
         if (problems.length > 0) throw new Stuck('cannot read its own report', problems.join(' '))
         return summary
       }

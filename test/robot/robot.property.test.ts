@@ -77,6 +77,7 @@ test.each(
     ['a stop raises the epoch of a partition whose disk was read', 1234],
     ['a broker returns by itself after a question about another one', 1064],
     ['the state folder is lost while a node runs as a controller only', 191],
+    ['a broker dies after the last step of an outage that has lost a partition', 787],
     ['a run is killed after its throttles are set, and Kafka finishes the moves', 483],
   ]),
 )('the steps recover an incident in which %s', async (_, seed) => {

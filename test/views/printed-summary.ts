@@ -245,6 +245,12 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
   }
 }
 
+/** The partitions that the output calls lost entirely in an earlier incident. */
+export function lostEntirelyEarlier(output: string): string[] {
+  const earlier = new RegExp(`From the earlier incident that ended at .{19} UTC: LOST ENTIRELY: ${NAMES}`, 'g')
+  return [...output.replace(/\s+/g, ' ').matchAll(earlier)].flatMap(({ groups }) => groups!.names!.split(/ (?:and )?/))
+}
+
 /** The figures at the top that do not follow from the statements below them. */
 export function contradictedFigures(summary: PrintedSummary): string[] {
   const { lost, truncated, saved, notSavedYet, lostEntirely, unknown, notRead, notCompared } = summary

@@ -23,6 +23,7 @@ export async function summaryIn(
   clusterId: string,
   progress: Progress,
   salvages = SALVAGES_ON_DISK,
+  now = new Date(),
 ): Promise<{ readonly summary: IncidentSummary; readonly problems: readonly string[] }> {
   const { reports, problems } = await reportsOf(folders.reports, clusterId, (at) => isDuring(progress, at))
   const repairs = (await repairRunsOf(folders.seen, clusterId)).map((run) => ({
@@ -38,7 +39,7 @@ export async function summaryIn(
     })
   const saved = await Promise.all(salvageFoldersIn(progress).flatMap((one) => (missing.has(one) ? [] : filesIn(one))))
   return {
-    summary: incidentSummaryOf(progress, missing, { reports, repairs, saved: saved.flat() }),
+    summary: incidentSummaryOf(progress, missing, { reports, repairs, saved: saved.flat() }, now),
     problems: [...problems, ...unreadable],
   }
 }
