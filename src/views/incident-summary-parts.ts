@@ -142,7 +142,7 @@ export function summaryDocument(clusterId: string, summary: IncidentSummary, all
       'Timeline (UTC)',
       facts(
         ['Began', utcText(startedAt)],
-        ['Finished', finishedAt === null ? 'not yet, as of the last reading' : finished(finishedAt)],
+        ['Outage over', finishedAt === null ? 'not yet, as of the last reading' : finished(finishedAt)],
       ),
       timeline.length === 0 ? [] : [{ facts: timeline.map(timelineFact) }],
     ),

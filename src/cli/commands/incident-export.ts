@@ -12,7 +12,6 @@ import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { counted } from '../../lib/text/wording.js'
 import { interruptedText } from '../../recovery/history/interrupted-runs.js'
 import { reportContents, runByThisUser } from '../../recovery/history/kept-run.js'
-import { reportsOf } from '../../recovery/history/list-runs.js'
 import { readHistory } from '../../recovery/history/read-history.js'
 import { formatCommand } from '../../views/command-line.js'
 import type { CommandHandler } from '../process/context.js'
@@ -36,11 +35,13 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
   if (hasNothingToRemember(remembered) && progress.id === null && placements.directories.length + runs.length === 0) {
     throw new CliError(EXIT.failed, `nothing is recorded of cluster ${clusterId} in ${incidentStateFolder()}`)
   }
-  const kept = await reportsOf(stateFolders().reports, clusterId, (at) => isDuring(progress, at))
-  for (const problem of kept.problems) output.note(`warning: ${problem}`)
+  const history = await readHistory(stateFolders().reports, journalsIn())
+  for (const { problem } of [...history.damaged, history]) if (problem !== null) output.note(`warning: ${problem}`)
+  const isOfIncident = (run: { clusterId: string }, at: Date): boolean =>
+    run.clusterId === clusterId && isDuring(progress, at)
   const reports = await readReports(output, [
     ...remembered.unreadDisks.flatMap(({ report }) => report ?? []),
-    ...kept.reports.map(({ path }) => path),
+    ...history.runs.flatMap((run) => (isOfIncident(run, run.endedAt) ? run.path : [])).reverse(),
   ])
   const exported: IncidentExport = {
     clusterId,
@@ -59,8 +60,7 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
     const what = counted(reordered, 'reordered assignment')
     output.note(`warning: journals are not exported: run kafka-recovery restore on this machine for ${what}`)
   }
-  const { interrupted } = await readHistory(stateFolders().reports, journalsIn())
-  for (const run of interrupted.filter((one) => one.clusterId === clusterId && isDuring(progress, one.startedAt)))
+  for (const run of history.interrupted.filter((one) => isOfIncident(one, one.startedAt)))
     output.note(`warning: only this machine's history lists this election. ${interruptedText(run)}`)
   const folders = salvageFoldersIn(progress)
   if (output.json) {
