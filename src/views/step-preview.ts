@@ -235,7 +235,7 @@ function changeTable({ action, partitions }: Step): Document {
         ]),
       )
       const cell = (partition: TopicPartition): string =>
-        known.get(partitionName(partition)) ?? 'whatever the leader lacks (not read)'
+        known.get(partitionName(partition)) ?? 'whatever is neither saved nor on the leader (not read)'
       return partitions.length === 0 ? [] : table([PARTITION, { title: 'GIVEN UP', cut: 'end', cell }], partitions)
     }
     case 'restoreAssignments':

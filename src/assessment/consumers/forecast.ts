@@ -1,8 +1,9 @@
 import { affectedGroup, type ConsumerReport, consumerReportOf } from '../../incident/consumers/consumer-report.js'
 import { concernsGroups } from '../../incident/consumers/observe-groups.js'
-import { earlierTruncationsIn, truncationOffset } from '../../incident/consumers/observe-truncations.js'
-import type { Progress } from '../../incident/state/progress.js'
-import { groupInOldLog, refersToOldLog } from '../../incident/state/truncation.js'
+import { withElection } from '../../incident/consumers/takeover.js'
+import { earlierTruncationsIn } from '../../incident/consumers/truncation-offset.js'
+import type { Progress, WatchedPartition } from '../../incident/state/progress.js'
+import { type FollowedGroup, groupInOldLog, refersToOldLog, type Truncation } from '../../incident/state/truncation.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
@@ -32,31 +33,28 @@ function electionsThatMayLoseRecords({ steps }: DryRun): PartitionEffect[] {
 export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progress: Progress): ConsumerReport {
   const replayed = new PartitionMap<number>()
   for (const replay of dryRun.steps.flatMap(({ replays }) => replays)) replayed.set(replay, replay.offsets)
-  const past = consumerReportOf(progress, dryRun.assessment.reading.missingFolders, replayed)
   const elections = electionsThatMayLoseRecords(dryRun)
   const unread: PartitionEffect[] = []
+  const restored = new PartitionMap<readonly Truncation[]>()
   const groups = elections.flatMap((effect) => {
-    const { state, held = [], commits = [], truncations = [] } = findPartition(progress.partitions, effect) ?? {}
-    const { leaderLog, step, unknownOn } = effect
-    const offset =
-      step.kind === 'recreate'
-        ? 0
-        : leaderLog && state && truncationOffset(leaderLog, state.leaderEpoch, unmatchedIn(leaderLog, held))
-    // If the partition still has a leader and goes offline only in a later step, its groups' offsets can still change.
-    if (offset == null || state?.leader !== null) {
-      if (commits.length > 0 || state?.leader !== null) unread.push(effect)
+    const watched = findPartition(progress.partitions, effect)
+    const foreseen = watched && foreseeElection(watched, effect)
+    if (foreseen == null) {
+      // If the partition still has a leader and goes offline only in a later step, its groups' offsets can still change.
+      if (watched?.commits !== undefined || watched?.state?.leader !== null) unread.push(effect)
       return []
     }
+    restored.set(effect, foreseen.earlier)
     // A log that is read later can add any number of records to the replay.
-    const most = unknownOn.some(mayYieldRecords) ? Number.POSITIVE_INFINITY : (replayed.get(effect) ?? 0)
-    const known = [{ leaderEpoch: state.leaderEpoch, offset }, ...truncations]
-    const earlier = leaderLog === null ? [] : earlierTruncationsIn(leaderLog, unmatchedIn(leaderLog, held), known)
-    return commits.flatMap((commit) => {
-      const offsets = earlier.flatMap((one) => (refersToOldLog(commit, one.leaderEpoch, leaderLog) ? one.offset : []))
-      const lowest = Math.min(offset, ...offsets)
-      return affectedGroup(effect, groupInOldLog(commit, lowest), lowest, most)
-    })
+    const most = effect.unknownOn.some(mayYieldRecords) ? Number.POSITIVE_INFINITY : (replayed.get(effect) ?? 0)
+    return foreseen.groups.flatMap(({ group, offset }) => affectedGroup(effect, group, offset, most))
   })
+  const partitions = progress.partitions.map((watched) =>
+    watched.truncations === undefined
+      ? watched
+      : { ...watched, truncations: restored.get(watched) ?? watched.truncations },
+  )
+  const past = consumerReportOf({ ...progress, partitions }, dryRun.assessment.reading.missingFolders, replayed)
   const afterKill = ifKilled === null ? [] : electionsThatMayLoseRecords(ifKilled)
   const listed = new Set(elections.map(partitionName))
   for (const effect of afterKill)
@@ -75,4 +73,34 @@ export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progr
     lostCommits: [...past.lostCommits, ...lostCommits],
     notRead: [...new Set(notRead)],
   }
+}
+
+interface ForeseenElection {
+  /** The partition's truncations so far, without the records that the new leader brings back. */
+  readonly earlier: readonly Truncation[]
+  /** Each group, with the offset from which the new log differs from the one that it has read. */
+  readonly groups: readonly { readonly group: FollowedGroup; readonly offset: number }[]
+}
+
+/** What an election means for the groups of an offline partition. Null if it has a leader, or the new log is unread. */
+function foreseeElection(
+  { state, held, commits = [], truncations = [] }: WatchedPartition,
+  { leaderLog: log, step }: PartitionEffect,
+): ForeseenElection | null {
+  if (state?.leader !== null) return null
+  if (step.kind === 'recreate')
+    return { earlier: truncations, groups: commits.map((commit) => ({ group: groupInOldLog(commit, 0), offset: 0 })) }
+  if (log === null) return null
+  const lacked = unmatchedIn(log, held)
+  const election = { leaderEpoch: state.leaderEpoch, isUnclean: true, isChecked: false, groups: [] }
+  const all = withElection(truncations, election, { log, servedUntil: log.highWatermark ?? 0, lacked, commits })
+  const unseen = earlierTruncationsIn(log, lacked, all)
+  const groups = all.slice(truncations.length).flatMap(({ offset, groups: own }) =>
+    own.map((group) => {
+      const lower = unseen.flatMap((one) => (refersToOldLog(group, one, log) ? one.offset : []))
+      const lowest = Math.min(offset ?? 0, ...lower)
+      return { group: lowest === offset ? group : groupInOldLog(group, lowest), offset: lowest }
+    }),
+  )
+  return { earlier: all.slice(0, truncations.length), groups }
 }

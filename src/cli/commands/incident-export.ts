@@ -69,7 +69,8 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
   }
   output.text([
     `Exported cluster ${clusterId} to ${file}, with ${counted(reports.length, 'report')}.`,
-    ...folders.map((folder) => `Not included: the saved records in ${folder}`),
+    ...(folders.length === 0 ? [] : ['Saved records are not included. Your colleague needs them at the same path:']),
+    ...folders.map((folder) => `  ${folder}`),
     'Your colleague continues with:',
     ...formatCommand({}, ['incident', 'import', file], output.columns),
   ])

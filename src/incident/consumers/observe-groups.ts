@@ -9,8 +9,11 @@ import type { Progress, WatchedPartition } from '../state/progress.js'
 import {
   type Commit,
   type FollowedGroup,
+  groupBeforeElection,
+  groupInEitherLog,
   groupInOldLog,
   isPending,
+  predatesRemovedRecords,
   refersToOldLog,
   type Truncation,
 } from '../state/truncation.js'
@@ -82,7 +85,7 @@ function byGroup<Entry extends Commit>(entries: readonly Entry[]): Map<string, E
  */
 function withCommits(
   truncation: Truncation,
-  { cut }: WatchedPartition,
+  { cut, truncations: all = NONE }: WatchedPartition,
   { state, log, commits }: PartitionCommits,
   isWhole: boolean,
   withLostCommits: ReadonlySet<string>,
@@ -91,16 +94,19 @@ function withCommits(
   if (offset === null) return { ...truncation, isChecked: isWhole && commits.length === 0 }
   const groups = byGroup(truncation.groups)
   if (state.leader === null && state.leaderEpoch <= leaderEpoch) {
-    const early = commits.filter(({ group }) => !groups.has(group)).map((commit) => groupInOldLog(commit, offset))
-    return { ...truncation, groups: [...truncation.groups, ...early] }
+    const early = commits.filter(({ group }) => !groups.has(group))
+    const found = early.map((commit) => groupBeforeElection(commit, { ...truncation, offset }, all))
+    return { ...truncation, groups: [...truncation.groups, ...found] }
   }
-  const isOfOldLog = (commit: Commit): boolean => refersToOldLog(commit, leaderEpoch, log)
+  const isOfOldLog = (commit: Commit): boolean => refersToOldLog(commit, truncation, log)
   // An ISR or ELR member lacks only uncommitted records, unless it was killed. An idle group whose offset lies in the
   // truncated range suggests that it was.
   const isIdleInTruncatedRange = (commit: Commit): boolean =>
     commit.leaderEpoch === null &&
     !commit.isActive &&
     cut.some(({ from, to }) => from < commit.offset && commit.offset <= to + 1)
+  const mayHaveBeenBeyond = (commit: Commit): boolean =>
+    (isUnclean || isIdleInTruncatedRange(commit)) && !predatesRemovedRecords(commit, truncation, all)
   for (const commit of commits) {
     const known = groups.get(commit.group)
     const isUndone = known?.movedFrom?.offset === commit.offset && withLostCommits.has(commit.group)
@@ -110,7 +116,7 @@ function withCommits(
     else if (known !== undefined && known.outcome !== 'unaffected') continue
     else if (commit.offset > offset && isOfOldLog(commit)) groups.set(commit.group, groupInOldLog(commit, offset))
     else if (known === undefined && !isChecked)
-      groups.set(commit.group, firstReadLate(commit, offset, isUnclean || isIdleInTruncatedRange(commit)))
+      groups.set(commit.group, groupInEitherLog(commit, offset, mayHaveBeenBeyond(commit)))
   }
   const present = byGroup(commits)
   const isGone = (group: FollowedGroup): boolean => isWhole && isPending(group) && !present.has(group.group)
@@ -121,16 +127,6 @@ function withCommits(
     isChecked: isChecked || isWhole,
     groups: orNone(listed.map((group) => (isGone(group) ? { ...group, outcome: 'noOffset' } : group))),
   }
-}
-
-/**
- * A group whose first known commit may refer to the new log. Example: a log was truncated to 100, has grown to 300, and
- * the group is at 150. It may have stopped at 150 in the old log, or have read the new one from 90. Only a leader epoch
- * in the commit shows that its client checks for truncations.
- */
-function firstReadLate(commit: Commit, offset: number, mayHaveBeenBeyond: boolean): FollowedGroup {
-  const ifBeyond = commit.leaderEpoch === null ? 'maySkip' : 'wentBack'
-  return { ...commit, committed: null, outcome: mayHaveBeenBeyond && commit.offset > offset ? ifBeyond : 'unaffected' }
 }
 
 /**

@@ -86,6 +86,7 @@ const followedGroup = z.object({
 
 const truncation = z.object({
   leaderEpoch: z.int(),
+  firstEpoch: z.int().exactOptional(),
   offset: z.int().min(0).nullable(),
   isUnclean: z.boolean(),
   isChecked: z.boolean(),

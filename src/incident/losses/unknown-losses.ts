@@ -124,9 +124,13 @@ export function rangesShownOnlyByCommits(watched: WatchedPartition | undefined):
   return offsets === 0 ? NONE : [{ from: offset, to: offset + offsets - 1, epoch: null }]
 }
 
-/** How many offsets the furthest group had committed beyond the truncation and all offsets known to be lost by it. */
-function unseenOffsetsOf(truncation: Truncation, { truncations = NONE, cut }: WatchedPartition): number {
-  const seenEnd = cut.reduce((end, { to }) => Math.max(end, to + 1), truncation.offset ?? Number.POSITIVE_INFINITY)
+/**
+ * How many offsets the furthest group had committed beyond the truncation and all offsets known to be lost by it. While
+ * the partition is offline, the next leader can still bring back whatever a replica was seen with.
+ */
+function unseenOffsetsOf(truncation: Truncation, { state, truncations = NONE, held, cut }: WatchedPartition): number {
+  const seen = state?.leader === null ? cut.concat(held) : cut
+  const seenEnd = seen.reduce((end, { to }) => Math.max(end, to + 1), truncation.offset ?? Number.POSITIVE_INFINITY)
   return groupsFirstAffectedBy(truncation, truncations).reduce(
     (most, { outcome, committed }) => (outcome === 'unaffected' ? most : Math.max(most, (committed ?? 0) - seenEnd)),
     0,

@@ -118,9 +118,14 @@ function ownTruncationsOf({ truncations = [] }: WatchedPartition): Truncation[] 
   return truncations.filter(({ isOfEarlierIncident }) => !isOfEarlierIncident)
 }
 
-/** The truncation at the lowest offset. One whose offset is unknown may be that one. */
+/**
+ * The truncation at the lowest offset. One whose offset is unknown may be that one. Records that were written in place
+ * of a restored log are newer than all of that log, so their offsets do not count.
+ */
 function firstTruncationOf(watched: WatchedPartition): Truncation | undefined {
-  return ownTruncationsOf(watched).sort((a, b) => (a.offset ?? -1) - (b.offset ?? -1))[0]
+  return ownTruncationsOf(watched)
+    .filter(({ firstEpoch }) => firstEpoch === undefined)
+    .sort((a, b) => (a.offset ?? -1) - (b.offset ?? -1))[0]
 }
 
 /** The latest of the failures that have cost the partition records. Those of older leader epochs came before it. */

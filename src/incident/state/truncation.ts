@@ -35,6 +35,11 @@ export interface FollowedGroup extends Commit {
 export interface Truncation {
   /** The last leader epoch of the old log. */
   readonly leaderEpoch: number
+  /**
+   * The first leader epoch of the removed records. Set only if the new log has older records at their offsets, which
+   * groups may have read too.
+   */
+  readonly firstEpoch?: number
   /** The first offset at which the old and the new log differ. Null if the new leader's log has not been read. */
   readonly offset: number | null
   /** Whether the new leader may lack committed records, which are the only ones that consumers can have read. */
@@ -96,21 +101,55 @@ export function groupsFirstAffectedBy(
   )
 }
 
-/** Whether a commit is known to refer to the log that ended with `leaderEpoch`. `log` is the present leader's. */
+type Epochs = Pick<Truncation, 'leaderEpoch' | 'firstEpoch'>
+
+/** Whether a commit is known to refer to the log that a truncation has ended. `log` is the present leader's. */
 export function refersToOldLog(
   commit: Commit,
-  leaderEpoch: number,
+  { leaderEpoch, firstEpoch }: Epochs,
   log: { readonly logEndOffset: number } | null,
 ): boolean {
   return commit.leaderEpoch === null
-    ? log !== null && commit.offset > log.logEndOffset
-    : commit.leaderEpoch <= leaderEpoch
+    ? firstEpoch === undefined && log !== null && commit.offset > log.logEndOffset
+    : commit.leaderEpoch <= leaderEpoch && commit.leaderEpoch >= (firstEpoch ?? commit.leaderEpoch)
+}
+
+/**
+ * Whether a commit is known to be older than the records that a truncation has removed. Without a leader epoch, that
+ * holds if an earlier truncation in `all` has found the group at the same offset.
+ */
+export function predatesRemovedRecords(commit: Commit, { firstEpoch }: Epochs, all: readonly Truncation[]): boolean {
+  if (firstEpoch === undefined) return false
+  if (commit.leaderEpoch !== null) return commit.leaderEpoch < firstEpoch
+  const isSame = ({ group, committed }: FollowedGroup): boolean => group === commit.group && committed === commit.offset
+  return all.some(({ leaderEpoch, groups }) => leaderEpoch < firstEpoch && groups.some(isSame))
+}
+
+/** What a truncation means for a commit that was read before the election. */
+export function groupBeforeElection(
+  commit: Commit,
+  truncation: Epochs & { readonly offset: number },
+  all: readonly Truncation[],
+): FollowedGroup {
+  return truncation.firstEpoch === undefined || refersToOldLog(commit, truncation, null)
+    ? groupInOldLog(commit, truncation.offset)
+    : groupInEitherLog(commit, truncation.offset, !predatesRemovedRecords(commit, truncation, all))
 }
 
 /** What a truncation to `offset` means for a commit that is known to refer to the old log. */
 export function groupInOldLog(commit: Commit, offset: number): FollowedGroup {
   const ifBeyond = commit.leaderEpoch !== null ? 'goesBack' : commit.isActive ? 'maySkip' : 'skips'
   return { ...commit, committed: commit.offset, outcome: commit.offset > offset ? ifBeyond : 'unaffected' }
+}
+
+/**
+ * A group whose first known commit may refer to the new log. Example: a log was truncated to 100, has grown to 300, and
+ * the group is at 150. It may have stopped at 150 in the old log, or have read the new one from 90. Only a leader epoch
+ * in the commit shows that its client checks for truncations.
+ */
+export function groupInEitherLog(commit: Commit, offset: number, mayHaveBeenBeyond: boolean): FollowedGroup {
+  const ifBeyond = commit.leaderEpoch === null ? 'maySkip' : 'wentBack'
+  return { ...commit, committed: null, outcome: mayHaveBeenBeyond && commit.offset > offset ? ifBeyond : 'unaffected' }
 }
 
 /** Merges what two machines know. For each group it prefers a final outcome, and then a known offset in the old log. */

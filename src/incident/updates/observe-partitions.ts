@@ -35,6 +35,7 @@ import { totalLossOf, unseenWipe } from '../losses/total-losses.js'
 import { leaderShortenedByCommits, passedOver } from '../losses/unknown-losses.js'
 import { leaderThatLostItsTail, unwitnessedBrokerOf, withUnwitnessedLogsDoubted } from '../losses/unwitnessed-logs.js'
 import { type Knowledge, knowledgeOf } from '../origin/disk-knowledge.js'
+import { originAfterSighting } from '../origin/log-origin.js'
 import { newlyWatched } from '../state/change-watched.js'
 import { type Incident, isExact, logsSeenIn, type SeenLog, type WatchedPartition } from '../state/progress.js'
 import type { Reading } from '../state/reading.js'
@@ -109,7 +110,10 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
           ...(lost && { lost }),
           ...(unwritten && brokersUnknownIn(noted).length === 0 && { isUnwritten: true }),
         }
-    const truncated = withTruncations(kept, withLosses, state, evidence, elections)
+    const truncated = withTruncations(kept, withLosses, state, evidence, [
+      ...elections,
+      ...(doubted === state.leader ? electionOfEmptiedLeader(state, evidence, knowledge) : NONE),
+    ])
     const byCommits = leaderShortenedByCommits(kept, truncated)
     for (const broker of byCommits) shortened.add(broker)
     const after = withUnknownLossOn(truncated, byCommits, 'maybeShortened')
@@ -150,6 +154,17 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       shortened,
     ),
   }
+}
+
+/** The last leader epoch before the leader's log began again at offset 0, if it has. No reading need have seen that. */
+function electionOfEmptiedLeader(
+  state: PartitionState,
+  evidence: PartitionEvidence | undefined,
+  { origins }: Knowledge,
+): { readonly leaderEpoch: number }[] {
+  const log = logOfLeader(state, evidence)
+  const since = log === null ? undefined : origins.emptiedIn(log.broker, state)
+  return since !== undefined && originAfterSighting(since, log) === 'emptied' ? [{ leaderEpoch: since - 1 }] : []
 }
 
 /** Whether the partition has lost a leader since the last reading, and no step has stopped that one. */
