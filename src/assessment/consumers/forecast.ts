@@ -1,6 +1,6 @@
 import { affectedGroup, type ConsumerReport, consumerReportOf } from '../../incident/consumers/consumer-report.js'
 import { concernsGroups } from '../../incident/consumers/observe-groups.js'
-import { withElection } from '../../incident/consumers/takeover.js'
+import { raisedByLeader, withElection } from '../../incident/consumers/takeover.js'
 import { earlierTruncationsIn } from '../../incident/consumers/truncation-offset.js'
 import type { Progress, WatchedPartition } from '../../incident/state/progress.js'
 import { type FollowedGroup, groupInOldLog, refersToOldLog, type Truncation } from '../../incident/state/truncation.js'
@@ -93,14 +93,16 @@ function foreseeElection(
   if (log === null) return null
   const lacked = unmatchedIn(log, held)
   const election = { leaderEpoch: state.leaderEpoch, isUnclean: true, isChecked: false, groups: [] }
-  const all = withElection(truncations, election, { log, servedUntil: log.highWatermark ?? 0, lacked, commits })
+  const takeover = { log, servedUntil: log.highWatermark ?? 0, lacked, commits }
+  const earlier = truncations.map((one) => raisedByLeader(one, takeover))
+  const all = withElection(earlier, election, takeover)
   const unseen = earlierTruncationsIn(log, lacked, all)
-  const groups = all.slice(truncations.length).flatMap(({ offset, groups: own }) =>
+  const groups = all.slice(earlier.length).flatMap(({ offset, groups: own }) =>
     own.map((group) => {
       const lower = unseen.flatMap((one) => (refersToOldLog(group, one, log) ? one.offset : []))
       const lowest = Math.min(offset ?? 0, ...lower)
       return { group: lowest === offset ? group : groupInOldLog(group, lowest), offset: lowest }
     }),
   )
-  return { earlier: all.slice(0, truncations.length), groups }
+  return { earlier, groups }
 }

@@ -10,7 +10,7 @@ import type { TornAt } from '../state/group-events.js'
 import type { Progress, WatchedPartition } from '../state/progress.js'
 import { isProvenByCommit, type Truncation } from '../state/truncation.js'
 import { brokersUnknownIn } from '../state/unknown-loss-list.js'
-import { withElection } from './takeover.js'
+import { raisedByLeader, withElection } from './takeover.js'
 import { earlierTruncationsIn, unexplained } from './truncation-offset.js'
 
 /**
@@ -36,14 +36,15 @@ export function withTruncations(
   if (log === undefined) return noted.length === 0 ? after : { ...after, truncations: noted }
   const servedUntil = before.logs.find((seen) => seen.log.broker === leader)?.log.highWatermark ?? 0
   const takeover = { log, servedUntil, lacked: after.cut, commits }
-  const all = noted
-    .filter(({ offset }) => offset === null)
-    .reduce(
-      (settled, election) => withElection(settled, election, takeover),
-      noted.filter(({ offset }) => offset !== null),
-    )
-  for (const { leaderEpoch, offset, range } of earlierTruncationsIn(log, after.cut, all))
-    all.push({ leaderEpoch, offset, isUnclean: wasCommitted([range], before), isChecked: false, groups: NONE })
+  // Stale metadata can still name the leader from before a truncation, whose log has brought nothing back.
+  let all = noted
+    .filter(({ offset }) => offset !== null)
+    .map((one) => (one.leaderEpoch < state.leaderEpoch ? raisedByLeader(one, takeover) : one))
+  for (const election of noted) if (election.offset === null) all = withElection(all, election, takeover)
+  for (const { leaderEpoch, range } of earlierTruncationsIn(log, after.cut, all)) {
+    const unseen = { leaderEpoch, isUnclean: wasCommitted([range], before), isChecked: false, groups: NONE }
+    all = withElection(all, unseen, { ...takeover, commits: NONE })
+  }
   const truncations = mayHaveLost ? all : all.filter(isProvenByCommit)
   return truncations.length === 0 ? rest : { ...rest, truncations }
 }

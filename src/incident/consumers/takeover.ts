@@ -20,7 +20,8 @@ export interface Takeover {
 }
 
 /**
- * Adds the truncation of an election to the `known` ones, now that the new leader's log shows its offset.
+ * Adds the truncation of an election, now that the new leader's log shows its offset. The `known` ones have passed
+ * through `raisedByLeader`.
  *
  * A leader can bring back records that an earlier truncation had removed. Example: a log has offsets 0-999 up to epoch
  * 4. An emptied leader begins again in epoch 7 and takes 30 records, and then the old log is elected. That makes two
@@ -34,7 +35,6 @@ export function withElection(
 ): Truncation[] {
   const removed = unexplained(lacked, known)
   const offset = truncationOffset(log, election.leaderEpoch, removed)
-  const earlier = known.map((one) => restoredBy(log, lacked, one))
   const kept = endOfKeptEpochs(log, election.leaderEpoch)
   // A stale tail was never committed, so no group has read it. An old log may return without its high watermark.
   const isRestored = kept !== null && kept.endOffset > offset && (offset === 0 || servedUntil > offset)
@@ -42,25 +42,30 @@ export function withElection(
     ? removed.flatMap(({ epoch }) => (epoch !== null && epoch > kept.epoch ? epoch : []))
     : []
   if (!isRestored || laterEpochs.length === 0)
-    return [...earlier, { ...election, offset, groups: commits.map((commit) => groupInOldLog(commit, offset)) }]
+    return [...known, { ...election, offset, groups: commits.map((commit) => groupInOldLog(commit, offset)) }]
   const firstEpoch = Math.min(...laterEpochs)
   const branch = { ...election, offset, firstEpoch }
-  const groups = commits.map((commit) => groupBeforeElection(commit, branch, earlier))
-  if (earlier.some(({ leaderEpoch }) => leaderEpoch >= kept.epoch && leaderEpoch < firstEpoch))
-    return [...earlier, { ...branch, groups }]
+  const groups = commits.map((commit) => groupBeforeElection(commit, branch, known))
+  if (known.some(({ leaderEpoch }) => leaderEpoch >= kept.epoch && leaderEpoch < firstEpoch))
+    return [...known, { ...branch, groups }]
   // Only a commit can show that the restored log was once longer, so no group is in doubt without that proof.
   const end = { ...election, leaderEpoch: firstEpoch - 1, offset: kept.endOffset, isUnclean: false }
   const ofOldLog = commits.filter((commit) => refersToOldLog(commit, end, null))
   return [
-    ...earlier,
+    ...known,
     { ...end, groups: ofOldLog.map((commit) => groupInOldLog(commit, end.offset)) },
     { ...branch, groups },
   ]
 }
 
-/** Raises an earlier truncation to the end of the records that this log has brought back. */
-function restoredBy(log: ReplicaLog, lacked: readonly OffsetRange[], truncation: Truncation): Truncation {
-  if (truncation.offset === null || endOfKeptEpochs(log, truncation.leaderEpoch) === null) return truncation
+/**
+ * Raises a truncation to the end of the records that the leader has brought back. One of an earlier incident stays,
+ * because the offsets that it has removed are no longer in `lacked`.
+ */
+export function raisedByLeader(truncation: Truncation, { log, lacked }: Takeover): Truncation {
+  if (truncation.offset === null || truncation.isOfEarlierIncident || truncation.firstEpoch !== undefined)
+    return truncation
+  if (endOfKeptEpochs(log, truncation.leaderEpoch) === null) return truncation
   const offset = truncationOffset(log, truncation.leaderEpoch, lacked)
   if (offset <= truncation.offset) return truncation
   const { logStartOffset: _, lastKeptTimestamp: __, groups, ...rest } = truncation

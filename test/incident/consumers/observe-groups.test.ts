@@ -111,6 +111,17 @@ test("a leader's stale tail lowers the truncation, and that of another replica d
   expect(outcomeOf(read(takenOver(at(80), { cut: [{ from: 0, to: 9, epoch: 2 }] }), at(80)))).toBe('')
 })
 
+test.each([
+  ['a later leader', 7, ''],
+  ['the old leader, in stale metadata', 5, 'skips 180 80'],
+])('a group in a truncated range, once that range is on %s', (_, leaderEpoch, outcome) => {
+  const [watched] = takenOver(at(180)).partitions
+  const state = { ...LED, leaderEpoch }
+  const evidence = { state, replicas: [{ ...LOG, epochs: LOG.epochs.slice(0, 1) }], readAt: new Date(0) }
+  const partitions = [withTruncations(watched!, watched!, state, evidence, [])]
+  expect(outcomeOf({ ...NO_PROGRESS, partitions })).toBe(outcome)
+})
+
 test('truncated offsets show a truncation whose outage no reading has seen', () => {
   const progress = takenOver(null, { cut: [{ from: 100, to: 199, epoch: 3 }] }, LED)
   expect(outcomeOf(read(progress, at(180)))).toBe('maySkip null 80')

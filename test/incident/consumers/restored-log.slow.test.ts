@@ -13,7 +13,12 @@ const COMMITS = {
 }
 
 /** Broker 3 leads with an emptied log, or is about to, and broker 2 is down with the old one. */
-async function recovered(groups: readonly (keyof typeof COMMITS)[], written: number, isOutageSeen: boolean) {
+async function recovered(
+  groups: readonly (keyof typeof COMMITS)[],
+  written: number,
+  isOutageSeen: boolean,
+  by: 'steps' | '--yes' | 'a colleague' = 'steps',
+) {
   const offline = { leader: -1, leaderEpoch: 6, isr: [], elr: [], lastKnownElr: [3], logs: {} }
   const led = { leader: 3, leaderEpoch: 7, isr: [3], logs: { 3: logTo(written, written === 0 ? {} : { 7: 0 }) } }
   const state = isOutageSeen ? offline : led
@@ -38,7 +43,12 @@ async function recovered(groups: readonly (keyof typeof COMMITS)[], written: num
     if (written > 0) await night.simulator.apply({ appendRecords: { ...T, records: written } })
   }
   await night.run('declare', '--broker', '3', '--disks', 'emptied')
-  await night.run('recover', '--dry-run')
+  await night.run('recover', by === '--yes' ? by : '--dry-run')
+  if (by === 'a colleague') {
+    await night.simulator.apply({ brokerDown: 3 })
+    await night.simulator.apply({ brokerUp: 2 })
+    await night.runAsColleague('elect', '--leader', 't-0=2', '--yes', '--accept', 'committedLoss,betterMissing,unread')
+  }
   let beforeElection = 'no election'
   await night.walk(async ({ kind }) => {
     if (kind !== 'elect') return true
@@ -75,6 +85,16 @@ describe.each([
     const { moves, missing } = await recovered(['beyondOldLog'], 30, isOutageSeen)
     expect([moves, missing]).toEqual([{ beyondOldLog: 'moved 100' }, 5])
   })
+})
+
+test.each([
+  ['--yes', 30],
+  ['a colleague', 30],
+  ['a colleague', 0],
+] as const)('groups in an old log also stay if it is restored by %s, after %i records', async (by, written) => {
+  const { moves, missing, summary } = await recovered(['inOldLog', 'inOldLogWithoutEpoch'], written, false, by)
+  expect([moves, missing], summary).toEqual([{}, 0])
+  expect(summary).toContain('Still offline no partition')
 })
 
 test('groups that have read the emptied log, or may have, move to the start and show no loss', async () => {
