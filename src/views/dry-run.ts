@@ -146,7 +146,7 @@ export function dryRunView(path: DryRunPreview): DryRunView {
   const figuresOf = (cut: Fact, saved: Fact, lost: Fact, past: Fact | null = null): Document =>
     facts(
       past,
-      isBack ? ['Comes online', 'only those that a stop takes offline'] : null,
+      isBack ? ['Comes online', 'only the partitions that go offline first'] : null,
       outageFact(steps),
       cut,
       totals.truncated === 0 ? null : saved,

@@ -94,10 +94,12 @@ function keepingText(step: Step, { steps, incident }: Assessment): string | null
     other.kind === 'giveUp' && (other.id === step.id || (step.kind === 'elect' && overlap(step, other.partitions)))
   const broker = steps.find(isMeant)?.broker ?? null
   if (broker === null) return null
-  const state = brokerDisksLookup(incident)(broker).pending.at(-1)?.disks ?? 'intact'
+  const { disks: state = 'intact', by } = brokerDisksLookup(incident)(broker).pending.at(-1) ?? {}
   if (state !== 'readable' && state !== 'intact') return null
   const later = step.kind === 'elect' ? `A later step gives up what only the disk of broker ${broker} holds. ` : ''
-  return `${later}To keep that instead, stop here, mount the disk, and run declare --broker ${broker} --disks ${state} --log-dir PATH.`
+  // The operator may have declared this broker emptied, before a step stopped it.
+  const meaning = by === 'stop' ? ' Here, intact means unchanged since its stop.' : ''
+  return `${later}To keep that instead, stop here, mount the disk, and run declare --broker ${broker} --disks ${state} --log-dir PATH.${meaning}`
 }
 
 function changeTexts({ action }: Step, assessment: Assessment): (string | null)[] {

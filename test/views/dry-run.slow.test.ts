@@ -76,5 +76,7 @@ test('a dry run with no offline partition says that what its stop takes offline 
   await night.simulator.apply({ failLogDir: { broker: 1, path: '/data/b' } })
   await night.run('declare', '--broker', '1', '--disks', 'emptied')
   await night.run('recover', '--step', 'elect', '--yes')
-  expect(await dryRunOf(night)).toContain('Comes online only those that a stop takes offline Goes offline 1 partition')
+  expect(await dryRunOf(night)).toContain(
+    'Comes online only the partitions that go offline first Goes offline 1 partition',
+  )
 })
