@@ -80,8 +80,10 @@ describe('a captured cluster in the simulator', () => {
     '%s gets the same diagnosis and plan',
     async (_, scenario) => {
       const durationMs = scenario.faults === undefined ? DURATION_MS : DURATION_WHERE_SILENT_MS
+      // A demo shortens the time after which a broker gives a forwarded request up. A copy has Kafka's default.
+      const { requestTimeoutMs: __, ...quorum } = scenario.quorum ?? {}
       // What happens later would happen between the two readings.
-      const original = await run({ ...scenario, events: [] })
+      const original = await run({ ...scenario, ...(scenario.quorum && { quorum }), events: [] })
       const { scenario: captured } = await captureCluster(original, { durationMs })
       const file = parseScenario(Buffer.from([...scenarioText(captured)].join('')), 'captured')
       expect(file).toEqual(captured)
