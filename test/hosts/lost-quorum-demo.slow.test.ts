@@ -20,7 +20,8 @@ test("the demo rebuilds the quorum from a broker's copy with one approval, and l
     if (phrase != null) asked.push(kind)
     return 'yes' as const
   }
-  const { turn } = await auto({ takesTimeToAnswer: true, confirm })
+  const { turn, said } = await auto({ takesTimeToAnswer: true, confirm })
+  expect(said.match(/(?<=Done: The disks of controller )\d+/g), said).toEqual(['101', '102', '103'])
   expect([turn, asked]).toEqual(['next', ['dryRun']])
   const rebuilt = await logOf('101/metadata')
   expect(rebuilt.end).toEqual({ epoch: end!.epoch + EPOCH_JUMP, offset: end!.offset + 1 })

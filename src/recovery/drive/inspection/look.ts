@@ -95,8 +95,8 @@ export async function inspectAndDeclareHostDisks(
       : examined.findings.filter(needsRemedyBeforeStart).map(toStartFault)
   const via = performer.hosts?.key ?? null
   // Until the controller has fenced the stopped brokers, their places in the ISR and ELR can change, and a supervisor
-  // may restart this broker. So only the faults are recorded for now.
-  const isProvisional = areRolesOpen(assessment.reading.snapshot, broker)
+  // may restart this broker. So only the faults are recorded for now. A dedicated controller has no such places.
+  const isProvisional = !isController(assessment, broker) && areRolesOpen(assessment.reading.snapshot, broker)
   const at = performer.clock.now()
   const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
   const node = nodeNameOf(assessment, broker)
