@@ -24,7 +24,8 @@ import type { LogDirFacts, LogFacts } from './start-facts.js'
 /** Maximum paths that a risk names. */
 const PATHS_SHOWN = 3
 
-const WRITE_LOG_STARTS_TEXT = 'Write one without entries, so that each log starts at its first segment.'
+const WRITE_LOG_STARTS_TEXT =
+  'Write one without entries (two lines, each with a 0), so that each log starts at its first segment.'
 
 /** With less free space, a disk counts as full, as Kafka must write checkpoints and the metadata log to start. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }

@@ -1,4 +1,4 @@
-import { existsSync, rmSync, statSync } from 'node:fs'
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { unwrapped } from '../../cli/played.js'
@@ -87,6 +87,13 @@ export class Person {
       if (!path.startsWith(`${this.machines.kafka.folder}/`) || !existsSync(path)) continue
       this.log(`The operator moves ${path} out.`)
       rmSync(path, { recursive: true })
+    }
+    for (const [, path = ''] of text.matchAll(
+      /(\/\S+\/log-start-offset-checkpoint) [^/]*\(two lines, each with a 0\)/g,
+    )) {
+      if (!path.startsWith(`${this.machines.kafka.folder}/`)) continue
+      this.log(`The operator writes ${path}.`)
+      writeFileSync(path, '0\n0\n')
     }
   }
 
