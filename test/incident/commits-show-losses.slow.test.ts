@@ -100,11 +100,20 @@ test('before a readable disk is read, a dry run gives neither a loss nor a numbe
   expect(shown).not.toContain('In,fin,ity')
 })
 
-test.each([undefined, 2, 6])(
-  'a forecast and the summary agree on a group with epoch %s in diverged logs',
-  async (leaderEpoch) => {
+test.each([
+  [750, undefined, [400]],
+  [750, 2, [400]],
+  [750, 6, [400, 700]],
+  // Without an epoch, a commit within the new log may still be one of the other branch, which broker 1 has served.
+  [650, undefined, [400]],
+  [650, 2, [400]],
+  [650, 6, [400]],
+  [350, undefined, []],
+])(
+  'a forecast and the summary agree on a group at %i with epoch %s in diverged logs',
+  async (offset, leaderEpoch, expected) => {
     const logs = {
-      1: logTo(900, { 0: 0, 2: 500 }, { highWatermark: 400 }),
+      1: logTo(900, { 0: 0, 2: 500 }, { highWatermark: 660 }),
       2: logTo(700, { 0: 0, 3: 400, 6: 600 }),
       3: logTo(760, { 0: 0, 3: 400, 6: 600 }),
     }
@@ -113,14 +122,13 @@ test.each([undefined, 2, 6])(
       clusterId: 'SIMULATED-branches',
       brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/d'], ...(id === 3 && { state: 'down', stopped: 'kill' }) })),
       topics: [{ name: 't', partitions: [{ partition: 0, ...offline, logs }] }, OFFSETS],
-      groups: [{ id: 'reader', offsets: [{ topic: 't', partition: 0, offset: 750, leaderEpoch }] }],
+      groups: [{ id: 'reader', offsets: [{ topic: 't', partition: 0, offset, leaderEpoch }] }],
     })
     const truncatedTo = async (...words: string[]) =>
-      Math.min(...[...(await run(...words)).stdout.matchAll(/^reader +t-0 +750 +(\d+)/gm)].map(([, to]) => Number(to)))
+      [...(await run(...words)).stdout.matchAll(/^reader +t-0 +\S+ +(\d+)/gm)].map(([, to]) => Number(to)).sort()
     await run('declare', '--broker', '3', '--disks', 'gone')
     const forecast = await truncatedTo('recover', '--dry-run', '--all')
     await run(...RECOVER)
-    const expected = leaderEpoch === 6 ? 700 : 400
     expect([forecast, await truncatedTo('incident', 'show')]).toEqual([expected, expected])
   },
 )

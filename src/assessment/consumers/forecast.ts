@@ -1,9 +1,8 @@
-import { affectedGroup, type ConsumerReport, consumerReportOf } from '../../incident/consumers/consumer-report.js'
-import { concernsGroups } from '../../incident/consumers/observe-groups.js'
-import { raisedByLeader, withElection } from '../../incident/consumers/takeover.js'
-import { earlierTruncationsIn } from '../../incident/consumers/truncation-offset.js'
+import { type ConsumerReport, consumerReportOf } from '../../incident/consumers/consumer-report.js'
+import { truncationsUnder } from '../../incident/consumers/new-leader.js'
+import { concernsGroups, withCommits } from '../../incident/consumers/observe-groups.js'
 import type { Progress, WatchedPartition } from '../../incident/state/progress.js'
-import { type FollowedGroup, groupInOldLog, refersToOldLog, type Truncation } from '../../incident/state/truncation.js'
+import { groupInOldLog } from '../../incident/state/truncation.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
@@ -35,26 +34,23 @@ export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progr
   for (const replay of dryRun.steps.flatMap(({ replays }) => replays)) replayed.set(replay, replay.offsets)
   const elections = electionsThatMayLoseRecords(dryRun)
   const unread: PartitionEffect[] = []
-  const restored = new PartitionMap<readonly Truncation[]>()
-  const groups = elections.flatMap((effect) => {
+  const elected = new PartitionMap<WatchedPartition>()
+  for (const effect of elections) {
     const watched = findPartition(progress.partitions, effect)
-    const foreseen = watched && foreseeElection(watched, effect)
-    if (foreseen == null) {
+    const after = watched && afterElection(watched, effect)
+    if (after == null) {
       // If the partition still has a leader and goes offline only in a later step, its groups' offsets can still change.
       if (watched?.commits !== undefined || watched?.state?.leader !== null) unread.push(effect)
-      return []
+      continue
     }
-    restored.set(effect, foreseen.earlier)
+    elected.set(effect, after)
     // A log that is read later can add any number of records to the replay.
-    const most = effect.unknownOn.some(mayYieldRecords) ? Number.POSITIVE_INFINITY : (replayed.get(effect) ?? 0)
-    return foreseen.groups.flatMap(({ group, offset }) => affectedGroup(effect, group, offset, most))
-  })
-  const partitions = progress.partitions.map((watched) =>
-    watched.truncations === undefined
-      ? watched
-      : { ...watched, truncations: restored.get(watched) ?? watched.truncations },
-  )
-  const past = consumerReportOf({ ...progress, partitions }, dryRun.assessment.reading.missingFolders, replayed)
+    if (effect.unknownOn.some(mayYieldRecords)) replayed.set(effect, Number.POSITIVE_INFINITY)
+  }
+  const { missingFolders } = dryRun.assessment.reading
+  const past = consumerReportOf(progress, missingFolders)
+  const partitions = progress.partitions.map((watched) => elected.get(watched) ?? watched)
+  const { groups } = consumerReportOf({ ...progress, partitions }, missingFolders, replayed)
   const afterKill = ifKilled === null ? [] : electionsThatMayLoseRecords(ifKilled)
   const listed = new Set(elections.map(partitionName))
   for (const effect of afterKill)
@@ -69,40 +65,31 @@ export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progr
     topic === OFFSETS_TOPIC ? { partition, groups: [] } : [],
   )
   return {
-    groups: [...past.groups, ...groups],
+    groups,
     lostCommits: [...past.lostCommits, ...lostCommits],
     notRead: [...new Set(notRead)],
   }
 }
 
-interface ForeseenElection {
-  /** The partition's truncations so far, without the records that the new leader brings back. */
-  readonly earlier: readonly Truncation[]
-  /** Each group, with the offset from which the new log differs from the one that it has read. */
-  readonly groups: readonly { readonly group: FollowedGroup; readonly offset: number }[]
-}
-
-/** What an election means for the groups of an offline partition. Null if it has a leader, or the new log is unread. */
-function foreseeElection(
-  { state, held, commits = [], truncations = [] }: WatchedPartition,
-  { leaderLog: log, step }: PartitionEffect,
-): ForeseenElection | null {
+/**
+ * An offline partition as the readings after its election will leave it, if its groups stay where they are. Null if it
+ * has a leader, or the new log is unread.
+ */
+function afterElection(watched: WatchedPartition, { leaderLog: log, step }: PartitionEffect): WatchedPartition | null {
+  const { state, held, commits = [], truncations: known = [] } = watched
   if (state?.leader !== null) return null
-  if (step.kind === 'recreate')
-    return { earlier: truncations, groups: commits.map((commit) => ({ group: groupInOldLog(commit, 0), offset: 0 })) }
+  const election = { leaderEpoch: state.leaderEpoch, offset: null, isUnclean: true, isChecked: false, groups: [] }
+  if (step.kind === 'recreate') {
+    const groups = commits.map((commit) => groupInOldLog(commit, 0))
+    return { ...watched, truncations: [...known, { ...election, offset: 0, groups }] }
+  }
   if (log === null) return null
+  const led = { ...state, leader: log.broker, leaderEpoch: state.leaderEpoch + 1 }
   const lacked = unmatchedIn(log, held)
-  const election = { leaderEpoch: state.leaderEpoch, isUnclean: true, isChecked: false, groups: [] }
-  const takeover = { log, servedUntil: log.highWatermark ?? 0, lacked, commits }
-  const earlier = truncations.map((one) => raisedByLeader(one, takeover))
-  const all = withElection(earlier, election, takeover)
-  const unseen = earlierTruncationsIn(log, lacked, all)
-  const groups = all.slice(earlier.length).flatMap(({ offset, groups: own }) =>
-    own.map((group) => {
-      const lower = unseen.flatMap((one) => (refersToOldLog(group, one, log) ? one.offset : []))
-      const lowest = Math.min(offset ?? 0, ...lower)
-      return { group: lowest === offset ? group : groupInOldLog(group, lowest), offset: lowest }
-    }),
-  )
-  return { earlier, groups }
+  // The leader's log comes first, because a step may have changed it since it was read.
+  const logsBefore = [log, ...watched.logs.map((seen) => seen.log)]
+  const leader = { log, leaderEpoch: led.leaderEpoch, logsBefore, lacked, commits }
+  const after = { ...watched, cut: lacked, truncations: truncationsUnder(leader, [...known, election]) }
+  const read = { state: led, log, commits }
+  return { ...after, truncations: after.truncations.map((one) => withCommits(one, after, read, false, new Set())) }
 }

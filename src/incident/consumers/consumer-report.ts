@@ -45,7 +45,7 @@ export interface ConsumerReport {
  * Works out what a truncation means for a group. The result is empty if the group is unaffected.
  * @param replayed the number of the partition's offsets that a replay has sent, or can send
  */
-export function affectedGroup(
+function affectedGroup(
   { topic, partition }: TopicPartition,
   { group, committed, offset, outcome, isActive, movedFrom, shareStart }: FollowedGroup,
   truncatedTo: number,

@@ -83,7 +83,7 @@ function byGroup<Entry extends Commit>(entries: readonly Entry[]): Map<string, E
  * Decides each group's outcome for one truncation. `isWhole` means that all groups could be read. `withLostCommits` are
  * the groups whose partition of __consumer_offsets may have been truncated, which can undo a move by this program.
  */
-function withCommits(
+export function withCommits(
   truncation: Truncation,
   { cut, truncations: all = NONE }: WatchedPartition,
   { state, log, commits }: PartitionCommits,

@@ -1,8 +1,6 @@
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
-import { rangesOf } from '../../kafka/replication/loss.js'
-import { commonRanges, type OffsetRange, within } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { mayLackRecords } from '../ledger/ledger.js'
 import { changed } from '../state/change-watched.js'
@@ -10,8 +8,8 @@ import type { TornAt } from '../state/group-events.js'
 import type { Progress, WatchedPartition } from '../state/progress.js'
 import { isProvenByCommit, type Truncation } from '../state/truncation.js'
 import { brokersUnknownIn } from '../state/unknown-loss-list.js'
-import { raisedByLeader, withElection } from './takeover.js'
-import { earlierTruncationsIn, unexplained } from './truncation-offset.js'
+import { truncationsUnder, wasCommitted } from './new-leader.js'
+import { unexplained } from './truncation-offset.js'
 
 /**
  * Adds the truncations that one poll of the cluster (a reading) shows, whatever has caused them. A truncation is the
@@ -25,7 +23,7 @@ export function withTruncations(
   after: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  elections: readonly { readonly leaderEpoch: number }[],
+  elections: readonly number[],
 ): WatchedPartition {
   const leader = knownLeader(state.leader)
   const mayHaveLost = mayLackRecords(after) || after.lost !== undefined
@@ -34,17 +32,8 @@ export function withTruncations(
   const log = reportedLog(evidence?.replicas.find(({ broker }) => broker === leader))
   const noted = [...known, ...truncationAtLeaderChange(before, after, leader, elections)]
   if (log === undefined) return noted.length === 0 ? after : { ...after, truncations: noted }
-  const servedUntil = before.logs.find((seen) => seen.log.broker === leader)?.log.highWatermark ?? 0
-  const takeover = { log, servedUntil, lacked: after.cut, commits }
-  // Stale metadata can still name the leader from before a truncation, whose log has brought nothing back.
-  let all = noted
-    .filter(({ offset }) => offset !== null)
-    .map((one) => (one.leaderEpoch < state.leaderEpoch ? raisedByLeader(one, takeover) : one))
-  for (const election of noted) if (election.offset === null) all = withElection(all, election, takeover)
-  for (const { leaderEpoch, range } of earlierTruncationsIn(log, after.cut, all)) {
-    const unseen = { leaderEpoch, isUnclean: wasCommitted([range], before), isChecked: false, groups: NONE }
-    all = withElection(all, unseen, { ...takeover, commits: NONE })
-  }
+  const logsBefore = before.logs.map((seen) => seen.log)
+  const all = truncationsUnder({ log, leaderEpoch: state.leaderEpoch, logsBefore, lacked: after.cut, commits }, noted)
   const truncations = mayHaveLost ? all : all.filter(isProvenByCommit)
   return truncations.length === 0 ? rest : { ...rest, truncations }
 }
@@ -84,24 +73,19 @@ function truncationAtLeaderChange(
   before: WatchedPartition,
   after: WatchedPartition,
   leader: number,
-  elections: readonly { readonly leaderEpoch: number }[],
+  elections: readonly number[],
 ): Truncation[] {
   const { truncations = NONE, cut, lost } = after
   const outage = before.state?.leader === null ? before.state : null
-  const unseen = [...elections.map(({ leaderEpoch }) => leaderEpoch), ...(lost ? [lost.leaderEpoch - 1] : [])]
+  const unseen = [...elections, ...(lost ? [lost.leaderEpoch - 1] : [])]
   const leaderEpoch = outage?.leaderEpoch ?? (unseen.length === 0 ? null : Math.max(...unseen))
   if (leaderEpoch === null || truncations.some((known) => known.leaderEpoch >= leaderEpoch)) return []
   const lacked = unexplained(cut, truncations)
   const unknownOn = brokersUnknownIn(after)
   const isKnown = outage !== null && unknownOn.length === 0 && lost === undefined
   const wasEligible = outage !== null && [...outage.isr, ...(outage.elr ?? [])].includes(leader)
-  const isIntact = wasEligible && lost === undefined && !unknownOn.includes(leader) && !wasCommitted(lacked, before)
+  const logs = before.logs.map(({ log }) => log)
+  const isIntact = wasEligible && lost === undefined && !unknownOn.includes(leader) && !wasCommitted(lacked, logs)
   const isUnclean = !isIntact && !(isKnown && lacked.length === 0)
   return [{ leaderEpoch, offset: null, isUnclean, isChecked: false, groups: NONE }]
-}
-
-function wasCommitted(ranges: readonly OffsetRange[], { logs }: WatchedPartition): boolean {
-  return logs.some(
-    ({ log }) => commonRanges(ranges, within(rangesOf(log), 0, log.highWatermark ?? log.logEndOffset)).length > 0,
-  )
 }

@@ -25,29 +25,8 @@ export function endOfKeptEpochs(
     : null
 }
 
-type Point = Pick<Truncation, 'leaderEpoch' | 'offset'>
-
-/**
- * The truncations that explain the rest of what a leader lacks. They happened while this program did not watch, at an
- * earlier election. The newest epoch comes first, to cover older ones.
- */
-export function earlierTruncationsIn(
-  leader: ReplicaLog,
-  lacked: readonly OffsetRange[],
-  known: readonly Point[],
-): { readonly leaderEpoch: number; readonly offset: number; readonly range: OffsetRange }[] {
-  const found: ReturnType<typeof earlierTruncationsIn> = []
-  for (const range of lacked.toSorted((a, b) => (b.epoch ?? 0) - (a.epoch ?? 0) || a.from - b.from)) {
-    const all = [...known, ...found]
-    if (range.epoch === null || unexplained([range], all).length === 0) continue
-    const offset = Math.min(range.from, truncationOffset(leader, range.epoch, unexplained(lacked, all)))
-    found.push({ leaderEpoch: range.epoch, offset, range })
-  }
-  return found
-}
-
 /** The offsets that the leader lacks (`cut`), and that none of these truncations accounts for. */
-export function unexplained(cut: readonly OffsetRange[], truncations: readonly Point[]): OffsetRange[] {
+export function unexplained(cut: readonly OffsetRange[], truncations: readonly Truncation[]): OffsetRange[] {
   return cut.filter(
     ({ from, epoch }) =>
       !truncations.some(({ offset, leaderEpoch }) => offset !== null && offset <= from && (epoch ?? 0) <= leaderEpoch),

@@ -83,13 +83,7 @@ export class LogOrigins {
   of(broker: number, log: ReplicaLog | null, state: PartitionState, watched: WatchedPartition | undefined): Origin {
     const signs = this.#signs
     // If the leader's log was emptied, every ISR member has truncated to it.
-    const ledSince = typeof state.leader === 'number' ? signs.rememberedFactsIn(state.leader, state) : undefined
-    if (
-      ledSince !== undefined &&
-      state.isr.includes(broker) &&
-      originAfterSighting(ledSince, signs.leaderLogOf(state)) === 'emptied'
-    )
-      return 'emptied'
+    if (state.isr.includes(broker) && this.leaderEmptiedIn(state) !== undefined) return 'emptied'
     const since = signs.rememberedFactsIn(broker, state)
     if (since !== undefined) return originAfterSighting(since, log)
     if (log === null) return signs.declared.emptied.has(broker) ? 'replaced' : 'unknown'
@@ -177,6 +171,13 @@ export class LogOrigins {
   /** The leader epoch from which the log began again at offset 0, or undefined if it was not seen emptied. */
   emptiedIn(broker: number, state: PartitionState): number | undefined {
     return this.#signs.rememberedFactsIn(broker, state)
+  }
+
+  /** The same for the present leader, unless its log has got the older records back since. */
+  leaderEmptiedIn(state: PartitionState): number | undefined {
+    const since = typeof state.leader === 'number' ? this.emptiedIn(state.leader, state) : undefined
+    if (since === undefined) return undefined
+    return originAfterSighting(since, this.#signs.leaderLogOf(state)) === 'emptied' ? since : undefined
   }
 }
 
