@@ -4,6 +4,7 @@ import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
 import { observeGroups, withGroupMoves } from './consumers/observe-groups.js'
 import { withTruncationsByStart } from './consumers/observe-truncations.js'
+import { withReusedOffsets } from './consumers/reused-offsets.js'
 import type { Declaration } from './detectors/declarations.js'
 import type { RememberedFacts } from './detectors/remembered.js'
 import { hasNothingToRemember } from './detectors/remembered.js'
@@ -123,6 +124,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
         remembered,
         progress: withTruncationsByStart(withEarlierTears(progress, event.broker, event.partitions), event.reused),
       }
+    case 'offsetsReused':
+      return { remembered, progress: withReusedOffsets(progress, event.reused) }
     case 'hostRead':
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':

@@ -167,6 +167,8 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly partitions: readonly TopicPartition[]
       readonly reused: readonly TornAt[]
     }
+  /** The times of a group's commits show that leaders have used these offsets again. */
+  | { readonly type: 'offsetsReused'; readonly reused: readonly TornAt[] }
   | ({ readonly type: 'hostRead' } & HostRead)
   /** The broker's disks were changed, so the earlier inspections of its host are outdated. */
   | { readonly type: 'hostChanged'; readonly broker: number }

@@ -33,6 +33,8 @@ export interface BatchSearch {
   /** The offset at which the search ends. It can move while batches are accepted. */
   end(): number
   accept(batch: RecordBatch): void
+  /** The search gives up after this many fetches of 1 MiB. It defaults to `FETCHES_PER_SEARCH`. */
+  readonly maxFetches?: number
 }
 
 /** Passes a broker's batches to the search, in order. Returns false if they could not be read up to its end. */
@@ -46,7 +48,7 @@ export async function searchBatches(
   try {
     for (let [offset, fetches] = [search.from, 0]; offset < search.end(); fetches += 1) {
       const timeoutMs = Math.ceil(deadline - performance.now())
-      if (fetches === FETCHES_PER_SEARCH || timeoutMs <= 0) return false
+      if (fetches === (search.maxFetches ?? FETCHES_PER_SEARCH) || timeoutMs <= 0) return false
       const limits = { maxBytes: BYTES_PER_FETCH, timeoutMs }
       const [answer] = await records.fetch(broker, [{ topic, partition, offset }], limits)
       if (answer?.kind !== 'records') return false

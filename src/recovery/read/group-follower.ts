@@ -2,20 +2,25 @@ import { type Assessment, assessing, hasBroker } from '../../assessment/assessme
 import { isOffered } from '../../assessment/closing/closing-steps.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { observeGroups, partitionsToFollow } from '../../incident/consumers/observe-groups.js'
+import { groupsStoppedSincePowerLoss } from '../../incident/consumers/reused-offsets.js'
 import { type IncidentStores, recordApplied } from '../../incident/incident-stores.js'
 import { rangesShownOnlyByCommits } from '../../incident/losses/unknown-losses.js'
 import { isRecent } from '../../incident/outcome/lifecycle.js'
+import type { IncidentEvent } from '../../incident/state/event.js'
 import type { GroupsReading } from '../../incident/state/group-events.js'
-import type { Progress } from '../../incident/state/progress.js'
+import type { Incident, Progress } from '../../incident/state/progress.js'
 import { update } from '../../incident/update.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
+import type { CommitLogCluster } from '../../kafka/cluster/coordinator-logs.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
+import { nullIfUnanswered } from '../../kafka/protocol/transport/transport-error.js'
 import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { sumOfLeaderEpochs } from './leader-epochs.js'
 import { type GroupsCluster, readGroups } from './read-groups.js'
+import { findReusedOffsets } from './reused-offsets.js'
 
 /** The pause between two background reads of the groups. A change of leader ends it early. */
 const REST_MS = 10_000
@@ -42,12 +47,33 @@ export class GroupFollower {
   #underWay: Promise<unknown> | null = null
   #arrived: GroupsReading[] = []
   #hasWaited = false
+  /** The incident in which each group's commit times were read. That can take a whole partition of __consumer_offsets. */
+  readonly #dated = new Map<string, Progress['id']>()
   #last: { readonly leaders: string; readonly atMs: number } | null = null
 
   constructor(private readonly inOutage: InOutage = 'briefly') {}
 
   /** Returns the assessment with what is known of the groups. Never rejects. */
-  async follow(cluster: GroupsCluster, stores: IncidentStores, assessment: Assessment): Promise<Assessment> {
+  async follow(
+    cluster: GroupsCluster & CommitLogCluster,
+    stores: IncidentStores,
+    before: Assessment,
+  ): Promise<Assessment> {
+    const assessment = await this.#withCommits(cluster, stores, before)
+    if (assessment === before || isPressing(assessment)) return assessment
+    const { progress } = assessment.incident
+    const groups = groupsStoppedSincePowerLoss(progress).filter((group) => this.#dated.get(group) !== progress.id)
+    for (const group of groups) this.#dated.set(group, progress.id)
+    const found = groups.map((group) => findReusedOffsets(cluster, assessment, group).catch(nullIfUnanswered))
+    const reused = (await Promise.all(found)).flatMap((tears) => tears ?? [])
+    if (reused.length === 0) return assessment
+    const incident = await recorded(stores, assessment, [
+      { type: 'offsetsReused', reused, at: assessment.reading.snapshot.readAt },
+    ])
+    return this.#withCommits(cluster, stores, { ...assessment, incident })
+  }
+
+  async #withCommits(cluster: GroupsCluster, stores: IncidentStores, assessment: Assessment): Promise<Assessment> {
     const { inOutage } = this
     const { snapshot } = assessment.reading
     const { progress } = assessment.incident
@@ -61,10 +87,7 @@ export class GroupFollower {
     const readings = [...this.#arrived.splice(0), ...(fresh === null ? [] : [fresh[0]])]
     if (wanted.length === 0 || readings.length === 0) return assessment
     const events = readings.map((reading) => ({ type: 'groupsRead', reading, at: snapshot.readAt }) as const)
-    const incident = events.reduce(update, assessment.incident)
-    const applied = { before: assessment.incident, after: incident }
-    // A failed write is ignored: it raises its own alarm, and no offset is moved without a journal entry.
-    await recordApplied(stores, snapshot.clusterId, events, applied).catch(() => {})
+    const incident = await recorded(stores, assessment, events)
     if (offsetsKnownOnlyFromCommits(incident.progress) === offsetsKnownOnlyFromCommits(progress))
       return { ...assessment, incident }
     // The commits have changed how many offsets are known to be missing from the logs, so the steps may change too.
@@ -113,6 +136,17 @@ export class GroupFollower {
       this.#underWay = null
     })
   }
+}
+
+/** Applies and stores the events. A failed write is ignored: it raises its own alarm, and no offset is moved without a journal entry. */
+async function recorded(
+  stores: IncidentStores,
+  { incident: before, reading }: Assessment,
+  events: readonly IncidentEvent[],
+): Promise<Incident> {
+  const after = events.reduce(update, before)
+  await recordApplied(stores, reading.snapshot.clusterId, events, { before, after }).catch(() => {})
+  return after
 }
 
 function offsetsKnownOnlyFromCommits({ partitions }: Progress): number {
