@@ -1,6 +1,8 @@
-import type { PartitionOffset } from '../../kafka/cluster/consumers.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
+import type { LoggedCommit, PartitionOffset } from '../../kafka/cluster/consumers.js'
+import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { addTo } from '../../lib/groups.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { offsetsShownOnlyByCommits } from '../losses/unknown-losses.js'
 import { withUnknownLosses } from '../state/change-watched.js'
@@ -11,24 +13,64 @@ import { isPending } from '../state/truncation.js'
 import { withTruncationsByStart } from './observe-truncations.js'
 
 // A power loss can shorten every replica of a partition. If the brokers return by themselves and the log grows again,
-// no replica shows that, and a stopped group's commit looks sound. Only the time of that commit gives it away.
+// no replica shows that, and a group's commit looks sound. Only the time of a commit gives it away.
 //
-// Example: a group commits offset 35 at 12:00:00 and stops. The log is cut to 19, and grows to 300 from 12:00:10 on. A
-// group cannot have consumed records that were written after its commit, so the offsets from 19 on were used again.
+// Example: a group commits offset 35 at 12:00:00. The log is cut to 19, and grows to 300 from 12:00:10 on. A group
+// cannot have consumed records that were written after its commit, so the offsets from 19 on were used again.
 
 /** A producer retries for this long by default (delivery.timeout.ms), so a record can be that much older than its write. */
 export const PRODUCER_RETRIES_MS = 120_000
 
 /**
- * The stopped groups that have consumed records which no log has. They have not run since a power loss, which may have
- * shortened their other partitions too.
+ * The groups that have consumed records which no log has, each with the offsets from which those are missing. A power
+ * loss does that, and may have shortened their other partitions too.
  */
-export function groupsStoppedSincePowerLoss({ partitions }: Progress): string[] {
-  const groups = partitions
-    .filter((watched) => offsetsShownOnlyByCommits(watched) > 0)
-    .flatMap(({ truncations = NONE }) => truncations.flatMap((one) => one.groups))
-    .filter((one) => isPending(one) && !one.isActive && one.committed !== null && one.shareStart === undefined)
-  return [...new Set(groups.map(({ group }) => group))]
+export function groupsHitByPowerLoss({ partitions }: Progress): Map<string, PartitionOffset[]> {
+  const groups = new Map<string, PartitionOffset[]>()
+  for (const { topic, partition, truncations = NONE } of partitions.filter((one) => offsetsShownOnlyByCommits(one) > 0))
+    for (const { offset, groups: some } of truncations)
+      for (const one of some)
+        if (offset !== null && isPending(one) && one.committed !== null && one.shareStart === undefined)
+          addTo(groups, one.group, { topic, partition, offset })
+  return groups
+}
+
+/** Linux writes its cache within about 35 s, so a power loss comes soon after the first record that it destroys. */
+const POWER_LOSS_WITHIN_MS = 60_000
+
+/**
+ * Picks a group's commits around a power loss from all its commits, which `add` gets in their order. The first commit
+ * of a missing record marks that time. Earlier truncations are not this incident's, and must move no group.
+ */
+export class CommitsAtPowerLoss {
+  readonly #commits = new PartitionMap<LoggedCommit[]>()
+  #firstMissingAt: number | null = null
+
+  constructor(private readonly missingFrom: readonly PartitionOffset[]) {}
+
+  /** Returns false once later commits are of no use. */
+  add(commit: LoggedCommit): boolean {
+    const missing = findPartition(this.missingFrom, commit)
+    if (missing !== undefined && commit.offset > missing.offset) this.#firstMissingAt ??= commit.timestamp
+    if (commit.timestamp > (this.#firstMissingAt ?? commit.timestamp) + POWER_LOSS_WITHIN_MS) return false
+    const known = this.#commits.get(commit) ?? []
+    // Consumers commit an unchanged offset again and again, and only its first time says when the record was read.
+    if (known.at(-1)?.offset === commit.offset) return true
+    if (this.#firstMissingAt === null) known.length = 0
+    known.push(commit)
+    this.#commits.set(commit, known)
+    return true
+  }
+
+  /** The commits of one partition, oldest first. */
+  in(partition: TopicPartition): readonly LoggedCommit[] {
+    return this.#firstMissingAt === null ? NONE : (this.#commits.get(partition) ?? NONE)
+  }
+}
+
+/** The first commit beyond the start of each leader epoch. If a truncation lies at that start, this commit shows it. */
+export function commitsToDate({ epochs }: ReplicaLog, commits: readonly LoggedCommit[]): LoggedCommit[] {
+  return [...new Set(epochs.flatMap(({ startOffset }) => commits.find(({ offset }) => offset > startOffset) ?? []))]
 }
 
 /** Whether this incident or an earlier one has a truncation below the commit, which explains its reused offsets. */

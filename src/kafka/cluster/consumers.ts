@@ -28,6 +28,12 @@ export interface CommittedOffset extends TopicPartition {
   readonly metadata?: string
 }
 
+/** A commit as __consumer_offsets stores it. */
+export interface LoggedCommit extends PartitionOffset {
+  /** When the coordinator has stored it, in ms since 1970. No request reports that. */
+  readonly timestamp: number
+}
+
 /** Where a share group continues in one partition that it reads. */
 export interface ShareOffset extends TopicPartition {
   readonly group: string

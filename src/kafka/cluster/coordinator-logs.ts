@@ -3,10 +3,10 @@ import type { RecordBatch } from '../records/batch.js'
 import { internalRecord, loggedTransaction } from '../records/internal-record.js'
 import { recordsOf } from '../records/read-records.js'
 import type { Cluster } from './cluster.js'
-import { type CoordinatedTransaction, OFFSETS_TOPIC, type PartitionOffset } from './consumers.js'
+import { type CoordinatedTransaction, type LoggedCommit, OFFSETS_TOPIC } from './consumers.js'
 import type { LedPartitions } from './coordinators.js'
 import { type BatchesCluster, fetchableLogsOf, searchBatches } from './leader-batches.js'
-import { knownLeader, type PartitionState, partitionName } from './snapshot.js'
+import { knownLeader, type PartitionState } from './snapshot.js'
 
 export type CoordinatorLogsCluster = BatchesCluster & Pick<Cluster, 'readPartitions'>
 
@@ -51,39 +51,33 @@ export async function readLoggedTransactions(
 
 export type CommitLogCluster = BatchesCluster & Pick<Cluster, 'leaderStarts'>
 
-export interface LoggedCommit extends PartitionOffset {
-  /** When the coordinator has stored the commit, in ms since 1970. No request reports that. */
-  readonly timestamp: number
-}
-
 /**
- * Reads a group's last commit in each partition from `state`, its partition of __consumer_offsets. Commits from before
- * `since` are left out, and all of them unless the log was read to its end.
+ * Passes a group's commits from `since` on to `accept`, in their order, until that returns false or the time is over.
+ * `state` is the group's partition of __consumer_offsets.
  */
 export async function readLoggedCommits(
   cluster: CommitLogCluster,
   state: PartitionState,
-  group: string,
-  since: Date,
-  durationMs: number,
-): Promise<LoggedCommit[]> {
+  { group, since, durationMs }: { readonly group: string; readonly since: Date; readonly durationMs: number },
+  accept: (commit: LoggedCommit) => boolean,
+): Promise<void> {
   const deadline = performance.now() + durationMs
   const leader = knownLeader(state.leader)
   const log = leader === null ? null : (await fetchableLogsOf(cluster, leader, [state], durationMs))[0]?.log
-  if (log == null) return []
+  if (log == null) return
   const from = (await cluster.leaderStarts([state], durationMs, since)).get(state)?.offset ?? log.logEndOffset
-  const commits = new Map<string, LoggedCommit>()
-  const accept = (batch: RecordBatch): void => {
+  let end = log.logEndOffset
+  const acceptBatch = (batch: RecordBatch): void => {
     // Most batches are of other groups, and need no decoding.
     if (batch.isControl || (batch.compression === 'none' && !batch.bytes.includes(group))) return
     for (const { key, value, timestamp } of recordsOf(batch)) {
       const record = internalRecord(OFFSETS_TOPIC, key, value)
       if (record?.kind !== 'offsetCommit' || record.group !== group) continue
       const { topic, partition, committed } = record
-      if (committed === null || timestamp === null) commits.delete(partitionName(record))
-      else commits.set(partitionName(record), { topic, partition, offset: committed.offset, timestamp })
+      if (committed === null || timestamp === null) continue
+      if (!accept({ topic, partition, offset: committed.offset, timestamp })) end = from
     }
   }
-  const search = { from, end: () => log.logEndOffset, accept, maxFetches: Number.POSITIVE_INFINITY }
-  return (await searchBatches(cluster, log.broker, state, search, deadline)) ? [...commits.values()] : []
+  const search = { from, end: () => end, accept: acceptBatch, maxFetches: Number.POSITIVE_INFINITY }
+  await searchBatches(cluster, log.broker, state, search, deadline)
 }

@@ -2,7 +2,7 @@ import { type Assessment, assessing, hasBroker } from '../../assessment/assessme
 import { isOffered } from '../../assessment/closing/closing-steps.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { observeGroups, partitionsToFollow } from '../../incident/consumers/observe-groups.js'
-import { groupsStoppedSincePowerLoss } from '../../incident/consumers/reused-offsets.js'
+import { groupsHitByPowerLoss } from '../../incident/consumers/reused-offsets.js'
 import { type IncidentStores, recordApplied } from '../../incident/incident-stores.js'
 import { rangesShownOnlyByCommits } from '../../incident/losses/unknown-losses.js'
 import { isRecent } from '../../incident/outcome/lifecycle.js'
@@ -62,9 +62,11 @@ export class GroupFollower {
     const assessment = await this.#withCommits(cluster, stores, before)
     if (assessment === before || isPressing(assessment)) return assessment
     const { progress } = assessment.incident
-    const groups = groupsStoppedSincePowerLoss(progress).filter((group) => this.#dated.get(group) !== progress.id)
-    for (const group of groups) this.#dated.set(group, progress.id)
-    const found = groups.map((group) => findReusedOffsets(cluster, assessment, group).catch(nullIfUnanswered))
+    const groups = [...groupsHitByPowerLoss(progress)].filter(([group]) => this.#dated.get(group) !== progress.id)
+    for (const [group] of groups) this.#dated.set(group, progress.id)
+    const found = groups.map(([group, missingFrom]) =>
+      findReusedOffsets(cluster, assessment, group, missingFrom).catch(nullIfUnanswered),
+    )
     const reused = (await Promise.all(found)).flatMap((tears) => tears ?? [])
     if (reused.length === 0) return assessment
     const incident = await recorded(stores, assessment, [

@@ -1,70 +1,79 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import {
+  CommitsAtPowerLoss,
+  commitsToDate,
   isBeyondKnownTruncation,
   PRODUCER_RETRIES_MS,
   truncationAfterCommit,
 } from '../../incident/consumers/reused-offsets.js'
 import type { TornAt } from '../../incident/state/group-events.js'
-import { coordinatingPartition, OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
-import { type CommitLogCluster, type LoggedCommit, readLoggedCommits } from '../../kafka/cluster/coordinator-logs.js'
+import {
+  coordinatingPartition,
+  type LoggedCommit,
+  OFFSETS_TOPIC,
+  type PartitionOffset,
+} from '../../kafka/cluster/consumers.js'
+import { type CommitLogCluster, readLoggedCommits } from '../../kafka/cluster/coordinator-logs.js'
 import { fetchableLogsOf } from '../../kafka/cluster/leader-batches.js'
-import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { CONSUMERS_WITHIN_MS } from './read-consumer-impact.js'
 
-/** A truncation from longer before the incident is not its business, and groups must not be moved back that far. */
+/** How long before the incident a power loss is searched for. */
 const BEFORE_INCIDENT_MS = 24 * 3_600_000
 
 /**
- * Finds the truncations that only the times of a stopped group's commits show (incident/consumers/reused-offsets.ts).
- * Those times are the timestamps of the group's records in __consumer_offsets. @throws TransportError
+ * Finds the truncations that only the times of a group's commits show (incident/consumers/reused-offsets.ts).
+ * @param missingFrom the offsets from which the group has consumed records that no log has
+ * @throws TransportError
  */
 export async function findReusedOffsets(
   cluster: CommitLogCluster,
   { reading: { snapshot }, incident: { progress } }: Assessment,
   group: string,
+  missingFrom: readonly PartitionOffset[],
 ): Promise<TornAt[]> {
   const coordinators = snapshot.partitions.filter(({ topic }) => topic === OFFSETS_TOPIC)
   const coordinator = coordinators[coordinatingPartition(group, coordinators.length)]
   if (coordinator === undefined) return []
   // An incident's id is the time at which it began.
   const since = new Date(new Date(progress.id ?? snapshot.readAt).getTime() - BEFORE_INCIDENT_MS)
-  const logged = await readLoggedCommits(cluster, coordinator, group, since, CONSUMERS_WITHIN_MS)
-  const commits = logged.flatMap((commit) => {
-    const state = findPartition(snapshot.partitions, commit)
-    return state === undefined || isBeyondKnownTruncation(progress, commit) ? [] : { ...commit, state }
-  })
-  const byLeader = [...Map.groupBy(commits, ({ state }) => knownLeader(state.leader))]
-  const found = await Promise.all(
-    byLeader.map(([leader, some]) => (leader === null ? [] : findOn(cluster, leader, some))),
+  const commits = new CommitsAtPowerLoss(missingFrom)
+  const wanted = { group, since, durationMs: CONSUMERS_WITHIN_MS }
+  await readLoggedCommits(cluster, coordinator, wanted, (commit) => commits.add(commit))
+  const consumed = snapshot.partitions.filter((state) => commits.in(state).length > 0)
+  const logs = [...Map.groupBy(consumed, ({ leader }) => knownLeader(leader))].map(([leader, states]) =>
+    leader === null ? [] : fetchableLogsOf(cluster, leader, states, CONSUMERS_WITHIN_MS),
   )
-  return found.flat()
+  const toDate = (await Promise.all(logs)).flat().flatMap(({ state, log }) =>
+    log === null
+      ? []
+      : commitsToDate(log, commits.in(state))
+          .filter((commit) => !isBeyondKnownTruncation(progress, commit))
+          .map((commit) => ({ ...commit, state, log })),
+  )
+  // A consumer commits all its partitions at once, so there are few different timestamps.
+  const found = [...Map.groupBy(toDate, ({ timestamp }) => timestamp)].map(([timestamp, some]) =>
+    truncationsAfter(cluster, timestamp, some),
+  )
+  return (await Promise.all(found)).flat()
 }
 
-async function findOn(
+/** The truncations that these commits, all of one time, have missed. */
+async function truncationsAfter(
   cluster: CommitLogCluster,
-  leader: number,
-  commits: readonly (LoggedCommit & { readonly state: PartitionState })[],
+  timestamp: number,
+  commits: readonly (LoggedCommit & { readonly state: PartitionState; readonly log: ReplicaLog })[],
 ): Promise<TornAt[]> {
-  const states = commits.map(({ state }) => state)
-  const logs = byPartition(await fetchableLogsOf(cluster, leader, states, CONSUMERS_WITHIN_MS))
-  const readable = commits.flatMap((commit) => {
-    const log = logs.get(commit)?.log ?? null
-    return log === null ? [] : { ...commit, log }
-  })
-  // A consumer commits all its partitions at once, so there are few different timestamps.
-  const found = [...Map.groupBy(readable, ({ timestamp }) => timestamp)].map(async ([timestamp, some]) => {
-    const asked = some.map(({ state }) => state)
-    const newer = await cluster.leaderStarts(asked, CONSUMERS_WITHIN_MS, new Date(timestamp))
-    const maybeNewer = await cluster.leaderStarts(asked, CONSUMERS_WITHIN_MS, new Date(timestamp - PRODUCER_RETRIES_MS))
-    return some.flatMap(({ topic, partition, state, log, offset: committed }) => {
-      const truncation = truncationAfterCommit(log, {
-        committed,
-        newer: newer.get(state)?.offset ?? log.logEndOffset,
-        maybeNewer: maybeNewer.get(state)?.offset ?? log.logEndOffset,
-      })
-      return truncation === null ? [] : { topic, partition, state, ...truncation }
+  const states = [...new Set(commits.map(({ state }) => state))]
+  const newer = await cluster.leaderStarts(states, CONSUMERS_WITHIN_MS, new Date(timestamp))
+  const maybeNewer = await cluster.leaderStarts(states, CONSUMERS_WITHIN_MS, new Date(timestamp - PRODUCER_RETRIES_MS))
+  return commits.flatMap(({ topic, partition, state, log, offset: committed }) => {
+    const truncation = truncationAfterCommit(log, {
+      committed,
+      newer: newer.get(state)?.offset ?? log.logEndOffset,
+      maybeNewer: maybeNewer.get(state)?.offset ?? log.logEndOffset,
     })
+    return truncation === null ? [] : { topic, partition, state, ...truncation }
   })
-  return (await Promise.all(found)).flat()
 }

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { truncationAfterCommit } from '../../../src/incident/consumers/reused-offsets.js'
+import {
+  CommitsAtPowerLoss,
+  commitsToDate,
+  truncationAfterCommit,
+} from '../../../src/incident/consumers/reused-offsets.js'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 
 const EPOCHS = [
@@ -20,4 +24,25 @@ test.for([
 ] as const)('a commit shows a truncation only with proof: %s', ([, committed, newer, maybeNewer, expected]) => {
   const log = { epochs: EPOCHS, logStartOffset: 0 } as unknown as ReplicaLog
   expect(truncationAfterCommit(log, { committed, newer, maybeNewer })).toEqual(expected)
+})
+
+/** The dated commits of b-0 as [offset, second], if a-0 lacks the records from offset 10 on. */
+function dated(...commits: readonly (readonly [topic: string, offset: number, second: number])[]) {
+  const picked = new CommitsAtPowerLoss([{ topic: 'a', partition: 0, offset: 10 }])
+  for (const [topic, offset, second] of commits) picked.add({ topic, partition: 0, offset, timestamp: second * 1_000 })
+  const log = { epochs: EPOCHS } as unknown as ReplicaLog
+  return commitsToDate(log, picked.in({ topic: 'b', partition: 0 })).map((one) => [one.offset, one.timestamp / 1_000])
+}
+
+test('a commit keeps its first time, although the consumer runs on', () => {
+  expect(dated(['b', 510, 1], ['a', 12, 2], ['b', 510, 30], ['b', 520, 40])).toEqual([[510, 1]])
+})
+
+test('only the commits around the power loss count', () => {
+  expect(dated(['b', 110, 1], ['b', 490, 500], ['a', 12, 600], ['b', 505, 605])).toEqual([
+    [490, 500],
+    [505, 605],
+  ])
+  expect(dated(['b', 490, 500], ['a', 12, 600], ['b', 505, 700])).toEqual([[490, 500]])
+  expect(dated(['b', 510, 1], ['a', 10, 2])).toEqual([])
 })

@@ -29,6 +29,8 @@ test('a stopped group is moved back in a log that has grown again since a power 
   for (const topic of ['short', 'regrown']) await truncate(segmentOf(topic), flushed)
   await site.start(1)
   for (const topic of ['regrown', 'whole']) await write(topic, 20)
+  // The consumer has outlived the power loss, and gone on from its old position.
+  await admin.setOffsets({ groupId: 'reader', topic: 'regrown', partitions: [{ partition: 0, offset: '15' }] })
   await site.kill(1)
 
   const robot = await stage.robot()
