@@ -1,6 +1,6 @@
 import { countsInWords } from '../election/apply/report.js'
 import { salvageFoldersIn } from '../incident/ledger/ledger.js'
-import { isDuring } from '../incident/outcome/lifecycle.js'
+import { isDuring, startOfIncident } from '../incident/outcome/lifecycle.js'
 import { type OutagePeriod, outagePeriodsOf } from '../incident/outcome/outage-periods.js'
 import { earlierOutcomesOf, type Outcome, outcomeOf } from '../incident/outcome/outcome.js'
 import { type RecordWindow, recordWindowsOf, type SavedTimes } from '../incident/outcome/record-windows.js'
@@ -76,7 +76,7 @@ export function incidentSummaryOf(
       .map(({ at, text }): TimelineRow => ({ at, source: 'repair', text, result: null, report: null })),
   ]
   const offline = new Set(progress.partitions.filter(({ state }) => state?.leader === null).map(partitionName))
-  const startedAt = progress.id === null ? null : new Date(progress.id)
+  const startedAt = startOfIncident(progress)
   const totals = totalsOf(progress, missingFolders)
   return {
     cameOnline: (progress.ledAgain ?? []).flatMap(({ partitions }) => partitions).filter((name) => !offline.has(name))

@@ -142,3 +142,8 @@ export function timesLedAgain({ ledAgain = [] }: Progress): Map<string, Date> {
 export function canOrderStarts(progress: Progress): boolean {
   return isOpen(progress) && progress.isBlackout !== true
 }
+
+/** When the incident began, which is also its id. Null if none has. */
+export function startOfIncident({ id }: Progress): Date | null {
+  return id === null ? null : new Date(id)
+}

@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
-import { type IncidentStores, recordApplied } from '../../incident/incident-stores.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
 import { isSettled } from '../../incident/outcome/lifecycle.js'
 import {
   logsToCompare,
@@ -9,7 +9,6 @@ import {
   replicaCheckOf,
 } from '../../incident/outcome/replica-checks.js'
 import type { IncidentEvent } from '../../incident/state/event.js'
-import { update } from '../../incident/update.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
 import { fetchStretches, stretchLimits } from '../../kafka/cluster/fetch-stretches.js'
@@ -20,6 +19,7 @@ import { TransportError } from '../../kafka/protocol/transport/transport-error.j
 import { checkTransactions, type TransactionsCluster } from './check-transactions.js'
 import { findForeignReplays } from './foreign-replays.js'
 import { findLastKeptRecords } from './last-kept-records.js'
+import { withFindings } from './with-findings.js'
 
 export type CheckedCluster = TransactionsCluster & Pick<Cluster, 'leaderStarts' | 'idempotentProducers'>
 
@@ -44,12 +44,7 @@ export async function withCheckedReplicas(
     checkTransactions,
     findLastKeptRecords,
   ].map((check) => check(cluster, assessment, durationMs))
-  const events = (await Promise.all(checks)).flat()
-  if (events.length === 0) return assessment
-  const after = events.reduce(update, incident)
-  // If this cannot be stored, the next reading checks again.
-  await recordApplied(stores, reading.snapshot.clusterId, events, { before: incident, after }).catch(() => {})
-  return { ...assessment, incident: after }
+  return withFindings(stores, assessment, (await Promise.all(checks)).flat())
 }
 
 /**

@@ -3,13 +3,11 @@ import { isOffered } from '../../assessment/closing/closing-steps.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { observeGroups, partitionsToFollow } from '../../incident/consumers/observe-groups.js'
 import { groupsHitByPowerLoss } from '../../incident/consumers/reused-offsets.js'
-import { type IncidentStores, recordApplied } from '../../incident/incident-stores.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
 import { rangesShownOnlyByCommits } from '../../incident/losses/unknown-losses.js'
 import { isRecent } from '../../incident/outcome/lifecycle.js'
-import type { IncidentEvent } from '../../incident/state/event.js'
 import type { GroupsReading } from '../../incident/state/group-events.js'
-import type { Incident, Progress } from '../../incident/state/progress.js'
-import { update } from '../../incident/update.js'
+import type { Progress } from '../../incident/state/progress.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import type { CommitLogCluster } from '../../kafka/cluster/coordinator-logs.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
@@ -21,6 +19,7 @@ import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { sumOfLeaderEpochs } from './leader-epochs.js'
 import { type GroupsCluster, readGroups } from './read-groups.js'
 import { findReusedOffsets } from './reused-offsets.js'
+import { withFindings } from './with-findings.js'
 
 /** The pause between two background reads of the groups. A change of leader ends it early. */
 const REST_MS = 10_000
@@ -53,7 +52,7 @@ export class GroupFollower {
 
   constructor(private readonly inOutage: InOutage = 'briefly') {}
 
-  /** Returns the assessment with what is known of the groups. Never rejects. */
+  /** Returns the assessment with what the groups' commits and their times show. Never rejects. */
   async follow(
     cluster: GroupsCluster & CommitLogCluster,
     stores: IncidentStores,
@@ -69,10 +68,8 @@ export class GroupFollower {
     )
     const reused = (await Promise.all(found)).flatMap((tears) => tears ?? [])
     if (reused.length === 0) return assessment
-    const incident = await recorded(stores, assessment, [
-      { type: 'offsetsReused', reused, at: assessment.reading.snapshot.readAt },
-    ])
-    return this.#withCommits(cluster, stores, { ...assessment, incident })
+    const event = { type: 'offsetsReused', reused, at: assessment.reading.snapshot.readAt } as const
+    return this.#withCommits(cluster, stores, await withFindings(stores, assessment, [event]))
   }
 
   async #withCommits(cluster: GroupsCluster, stores: IncidentStores, assessment: Assessment): Promise<Assessment> {
@@ -89,7 +86,7 @@ export class GroupFollower {
     const readings = [...this.#arrived.splice(0), ...(fresh === null ? [] : [fresh[0]])]
     if (wanted.length === 0 || readings.length === 0) return assessment
     const events = readings.map((reading) => ({ type: 'groupsRead', reading, at: snapshot.readAt }) as const)
-    const incident = await recorded(stores, assessment, events)
+    const { incident } = await withFindings(stores, assessment, events)
     if (offsetsKnownOnlyFromCommits(incident.progress) === offsetsKnownOnlyFromCommits(progress))
       return { ...assessment, incident }
     // The commits have changed how many offsets are known to be missing from the logs, so the steps may change too.
@@ -138,17 +135,6 @@ export class GroupFollower {
       this.#underWay = null
     })
   }
-}
-
-/** Applies and stores the events. A failed write is ignored: it raises its own alarm, and no offset is moved without a journal entry. */
-async function recorded(
-  stores: IncidentStores,
-  { incident: before, reading }: Assessment,
-  events: readonly IncidentEvent[],
-): Promise<Incident> {
-  const after = events.reduce(update, before)
-  await recordApplied(stores, reading.snapshot.clusterId, events, { before, after }).catch(() => {})
-  return after
 }
 
 function offsetsKnownOnlyFromCommits({ partitions }: Progress): number {

@@ -3,18 +3,19 @@ import { TRUNCATION_PHRASE, truncationsInServerLog } from '../../disks/inspectio
 import { searchServerLog } from '../../disks/inspection/read-server-log.js'
 import type { Disks } from '../../hosts/disks.js'
 import type { Hosts } from '../../hosts/hosts.js'
-import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
 import { continuesAt } from '../../incident/losses/torn-logs.js'
+import { startOfIncident } from '../../incident/outcome/lifecycle.js'
 import type { DiskLog, IncidentEvent } from '../../incident/state/event.js'
 import type { TornAt } from '../../incident/state/group-events.js'
 import { logsSeenIn } from '../../incident/state/progress.js'
-import { update } from '../../incident/update.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { disksOnHosts } from './disks-on-hosts.js'
+import { withFindings } from './with-findings.js'
 
 /** The time limit for searching a server log, and again for reading the replicas' logs. */
 const ANSWER_MS = 10_000
@@ -43,8 +44,7 @@ export async function loggedTearEvents(
 ): Promise<IncidentEvent[]> {
   const { snapshot } = assessment.reading
   const log = (await answeredWithin(ANSWER_MS, searchServerLog(disks, broker, TRUNCATION_PHRASE))) ?? ''
-  // An incident's id is the time at which it began.
-  const since = new Date(assessment.incident.progress.id ?? snapshot.readAt)
+  const since = startOfIncident(assessment.incident.progress) ?? snapshot.readAt
   const ends = truncationsInServerLog(log, since).flatMap((truncation) => {
     const state = findPartition(snapshot.partitions, truncation)
     return state?.replicas.includes(broker) ? { state, offset: truncation.offset } : []
@@ -88,13 +88,10 @@ export async function withLoggedTears(
   assessment: Assessment,
 ): Promise<Assessment> {
   const { reading, incident } = assessment
-  const { brokers, clusterId, readAt } = reading.snapshot
+  const { brokers, readAt } = reading.snapshot
   if (ports.hosts?.key == null || incident.progress.finishedAt?.getTime() !== readAt.getTime()) return assessment
   const disks = disksOnHosts(ports.hosts, reading, incident.progress)
   const running = brokers.filter(({ state }) => state === 'up')
   const events = (await Promise.all(running.map(({ id }) => loggedTearEvents(assessment, id, disks, cluster)))).flat()
-  if (events.length === 0) return assessment
-  // A failed write is ignored here. `observeAndAssess` writes to the same state, and raises an alarm if it cannot.
-  await record(ports, clusterId, ...events).catch(() => {})
-  return { ...assessment, incident: events.reduce(update, incident) }
+  return withFindings(ports, assessment, events)
 }

@@ -6,6 +6,7 @@ import {
   PRODUCER_RETRIES_MS,
   truncationAfterCommit,
 } from '../../incident/consumers/reused-offsets.js'
+import { startOfIncident } from '../../incident/outcome/lifecycle.js'
 import type { TornAt } from '../../incident/state/group-events.js'
 import {
   coordinatingPartition,
@@ -36,8 +37,7 @@ export async function findReusedOffsets(
   const coordinators = snapshot.partitions.filter(({ topic }) => topic === OFFSETS_TOPIC)
   const coordinator = coordinators[coordinatingPartition(group, coordinators.length)]
   if (coordinator === undefined) return []
-  // An incident's id is the time at which it began.
-  const since = new Date(new Date(progress.id ?? snapshot.readAt).getTime() - BEFORE_INCIDENT_MS)
+  const since = new Date((startOfIncident(progress) ?? snapshot.readAt).getTime() - BEFORE_INCIDENT_MS)
   const commits = new CommitsAtPowerLoss(missingFrom)
   const wanted = { group, since, durationMs: CONSUMERS_WITHIN_MS }
   await readLoggedCommits(cluster, coordinator, wanted, (commit) => commits.add(commit))
