@@ -1,6 +1,6 @@
 // `inspect` on the disk of a killed broker with 4,000 partitions, beside a program that only opens the same files
-// (npm run build first). Each log has two closed segments and an active one of 512 MiB with a padded index. Only the
-// tails are written: the rest of each file is a hole, which a reader of whole segments would report as damage.
+// (npm run build first). Each log has an active segment of 125 KiB with padded indexes, which is checked whole because it
+// is unflushed. Its two closed segments of 512 MiB are holes, which a reader of flushed segments would report as damage.
 import { spawnSync } from 'node:child_process'
 import {
   closeSync,
@@ -20,11 +20,11 @@ import { encodeBatch } from '../../dist/kafka/records/encode-batch.js'
 
 const PARTITIONS = Number(process.env.BENCH_PARTITIONS ?? 4_000)
 const RUNS = 3
-/** Of the active segment, each with one record. */
+/** The offsets of a closed segment. */
 const BATCHES = 4_096
-const BATCH_SPAN = 128 * 1024
+const SEGMENT_BYTES = 512 * 1024 * 1024
 const ACTIVE_BASE = 2 * BATCHES
-const END = ACTIVE_BASE + BATCHES
+const END = ACTIVE_BASE + 8
 const INDEX_BYTES = 10 * 1024 * 1024
 
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url))
@@ -80,13 +80,15 @@ function measure(name, args, output = null) {
 }
 
 function writeDisk() {
-  const record = { offset: END - 1, timestamp: 1, key: null, value: Buffer.alloc(16_000), headers: [] }
-  const tail = encodeBatch({ records: [record], leaderEpoch: 3, compression: 'none' })
-  const tailAt = (BATCHES - 1) * BATCH_SPAN
-  const index = Buffer.alloc((BATCHES - 1) * 8)
-  for (let n = 1; n < BATCHES; n += 1) {
+  const batches = Array.from({ length: END - ACTIVE_BASE }, (_, n) => {
+    const record = { offset: ACTIVE_BASE + n, timestamp: 1, key: null, value: Buffer.alloc(16_000), headers: [] }
+    return encodeBatch({ records: [record], leaderEpoch: 3, compression: 'none' })
+  })
+  const active = Buffer.concat(batches)
+  const index = Buffer.alloc((batches.length - 1) * 8)
+  for (let n = 1; n < batches.length; n += 1) {
     index.writeInt32BE(n, (n - 1) * 8)
-    index.writeInt32BE(n * BATCH_SPAN, (n - 1) * 8 + 4)
+    index.writeInt32BE(n * batches[0].length, (n - 1) * 8 + 4)
   }
   mkdirSync(disk)
   writeFileSync(join(disk, 'meta.properties'), 'version=1\nnode.id=1\ncluster.id=bench\n')
@@ -103,18 +105,18 @@ function writeDisk() {
     writeFileSync(join(log, 'leader-epoch-checkpoint'), `0\n2\n0 0\n3 ${BATCHES}\n`)
     for (const base of [0, BATCHES]) {
       for (const suffix of ['.log', '.index', '.timeindex'])
-        sparse(named(base, suffix), suffix === '.log' ? tailAt : 24)
+        sparse(named(base, suffix), suffix === '.log' ? SEGMENT_BYTES : 24)
     }
     sparse(named(ACTIVE_BASE, '.snapshot'), 10)
-    sparse(named(ACTIVE_BASE, '.log'), tailAt, tail, tailAt)
+    sparse(named(ACTIVE_BASE, '.log'), active.length, active)
     sparse(named(ACTIVE_BASE, '.index'), INDEX_BYTES, index)
     sparse(named(ACTIVE_BASE, '.timeindex'), INDEX_BYTES - (INDEX_BYTES % 12))
   }
 }
 
-function sparse(file, size, bytes = Buffer.alloc(0), at = 0) {
+function sparse(file, size, bytes = Buffer.alloc(0)) {
   const descriptor = openSync(file, 'w')
   ftruncateSync(descriptor, size)
-  writeSync(descriptor, bytes, 0, bytes.length, at)
+  writeSync(descriptor, bytes)
   closeSync(descriptor)
 }
