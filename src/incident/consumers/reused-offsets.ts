@@ -10,7 +10,7 @@ import type { TornAt } from '../state/group-events.js'
 import { changedNodes } from '../state/node-records.js'
 import type { Progress } from '../state/progress.js'
 import { isPending } from '../state/truncation.js'
-import { withTruncationsByStart } from './observe-truncations.js'
+import { tearsOfThisIncident, withTruncationsByStart } from './observe-truncations.js'
 
 // A power loss can shorten every replica of a partition. If the brokers return by themselves and the log grows again,
 // no replica shows that, and a group's commit looks sound. Only the time of a commit gives it away.
@@ -26,12 +26,16 @@ export const PRODUCER_RETRIES_MS = 120_000
  * loss does that, and may have shortened their other partitions too.
  */
 export function groupsHitByPowerLoss({ partitions }: Progress): Map<string, PartitionOffset[]> {
+  // The loss of a whole log has another cause, and its first commit would not date a power loss.
+  const shortened = partitions.filter((watched) => watched.lost === undefined && offsetsShownOnlyByCommits(watched) > 0)
   const groups = new Map<string, PartitionOffset[]>()
-  for (const { topic, partition, truncations = NONE } of partitions.filter((one) => offsetsShownOnlyByCommits(one) > 0))
-    for (const { offset, groups: some } of truncations)
-      for (const one of some)
-        if (offset !== null && isPending(one) && one.committed !== null && one.shareStart === undefined)
-          addTo(groups, one.group, { topic, partition, offset })
+  for (const { topic, partition, truncations = NONE } of shortened) {
+    for (const { offset, groups: some, isOfEarlierIncident } of truncations) {
+      if (offset === null || isOfEarlierIncident) continue
+      const beyond = some.filter((one) => isPending(one) && one.committed !== null && one.shareStart === undefined)
+      for (const { group } of beyond) addTo(groups, group, { topic, partition, offset })
+    }
+  }
   return groups
 }
 
@@ -73,11 +77,10 @@ export function commitsToDate({ epochs }: ReplicaLog, commits: readonly LoggedCo
   return [...new Set(epochs.flatMap(({ startOffset }) => commits.find(({ offset }) => offset > startOffset) ?? []))]
 }
 
-/** Whether this incident or an earlier one has a truncation below the commit, which explains its reused offsets. */
-export function isBeyondKnownTruncation({ partitions, earlier = NONE }: Progress, commit: PartitionOffset): boolean {
-  return [partitions, ...earlier.map((incident) => incident.partitions)]
-    .flatMap((some) => findPartition(some, commit)?.truncations ?? NONE)
-    .some(({ offset }) => offset === null || offset < commit.offset)
+/** Whether the incident has a truncation below the commit, which explains its reused offsets. */
+export function isBeyondKnownTruncation({ partitions }: Progress, commit: PartitionOffset): boolean {
+  const { truncations = NONE } = findPartition(partitions, commit) ?? {}
+  return truncations.some(({ offset }) => offset === null || offset < commit.offset)
 }
 
 /** Where a commit and its time lie in the leader's log. */
@@ -106,7 +109,7 @@ export function truncationAfterCommit(
 
 /** Adds these truncations. Each replica has dropped records without being read, and may have done so in other logs too. */
 export function withReusedOffsets(progress: Progress, tears: readonly TornAt[]): Progress {
-  const logs = tears.flatMap(({ topic, partition, state }) =>
+  const logs = tearsOfThisIncident(progress, tears).flatMap(({ topic, partition, state }) =>
     state.replicas.map((broker) => ({ topic, partition, broker })),
   )
   const brokers = logs.map(({ broker }) => broker)
