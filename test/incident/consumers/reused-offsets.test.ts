@@ -3,8 +3,11 @@ import {
   CommitsAtPowerLoss,
   commitsToDate,
   truncationAfterCommit,
+  withReusedOffsets,
 } from '../../../src/incident/consumers/reused-offsets.js'
+import { NO_PROGRESS, type Progress } from '../../../src/incident/state/progress.js'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
+import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 
 const EPOCHS = [
   { epoch: 0, startOffset: 0 },
@@ -45,4 +48,17 @@ test('only the commits around the power loss count', () => {
   ])
   expect(dated(['b', 490, 500], ['a', 12, 600], ['b', 505, 700])).toEqual([[490, 500]])
   expect(dated(['b', 510, 1], ['a', 10, 2])).toEqual([])
+})
+
+test('a truncation that an earlier incident has counted raises no new doubt', () => {
+  const partition = { topic: 'b', partition: 0 }
+  const tearAfter = (leaderEpoch: number) => {
+    const state = { ...partition, replicas: [1, 2], leaderEpoch: leaderEpoch + 1 } as unknown as PartitionState
+    return { ...partition, state, offset: 100, leaderEpoch }
+  }
+  const first = withReusedOffsets(NO_PROGRESS, [tearAfter(1)])
+  expect(first.partitions[0]?.unknownLosses.map(({ broker }) => broker)).toEqual([1, 2])
+  const next = { ...NO_PROGRESS, earlier: [first] } as unknown as Progress
+  expect(withReusedOffsets(next, [tearAfter(1)])).toEqual(next)
+  expect(withReusedOffsets(next, [tearAfter(4)]).nodes).toEqual(first.nodes)
 })
