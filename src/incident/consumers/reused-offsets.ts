@@ -72,9 +72,24 @@ export class CommitsAtPowerLoss {
   }
 }
 
-/** The first commit beyond the start of each leader epoch. If a truncation lies at that start, this commit shows it. */
-export function commitsToDate({ epochs }: ReplicaLog, commits: readonly LoggedCommit[]): LoggedCommit[] {
-  return [...new Set(epochs.flatMap(({ startOffset }) => commits.find(({ offset }) => offset > startOffset) ?? []))]
+/**
+ * Where a leader's log may have been truncated: at the start of each leader epoch, and at its end if it has not grown
+ * since. `leaderEpoch` is the present one.
+ */
+export function possibleTruncationsOf(
+  { epochs, logStartOffset, logEndOffset }: ReplicaLog,
+  leaderEpoch: number,
+): Tear[] {
+  return [...epochs, { epoch: leaderEpoch, startOffset: logEndOffset }]
+    .filter(({ startOffset }) => startOffset > logStartOffset)
+    .map(({ epoch, startOffset }) => ({ offset: startOffset, leaderEpoch: epoch - 1 }))
+}
+
+type Tear = Pick<TornAt, 'offset' | 'leaderEpoch'>
+
+/** The first commit beyond each possible truncation, which shows whether that has happened. */
+export function commitsToDate(possible: readonly Tear[], commits: readonly LoggedCommit[]): LoggedCommit[] {
+  return [...new Set(possible.flatMap((tear) => commits.find(({ offset }) => offset > tear.offset) ?? []))]
 }
 
 /** Whether the incident has a truncation below the commit, which explains its reused offsets. */
@@ -86,25 +101,22 @@ export function isBeyondKnownTruncation({ partitions }: Progress, commit: Partit
 /** Where a commit and its time lie in the leader's log. */
 export interface DatedOffsets {
   readonly committed: number
-  /** The first record whose timestamp is not before the commit. */
+  /** The first record whose timestamp is not before the commit, or else the log end offset. */
   readonly newer: number
   /** The first record that is at most `PRODUCER_RETRIES_MS` older than the commit. */
   readonly maybeNewer: number
 }
 
 /**
- * The truncation that a commit has missed, or null. A record below the commit has to be newer than it, and a leader
- * epoch has to begin at that record, as after any truncation. The latter tells a truncation from a producer whose clock
- * is ahead.
+ * The truncation that a commit has missed, or null. A record below the commit has to be newer than it, and one of the
+ * `possible` truncations has to lie at that record. The latter tells a truncation from a producer whose clock is ahead.
  */
 export function truncationAfterCommit(
-  { epochs, logStartOffset }: ReplicaLog,
+  possible: readonly Tear[],
   { committed, newer, maybeNewer }: DatedOffsets,
-): Pick<TornAt, 'offset' | 'leaderEpoch'> | null {
-  if (newer >= committed) return null
-  const first = epochs.find(({ startOffset }) => startOffset >= maybeNewer && startOffset > logStartOffset)
-  if (first === undefined || first.startOffset > newer) return null
-  return { offset: first.startOffset, leaderEpoch: first.epoch - 1 }
+): Tear | null {
+  const first = possible.find(({ offset }) => offset >= maybeNewer)
+  return newer < committed && first !== undefined && first.offset <= newer ? first : null
 }
 
 /** Adds these truncations. Each replica has dropped records without being read, and may have done so in other logs too. */

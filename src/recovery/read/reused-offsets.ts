@@ -4,6 +4,7 @@ import {
   commitsToDate,
   isBeyondKnownTruncation,
   PRODUCER_RETRIES_MS,
+  possibleTruncationsOf,
   truncationAfterCommit,
 } from '../../incident/consumers/reused-offsets.js'
 import { startOfIncident } from '../../incident/outcome/lifecycle.js'
@@ -48,7 +49,7 @@ export async function findReusedOffsets(
   const toDate = (await Promise.all(logs)).flat().flatMap(({ state, log }) =>
     log === null
       ? []
-      : commitsToDate(log, commits.in(state))
+      : commitsToDate(possibleTruncationsOf(log, state.leaderEpoch), commits.in(state))
           .filter((commit) => !isBeyondKnownTruncation(progress, commit))
           .map((commit) => ({ ...commit, state, log })),
   )
@@ -69,7 +70,7 @@ async function truncationsAfter(
   const newer = await cluster.leaderStarts(states, CONSUMERS_WITHIN_MS, new Date(timestamp))
   const maybeNewer = await cluster.leaderStarts(states, CONSUMERS_WITHIN_MS, new Date(timestamp - PRODUCER_RETRIES_MS))
   return commits.flatMap(({ topic, partition, state, log, offset: committed }) => {
-    const truncation = truncationAfterCommit(log, {
+    const truncation = truncationAfterCommit(possibleTruncationsOf(log, state.leaderEpoch), {
       committed,
       newer: newer.get(state)?.offset ?? log.logEndOffset,
       maybeNewer: maybeNewer.get(state)?.offset ?? log.logEndOffset,
