@@ -3,6 +3,7 @@ import type { AffectedGroup, ConsumerReport } from '../incident/consumers/consum
 import { consumerReportOf } from '../incident/consumers/consumer-report.js'
 import { isRecent } from '../incident/outcome/lifecycle.js'
 import type { GroupMove } from '../incident/state/group-events.js'
+import { needsMove } from '../incident/state/truncation.js'
 import { OFFSETS_TOPIC } from '../kafka/cluster/consumers.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { capitalized, count, counted } from '../lib/text/wording.js'
@@ -33,9 +34,10 @@ function groupNames(groups: readonly string[]): string {
   return `${names.length === 1 ? 'group' : 'groups'} ${names.slice(0, NAMED_GROUPS).join(', ')}${more}`
 }
 
-/** Whether the last step moves the group back. It cannot move a share group. */
-function willBeMoved({ resetTo }: AffectedGroup, isRewindPlanned: boolean): boolean {
-  return isRewindPlanned && resetTo === undefined
+function willBeMoved({ outcome, active, resetTo }: AffectedGroup, isRewindPlanned: boolean): boolean {
+  return (
+    isRewindPlanned && needsMove({ outcome, isActive: active, ...(resetTo !== undefined && { shareStart: resetTo }) })
+  )
 }
 
 /** Whether a group skips records even after all planned steps. */
@@ -60,7 +62,9 @@ function groupText(
     skips: willMove ? averted : `will SKIP ${skipped} unless it is moved back`,
     maySkip: willMove ? averted : `may SKIP ${skipped}`,
     noOffset: `has lost its offset in ${names}, so it starts by auto.offset.reset`,
-    goesBack: `goes back in ${names} if its client checks leader epochs, as Kafka's does`,
+    goesBack: willMove
+      ? `is moved back in ${names} in a last step, in case its client does not check leader epochs`
+      : `goes back in ${names} if its client checks leader epochs, as Kafka's does`,
     moved: `was moved back in ${names}`,
     wentBack: `reads the new log of ${names}`,
   }
@@ -91,7 +95,10 @@ function lostCommitsText({ lostCommits }: ConsumerReport): string {
 export function consumerFacts(report: ConsumerReport | undefined, isRewindPlanned = false): Fact[] {
   if (report === undefined) return []
   const { groups, lostCommits, notRead } = report
-  const kinds = [...Map.groupBy(worstFirst(groups), ({ group, outcome }) => `${outcome} ${group}`).values()]
+  // A move averts a certain skip and a possible one with the same sentence.
+  const kindOf = (one: AffectedGroup): string =>
+    one.skips > 0 && willBeMoved(one, isRewindPlanned) ? 'skips' : one.outcome
+  const kinds = [...Map.groupBy(worstFirst(groups), (one) => `${kindOf(one)} ${one.group}`).values()]
   const others = kinds.slice(NAMED_GROUPS).flatMap((same) => same.map(({ group }) => group))
   const fact = (text: string, token: Fact[2] = 'warning'): Fact => ['Consumers', text, token]
   return [

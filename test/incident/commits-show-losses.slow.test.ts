@@ -96,7 +96,7 @@ test('before a readable disk is read, a dry run gives neither a loss nor a numbe
   const { dryRun } = JSON.parse((await run('recover', '--dry-run', '--json')).stdout)
   expect(dryRun).toMatchObject({ lostEntirely: [], unknown: [{ topic: 't' }] })
   const shown = unwrapped((await run('recover', '--dry-run', '--all')).stdout)
-  expect(shown).toContain('goes back in t-0')
+  expect(shown).toContain('is moved back in t-0')
   expect(shown).not.toContain('In,fin,ity')
 })
 
@@ -124,11 +124,19 @@ test.each([
       topics: [{ name: 't', partitions: [{ partition: 0, ...offline, logs }] }, OFFSETS],
       groups: [{ id: 'reader', offsets: [{ topic: 't', partition: 0, offset, leaderEpoch }] }],
     })
-    const truncatedTo = async (...words: string[]) =>
-      [...(await run(...words)).stdout.matchAll(/^reader +t-0 +\S+ +(\d+)/gm)].map(([, to]) => Number(to)).sort()
+    const rowsOf = async (...words: string[]) => {
+      const { stdout } = await run(...words)
+      const rows = [...stdout.matchAll(/^reader +t-0 +\S+ +(\d+) +\d+ +(\d+)/gm)]
+      return {
+        truncatedTo: rows.map(([, to]) => Number(to)).sort(),
+        repeats: rows.map(([, , twice]) => Number(twice)).sort(),
+        isMoved: /reader (is|was) moved back/.test(unwrapped(stdout)),
+      }
+    }
     await run('declare', '--broker', '3', '--disks', 'gone')
-    const forecast = await truncatedTo('recover', '--dry-run', '--all')
+    const forecast = await rowsOf('recover', '--dry-run', '--all')
     await run(...RECOVER)
-    expect([forecast, await truncatedTo('incident', 'show')]).toEqual([expected, expected])
+    expect(forecast).toEqual(await rowsOf('incident', 'show'))
+    expect(forecast.truncatedTo).toEqual(expected)
   },
 )

@@ -1,6 +1,6 @@
 import type { GroupMove } from '../../incident/state/group-events.js'
 import type { WatchedPartition } from '../../incident/state/progress.js'
-import { type FollowedGroup, isPending } from '../../incident/state/truncation.js'
+import { needsMove } from '../../incident/state/truncation.js'
 import { hasLeader } from '../../kafka/cluster/partition-map.js'
 import type { Assessment } from '../assessment.js'
 import type { ProposedStep } from '../steps/step.js'
@@ -16,15 +16,6 @@ export function moveGroupsBack({ incident, reading }: Assessment): ProposedStep 
   if (due.length === 0) return null
   const action = { kind: 'rewind', moves: due.flatMap(({ moves }) => moves) } as const
   return { action, partitions: due.map(({ watched }) => watched) }
-}
-
-/**
- * Whether the step has to move this group. Kafka's consumer goes back by itself if its commit has a leader epoch, but
- * some clients store an epoch and never check it. So a group with such a commit is moved too while it has no members.
- * If it has members, it is left alone, and no one has to stop them.
- */
-function needsMove(group: FollowedGroup): boolean {
-  return isPending(group) && group.shareStart === undefined && !(group.outcome === 'goesBack' && group.isActive)
 }
 
 /**

@@ -56,7 +56,9 @@ function affectedGroup(
   // A running consumer has read further than it has committed.
   const hasStayedIdle = !isActive && outcome !== 'maySkip' && (from ?? offset) === committed
   const readBefore = committed === null || !hasStayedIdle ? replayed : Math.min(replayed, committed - truncatedTo)
-  const readSince = from === null || from === committed ? 0 : from - offset
+  // What the group may have read of the new log, it reads again after its move, whether that is done or due.
+  const [reached, movedTo] = outcome === 'maySkip' ? [offset, truncatedTo] : [from, offset]
+  const readSince = reached === null || reached === committed ? 0 : reached - movedTo
   return [
     {
       group,

@@ -70,6 +70,15 @@ export function isPending({ outcome }: Pick<FollowedGroup, 'outcome'>): boolean 
   return outcome === 'skips' || outcome === 'maySkip' || outcome === 'goesBack'
 }
 
+/**
+ * Whether a step has to move this group back. Kafka's consumer goes back by itself if its commit has a leader epoch, but
+ * some clients store an epoch and never check it. So a group with such a commit is moved too while it has no members.
+ * If it has members, it is left alone, and no one has to stop them. A share group cannot be moved.
+ */
+export function needsMove(group: Pick<FollowedGroup, 'outcome' | 'isActive' | 'shareStart'>): boolean {
+  return isPending(group) && group.shareStart === undefined && !(group.outcome === 'goesBack' && group.isActive)
+}
+
 /** Whether a commit proves that the old log was longer, whatever the replicas show. */
 export function isProvenByCommit({ groups }: Truncation): boolean {
   return groups.some(({ outcome, committed }) => outcome !== 'unaffected' && committed !== null)
