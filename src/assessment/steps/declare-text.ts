@@ -6,7 +6,18 @@ import type { DiskStateQuestion } from './step.js'
 import { type ActionOf, partitionsText, type Words } from './words.js'
 
 export function declareWords(
-  { broker, question, logDir, copy, isEarly, unread = [], ofQuorum, isQuorumUp, hostProblem }: ActionOf<'declare'>,
+  {
+    broker,
+    question,
+    logDir,
+    copy,
+    isEarly,
+    unread = [],
+    ofQuorum,
+    isQuorumUp,
+    hostProblem,
+    blankDirs,
+  }: ActionOf<'declare'>,
   partitions: readonly TopicPartition[],
 ): Words {
   if (ofQuorum !== undefined)
@@ -15,6 +26,11 @@ export function declareWords(
       reason: isQuorumUp
         ? 'Its host cannot be read. The quorum works without it, and the answer decides whether it is started.'
         : `No quorum is known to run, and the metadata log of this ${ofQuorum} cannot be read${hostProblem ? ` (${hostProblem})` : ''}. It may have later changes than any other copy. ${unseenControllersText(ofQuorum === 'controller')}`,
+    }
+  if (blankDirs !== undefined)
+    return {
+      title: `Declare the state of the disks of broker ${broker}.`,
+      reason: `No log is in ${blankDirs.join(', ')}. If a volume is not mounted there, mount it first: a start creates its logs again, empty. If its data is lost, it is emptied. If it was never used, it is intact.`,
     }
   const names = partitionsText(partitions)
   const decides =

@@ -221,6 +221,8 @@ export type Action =
       readonly isQuorumUp?: true
       /** Why the host of that node cannot be read, as a clause. */
       readonly hostProblem?: string
+      /** The log directories that hold no log, if those are the reason for the question. */
+      readonly blankDirs?: readonly string[]
       /** Set if 'mount' is asked before the starts and elections. If skipped, it is asked again once the disk is needed. */
       readonly isEarly?: true
       /** The logs that a question about the state of disks offers to read, because the broker's start can truncate them. */

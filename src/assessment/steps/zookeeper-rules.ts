@@ -31,10 +31,11 @@ export function startFirstBroker(world: World): ProposedStep | null {
   const read = stopped.map((host) => ({ host, logs: lookAt(progress, host.id, null)?.logs ?? [] }))
   const lacked = offsetsLackedBy(read.map(({ host, logs }) => [host.id, logs]))
   const ranked = read.map(({ host, logs }) => {
-    const { faults = [] } = lookAt(progress, host.id, null) ?? {}
+    const { faults = [], blankDirs } = lookAt(progress, host.id, null) ?? {}
     // A broker creates its missing logs empty, and nothing shows which ones are missing.
     const mayLackLogs =
       logs.length === 0 ||
+      blankDirs !== undefined ||
       world.declared.emptied.has(host.id) ||
       faults.some(({ code }) => code === 'unformatted' || code === 'noDirectory')
     const failedMs = failingForMs(progress, host.id)
@@ -45,9 +46,17 @@ export function startFirstBroker(world: World): ProposedStep | null {
   const [first] = ranked.sort((a, b) => a.order.map((value, index) => value - (b.order[index] ?? 0)).find(Boolean) ?? 0)
   if (first === undefined) return null
   const { host } = first
-  // Even the best disk has no log. Only the operator knows whether it is a new one, or is not mounted.
-  const question = { kind: 'declare', broker: host.id, question: 'down', logDir: null } as const
-  const isBlank = lookAt(progress, host.id, null)?.logs?.length === 0
+  // Even the best broker has a directory without a log. Only the operator knows whether that disk is unused, new or
+  // not mounted. After the start, the logs that Kafka creates there would look as if no one had written to them.
+  const { logs, blankDirs } = lookAt(progress, host.id, null) ?? {}
+  const question = {
+    kind: 'declare',
+    broker: host.id,
+    question: 'down',
+    logDir: null,
+    ...(blankDirs && { blankDirs }),
+  } as const
+  const isBlank = logs?.length === 0 || blankDirs !== undefined
   if (isBlank && host.disks.pending.length === 0 && !world.settled.has(stepKey(question)))
     return { action: question, partitions: [] }
   return manualFixBeforeStart(world, host) ?? startOrRepairStep(world, host)

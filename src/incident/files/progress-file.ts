@@ -117,6 +117,7 @@ const look = z.object({
       }),
     )
     .exactOptional(),
+  blankDirs: z.array(z.string()).exactOptional(),
   isProvisional: z.literal(true).exactOptional(),
   at: date,
 } satisfies Fields<HostRead>)

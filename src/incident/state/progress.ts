@@ -158,6 +158,8 @@ export interface HostRead {
     readonly epochs?: ReplicaLog['epochs']
     readonly isTorn?: true
   })[]
+  /** With `logs`, the log directories that hold no log. Absent if there is none. */
+  readonly blankDirs?: readonly string[]
   readonly at: Date
 }
 

@@ -47,3 +47,16 @@ test.each([
 ])('after the best broker has failed to start at $failures s, broker $first is next', ({ failures, first }) => {
   expect(firstOf([log(90), log(100)], failures)).toBe(first)
 })
+
+test('a broker with a blank log directory starts last, and only after a question about it', () => {
+  const next = (...blank: readonly number[]) => {
+    const looks = [1, 2].map((broker) => ({
+      ...{ broker, logDir: null, faults: [], via: null, at: new Date(0), logs: [log(100)] },
+      ...(blank.includes(broker) && { blankDirs: ['/d2'] }),
+    }))
+    return startFirstBroker(blackoutOf({ looks }, 'held', 'held'))?.action
+  }
+  expect(next(1)).toMatchObject({ kind: 'start', broker: 2 })
+  expect(next(2)).toMatchObject({ kind: 'start', broker: 1 })
+  expect(next(1, 2)).toMatchObject({ kind: 'declare', broker: 1, blankDirs: ['/d2'] })
+})

@@ -2,7 +2,7 @@ import type { Assessment } from '../../../assessment/assessment.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import { inspectsHost } from '../../../assessment/steps/step-queries.js'
 import { toStartFault } from '../../../disks/inspection/diagnose.js'
-import { inspectedLogDirsOf, inspectedLogsOf, isTorn } from '../../../disks/inspection/inspection.js'
+import { type Inspection, inspectedLogDirsOf, inspectedLogsOf, isTorn } from '../../../disks/inspection/inspection.js'
 import { InUseError } from '../../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../../hosts/disks.js'
 import { nullIfUnreadable } from '../../../hosts/files.js'
@@ -21,7 +21,7 @@ import {
 import { ledLastBy } from '../../../incident/updates/observe-brokers.js'
 import { areRolesOpen, byTopicPartition, isZookeeperBlackout } from '../../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../../lib/deadline.js'
-import { hostPath, parseHostPath } from '../../../lib/files/host-path.js'
+import { hostPath, pathOnHost } from '../../../lib/files/host-path.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { loggedTearEvents } from '../../read/logged-tears.js'
 import type { StepOutcome } from '../ports/operator.js'
@@ -129,7 +129,7 @@ export async function inspectAndDeclareHostDisks(
       isDone: true,
       text: `${subject} ${faultsFoundText(faults)}`,
       notes: [...failure, ...examined.findings.filter(({ code }) => code === 'noVoters').map(faultText)],
-      events: [isZookeeperBlackout(assessment.reading.snapshot) ? { ...looked, logs: logEndsOf(examined) } : looked],
+      events: [isZookeeperBlackout(assessment.reading.snapshot) ? { ...looked, ...contentsOf(examined) } : looked],
       faults,
     }
   }
@@ -163,7 +163,15 @@ export function faultsFoundText(faults: readonly StartFault[]): string {
   return faults.length === 0 ? 'show no fault.' : `have faults: ${faultCausesText(faults)}`
 }
 
-function logEndsOf({ inspection }: DiskExamination): NonNullable<HostRead['logs']> {
+/** What the order of the starts needs while no partition is known. */
+function contentsOf({ inspection }: DiskExamination): Pick<HostRead, 'logs' | 'blankDirs'> {
+  const blankDirs = inspectedLogDirsOf(inspection).flatMap(({ path, logs }) =>
+    logs.length === 0 ? pathOnHost(path) : [],
+  )
+  return { logs: logEndsOf(inspection), ...(blankDirs.length > 0 && { blankDirs }) }
+}
+
+function logEndsOf(inspection: Inspection): NonNullable<HostRead['logs']> {
   return inspectedLogsOf(inspection)
     .filter(({ role }) => role === 'current')
     .map((log) => {
@@ -225,7 +233,7 @@ function verdictText(
   doubt: string | null,
   { inspection }: DiskExamination,
 ): string {
-  const dirs = inspectedLogDirsOf(inspection).map(({ path }) => parseHostPath(path)?.path ?? path)
+  const dirs = inspectedLogDirsOf(inspection).map(({ path }) => pathOnHost(path))
   if (state === 'intact') return 'hold its data'
   if (state === 'emptied') return `are emptied: no record is left${dirs.length === 0 ? '' : ` in ${dirs.join(', ')}`}`
   const why = doubt === null ? '' : `. It may start with other directories than ${dirs.join(', ')}: ${doubt}`
