@@ -30,7 +30,7 @@ export function declareWords(
   if (blankDirs !== undefined)
     return {
       title: `Declare the state of the disks of broker ${broker}.`,
-      reason: `No log is in ${blankDirs.join(', ')}. If a volume is not mounted there, mount it first: a start creates its logs again, empty. If its data is lost, it is emptied. If it was never used, it is intact.`,
+      reason: `No log is in ${blankDirs.join(', ')}. If a volume is not mounted there, mount it first: a start creates its logs again, empty. Otherwise say emptied if its data is lost, and intact if it was never used.`,
     }
   const names = partitionsText(partitions)
   const decides =

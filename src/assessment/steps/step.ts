@@ -221,7 +221,7 @@ export type Action =
       readonly isQuorumUp?: true
       /** Why the host of that node cannot be read, as a clause. */
       readonly hostProblem?: string
-      /** The log directories that hold no log, if those are the reason for the question. */
+      /** The log directories that hold no log, if the question is about those and the broker has logs in others. */
       readonly blankDirs?: readonly string[]
       /** Set if 'mount' is asked before the starts and elections. If skipped, it is asked again once the disk is needed. */
       readonly isEarly?: true

@@ -49,12 +49,13 @@ export function startFirstBroker(world: World): ProposedStep | null {
   // Even the best broker has a directory without a log. Only the operator knows whether that disk is unused, new or
   // not mounted. After the start, the logs that Kafka creates there would look as if no one had written to them.
   const { logs, blankDirs } = lookAt(progress, host.id, null) ?? {}
+  const some = logs?.length === 0 ? undefined : blankDirs
   const question = {
     kind: 'declare',
     broker: host.id,
     question: 'down',
     logDir: null,
-    ...(blankDirs && { blankDirs }),
+    ...(some && { blankDirs: some }),
   } as const
   const isBlank = logs?.length === 0 || blankDirs !== undefined
   if (isBlank && host.disks.pending.length === 0 && !world.settled.has(stepKey(question)))

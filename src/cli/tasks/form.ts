@@ -55,7 +55,7 @@ export async function askHost(context: CommandContext, { broker, text, refused }
 
 /** The reasons of the questions about brokers that are down differ only in their counts, which `?` shows. */
 function questionTexts(same: readonly StepQuestion[]): string[] {
-  if (same.some(({ action }) => action.question !== 'down'))
+  if (same.some(({ action }) => action.question !== 'down' || action.blankDirs !== undefined))
     return same.map(({ step }) => `${step.title} ${step.reason}`)
   const brokers = nodesAskedText(same.map(({ action }) => action))
   const hasUnread = same.some(({ action }) => action.unread?.length)

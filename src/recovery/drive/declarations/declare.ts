@@ -97,7 +97,10 @@ export async function declarationOf(
   // directories only, unless it answers the question about the disks that the broker has returned with.
   const isAboutFailed =
     (isUp || known.isAsLastRead) && known.failedDirs.length > 0 && !isAsked('returned') && !isRefilled
-  const unnamed = isAboutFailed ? failedDirsMeant(open, known, disks) : [null]
+  // Likewise, if the question is about blank directories, the others still have their logs and are not emptied.
+  const blank = questions.flatMap(({ action }) => (action.kind === 'declare' && action.blankDirs) || [])
+  const isAboutBlank = disks === 'emptied' && blank.length > 0
+  const unnamed = isAboutFailed ? failedDirsMeant(open, known, disks) : isAboutBlank ? blank : [null]
   const scopes: readonly (string | null)[] = named.length > 0 ? named : unnamed
   const whole = known.pending.find(({ logDir }) => logDir === null)
   if (named.length > 0 && disks === 'intact' && whole !== undefined && whole.disks !== 'intact') {
@@ -139,7 +142,7 @@ export async function declarationOf(
         (disks === 'intact' && fact.logDir !== null) ||
         (isAsked('mount') && fact.by === 'stop'),
     )
-  const stated = isRefilled && !isUp ? declarations.flatMap(afterRunOnNewDisks) : declarations
+  const stated = isRefilled && !isUp && !isAboutBlank ? declarations.flatMap(afterRunOnNewDisks) : declarations
   const keepsState = isOnlyPlace && !isOldDiskBack && !isRefilled && disks !== 'gone'
   const recorded = keepsState ? withMounts(known.pending, mounts) : stated
   const answered = isAsked('mount') ? recorded.map((fact): Declaration => ({ ...fact, mountAsked: true })) : recorded
