@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { startFirstBroker } from '../../../src/assessment/steps/zookeeper-rules.js'
+import { declarationOf } from '../../../src/recovery/drive/declarations/declare.js'
 import { blackoutOf } from './blackout-world.js'
 
 /** `epochs` gives the first offset of each epoch. */
@@ -59,4 +60,18 @@ test('a broker with a blank log directory starts last, and only after a question
   expect(next(1)).toMatchObject({ kind: 'start', broker: 2 })
   expect(next(2)).toMatchObject({ kind: 'start', broker: 1 })
   expect(next(1, 2)).toMatchObject({ kind: 'declare', broker: 1, blankDirs: ['/d2'] })
+})
+
+test.each([
+  ['emptied', [log(100)], 'emptied /d2'],
+  ['refilled', [log(100)], 'emptied /d2'],
+  ['intact', [log(100)], 'intact null'],
+  ['emptied', [], 'emptied null'],
+] as const)('the answer %s about a blank directory spares those with logs', async (disks, logs, expected) => {
+  const looks = [{ broker: 1, logDir: null, faults: [], via: null, at: new Date(0), logs, blankDirs: ['/d2'] }]
+  const world = blackoutOf({ looks }, 'held')
+  const asked = [{ kind: 'declare', broker: 1, action: startFirstBroker(world)?.action }]
+  const statement = { broker: 1, disks, logDirs: [], isOldDiskBack: false }
+  const { declarations } = await declarationOf(world as never, statement, {} as never, asked as never)
+  expect(declarations.map((one) => `${one.disks} ${one.logDir}`)).toEqual([expected])
 })
