@@ -10,6 +10,8 @@ import { bin, startLargeCluster } from './simulated-cluster.mjs'
 
 const FRAMES = Number(process.env.BENCH_FRAMES ?? 50_000)
 const [PAGE_DOWN, HOME, FRAME_END, CLEAR] = ['\x1b[6~', '\x1b[H', '\x1b[?2026l', '\x1b[2J']
+/** The cursor returns to the top after this many rows, so that a smaller cluster has enough. */
+const ROWS_WALKED = 10_000
 const LINE_BYTES_PER_MS = 64
 
 const { folder, servers, stop } = await startLargeCluster({ offlineShare: 0.5 })
@@ -86,10 +88,10 @@ try {
     await sleep(2_000)
   }
 
-  await press(HOME, 1)
   for (let frames = 0; frames <= FRAMES; frames += 50) {
     if (frames % (FRAMES / 10) === 0) console.log(`heap after ${frames} frames: ${await heapMb()} MB`)
-    await press('j'.repeat(50), frames + 51)
+    if (frames % ROWS_WALKED === 0) await press(HOME, 1)
+    await press('j'.repeat(50), (frames % ROWS_WALKED) + 51)
   }
   console.log(`the screen was cleared ${clears - 1} times after the start`)
 } finally {
