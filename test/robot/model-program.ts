@@ -24,7 +24,7 @@ import type { ConfirmedStepPorts } from '../../src/recovery/drive/ports/performi
 import { assessFromRecord } from '../../src/recovery/read/from-record.js'
 import type { IncidentPorts } from '../../src/recovery/read/ports.js'
 import { readAssessment } from '../../src/recovery/read/read-assessment.js'
-import { SupervisionReader } from '../../src/recovery/supervision/supervision-reader.js'
+import { HOST_PATIENCE_MS, SupervisionReader } from '../../src/recovery/supervision/supervision-reader.js'
 import { summaryDocument } from '../../src/views/incident-summary-parts.js'
 import { plainText } from '../../src/views/lines.js'
 import { endLines } from '../../src/views/recover-text.js'
@@ -71,7 +71,10 @@ export async function modelProgram(
   const hosts = new ModelHosts(world, folder)
   const newPorts = (): StateFolder => ({
     ...stateFolder(world, salvages),
-    ...(world.reachesHosts && { hosts, supervision: new SupervisionReader(hosts, TIMEOUT_MS, clock.monotonicMs) }),
+    ...(world.reachesHosts && {
+      hosts,
+      supervision: new SupervisionReader(hosts, HOST_PATIENCE_MS.performed, clock.monotonicMs),
+    }),
   })
   const directories = world.disks.map(({ broker, path }) => ({
     broker,

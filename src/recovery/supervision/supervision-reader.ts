@@ -157,12 +157,13 @@ function isServing(node: number, { brokers, quorum }: ClusterSnapshot): boolean 
  */
 function brokersToAskAfresh(assessment: Assessment): number[] {
   const due = [...assessment.steps.filter(({ state }) => state === 'ready'), ...diskStepsDueNow(assessment)]
-  return due.flatMap(
-    ({ action }) =>
-      ((action.kind === 'wait' && action.until === 'started') || (action.kind === 'stop' && action.hang !== undefined)
-        ? action.broker
-        : brokerExaminedBy({ action })) ?? [],
-  )
+  return due.flatMap(({ action }) => {
+    const dependsOnProcess =
+      action.kind === 'start' ||
+      (action.kind === 'wait' && action.until === 'started') ||
+      (action.kind === 'stop' && action.hang !== undefined)
+    return (dependsOnProcess ? action.broker : brokerExaminedBy({ action })) ?? []
+  })
 }
 
 /** Whether the step saves records from running brokers, or asks a question whose answer can make a stop urgent. */

@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { assess } from '../../../src/assessment/assessment.js'
 import { Hosts } from '../../../src/hosts/hosts.js'
 import { prefixSupervisor } from '../../../src/hosts/prefix.js'
+import type { DiskAnswer } from '../../../src/incident/detectors/declarations.js'
 import { nodeStateOf } from '../../../src/incident/nodes/node-state.js'
 import type { SupervisedState } from '../../../src/kafka/cluster/supervision.js'
 import { SupervisionReader } from '../../../src/recovery/supervision/supervision-reader.js'
@@ -22,12 +23,12 @@ const HELD: SupervisedState = {
 }
 
 /** Reads an incident whose hosts answer after these times. The others never answer. */
-async function readerOf(history: Case['history'], answerMs: Record<number, number>, isEmptied = false) {
+async function readerOf(history: Case['history'], answerMs: Record<number, number>, disks?: DiskAnswer) {
   const program = await modelProgram(
     await played(await incidentOfCase({ partitions: [[1, 2]], history })),
     async () => {},
   )
-  if (isEmptied) await program.declare({ broker: 1, disks: 'emptied', logDir: null, mounted: [] })
+  if (disks) await program.declare({ broker: 1, disks, logDir: null, mounted: [] })
   const { reading, incident } = await program.read()
   await program.close()
   vi.useFakeTimers()
@@ -88,7 +89,18 @@ test('an answer that comes after the reading is news for the console', async () 
 })
 
 test('an urgent stop waits for the supervisor of its own broker, and for no other', async () => {
-  const { read, answered } = await readerOf([write(5), stop(2), kill(1), replace(1), start(1)], { 1: 2_000 }, true)
+  const { read, answered } = await readerOf([write(5), stop(2), kill(1), replace(1), start(1)], { 1: 2_000 }, 'emptied')
   const { steps, seconds } = await read()
   expect([steps.find(({ isUrgent }) => isUrgent), seconds, answered]).toMatchObject([{ id: 'stop-1' }, 2, [1]])
+})
+
+test.for([
+  ['a start waits', 'intact', 'start', 1],
+  ['a question does not wait', undefined, 'declare', 0],
+] as const)('%s for a fresh answer of a host that has just answered', async ([, disks, kind, seconds]) => {
+  const { read } = await readerOf([write(5), kill(1)], { 1: 1_000 }, disks)
+  await read()
+  vi.advanceTimersByTime(1_000)
+  const again = await read()
+  expect([again.steps[0]?.kind, again.seconds]).toEqual([kind, seconds])
 })
