@@ -27,23 +27,21 @@ export function declareWords(
         ? 'Its host cannot be read. The quorum works without it, and the answer decides whether it is started.'
         : `No quorum is known to run, and the metadata log of this ${ofQuorum} cannot be read${hostProblem ? ` (${hostProblem})` : ''}. It may have later changes than any other copy. ${unseenControllersText(ofQuorum === 'controller')}`,
     }
-  if (blankDirs !== undefined)
-    return {
-      title: `Declare the state of the disks of broker ${broker}.`,
-      reason: `No log is in ${blankDirs.join(', ')}. If a volume is not mounted there, mount it first: a start creates its logs again, empty. Otherwise say emptied if its data is lost, and intact if it was never used.`,
-    }
   const names = partitionsText(partitions)
   const decides =
     partitions.length === 0
       ? 'The answer decides whether the broker can start.'
       : `The answer decides how ${names} can be recovered.`
-  const offer =
-    unread.length === 0
-      ? ''
-      : ` A start may truncate records of ${partitionsText(unread)}. They are saved first if you also give the disk's path.`
+  const offer = unread.length === 0 ? '' : offerToSave(`records of ${partitionsText(unread)}`)
   switch (question) {
     case 'down':
-      return { title: `Declare the state of the disks of broker ${broker}.`, reason: decides + offer }
+      return {
+        title: `Declare the state of the disks of broker ${broker}.`,
+        reason:
+          blankDirs === undefined
+            ? decides + offer
+            : `No log is in ${blankDirs.join(', ')}. If a volume is not mounted there, mount it first: a start creates its logs again, empty. Otherwise say emptied if its data is lost, and intact if it was never used.`,
+      }
     case 'directory':
       return { title: `Declare the state of ${logDir} on broker ${broker}.`, reason: decides + offer }
     case 'returned':
@@ -67,6 +65,20 @@ export function declareWords(
           : `The disk may hold the only copy of some records${partitions.length === 0 ? '' : ` of ${names}`}.`,
       }
   }
+}
+
+function offerToSave(records: string): string {
+  return ` A start may truncate ${records}. They are saved first if you also give the disk's path.`
+}
+
+/**
+ * One text for these questions about `nodes`, if their reasons differ only in the partitions that they name. Null if
+ * each needs its own words.
+ */
+export function jointDeclareText(actions: readonly ActionOf<'declare'>[], nodes: string): string | null {
+  if (actions.some(({ question, blankDirs }) => question !== 'down' || blankDirs !== undefined)) return null
+  const hasUnread = actions.some(({ unread }) => unread?.length)
+  return `Declare the state of the disks of ${nodes}.${hasUnread ? offerToSave('records') : ''}`
 }
 
 /** The possible answers to each question about the state of disks, each with the explanation that the operator sees. */

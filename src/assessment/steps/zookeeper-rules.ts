@@ -7,7 +7,7 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { startOrRepairStep } from './broker-rules.js'
 import { manualFixBeforeStart } from './host-rules.js'
-import type { ProposedStep } from './step.js'
+import type { Action, ProposedStep } from './step.js'
 import { stepKey } from './step-key.js'
 import type { World } from './world.js'
 
@@ -28,39 +28,38 @@ export function startFirstBroker(world: World): ProposedStep | null {
   const { progress } = world.incident
   const stopped = [...world.hosts.values()].filter(({ state, disks }) => state === 'down' && disks.returns)
   // The logs are those of the last inspection of all directories (null) on each host.
-  const read = stopped.map((host) => ({ host, logs: lookAt(progress, host.id, null)?.logs ?? [] }))
-  const lacked = offsetsLackedBy(read.map(({ host, logs }) => [host.id, logs]))
-  const ranked = read.map(({ host, logs }) => {
-    const { faults = [], blankDirs } = lookAt(progress, host.id, null) ?? {}
+  const read = stopped.map((host) => ({ host, look: lookAt(progress, host.id, null) }))
+  const lacked = offsetsLackedBy(read.map(({ host, look }) => [host.id, look?.logs ?? []]))
+  const ranked = read.map(({ host, look }) => {
+    const { logs = [], faults = [] } = look ?? {}
+    const question = questionAboutBlankDirs(host.id, look)
     // A broker creates its missing logs empty, and nothing shows which ones are missing.
     const mayLackLogs =
-      logs.length === 0 ||
-      blankDirs !== undefined ||
+      look?.logs === undefined ||
+      question !== null ||
       world.declared.emptied.has(host.id) ||
       faults.some(({ code }) => code === 'unformatted' || code === 'noDirectory')
     const failedMs = failingForMs(progress, host.id)
     const keepsFailing = (failedMs ?? 0) > SESSION_MS
     const order = [mayLackLogs, keepsFailing, lacked.get(host.id) ?? 0, failedMs !== null, -logs.length]
-    return { host, order: order.map(Number) }
+    return { host, question, order: order.map(Number) }
   })
   const [first] = ranked.sort((a, b) => a.order.map((value, index) => value - (b.order[index] ?? 0)).find(Boolean) ?? 0)
   if (first === undefined) return null
-  const { host } = first
-  // Even the best broker has a directory without a log. Only the operator knows whether that disk is unused, new or
-  // not mounted. After the start, the logs that Kafka creates there would look as if no one had written to them.
-  const { logs, blankDirs } = lookAt(progress, host.id, null) ?? {}
-  const some = logs?.length === 0 ? undefined : blankDirs
-  const question = {
-    kind: 'declare',
-    broker: host.id,
-    question: 'down',
-    logDir: null,
-    ...(some && { blankDirs: some }),
-  } as const
-  const isBlank = logs?.length === 0 || blankDirs !== undefined
-  if (isBlank && host.disks.pending.length === 0 && !world.settled.has(stepKey(question)))
+  const { host, question } = first
+  if (question !== null && host.disks.pending.length === 0 && !world.settled.has(stepKey(question)))
     return { action: question, partitions: [] }
   return manualFixBeforeStart(world, host) ?? startOrRepairStep(world, host)
+}
+
+/**
+ * The question about a broker that has a directory without a log, or null. Only the operator knows whether that disk is
+ * unused, new or not mounted. After the start, the logs that Kafka creates there would look as if no one had written to them.
+ */
+function questionAboutBlankDirs(broker: number, { logs, blankDirs }: Partial<HostRead> = {}): Action | null {
+  const question = { kind: 'declare', broker, question: 'down', logDir: null } as const
+  if (logs?.length === 0) return question
+  return blankDirs === undefined ? null : { ...question, blankDirs }
 }
 
 /** The time from a broker's first failed start to its last one, since it last ran. Null unless its last start has failed. */

@@ -1,3 +1,4 @@
+import { jointDeclareText } from '../../assessment/steps/declare-text.js'
 import { nodesAskedText } from '../../assessment/steps/words.js'
 import { capitalized } from '../../lib/text/wording.js'
 import { parseTypedReply } from '../../recovery/drive/declarations/statement.js'
@@ -53,14 +54,11 @@ export async function askHost(context: CommandContext, { broker, text, refused }
   return (await ask(context, `Host of broker ${broker}: `)).trim()
 }
 
-/** The reasons of the questions about brokers that are down differ only in their counts, which `?` shows. */
+/** A joint text leaves out each question's own reason, which `?` shows. */
 function questionTexts(same: readonly StepQuestion[]): string[] {
-  if (same.some(({ action }) => action.question !== 'down' || action.blankDirs !== undefined))
-    return same.map(({ step }) => `${step.title} ${step.reason}`)
-  const brokers = nodesAskedText(same.map(({ action }) => action))
-  const hasUnread = same.some(({ action }) => action.unread?.length)
-  const offer = hasUnread ? " A start may truncate records. They are saved first if you also give the disk's path." : ''
-  return [`Declare the state of the disks of ${brokers}.${offer}`]
+  const actions = same.map(({ action }) => action)
+  const joint = jointDeclareText(actions, nodesAskedText(actions))
+  return joint === null ? same.map(({ step }) => `${step.title} ${step.reason}`) : [joint]
 }
 
 /** Questions of one kind share their explanation. */
