@@ -34,10 +34,12 @@ function groupNames(groups: readonly string[]): string {
   return `${names.length === 1 ? 'group' : 'groups'} ${names.slice(0, NAMED_GROUPS).join(', ')}${more}`
 }
 
-function willBeMoved({ outcome, active, resetTo }: AffectedGroup, isRewindPlanned: boolean): boolean {
-  return (
-    isRewindPlanned && needsMove({ outcome, isActive: active, ...(resetTo !== undefined && { shareStart: resetTo }) })
-  )
+function canBeMoved({ outcome, active, resetTo }: AffectedGroup): boolean {
+  return needsMove({ outcome, isActive: active, ...(resetTo !== undefined && { shareStart: resetTo }) })
+}
+
+function willBeMoved(group: AffectedGroup, isRewindPlanned: boolean): boolean {
+  return isRewindPlanned && canBeMoved(group)
 }
 
 /** Whether a group skips records even after all planned steps. */
@@ -77,7 +79,7 @@ function groupText(
 /** What to do about the groups that skip records. */
 function adviceTexts(groups: readonly AffectedGroup[], isRewindPlanned: boolean): string[] {
   const skipping = groups.filter(({ skips }) => skips > 0)
-  const movable = skipping.filter(({ resetTo }) => resetTo === undefined).map(({ group }) => group)
+  const movable = skipping.filter(canBeMoved).map(({ group }) => group)
   const move = `keep the consumers of ${groupNames(movable)} stopped until ${isRewindPlanned ? 'the last step' : 'recover --rewind-consumers'} has moved the offsets back`
   const reset =
     "stop a share group's consumers, and run kafka-share-groups.sh --reset-offsets with the offsets that incident show lists"

@@ -1,12 +1,12 @@
-import { type ConsumerReport, consumerReportOf } from '../../incident/consumers/consumer-report.js'
+import { affectedGroupsOf, type ConsumerReport, doubtsAboutGroupsOf } from '../../incident/consumers/consumer-report.js'
 import { truncationsUnder } from '../../incident/consumers/new-leader.js'
 import { concernsGroups, withCommits } from '../../incident/consumers/observe-groups.js'
 import type { Progress, WatchedPartition } from '../../incident/state/progress.js'
-import { groupInOldLog } from '../../incident/state/truncation.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
 import { unmatchedIn } from '../../kafka/replication/log-ranges.js'
+import { emptyLog } from '../../kafka/replication/return-effect.js'
 import { mayYieldRecords } from '../../kafka/replication/unknown-losses.js'
 import type { DryRun, PartitionEffect } from '../dry-run.js'
 
@@ -48,9 +48,9 @@ export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progr
     if (effect.unknownOn.some(mayYieldRecords)) replayed.set(effect, Number.POSITIVE_INFINITY)
   }
   const { missingFolders } = dryRun.assessment.reading
-  const past = consumerReportOf(progress, missingFolders)
+  const past = doubtsAboutGroupsOf(progress)
   const partitions = progress.partitions.map((watched) => elected.get(watched) ?? watched)
-  const { groups } = consumerReportOf({ ...progress, partitions }, missingFolders, replayed)
+  const groups = affectedGroupsOf({ ...progress, partitions }, missingFolders, replayed)
   const afterKill = ifKilled === null ? [] : electionsThatMayLoseRecords(ifKilled)
   const listed = new Set(elections.map(partitionName))
   for (const effect of afterKill)
@@ -75,15 +75,11 @@ export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progr
  * An offline partition as the readings after its election will leave it, if its groups stay where they are. Null if it
  * has a leader, or the new log is unread.
  */
-function afterElection(watched: WatchedPartition, { leaderLog: log, step }: PartitionEffect): WatchedPartition | null {
+function afterElection(watched: WatchedPartition, effect: PartitionEffect): WatchedPartition | null {
   const { state, held, commits = [], truncations: known = [] } = watched
-  if (state?.leader !== null) return null
+  const log = effect.step.kind === 'recreate' && effect.leader !== null ? emptyLog(effect.leader) : effect.leaderLog
+  if (state?.leader !== null || log === null) return null
   const election = { leaderEpoch: state.leaderEpoch, offset: null, isUnclean: true, isChecked: false, groups: [] }
-  if (step.kind === 'recreate') {
-    const groups = commits.map((commit) => groupInOldLog(commit, 0))
-    return { ...watched, truncations: [...known, { ...election, offset: 0, groups }] }
-  }
-  if (log === null) return null
   const led = { ...state, leader: log.broker, leaderEpoch: state.leaderEpoch + 1 }
   const lacked = unmatchedIn(log, held)
   // The leader's log comes first, because a step may have changed it since it was read.

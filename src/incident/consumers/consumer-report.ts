@@ -91,33 +91,32 @@ function replayedEarlier({ earlier }: WatchedPartition, offset: number, leaderEp
   return offsetsIn(earlier?.replayed.filter(({ from, epoch }) => from >= offset && (epoch ?? 0) <= leaderEpoch) ?? [])
 }
 
-/**
- * Reports what the incident's truncations mean for consumers. `toReplay` counts the offsets that later steps replay.
- */
-export function consumerReportOf(
+/** The groups that the incident's truncations affect. `toReplay` counts the offsets that later steps replay. */
+export function affectedGroupsOf(
   progress: Progress,
   missingFolders: ReadonlySet<string>,
   toReplay?: PartitionMap<number>,
-): ConsumerReport {
-  const { partitions, groupsNotRead = [] } = progress
+): AffectedGroup[] {
+  return progress.partitions.flatMap((watched) =>
+    (watched.truncations ?? []).flatMap((truncation, _, all) => {
+      const { offset } = truncation
+      if (offset === null || truncation.groups.length === 0) return []
+      const replayed =
+        Math.max(replayable(progress, watched, missingFolders), toReplay?.get(watched) ?? 0) +
+        replayedEarlier(watched, offset, truncation.leaderEpoch)
+      return groupsFirstAffectedBy(truncation, all).flatMap((group) => affectedGroup(watched, group, offset, replayed))
+    }),
+  )
+}
+
+/** Why more groups may be affected than `affectedGroupsOf` finds. */
+export function doubtsAboutGroupsOf({ partitions, groupsNotRead = [] }: Progress): Omit<ConsumerReport, 'groups'> {
   const unchecked = partitions.filter(
     ({ topic, cut, truncations }) =>
       concernsGroups(topic) && (truncations?.some(({ isChecked }) => !isChecked) ?? cut.length > 0),
   )
   const causes = groupsNotRead.length > 0 ? groupsNotRead : [`the groups of ${someNames(unchecked)} have not been read`]
   return {
-    groups: partitions.flatMap((watched) =>
-      (watched.truncations ?? []).flatMap((truncation, _, all) => {
-        const { offset } = truncation
-        if (offset === null || truncation.groups.length === 0) return []
-        const replayed =
-          Math.max(replayable(progress, watched, missingFolders), toReplay?.get(watched) ?? 0) +
-          replayedEarlier(watched, offset, truncation.leaderEpoch)
-        return groupsFirstAffectedBy(truncation, all).flatMap((group) =>
-          affectedGroup(watched, group, offset, replayed),
-        )
-      }),
-    ),
     lostCommits: partitions.flatMap(({ topic, partition, truncations = [] }) =>
       topic === OFFSETS_TOPIC && truncations.some(({ isUnclean }) => isUnclean)
         ? { partition, groups: [...new Set(truncations.flatMap(({ coordinated = [] }) => coordinated))] }
@@ -125,6 +124,11 @@ export function consumerReportOf(
     ),
     notRead: unchecked.length === 0 ? [] : causes,
   }
+}
+
+/** Reports what the incident's truncations mean for consumers. */
+export function consumerReportOf(progress: Progress, missingFolders: ReadonlySet<string>): ConsumerReport {
+  return { groups: affectedGroupsOf(progress, missingFolders), ...doubtsAboutGroupsOf(progress) }
 }
 
 /** The report as an optional field, which is absent if it has nothing to say. */
