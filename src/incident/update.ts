@@ -4,7 +4,6 @@ import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
 import { observeGroups, withGroupMoves } from './consumers/observe-groups.js'
 import { withTruncationsByStart } from './consumers/observe-truncations.js'
-import { withReusedOffsets } from './consumers/reused-offsets.js'
 import type { Declaration } from './detectors/declarations.js'
 import type { RememberedFacts } from './detectors/remembered.js'
 import { hasNothingToRemember } from './detectors/remembered.js'
@@ -120,12 +119,7 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     case 'diskRead':
       return applyDiskRead(incident, event)
     case 'tearsFound':
-      return {
-        remembered,
-        progress: withTruncationsByStart(withEarlierTears(progress, event.broker, event.partitions), event.reused),
-      }
-    case 'offsetsReused':
-      return { remembered, progress: withReusedOffsets(progress, event.reused) }
+      return { remembered, progress: withTruncationsByStart(withEarlierTears(progress, event.logs), event.reused) }
     case 'hostRead':
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':

@@ -6,19 +6,15 @@ export const TRUNCATION_PHRASE = 'Corruption found in segment'
 const TRUNCATION = new RegExp(
   String.raw`partition=([\w.-]+-\d+),.*${TRUNCATION_PHRASE} \d+, truncating to offset (\d+)`,
 )
-const DAY_MS = 86_400_000
 
 interface LoggedTruncation extends TopicPartition {
   /** The end offset with which the broker has loaded the log. */
   readonly offset: number
 }
 
-/**
- * Finds the logs that a broker has truncated at its starts, from the day before `since` on. That day is included
- * because the server log is in the host's time zone. Lines without a date are included too.
- */
+/** Finds the logs that a broker has truncated at its starts, from the day of `since` on, or in lines without a date. */
 export function truncationsInServerLog(log: string, since: Date): LoggedTruncation[] {
-  const firstDay = new Date(since.getTime() - DAY_MS).toISOString().slice(0, 10)
+  const firstDay = since.toISOString().slice(0, 10)
   return log.split('\n').flatMap((line) => {
     const [, name, offset] = TRUNCATION.exec(line) ?? []
     const day = /\d{4}-\d\d-\d\d(?=[ T]\d\d:)/.exec(line)?.[0] ?? firstDay

@@ -1,4 +1,3 @@
-import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { NONE } from '../../lib/shared-lists.js'
@@ -41,37 +40,23 @@ export function withTruncations(
 /**
  * Adds the truncations of torn logs, which no reading shows once the log has grown again. Example: the only replica loses
  * offsets 768-787 in a power loss, and leads again. When the groups are first read, it ends at 800, and a commit of 788
- * looks sound. Only the server log or an inspection shows that this group skips 20 new records.
+ * looks sound, although this group skips 20 new records.
  */
 export function withTruncationsByStart(progress: Progress, tears: readonly TornAt[]): Progress {
-  const partitions = changed(
-    progress,
-    tearsOfThisIncident(progress, tears),
-    (watched, { state, offset, leaderEpoch }) => {
-      const { truncations = NONE } = watched
-      const covers = (known: Truncation): boolean =>
-        known.offset === offset || (known.offset !== null && known.offset < offset && known.leaderEpoch >= leaderEpoch)
-      const known = truncations.find(covers)
-      if (known?.isUnclean) return watched
-      const torn = { leaderEpoch, offset, groups: NONE, ...known, isUnclean: true, isChecked: false }
-      return {
-        ...watched,
-        state: watched.state ?? state,
-        truncations: [...truncations.filter((one) => one !== known), torn],
-      }
-    },
-  )
+  const partitions = changed(progress, tears, (watched, { state, offset, leaderEpoch }) => {
+    const { truncations = NONE } = watched
+    const covers = (known: Truncation): boolean =>
+      known.offset === offset || (known.offset !== null && known.offset < offset && known.leaderEpoch >= leaderEpoch)
+    const known = truncations.find(covers)
+    if (known?.isUnclean) return watched
+    const torn = { leaderEpoch, offset, groups: NONE, ...known, isUnclean: true, isChecked: false }
+    return {
+      ...watched,
+      state: watched.state ?? state,
+      truncations: [...truncations.filter((one) => one !== known), torn],
+    }
+  })
   return { ...progress, partitions }
-}
-
-/** Server logs and commits show a truncation again in later incidents, and groups must not be moved back twice for it. */
-export function tearsOfThisIncident({ earlier = NONE }: Progress, tears: readonly TornAt[]): TornAt[] {
-  const isOfEarlierIncident = (tear: TornAt): boolean =>
-    earlier.some(({ partitions }) => {
-      const entry = findPartition(partitions, tear)
-      return entry !== undefined && mayLackRecords(entry) && (entry.state?.leaderEpoch ?? -1) > tear.leaderEpoch
-    })
-  return tears.filter((tear) => !isOfEarlierIncident(tear))
 }
 
 /** The change of leader that ended an outage, passed over a replica, or began an empty log, unless it is known already. */

@@ -4,13 +4,10 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { NONE } from '../../lib/shared-lists.js'
+import { possibleTearsIn } from '../losses/torn-logs.js'
 import { offsetsShownOnlyByCommits } from '../losses/unknown-losses.js'
-import { withUnknownLosses } from '../state/change-watched.js'
-import type { TornAt } from '../state/group-events.js'
-import { changedNodes } from '../state/node-records.js'
 import type { Progress } from '../state/progress.js'
 import { isPending } from '../state/truncation.js'
-import { tearsOfThisIncident, withTruncationsByStart } from './observe-truncations.js'
 
 // A power loss can shorten every replica of a partition. If the brokers return by themselves and the log grows again,
 // no replica shows that, and a group's commit looks sound. Only the time of a commit gives it away.
@@ -72,24 +69,14 @@ export class CommitsAtPowerLoss {
   }
 }
 
-/**
- * Where a leader's log may have been truncated: at the start of each leader epoch, and at its end if it has not grown
- * since. `leaderEpoch` is the present one.
- */
-export function possibleTruncationsOf(
-  { epochs, logStartOffset, logEndOffset }: ReplicaLog,
-  leaderEpoch: number,
-): Tear[] {
-  return [...epochs, { epoch: leaderEpoch, startOffset: logEndOffset }]
-    .filter(({ startOffset }) => startOffset > logStartOffset)
-    .map(({ epoch, startOffset }) => ({ offset: startOffset, leaderEpoch: epoch - 1 }))
+/** The possible tears that a record's time can prove. Retention moves the start of the first epoch, so that proves none. */
+export function datableTearsIn(log: ReplicaLog): number[] {
+  return possibleTearsIn(log).filter((offset) => offset > log.logStartOffset)
 }
 
-type Tear = Pick<TornAt, 'offset' | 'leaderEpoch'>
-
-/** The first commit beyond each possible truncation, which shows whether that has happened. */
-export function commitsToDate(possible: readonly Tear[], commits: readonly LoggedCommit[]): LoggedCommit[] {
-  return [...new Set(possible.flatMap((tear) => commits.find(({ offset }) => offset > tear.offset) ?? []))]
+/** The first commit beyond each possible tear, which shows whether that has happened. */
+export function commitsToDate(possible: readonly number[], commits: readonly LoggedCommit[]): LoggedCommit[] {
+  return [...new Set(possible.flatMap((tear) => commits.find(({ offset }) => offset > tear) ?? []))]
 }
 
 /** Whether the incident has a truncation below the commit, which explains its reused offsets. */
@@ -108,27 +95,13 @@ export interface DatedOffsets {
 }
 
 /**
- * The truncation that a commit has missed, or null. A record below the commit has to be newer than it, and one of the
- * `possible` truncations has to lie at that record. The latter tells a truncation from a producer whose clock is ahead.
+ * The offset of the tear that a commit has missed, or null. A record below the commit has to be newer than it, and one of
+ * the `possible` tears has to lie at that record. The latter tells a tear from a producer whose clock is ahead.
  */
-export function truncationAfterCommit(
-  possible: readonly Tear[],
+export function tearAfterCommit(
+  possible: readonly number[],
   { committed, newer, maybeNewer }: DatedOffsets,
-): Tear | null {
-  const first = possible.find(({ offset }) => offset >= maybeNewer)
-  return newer < committed && first !== undefined && first.offset <= newer ? first : null
-}
-
-/** Adds these truncations. Each replica has dropped records without being read, and may have done so in other logs too. */
-export function withReusedOffsets(progress: Progress, tears: readonly TornAt[]): Progress {
-  const logs = tearsOfThisIncident(progress, tears).flatMap(({ topic, partition, state }) =>
-    state.replicas.map((broker) => ({ topic, partition, broker })),
-  )
-  const brokers = logs.map(({ broker }) => broker)
-  return {
-    ...withUnknownLosses(withTruncationsByStart(progress, tears), logs, 'maybeShortened'),
-    nodes: changedNodes(progress, brokers, ({ id }) =>
-      brokers.includes(id) ? { isUnread: true, hasTruncated: true, isRoutineRestart: false } : {},
-    ),
-  }
+): number | null {
+  const first = possible.find((offset) => offset >= maybeNewer)
+  return newer < committed && first !== undefined && first <= newer ? first : null
 }

@@ -1,10 +1,15 @@
 import type { MetadataHistory } from '../../kafka/cluster/controllers/facts.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { isInIsrOrElr, type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { isInIsrOrElr, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { lossOf } from '../../kafka/replication/loss.js'
-import { changed } from '../state/change-watched.js'
+import { NONE } from '../../lib/shared-lists.js'
+import { mayLackRecords } from '../ledger/ledger.js'
+import { changed, type LogOnBroker, newlyWatched } from '../state/change-watched.js'
+import type { TornAt } from '../state/group-events.js'
+import { changedNodes } from '../state/node-records.js'
 import { isTornOrDamaged, isWholeLog, type Progress, type SeenLog, type WatchedPartition } from '../state/progress.js'
-import { isUnknownOn, withUnknownLossOn } from '../state/unknown-loss-list.js'
+import { causeOn, isUnknownOn, withUnknownLossOn } from '../state/unknown-loss-list.js'
 
 /**
  * Brokers that are fenced within this time have failed together. A broker is fenced a whole session timeout after its
@@ -60,18 +65,40 @@ export function brokersWithHarmlessDamage(
 }
 
 /**
- * Marks these logs as damaged, whatever their disks show now. The broker's server log has shown that they lost their
- * ends at an earlier start.
+ * Marks these logs as damaged, whatever their disks show now. They have lost their ends at an earlier start.
+ *
+ * If that is news about a running broker, no one has read its disks before that start. It may have lost the ends of other
+ * logs too, so it counts as having returned unread. A stopped broker's disks can still be read, and hold what they hold.
  */
-export function withEarlierTears(progress: Progress, broker: number, partitions: readonly TopicPartition[]): Progress {
+export function withEarlierTears(progress: Progress, logs: readonly LogOnBroker[]): Progress {
   const torn = ({ isEndIntact: _, ...seen }: SeenLog): SeenLog => seen
+  const isNews = (log: LogOnBroker): boolean =>
+    causeOn(findPartition(progress.partitions, log) ?? newlyWatched(log), log.broker) !== 'damaged'
+  const running = progress.brokers.flatMap(({ id, state }) => (state === 'up' ? id : []))
+  const unread = running.filter((id) => logs.some((log) => log.broker === id && isNews(log)))
   return {
     ...progress,
-    partitions: changed(progress, partitions, (watched) => ({
+    partitions: changed(progress, logs, (watched, { broker }) => ({
       ...withUnknownLossOn(watched, [broker], 'damaged'),
       logs: watched.logs.map((seen) => (seen.log.broker === broker ? torn(seen) : seen)),
     })),
+    nodes: changedNodes(progress, unread, ({ id }) =>
+      unread.includes(id) ? { isUnread: true, hasTruncated: true, isRoutineRestart: false } : {},
+    ),
   }
+}
+
+/** Server logs and commits show a tear again in later incidents, and groups must not be moved back twice for it. */
+export function isOfEarlierIncident({ earlier = NONE }: Progress, tear: TornAt): boolean {
+  return earlier.some(({ partitions }) => {
+    const entry = findPartition(partitions, tear)
+    return entry !== undefined && mayLackRecords(entry) && (entry.state?.leaderEpoch ?? -1) > tear.leaderEpoch
+  })
+}
+
+/** Where a torn log may have led again: at the start of each later leader epoch, and at its end if it has not grown. */
+export function possibleTearsIn({ epochs, logEndOffset }: ReplicaLog): number[] {
+  return [...epochs.flatMap(({ epoch, startOffset }) => (epoch > 0 ? startOffset : [])), logEndOffset]
 }
 
 /**
@@ -79,9 +106,8 @@ export function withEarlierTears(progress: Progress, broker: number, partitions:
  * broker 2 truncates its torn log to 45 in epoch 3. If it then follows, it fetches 45-69 again, and epoch 3 continues.
  * If it leads, every log ends at 45, or has a new epoch from 45 on.
  */
-export function continuesAt({ logStartOffset, logEndOffset, epochs }: ReplicaLog, offset: number): boolean {
-  if (logStartOffset > offset) return true
-  return logEndOffset > offset && !epochs.some(({ epoch, startOffset }) => startOffset === offset && epoch > 0)
+export function continuesAt(log: ReplicaLog, offset: number): boolean {
+  return log.logStartOffset > offset || (log.logEndOffset > offset && !possibleTearsIn(log).includes(offset))
 }
 
 /** Whether the replica was in sync at the last write. After a blackout, the first broker to be fenced is in no ELR. */

@@ -7,6 +7,7 @@ import type { Declaration } from '../detectors/declarations.js'
 import type { ReplicaLogLookup } from '../detectors/held-logs.js'
 import type { EmptyLogFindings } from '../detectors/seen-empty-now.js'
 import type { ElectionWithEvidence, SavedLog } from '../detectors/unread-disks.js'
+import type { LogOnBroker } from './change-watched.js'
 import type { ReplicaCheck, ReplicaRepair, TransactionFinding } from './findings.js'
 import type { GroupMove, GroupsReading, TornAt } from './group-events.js'
 import type { DirectoriesRead } from './observe-directories.js'
@@ -160,15 +161,8 @@ export type IncidentEvent = { readonly at: Date } & (
     }
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
   | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
-  /** The broker had lost the ends of these logs before its last start. From `reused` on, leaders have used the offsets again. */
-  | {
-      readonly type: 'tearsFound'
-      readonly broker: number
-      readonly partitions: readonly TopicPartition[]
-      readonly reused: readonly TornAt[]
-    }
-  /** The times of a group's commits show that leaders have used these offsets again. */
-  | { readonly type: 'offsetsReused'; readonly reused: readonly TornAt[] }
+  /** These logs had lost their ends before their brokers' last starts. From `reused` on, leaders have used the offsets again. */
+  | { readonly type: 'tearsFound'; readonly logs: readonly LogOnBroker[]; readonly reused: readonly TornAt[] }
   | ({ readonly type: 'hostRead' } & HostRead)
   /** The broker's disks were changed, so the earlier inspections of its host are outdated. */
   | { readonly type: 'hostChanged'; readonly broker: number }

@@ -18,7 +18,8 @@ import { answeredWithin } from '../../lib/deadline.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { sumOfLeaderEpochs } from './leader-epochs.js'
 import { type GroupsCluster, readGroups } from './read-groups.js'
-import { findReusedOffsets } from './reused-offsets.js'
+import { endsShownByCommitTimes } from './reused-offsets.js'
+import { type LogsCluster, tearEvents } from './tears.js'
 import { withFindings } from './with-findings.js'
 
 /** The pause between two background reads of the groups. A change of leader ends it early. */
@@ -54,7 +55,7 @@ export class GroupFollower {
 
   /** Returns the assessment with what the groups' commits and their times show. Never rejects. */
   async follow(
-    cluster: GroupsCluster & CommitLogCluster,
+    cluster: GroupsCluster & CommitLogCluster & LogsCluster,
     stores: IncidentStores,
     before: Assessment,
   ): Promise<Assessment> {
@@ -62,14 +63,12 @@ export class GroupFollower {
     if (assessment === before || isPressing(assessment)) return assessment
     const { progress } = assessment.incident
     const groups = [...groupsHitByPowerLoss(progress)].filter(([group]) => this.#dated.get(group) !== progress.id)
+    if (groups.length === 0) return assessment
     for (const [group] of groups) this.#dated.set(group, progress.id)
-    const found = groups.map(([group, missingFrom]) =>
-      findReusedOffsets(cluster, assessment, group, missingFrom).catch(nullIfUnanswered),
-    )
-    const reused = (await Promise.all(found)).flatMap((tears) => tears ?? [])
-    if (reused.length === 0) return assessment
-    const event = { type: 'offsetsReused', reused, at: assessment.reading.snapshot.readAt } as const
-    return this.#withCommits(cluster, stores, await withFindings(stores, assessment, [event]))
+    const ends = await endsShownByCommitTimes(cluster, assessment, groups).catch(nullIfUnanswered)
+    const events = await tearEvents(assessment, ends ?? [], cluster)
+    if (events.length === 0) return assessment
+    return this.#withCommits(cluster, stores, await withFindings(stores, assessment, events))
   }
 
   async #withCommits(cluster: GroupsCluster, stores: IncidentStores, assessment: Assessment): Promise<Assessment> {

@@ -2,29 +2,23 @@ import { expect, test } from 'vitest'
 import {
   CommitsAtPowerLoss,
   commitsToDate,
-  possibleTruncationsOf,
-  truncationAfterCommit,
-  withReusedOffsets,
+  datableTearsIn,
+  tearAfterCommit,
 } from '../../../src/incident/consumers/reused-offsets.js'
-import { NO_PROGRESS, type Progress } from '../../../src/incident/state/progress.js'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
-import type { PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 
 const EPOCHS = [
   { epoch: 0, startOffset: 0 },
   { epoch: 2, startOffset: 100 },
   { epoch: 5, startOffset: 500 },
 ]
-const POSSIBLE = possibleTruncationsOf(
-  { epochs: EPOCHS, logStartOffset: 0, logEndOffset: 700 } as unknown as ReplicaLog,
-  8,
-)
+const POSSIBLE = datableTearsIn({ epochs: EPOCHS, logStartOffset: 0, logEndOffset: 700 } as unknown as ReplicaLog)
 
 test.for([
-  ['the records of an epoch are newer than the commit', 520, 500, 450, { offset: 500, leaderEpoch: 4 }],
-  ['that epoch begins with retried records', 520, 503, 450, { offset: 500, leaderEpoch: 4 }],
-  ['two epochs have begun shortly before', 520, 500, 90, { offset: 100, leaderEpoch: 1 }],
-  ['the log has not grown since', 720, 700, 650, { offset: 700, leaderEpoch: 7 }],
+  ['the records of an epoch are newer than the commit', 520, 500, 450, 500],
+  ['that epoch begins with retried records', 520, 503, 450, 500],
+  ['two epochs have begun shortly before', 520, 500, 90, 100],
+  ['the log has not grown since', 720, 700, 650, 700],
   ['the group has read the whole log', 700, 700, 650, null],
   ['the group had stopped at the truncation', 500, 500, 450, null],
   ['the group has read the new records', 520, 530, 450, null],
@@ -32,7 +26,7 @@ test.for([
   ['a producer is hours ahead', 620, 300, 280, null],
   ['all timestamps lie in the future', 620, 0, 0, null],
 ] as const)('a commit shows a truncation only with proof: %s', ([, committed, newer, maybeNewer, expected]) => {
-  expect(truncationAfterCommit(POSSIBLE, { committed, newer, maybeNewer })).toEqual(expected)
+  expect(tearAfterCommit(POSSIBLE, { committed, newer, maybeNewer })).toEqual(expected)
 })
 
 /** The dated commits of b-0 as [offset, second], if a-0 lacks the records from offset 10 on. */
@@ -56,17 +50,4 @@ test('only the commits around the power loss count', () => {
   ])
   expect(dated(['b', 490, 500], ['a', 12, 600], ['b', 505, 700])).toEqual([[490, 500]])
   expect(dated(['b', 510, 1], ['a', 10, 2])).toEqual([])
-})
-
-test('a truncation that an earlier incident has counted raises no new doubt', () => {
-  const partition = { topic: 'b', partition: 0 }
-  const tearAfter = (leaderEpoch: number) => {
-    const state = { ...partition, replicas: [1, 2], leaderEpoch: leaderEpoch + 1 } as unknown as PartitionState
-    return { ...partition, state, offset: 100, leaderEpoch }
-  }
-  const first = withReusedOffsets(NO_PROGRESS, [tearAfter(1)])
-  expect(first.partitions[0]?.unknownLosses.map(({ broker }) => broker)).toEqual([1, 2])
-  const next = { ...NO_PROGRESS, earlier: [first] } as unknown as Progress
-  expect(withReusedOffsets(next, [tearAfter(1)])).toEqual(next)
-  expect(withReusedOffsets(next, [tearAfter(4)]).nodes).toEqual(first.nodes)
 })

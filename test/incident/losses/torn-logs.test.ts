@@ -1,6 +1,8 @@
 import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { isOfEarlierIncident, withEarlierTears } from '../../../src/incident/losses/torn-logs.js'
+import { NO_PROGRESS, type Progress, truncatedBrokersOf } from '../../../src/incident/state/progress.js'
 import { logTo, onePartition } from '../../cli/one-partition.js'
 import type { Played } from '../../cli/played.js'
 
@@ -86,3 +88,22 @@ async function spoiltDisk(simulator: Played['simulator'], folder: string, tornBy
   writeFileSync(segment, bytes.fill(0, middle, middle + 512).subarray(0, bytes.length - tornBytes))
   return disk
 }
+
+const withBrokers = (progress: Progress, ...states: string[]) =>
+  ({ ...progress, brokers: states.map((state, index) => ({ id: index + 1, state })) }) as Progress
+const tornOn = (...brokers: number[]) => brokers.map((broker) => ({ topic: 't', partition: 0, broker }))
+
+test('only a running broker whose tear is news counts as having returned unread', () => {
+  const found = withEarlierTears(withBrokers(NO_PROGRESS, 'up', 'down', 'up'), tornOn(1, 2))
+  expect(found.partitions[0]?.unknownLosses).toEqual([1, 2].map((broker) => ({ broker, cause: 'damaged' })))
+  expect(truncatedBrokersOf(found)).toEqual([1])
+  expect(truncatedBrokersOf(withEarlierTears(withBrokers(found, 'up', 'up', 'up'), tornOn(2)))).toEqual([1])
+})
+
+test('a tear belongs to an earlier incident only if that has seen a later leader epoch', () => {
+  const { partitions } = withEarlierTears(NO_PROGRESS, tornOn(1))
+  const earlier = [{ partitions: partitions.map((watched) => ({ ...watched, state: { leaderEpoch: 2 } })) }]
+  const isEarlier = (leaderEpoch: number) =>
+    isOfEarlierIncident({ ...NO_PROGRESS, earlier } as never, { topic: 't', partition: 0, leaderEpoch } as never)
+  expect([isEarlier(1), isEarlier(2)]).toEqual([true, false])
+})

@@ -20,8 +20,8 @@ import { hostPath, parseHostPath, pathOnHost } from '../../../lib/files/host-pat
 import { RefusedError } from '../../../lib/refused.js'
 import { NONE } from '../../../lib/shared-lists.js'
 import { counted } from '../../../lib/text/wording.js'
-import { endsThatNoLogContinues } from '../../read/logged-tears.js'
 import { loadOrNothing } from '../../read/read-directories.js'
+import { endsThatNoLogContinues } from '../../read/tears.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
 import { hasAnyFolder, logsLoadedAtStart, type ReplicaFolders, replicaFoldersIn } from './loaded-logs.js'
 import { whyInspectionIsOutdated } from './outdated-inspection.js'
@@ -115,9 +115,9 @@ async function noteTearsOfLeader(
   const { broker } = inspection
   const torn = found.filter(({ state, current }) => state.leader === broker && current.some(isTorn))
   if (torn.length === 0) return null
-  const partitions = torn.map(({ state: { topic, partition } }) => ({ topic, partition }))
+  const logs = torn.map(({ state: { topic, partition } }) => ({ topic, partition, broker }))
   const ends = logsLoadedAtStart(assessment, inspection, torn).flatMap(({ state, log }) =>
-    log === null ? [] : { state, offset: log.logEndOffset },
+    log === null ? [] : { state, offset: log.logEndOffset, brokers: [broker] },
   )
   const at = ports.clock.now()
   // A tear is an incident even if every partition has had a leader at each reading.
@@ -127,15 +127,9 @@ async function noteTearsOfLeader(
     ports,
     reading.snapshot.clusterId,
     ...(isUnrecorded ? [{ type: 'observed', reading, servers: progress.servers, at } as const] : []),
-    {
-      type: 'tearsFound',
-      broker,
-      partitions,
-      reused: await endsThatNoLogContinues(assessment, ends, ports.cluster),
-      at,
-    },
+    { type: 'tearsFound', logs, reused: await endsThatNoLogContinues(assessment, ends, ports.cluster), at },
   )
-  return `Broker ${broker} has started since this inspection, with torn logs of ${partitionsText(partitions)}. They may have lost their newest records.`
+  return `Broker ${broker} has started since this inspection, with torn logs of ${partitionsText(logs)}. They may have lost their newest records.`
 }
 
 /**
