@@ -1,5 +1,5 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { unwrapped } from '../../cli/played.js'
 import { until } from '../harness/until.js'
@@ -10,6 +10,16 @@ import type { Machines } from './machines.js'
 export interface Answer {
   readonly state: string
   readonly paths: readonly string[]
+}
+
+/** The folders that the remedy for a log in two directories names. No one saves them, so a record that only they have is lost. */
+function duplicatesToMoveOut(text: string): string[] {
+  const remedies =
+    /and move out broker-\d+:(\/\S+-\d+)[^./]*\.(?: Also move out these folders of the same directory: (.+?)\. )?/g
+  return [...text.matchAll(remedies)].flatMap(([, path = '', others = '']) => [
+    path,
+    ...(others.match(/\S+-\d+/g) ?? []).map((name) => join(dirname(path), name)),
+  ])
 }
 
 /**
@@ -82,6 +92,7 @@ export class Person {
     )
     const votes = text.matchAll(/(\/\S+\/quorum-state) [^/]*first see that the other voters have a leader/g)
     if (!this.machines.lacksMajority) paths.push(...[...votes].map(([, path = '']) => path))
+    paths.push(...duplicatesToMoveOut(text))
     await this.#formatNewDisks(text)
     for (const path of paths) {
       if (!path.startsWith(`${this.machines.kafka.folder}/`) || !existsSync(path)) continue
