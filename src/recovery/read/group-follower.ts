@@ -64,9 +64,10 @@ export class GroupFollower {
     const { progress } = assessment.incident
     const groups = [...groupsHitByPowerLoss(progress)].filter(([group]) => this.#dated.get(group) !== progress.id)
     if (groups.length === 0) return assessment
-    for (const [group] of groups) this.#dated.set(group, progress.id)
     const ends = await endsShownByCommitTimes(cluster, assessment, groups).catch(nullIfUnanswered)
-    const events = await tearEvents(assessment, ends ?? [], cluster)
+    if (ends === null) return assessment
+    for (const [group] of groups) this.#dated.set(group, progress.id)
+    const events = await tearEvents(assessment, ends, cluster)
     if (events.length === 0) return assessment
     return this.#withCommits(cluster, stores, await withFindings(stores, assessment, events))
   }
