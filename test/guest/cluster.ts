@@ -93,7 +93,7 @@ export async function startClients(name: string, settings: Settings = {}): Promi
   })
   if (topics[0]!.errorCode !== 0) throw new Error(`creating ${name} failed: ${topics[0]!.errorMessage}`)
   const cluster = { bootstrapServers: BOOTSTRAP_SERVERS, consume }
-  const load = await startLoad(cluster, [{ name, assignment: ASSIGNMENT }], SLOWDOWN)
+  const load = await startLoad(cluster, [{ name, assignment: ASSIGNMENT }], { slowdown: SLOWDOWN, patience: PATIENTLY })
   await untilHealthy()
   return load
 }

@@ -31,7 +31,7 @@ test('check predicts the loss of a rack, and the summary dates its outage and it
   onTestFinished(() => kafka.dispose())
   const offsets = { name: '__consumer_offsets', assignment: [[3, 4]], config: { 'cleanup.policy': 'compact' } }
   await kafka.createTopics([...TOPICS, offsets])
-  const load = await startLoad(kafka, TOPICS, 2)
+  const load = await startLoad(kafka, TOPICS, { slowdown: 2 })
   const run = (...args: string[]) => recovery(...args, '--bootstrap-server', kafka.bootstrapServers)
   await kafka.broker(5).stop()
   await kafka.untilFenced(5)

@@ -67,7 +67,7 @@ async function secondsOf(work: () => Promise<unknown>): Promise<number> {
 it('moves after a lost rack', async () => {
   const kafka = await startRacks('kraft')
   vi.stubEnv('KAFKA_RECOVERY_HOME', join(kafka.folder, 'home'))
-  await startLoad(kafka, LIVE, 5)
+  await startLoad(kafka, LIVE, { slowdown: 5 })
   await loseRack(kafka)
   const survivors = (await assignmentsOf(kafka)).map((one) => ({
     ...one,

@@ -83,7 +83,7 @@ test.each([
   { mode: 'zookeeper', isKilled: true },
 ] as const)('a lost rack is replaced under running clients ($mode, killed: $isKilled)', async ({ mode, isKilled }) => {
   const kafka = await startRacks(mode)
-  const load = await startLoad(kafka, LIVE, 5)
+  const load = await startLoad(kafka, LIVE, { slowdown: 5 })
   for (const { name, value, ...resource } of THEIRS) {
     const resources = [{ ...resource, configs: [{ name, value, configOperation: 0 }] }]
     await kafka.broker(5).ask(IncrementalAlterConfigs, { resources, validateOnly: false })

@@ -5,7 +5,7 @@ import type { TestCluster, TopicToCreate } from './cluster.js'
 import { javaProgram } from './jars.js'
 import { type Entry, type FinishedLedger, judge, type Ledger, type Verdict } from './ledger.js'
 import type { Settings } from './server-properties.js'
-import { until } from './until.js'
+import { type UntilOptions, until } from './until.js'
 
 /** These clients work with every supported broker, and their producer is idempotent, so a duplicate is the recovery's fault. */
 const CLIENT_VERSION = '4.4.0'
@@ -27,22 +27,22 @@ export interface LiveLoad {
   finish(): Promise<Verdict>
 }
 
-/**
- * Starts the clients on topics that exist, and returns when records flow. They end with the test.
- * @param slowdown divides the rate of their requests, for emulated brokers
- */
+/** Starts the clients on topics that exist, and returns when records flow. They end with the test. */
 export async function startLoad(
   kafka: Pick<TestCluster, 'bootstrapServers' | 'consume'>,
   topics: readonly TopicToCreate[],
-  slowdown = 1,
+  options: Pick<LoadOptions, 'slowdown' | 'patience'> = {},
 ): Promise<LiveLoad> {
-  const load = await launchLoad(kafka, topics, { slowdown })
+  const load = await launchLoad(kafka, topics, options)
   await load.untilFlowing()
   return load
 }
 
 interface LoadOptions {
+  /** Divides the rate of the clients' requests. */
   readonly slowdown?: number
+  /** How long to wait for records. */
+  readonly patience?: UntilOptions
   /** Keeps the records and the group apart from those of earlier clients. */
   readonly firstValue?: number
   /** Each key gets this many values, and is never used again. `finish` cannot judge such a load. */
@@ -57,7 +57,7 @@ interface LoadOptions {
 export async function launchLoad(
   kafka: Pick<TestCluster, 'bootstrapServers' | 'consume'>,
   topics: readonly TopicToCreate[],
-  { slowdown = 1, firstValue = 0, valuesPerKey, transactional, large }: LoadOptions,
+  { slowdown = 1, patience, firstValue = 0, valuesPerKey, transactional, large }: LoadOptions,
 ): Promise<LiveLoad> {
   const partitions = topics.flatMap(({ name, assignment, config }) =>
     assignment.map((_, index) => ({ name, index, config })),
@@ -110,10 +110,11 @@ export async function launchLoad(
   }
 
   function untilEach(what: string, holds: (ledger: Ledger, name: string) => boolean): Promise<void> {
-    return until(what, () => {
+    const probe = () => {
       const behind = [...ledgers].filter(([name, ledger]) => !holds(ledger, name)).map(([name]) => name)
       return behind.length === 0 ? { done: undefined } : { seen: { behind, complaints: complaints() } }
-    })
+    }
+    return until(what, probe, patience)
   }
 
   function untilFlowing(records = 10): Promise<void> {
