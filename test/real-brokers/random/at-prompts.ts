@@ -29,7 +29,7 @@ export async function runCommand(terminal: Terminal, command: string): Promise<R
       handled = order
       await person.doByHand(lastStep(shown.slice(0, order)))
     }
-    const advice = shown.lastIndexOf('Look at the host of node')
+    const advice = [...shown.matchAll(/Look\s+at\s+the\s+host\s+of\s+node/g)].at(-1)?.index ?? -1
     if (advice > handled && !command.includes('--yes') && (await person.reviveStalled(shown.slice(advice))))
       handled = advice
     const prompt = shown.slice(shown.lastIndexOf('\n') + 1)
