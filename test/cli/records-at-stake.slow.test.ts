@@ -146,6 +146,24 @@ describe('a follower that an earlier election has left with an old tail', () => 
     },
   )
 
+  // Kafka 3.9 creates a log again in a working directory if its own had failed at the start.
+  test.each(['intact', 'readable'])(
+    'is saved from a failed directory that is %s, although its broker serves a new log from another one',
+    async (disks) => {
+      const inB = { logDir: '/b' }
+      const other = { ...neverMoved, isr: [1, 2, 3], logs: { 1: log(9), 2: log(9), 3: log(9, inB) } }
+      const earlier = await outage([{ ...diverged, logs: { ...diverged.logs, 3: log(300, inB) } }, other])
+      const image = await earlier.image('/b')
+      const night = await outage([{ ...led, isr: [1, 2, 3], logs: { 1: elected, 2: elected, 3: elected } }, other], [])
+      await night.simulator.apply({ failLogDir: { broker: 3, path: '/b' } })
+      await night.declare(disks, [image])
+      expect(await night.doOnly('inspect')).toMatchObject({ kind: 'stop' })
+      expect(await night.text('recover', '--dry-run')).not.toMatch(/(Truncated|Lost) nothing/)
+      await night.walk()
+      expect((await night.json('recover', '--yes')).totals).toMatchObject({ cut: 200, saved: 200 })
+    },
+  )
+
   test('is saved after all if the operator takes a skipped save back', async () => {
     const night = await outage([diverged])
     await night.declare('intact', [await night.image('/a')])

@@ -197,7 +197,8 @@ export interface HandledDisk {
    */
   readonly compared?: readonly string[]
   /**
-   * Set if the disks were read while no broker answered. They are read again once all partitions and leaders are known.
+   * Set if some logs on the disks could not be compared: no broker answered, or this broker served new logs in their
+   * place. The disks are read again once the cluster answers and this broker does not run.
    */
   readonly isProvisional?: true
   /** When the broker's logs were last read, from a mount or an inspection. Absent if never, or if it has run since. */

@@ -98,7 +98,7 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
   const isUnavailable = (broker: number): boolean => states.get(broker) !== 'up' || isFailed(broker, null)
   const disks = progress.disks
     .filter(({ broker }) => isUnavailable(broker))
-    .map((disk) => (reading.isLive ? toReadAgain(disk) : disk))
+    .map((disk) => (reading.isLive && states.get(disk.broker) !== 'up' ? toReadAgain(disk) : disk))
   const newlyFailed = failedDirs.filter((dir) => !progress.failedDirs.some((known) => isSameDir(known, dir)))
   // A start that fails can still change the disks.
   const hasRun = (broker: number): boolean => ranUnseen.includes(broker) || held.some((step) => step.broker === broker)
@@ -159,7 +159,7 @@ function tornLogsOfStarted(progress: Progress, states: ReadonlyMap<number, Broke
     )
 }
 
-/** Disks that were read while no broker answered are read again, now that the partitions and leaders are known. */
+/** Disks of which some logs could not be compared are read again, now that the leaders are known and the broker has stopped. */
 function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {
   return isProvisional ? { ...disk, read: [] } : disk
 }

@@ -177,10 +177,11 @@ export async function compareDiskWithLeaders(
   const { broker, directories } = inspection
   const { snapshot, planning, isLive } = assessment.reading
   const isUp = planning.brokers.get(broker) === 'up'
-  const states = snapshot.partitions.filter(({ offlineReplicas }) => !isUp || offlineReplicas.includes(broker))
-  const own = replicaFoldersIn(inspection, states).filter(
+  const all = replicaFoldersIn(inspection, snapshot.partitions).filter(
     (replica) => hasAnyFolder(replica) || replica.state.replicas.includes(broker),
   )
+  const isUnavailable = ({ state }: ReplicaFolders): boolean => !isUp || state.offlineReplicas.includes(broker)
+  const own = all.filter(isUnavailable)
   // On a stopped broker's host, all remaining directories are read. So if one of its disks is declared emptied, a log
   // that is not found is assumed to have been on that disk.
   const isRestEmptied =
@@ -236,15 +237,19 @@ export async function compareDiskWithLeaders(
     notes.push(
       `Only the newest part of ${partitionsText(unchecked)} was checked. The start can truncate at earlier damage.`,
     )
+  // A running broker may serve a new log in place of one in its failed directory, which can be compared only after a stop.
+  const hasReplacedLogs = all.some((replica) => !isUnavailable(replica) && replica.current.length > 0)
   // While no broker answers, the incident state knows only some partitions, so some logs on the disk may not be compared.
-  const isPartial =
-    absent.length > 0 || (!isLive && replicas.filter(hasAnyFolder).length < inspectedLogsOf(inspection).length)
+  const isProvisional =
+    hasReplacedLogs ||
+    (!isLive && (absent.length > 0 || replicas.filter(hasAnyFolder).length < inspectedLogsOf(inspection).length))
+  const isPartial = isProvisional || absent.length > 0
   const brokerEpoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
   const marks = {
     ...kindOfBrokerStop(snapshot, inspection, isPartial),
     ...(mounts.length === 0 ? { inspectedAt: new Date(inspection.inspectedAt) } : {}),
     ...(brokerEpoch === undefined ? {} : { brokerEpoch }),
-    ...(!isLive && isPartial && { isProvisional: true as const }),
+    ...(isProvisional && { isProvisional: true as const }),
     ...(isRestEmptied && {
       absent: own.flatMap((replica) => (hasAnyFolder(replica) ? [] : partitionName(replica.state))),
     }),
