@@ -35,6 +35,7 @@ export function serviceOf(node: number, voters: readonly number[] = NODES): obje
     ...NODE_SETTINGS,
     'node.id': String(node),
     'log.dirs': LOG_DIR,
+    'offsets.topic.replication.factor': String(voters.length),
     listeners: 'PLAINTEXT://:19092,CONTROLLER://:9093,PLAINTEXT_HOST://:9092',
     'advertised.listeners': `PLAINTEXT://kafka-${node}:19092,PLAINTEXT_HOST://localhost:${clientPort(node)}`,
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',
