@@ -49,12 +49,12 @@ export async function tearEvents(
 }
 
 /** Keeps the ends whose later records no replica has, unless an earlier incident has counted that loss. */
-export async function endsThatNoLogContinues(
+export async function endsThatNoLogContinues<End extends Omit<LoadedEnd, 'brokers'>>(
   { incident: { progress } }: Assessment,
-  ends: readonly LoadedEnd[],
+  ends: readonly End[],
   cluster: LogsCluster | null,
   onDisk: readonly DiskLog[] = [],
-): Promise<(LoadedEnd & TornAt)[]> {
+): Promise<(End & TornAt)[]> {
   if (ends.length === 0) return []
   const states = [...new Set(ends.map(({ state }) => state))]
   const options = { durationMs: ANSWER_MS, history: true }
