@@ -1,3 +1,4 @@
+import { logsSeenIn } from '../incident/state/progress.js'
 import { findPartition } from '../kafka/cluster/partition-map.js'
 import { type OffsetRange, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import { countUp } from '../lib/groups.js'
@@ -16,13 +17,13 @@ export function sizeOfSave({ incident }: Assessment, partitions: readonly Record
   const bytesByBroker = new Map<number, number>()
   let unsizedOffsets = 0
   for (const records of partitions) {
-    const logs = findPartition(incident.progress.partitions, records)?.logs
+    const watched = findPartition(incident.progress.partitions, records)
+    const logs = watched === undefined ? [] : logsSeenIn(watched)
     const counted: OffsetRange[] = []
     for (const { broker, ranges } of records.replicas) {
       const offsets = offsetsIn(withoutRanges(ranges, counted))
       counted.push(...ranges.filter(({ epoch }) => epoch !== null))
-      const seen = logs?.find(({ log }) => log.broker === broker)
-      const log = seen?.salvageable ?? seen?.log
+      const log = logs.find((seen) => seen.broker === broker && seen.sizeBytes)
       if (!log?.sizeBytes) unsizedOffsets += offsets
       else
         countUp(bytesByBroker, broker, (offsets * log.sizeBytes) / Math.max(1, log.logEndOffset - log.logStartOffset))

@@ -146,24 +146,6 @@ describe('a follower that an earlier election has left with an old tail', () => 
     },
   )
 
-  // Kafka 3.9 creates a log again in a working directory if its own had failed at the start.
-  test.each(['intact', 'readable'])(
-    'is saved from a failed directory that is %s, although its broker serves a new log from another one',
-    async (disks) => {
-      const inB = { logDir: '/b' }
-      const other = { ...neverMoved, isr: [1, 2, 3], logs: { 1: log(9), 2: log(9), 3: log(9, inB) } }
-      const earlier = await outage([{ ...diverged, logs: { ...diverged.logs, 3: log(300, inB) } }, other])
-      const image = await earlier.image('/b')
-      const night = await outage([{ ...led, isr: [1, 2, 3], logs: { 1: elected, 2: elected, 3: elected } }, other], [])
-      await night.simulator.apply({ failLogDir: { broker: 3, path: '/b' } })
-      await night.declare(disks, [image])
-      expect(await night.doOnly('inspect')).toMatchObject({ kind: 'stop' })
-      expect(await night.text('recover', '--dry-run')).not.toMatch(/(Truncated|Lost) nothing/)
-      await night.walk()
-      expect((await night.json('recover', '--yes')).totals).toMatchObject({ cut: 200, saved: 200 })
-    },
-  )
-
   test('is saved after all if the operator takes a skipped save back', async () => {
     const night = await outage([diverged])
     await night.declare('intact', [await night.image('/a')])
@@ -295,4 +277,79 @@ test.each([
   expect(dryRun.unknown.map(partitionName), said).toEqual(unknown)
   expect(totals.unknown).toBe(unknown.length)
   expect(said).not.toContain('unread logs')
+})
+
+// Kafka 3 creates a log again in a working directory if its own had failed at the start.
+describe('an old log in a failed directory, in whose place broker 3 serves a new one', () => {
+  const inB = { logDir: '/b' }
+  const elected = (end: number) =>
+    log(end, {
+      epochs: [
+        [0, 0],
+        [5, 100],
+      ],
+    })
+  const led = { assignment: [3, 1, 2], leader: 3, leaderEpoch: 5 }
+  const inSync = { ...led, isr: [3, 1, 2], logs: { 1: elected(150), 2: elected(150), 3: elected(150) } }
+  const alone = { ...led, isr: [3], logs: { 1: elected(120), 2: elected(120), 3: elected(150) } }
+  const solo = { ...led, assignment: [3], isr: [3], logs: { 3: log(20, { epochs: [[5, 0]] }) } }
+
+  /** Returns the outage, and an image of /b in which the old log ends at `oldEnd`. */
+  async function replaced(partition: typeof solo, oldEnd: number) {
+    const down = partition === alone ? [1, 2] : []
+    const earlier = await outage([{ ...solo, logs: { 3: log(oldEnd, inB) } }], [])
+    const image = await earlier.image('/b')
+    const night = await outage([partition], down)
+    await night.simulator.apply({ failLogDir: { broker: 3, path: '/b' } })
+    for (const broker of down) await night.declare('intact', [], broker)
+    return { night, image }
+  }
+
+  describe.each(['intact', 'readable'])('with the directory %s', (disks) => {
+    test.each([
+      ['with other replicas in sync', inSync, 200],
+      ['as the only replica in sync', alone, 200],
+      ['as the only replica', solo, 300],
+    ])('is saved before the stop, as the dry run says, %s', async (_, partition, cut) => {
+      const { night, image } = await replaced(partition, 300)
+      await night.declare(disks, [image])
+      expect(await night.doOnly('disableUnclean', 'inspect')).toMatchObject({ kind: 'save' })
+      expect(await night.text('recover', '--dry-run')).not.toMatch(/LOST ENTIRELY|unknown size/)
+      expect((await night.json('recover', '--dry-run')).dryRun).toMatchObject({ truncated: cut, saved: cut, lost: 0 })
+      await night.walk()
+      expect((await night.json('recover', '--yes')).totals).toMatchObject({ cut, saved: cut, produced: cut })
+    })
+  })
+
+  test('is not saved if the leader has its records, and the operator is told to move it out', async () => {
+    const { night, image } = await replaced(inSync, 80)
+    await night.declare('intact', [image])
+    const said = unwrapped(await night.walk())
+    expect(said).toContain('Broker 3 has created t-0 again in another directory')
+    expect(said).not.toContain('Save')
+    expect((await night.json('recover', '--yes')).totals).toMatchObject({ cut: 0 })
+  })
+
+  test.each([
+    ['intact', 80, 0],
+    ['intact', 300, 200],
+    ['readable', 80, 30],
+    ['readable', 300, 230],
+  ])('does not stand for the new log after a crash (%s, to offset %i)', async (disks, oldEnd, cut) => {
+    const { night, image } = await replaced(alone, oldEnd)
+    await night.json('status')
+    await night.simulator.apply({ brokerDown: 3 })
+    await night.declare(disks, disks === 'intact' ? [image] : [image, await night.image('/a')])
+    await night.walk()
+    expect((await night.json('recover', '--yes')).totals).toMatchObject({ cut, saved: cut })
+  })
+
+  test('counts as given up if its directory is declared emptied before the save', async () => {
+    const { night, image } = await replaced(inSync, 300)
+    await night.declare('intact', [image])
+    await night.doOnly('disableUnclean', 'inspect')
+    await night.declare('emptied', ['/b'])
+    await night.walk()
+    expect((await night.json('recover', '--yes')).totals.partitions).toMatchObject([{ cut: 200, safety: 'givenUp' }])
+  })
 })

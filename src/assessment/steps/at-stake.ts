@@ -6,10 +6,10 @@ import {
   type UnreadCause,
 } from '../../incident/ledger/record-safety.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
-import { isCountedOn, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import { isCountedOn, knownLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { rangesLackedBy } from '../../kafka/replication/log-ranges.js'
 import { rangesOf } from '../../kafka/replication/loss.js'
-import { type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
+import { commonRanges, type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { rangesTruncatedOnReturn } from './findings.js'
 import { electionCandidateOf } from './outlook.js'
@@ -51,6 +51,24 @@ export function recordsAtStakeOn(world: World, partition: Partition, replica: Re
     log == null || held === null ? own : rangesLackedBy(log, held),
     isRead ? null : 'mayHoldMore',
   )
+}
+
+/**
+ * The offsets of a broker's replaced log that the leader lacks, or every known log if the leader's is unknown. They go at
+ * that broker's next start, which needs another disk or the old folder out of the way.
+ */
+export function rangesOnlyInReplacedLog(partition: Partition, broker: number): readonly OffsetRange[] {
+  const { state, replicas, replacedLogs } = partition
+  const replaced = replacedLogs.find((log) => log.broker === broker)
+  if (replaced === undefined) return NONE
+  if (replicaOnBroker(replicas, knownLeader(state.leader))?.log != null)
+    return rangesTruncatedOnReturn(partition, replaced)
+  return replicas
+    .flatMap((replica) => (replica.broker === broker ? replica.held : replica.log) ?? [])
+    .reduce<readonly OffsetRange[]>(
+      (ranges, log) => commonRanges(ranges, rangesLackedBy(log, replaced.held)),
+      rangesOf(replaced.held),
+    )
 }
 
 /** What becomes of an unavailable replica's whole log, which it loses if it follows an emptied leader. */
@@ -98,9 +116,13 @@ export function unavailableLogsOf(world: World, broker: number): UnavailableLog[
   const logs: UnavailableLog[] = []
   const atRisk = new PartitionMap<true>()
   for (const partition of world.partitions) {
+    const { state } = partition
+    for (const { source } of partition.replacedLogs.filter((log) => log.broker === broker)) {
+      const safety = safetyOf(stakeOf(world, partition, broker, rangesOnlyInReplacedLog(partition, broker), null))
+      logs.push({ state, partition, fate: 'readable', source, safety })
+    }
     const replica = replicaOnBroker(partition.replicas, broker)
     if (replica === null) continue
-    const { state } = partition
     atRisk.set(state, true)
     if (replica.access !== 'away') continue
     logs.push({

@@ -8,7 +8,7 @@ import type { OffsetRange } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { sharedLosses } from '../../kafka/replication/unknown-losses.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
-import { recordsAtStakeOn } from './at-stake.js'
+import { rangesOnlyInReplacedLog, recordsAtStakeOn } from './at-stake.js'
 import { heldLogsOf } from './cost.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
 import type { ProposedStep, Step, StepEffect } from './step.js'
@@ -40,13 +40,10 @@ export function effectsOf(
         if (index === undefined || typeof leader !== 'number') return null
         return effectOfNewLeader(world, before, replicaOnBroker(replicas, action.leaders[index]?.leader ?? null))
       case 'start': {
-        if (typeof leader !== 'number') return null
-        if (state.leader === null) return effectOfNewLeader(world, before, replicaOnBroker(replicas, leader))
-        const started = replicaOnBroker(replicas, action.broker)
-        if (started?.access !== 'away') return null
-        const { known, unread } = recordsAtStakeOn(world, before, started)
-        const unknown = unread === 'mayHoldMore' ? [started.broker] : NONE
-        return known.length + unknown.length === 0 ? null : effectOn(before, known, unknown)
+        const effect = typeof leader === 'number' ? effectOfStart(world, before, action.broker, leader) : null
+        const removed = rangesOnlyInReplacedLog(before, action.broker)
+        if (removed.length === 0) return effect
+        return effect === null ? effectOn(before, removed, NONE) : { ...effect, lacked: effect.lacked.concat(removed) }
       }
       case 'recreate': {
         if (index === undefined) return null
@@ -71,6 +68,17 @@ export function effectsOf(
     }
   })
   return effects.filter((effect) => effect !== null)
+}
+
+/** The effect of a broker's start on a partition that has this leader afterwards. */
+function effectOfStart(world: World, before: Partition, broker: number, leader: number): StepEffect | null {
+  const { state, replicas } = before
+  if (state.leader === null) return effectOfNewLeader(world, before, replicaOnBroker(replicas, leader))
+  const started = replicaOnBroker(replicas, broker)
+  if (started?.access !== 'away') return null
+  const { known, unread } = recordsAtStakeOn(world, before, started)
+  const unknown = unread === 'mayHoldMore' ? [broker] : NONE
+  return known.length + unknown.length === 0 ? null : effectOn(before, known, unknown)
 }
 
 /**

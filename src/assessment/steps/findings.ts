@@ -343,7 +343,7 @@ export const MAX_SAVES_OF_EMPTIED_LEADER = 3
 /** The offsets that an unavailable replica is known to truncate when it returns and follows the current leader. */
 export function rangesTruncatedOnReturn(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
-  { held, passedByRetention }: Replica,
+  { held, passedByRetention }: Pick<Replica, 'held' | 'passedByRetention'>,
 ): readonly OffsetRange[] {
   const leaderLog = replicas.find(({ broker }) => broker === state.leader)?.log ?? null
   if (leaderLog === null || held === null) return NONE

@@ -22,7 +22,7 @@ export const CUT_SHORT_UNTIL: Readonly<Record<ForecastCut, string>> = {
  *
  * Without a quorum, the metadata may be stale. Stray logs cannot be read until they are returned to their broker. In
  * ZooKeeper mode, only a running broker reports the partitions, and the inspections of the disks decide which broker
- * starts first. Some logs of a failed directory can be compared only once its broker has stopped.
+ * starts first.
  */
 export function forecastEndAfter(world: World, action: Action): ForecastEnd | null {
   const { snapshot } = world.reading
@@ -34,7 +34,6 @@ export function forecastEndAfter(world: World, action: Action): ForecastEnd | nu
   if (action.kind === 'rebuildQuorum') return null
   if (action.kind === 'wait' && action.until === 'fenced') return 'quorum'
   if (action.kind === 'wait' && (action.until === 'started' || action.until === 'notRestarted')) return 'lastStep'
-  if (action.kind === 'stop' && isReadAgainAfterStop(world, action.broker)) return 'lastStep'
   if (isZookeeperBlackout(snapshot)) {
     if (isLastStart) return 'complete'
     const choosesStart = inspectsHost(action) && world.hosts.size > 1
@@ -44,8 +43,4 @@ export function forecastEndAfter(world: World, action: Action): ForecastEnd | nu
   const isPreparing = snapshot.nodes !== undefined && (action.kind === 'inspect' || action.kind === 'remedy')
   if (isPreparing || holdsRestartingNode(action) || findActiveAlarm(world, 'noQuorum') === undefined) return null
   return isLastStart ? 'complete' : 'quorum'
-}
-
-function isReadAgainAfterStop({ reading, incident }: World, broker: number): boolean {
-  return reading.isLive && incident.progress.disks.some((disk) => disk.broker === broker && disk.isProvisional)
 }

@@ -351,6 +351,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
       return {
         state: alone,
         replicas,
+        replacedLogs: NONE,
         secured: NONE,
         givenUp: NONE,
         saves: 0,

@@ -74,10 +74,16 @@ export interface Replica extends ReplicaOrigin {
   readonly awaitsRepair: boolean
 }
 
+export interface ReplacedLog extends Pick<Replica, 'broker' | 'passedByRetention' | 'leftBehind' | 'source'> {
+  readonly held: ReplicaLog
+}
+
 /** A partition that may need a step, with what the rules know about each of its replicas. */
 export interface Partition {
   readonly state: PartitionState
   readonly replicas: readonly Replica[]
+  /** The old logs in failed directories, whose brokers have created new ones. They can only be saved. */
+  readonly replacedLogs: readonly ReplacedLog[]
   /** The offsets that need no further saving, because they are saved or the operator has given them up. */
   readonly secured: readonly OffsetRange[]
   /** Of `secured`, the offsets that the operator has given up. */
@@ -113,6 +119,7 @@ export function partitionWith(before: Partition, change: Partial<Partition>): Pa
   return {
     state,
     replicas,
+    replacedLogs: before.replacedLogs,
     secured: change.secured ?? before.secured,
     givenUp: before.givenUp,
     saves: change.saves ?? before.saves,

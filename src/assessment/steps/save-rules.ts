@@ -4,6 +4,7 @@ import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets, rangesOf } from '../../kafka/replication/loss.js'
 import { mergeRanges, type OffsetRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
+import { rangesOnlyInReplacedLog } from './at-stake.js'
 import { logCopyOffers } from './copy-offers.js'
 import { MAX_SAVES_OF_EMPTIED_LEADER, partitionsByRisk, risksOfPartition } from './findings.js'
 import { inspectDisksOnHosts } from './host-rules.js'
@@ -14,7 +15,14 @@ import {
   replicaOnBroker,
   type UnsavedOffsets,
 } from './partition.js'
-import { exceedsShare, newestRecords, precautionBytesOf, precautionLimitText, precautionShareOf } from './precaution.js'
+import {
+  exceedsShare,
+  newestRecords,
+  nextOfUnknownBranch,
+  precautionBytesOf,
+  precautionLimitText,
+  precautionShareOf,
+} from './precaution.js'
 import type { ProposedStep, RecordsToSave, StopCause } from './step.js'
 import { stepKey } from './step-key.js'
 import { brokerExaminedBy } from './step-queries.js'
@@ -159,9 +167,22 @@ export function saveFromDisk(world: World, due = UNSAVED_FINDINGS): ProposedStep
       'doubtful',
       due,
     )
-    if (wanted.length > 0) return saveStep(world, wanted, { broker: id, mounts: disks.mounts }, [])
+    const next = wanted.length > 0 ? wanted : wantedFromReplacedLogs(world, id)
+    if (next.length > 0) return saveStep(world, next, { broker: id, mounts: disks.mounts }, [])
   }
   return null
+}
+
+function wantedFromReplacedLogs({ partitions }: World, broker: number): Wanted[] {
+  return partitions.flatMap((partition) => {
+    const { replacedLogs, secured } = partition
+    const replaced = replacedLogs.find((log) => log.broker === broker)
+    if (replaced === undefined) return []
+    const diverged = withoutRanges(rangesOnlyInReplacedLog(partition, broker), secured)
+    const doubtful = withoutRanges(nextOfUnknownBranch(replaced.leftBehind ?? NONE, secured), secured)
+    const ranges = mergeRanges(diverged.concat(doubtful))
+    return ranges.length === 0 ? [] : { partition, replicas: [{ broker, ranges }], diverged }
+  })
 }
 
 /** The step that saves exactly the given offsets from a broker's mounted disk. */

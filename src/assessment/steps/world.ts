@@ -234,6 +234,14 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
   return {
     state,
     replicas,
+    replacedLogs:
+      watched?.replacedLogs?.map((held) => ({
+        broker: held.broker,
+        held,
+        passedByRetention: rangesPassedByRetention(held, watched, evidence),
+        leftBehind: rangesLeftBehind(held, watched),
+        source: facts.disks(held.broker).mounts.length > 0 ? 'disk' : null,
+      })) ?? NONE,
     secured: watched === undefined ? NONE : securedRangesOf(watched, missingFolders),
     givenUp: watched === undefined ? NONE : givenUpRangesOf(watched),
     saves: salvages.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,

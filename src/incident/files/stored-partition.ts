@@ -123,6 +123,7 @@ export const watched = z.object({
   ...topicPartition,
   state: state.nullable(),
   logs: z.array(seenLog),
+  replacedLogs: z.array(log).exactOptional(),
   held: ranges,
   cut: ranges,
   saved,

@@ -33,7 +33,7 @@ export interface Ledger {
   readonly salvageMissing: readonly OffsetRange[]
   /** The operator has given them up, or has declared their disk lost. */
   readonly givenUp: readonly OffsetRange[]
-  /** An offline replica held them when it was last read. */
+  /** An offline replica or a replaced log held them when it was last read. */
   readonly onDisk: readonly OffsetRange[]
   /** They are gone, and no one has given them up. */
   readonly lost: readonly OffsetRange[]
@@ -285,8 +285,14 @@ export function foldersHolding({ saved }: WatchedPartition, ranges: readonly Off
   return saved.flatMap((salvage) => (commonRanges(ranges, salvage.ranges).length > 0 ? salvage.folder : []))
 }
 
-function offlineLogsOf({ state, logs }: WatchedPartition): { broker: number; ranges: readonly OffsetRange[] }[] {
+function offlineLogsOf({
+  state,
+  logs,
+  replacedLogs = NONE,
+}: WatchedPartition): { broker: number; ranges: readonly OffsetRange[] }[] {
   return logs
     .filter(({ log }) => state?.offlineReplicas.includes(log.broker) === true)
-    .map(({ log, salvageable }) => ({ broker: log.broker, ranges: allRangesOf(salvageable ?? log) }))
+    .map(({ log, salvageable }) => salvageable ?? log)
+    .concat(replacedLogs)
+    .map((log) => ({ broker: log.broker, ranges: allRangesOf(log) }))
 }

@@ -34,7 +34,7 @@ export function totalLossOf(
   if (lost !== undefined && hasHadLeaderSince(lost, state)) {
     return read.some((log) => hasRecordsBeforeEpoch(lost.leaderEpoch, log)) ? undefined : lost
   }
-  if (heldElsewhere.has(state)) return undefined
+  if (heldElsewhere.has(state) || watched.replacedLogs !== undefined) return undefined
   const outage = state.leader === null || before === null ? state : before
   // The earliest epoch in which the log can have begun again. Only records from before it count as the old log.
   const leaderEpoch = Math.min(

@@ -81,6 +81,7 @@ function inheritedPartition(watched: WatchedPartition, missingFolders: ReadonlyS
     unknownLosses: lossListOf(unknownLosses.filter(isOfLog).filter(({ broker }) => isOnDisk(broker))),
     ...(writtenOff && { writtenOff }),
     ...(damaged && { damaged }),
+    ...(watched.replacedLogs && { replacedLogs: watched.replacedLogs }),
     ...(watched.ofDroppedEpochs && { ofDroppedEpochs: watched.ofDroppedEpochs }),
     ...(watched.deleted && { deleted: watched.deleted }),
     ...(watched.deletionEvidence && { deletionEvidence: watched.deletionEvidence }),

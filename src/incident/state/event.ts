@@ -149,6 +149,8 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly broker: number
       readonly mounts: readonly string[]
       readonly logs: readonly DiskLog[]
+      /** The old logs in a failed directory, in whose place the broker has created new ones. */
+      readonly replacedLogs?: readonly DiskLog[]
       /** Whether some replica of the broker was not found, or could not be compared with the cluster. */
       readonly isPartial?: boolean
       /** The broker's metadata.log.dir as `hostPath` gives it, if it is known to be none of log.dirs. */

@@ -197,8 +197,7 @@ export interface HandledDisk {
    */
   readonly compared?: readonly string[]
   /**
-   * Set if some logs on the disks could not be compared: no broker answered, or this broker served new logs in their
-   * place. The disks are read again once the cluster answers and this broker does not run.
+   * Set if the disks were read while no broker answered. They are read again once all partitions and leaders are known.
    */
   readonly isProvisional?: true
   /** When the broker's logs were last read, from a mount or an inspection. Absent if never, or if it has run since. */
@@ -293,9 +292,10 @@ export function isAheadOfMetadata({ log }: SeenLog, state: PartitionState): bool
   return isUnreachedEpoch(log.epochs.at(-1)?.epoch ?? 0, state)
 }
 
-/** The log that each replica was seen with, including the records that its broker would not load. */
-export function logsSeenIn({ logs }: WatchedPartition): ReplicaLog[] {
-  return logs.map(({ log, salvageable }) => salvageable ?? log)
+/** The logs that the replicas were seen with, including the records and the replaced logs that no broker would load. */
+export function logsSeenIn({ logs, replacedLogs }: WatchedPartition): ReplicaLog[] {
+  const seen = logs.map(({ log, salvageable }) => salvageable ?? log)
+  return replacedLogs === undefined ? seen : seen.concat(replacedLogs)
 }
 
 export interface SalvageMaker {
@@ -317,6 +317,11 @@ export interface WatchedPartition extends TopicPartition {
   readonly state: PartitionState | null
   /** The replicas' logs as they were last read. Empty once every replica is in sync. */
   readonly logs: readonly SeenLog[]
+  /**
+   * The old logs in failed directories, whose brokers have created new ones elsewhere. They are no replicas, but their
+   * records can be saved. See replaced-logs.ts.
+   */
+  readonly replacedLogs?: readonly ReplicaLog[]
   /** Every offset that any replica was seen with, by leader epoch. */
   readonly held: readonly OffsetRange[]
   /** The truncated offsets: the part of `held` that the leader's log lacked when it was last read. */

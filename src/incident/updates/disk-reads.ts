@@ -27,6 +27,7 @@ import {
   type WatchedPartition,
 } from '../state/progress.js'
 import { isUnknownOn, lossesLeftBy, withUnknownLossOn } from '../state/unknown-loss-list.js'
+import { withReplacedLogs } from './replaced-logs.js'
 
 /** Whether the incident state holds an inspection of the broker's disks, and the broker has not run since. */
 export function hasInspection({ disks }: Progress, broker: number): boolean {
@@ -42,7 +43,7 @@ export function hasInspection({ disks }: Progress, broker: number): boolean {
  */
 export function applyDiskRead(incident: Incident, event: IncidentEvent & { readonly type: 'diskRead' }): Incident {
   const { broker, mounts, logs, isPartial = false, marks = {} } = event
-  const { progress } = incident
+  const progress = withReplacedLogs(incident.progress, event)
   const names = new Set(progress.partitions.map(partitionName))
   const unseen = new Set(partitionsWithUnseenLogOn(progress, broker).map(partitionName))
   const hasUnseenDeletion = ({ state, log }: DiskLog): boolean =>

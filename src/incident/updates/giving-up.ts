@@ -4,7 +4,7 @@ import { withoutRanges } from '../../kafka/replication/ranges.js'
 import { partitionAtEpoch } from '../detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks } from '../detectors/unread-disks.js'
 import { brokerDisksLookup } from '../disks/disks.js'
-import { hasGivenUpLogs, type Incident, type WatchedPartition } from '../state/progress.js'
+import { hasGivenUpLogs, type Incident, logsSeenIn, type WatchedPartition } from '../state/progress.js'
 import { isUnknownOn } from '../state/unknown-loss-list.js'
 import { withDiskUpdated, withLogsMarkedRead, withMountUnasked } from './disk-reads.js'
 
@@ -64,11 +64,8 @@ export function canTakeBack({ progress }: Incident): boolean {
 }
 
 /** The given-up offsets that no log holds any more. */
-function givenUpForGood({ givenUp, logs }: WatchedPartition): WatchedPartition['givenUp'] {
-  return withoutRanges(
-    givenUp,
-    logs.flatMap(({ log, salvageable }) => rangesOf(salvageable ?? log)),
-  )
+function givenUpForGood(watched: WatchedPartition): WatchedPartition['givenUp'] {
+  return withoutRanges(watched.givenUp, logsSeenIn(watched).flatMap(rangesOf))
 }
 
 /**

@@ -98,7 +98,7 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
   const isUnavailable = (broker: number): boolean => states.get(broker) !== 'up' || isFailed(broker, null)
   const disks = progress.disks
     .filter(({ broker }) => isUnavailable(broker))
-    .map((disk) => (reading.isLive && states.get(disk.broker) !== 'up' ? toReadAgain(disk) : disk))
+    .map((disk) => (reading.isLive ? toReadAgain(disk) : disk))
   const newlyFailed = failedDirs.filter((dir) => !progress.failedDirs.some((known) => isSameDir(known, dir)))
   // A start that fails can still change the disks.
   const hasRun = (broker: number): boolean => ranUnseen.includes(broker) || held.some((step) => step.broker === broker)
@@ -159,7 +159,7 @@ function tornLogsOfStarted(progress: Progress, states: ReadonlyMap<number, Broke
     )
 }
 
-/** Disks of which some logs could not be compared are read again, now that the leaders are known and the broker has stopped. */
+/** Disks that were read while no broker answered are read again, now that the partitions and leaders are known. */
 function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {
   return isProvisional ? { ...disk, read: [] } : disk
 }
@@ -280,9 +280,15 @@ function failedDirsOf(
       // The metadata names the replicas of a failed directory a moment after the broker does.
       const before = known.find((dir) => isSameDir(dir, { broker, path }))?.partitions ?? []
       const offline = partitions.filter(({ offlineReplicas }) => offlineReplicas.includes(broker)).map(partitionName)
-      return { broker, path, partitions: [...new Set([...before, ...offline])] }
+      // A broker that has restarted may have created a replica again in a working directory.
+      const served = new Set(partitions.filter((state) => isInSyncOn(broker, state)).map(partitionName))
+      return { broker, path, partitions: [...new Set([...before.filter((name) => !served.has(name)), ...offline])] }
     })
   return [...known.filter(({ broker }) => !reported.some((dir) => dir.broker === broker)), ...failed]
+}
+
+function isInSyncOn(broker: number, { leader, isr }: PartitionState): boolean {
+  return leader !== null && isr.includes(broker)
 }
 
 /** The metadata of older clusters has no address for a broker that is down. */

@@ -30,6 +30,7 @@ import type { Reading } from '../state/reading.js'
 import { brokersUnknownIn, isOfLog, lossesLeftBy, lossListOf, withUnknownLossOn } from '../state/unknown-loss-list.js'
 import { type LedAgain, withLedAgain } from './led-again.js'
 import { isGivenUp, withLogs } from './observe-logs.js'
+import { rangesOfAbandonedReplacedLogs, withoutRemovedReplacedLogs } from './replaced-logs.js'
 
 /** The number of partitions that are updated between two yields. */
 const STRIDE = 64
@@ -84,7 +85,9 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       doubted === null ? NONE : [doubted],
       'maybeEmptied',
     )
-    const read = withoutVerdicts(withLogs(noted, state, evidence, knowledge))
+    const read = withoutVerdicts(
+      withoutRemovedReplacedLogs(withLogs(noted, state, evidence, knowledge), reading, knowledge),
+    )
     const unknownLosses = unknownLossesNow(read, kept, state, reading, knowledge)
     const writtenOff = writtenOffIn(kept, state, knowledge)
     const lost = totalLossOf(kept, state, evidence, knowledge, reading.snapshot.readAt)
@@ -117,7 +120,13 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const wipe = unseenWipe(kept, after, knowledge)
     if (wipe !== null) wiped.push(wipe)
     if (after.isUnwritten) unused.add(name)
-    if (after.logs.length > 0 || state.leader === null || after.isUnwritten || isInSummary(after)) {
+    if (
+      after.logs.length > 0 ||
+      after.replacedLogs !== undefined ||
+      state.leader === null ||
+      after.isUnwritten ||
+      isInSummary(after)
+    ) {
       watched.set(name, isAsBefore(kept, after) ? kept : after)
     }
   }
@@ -186,16 +195,16 @@ function withoutVerdicts(watched: WatchedPartition): WatchedPartition {
 }
 
 /** Adds the offsets of the logs that are now given up or declared lost, because those decisions end with the outage. */
-function writtenOffIn(
-  { logs, writtenOff = NONE }: WatchedPartition,
-  state: PartitionState,
-  knowledge: Knowledge,
-): readonly OffsetRange[] {
+function writtenOffIn(watched: WatchedPartition, state: PartitionState, knowledge: Knowledge): readonly OffsetRange[] {
+  const { logs, writtenOff = NONE } = watched
+  const abandoned = rangesOfAbandonedReplacedLogs(watched, state, knowledge)
   const gone = logs.filter(
     (seen) => isGivenUp(seen, state, knowledge) || knowledge.disks(seen.log.broker).fateOf(state, seen) === 'lost',
   )
-  if (gone.length === 0) return writtenOff
-  return mergeRanges(writtenOff.concat(...gone.map(({ log, salvageable }) => allRangesOf(salvageable ?? log))))
+  if (gone.length + abandoned.length === 0) return writtenOff
+  return mergeRanges(
+    writtenOff.concat(abandoned, ...gone.map(({ log, salvageable }) => allRangesOf(salvageable ?? log))),
+  )
 }
 
 /** Whether `withLogs` has changed nothing. The old object is then kept, which makes later comparisons fast. */
@@ -208,6 +217,7 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameList(before.held, after.held, isSameRange) &&
     sameList(before.cut, after.cut, isSameRange) &&
     sameList(before.writtenOff ?? NONE, after.writtenOff ?? NONE, isSameRange) &&
+    before.replacedLogs === after.replacedLogs &&
     before.replayedElsewhere === after.replayedElsewhere &&
     sameList(before.produced, after.produced, isSameRange) &&
     sameList(before.unknownLosses, after.unknownLosses, isDeepStrictEqual) &&

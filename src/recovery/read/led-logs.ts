@@ -1,6 +1,6 @@
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { unavailableReplicasOf } from '../../incident/detectors/led-to-read.js'
-import type { Incident } from '../../incident/state/progress.js'
+import { type Incident, logsSeenIn } from '../../incident/state/progress.js'
 import {
   type ClusterSnapshot,
   isUnderReplicated,
@@ -34,7 +34,7 @@ export function onlinePartitionsToRead(
     const known = watched.size === 0 ? undefined : watched.get(partitionName(state))
     return known === undefined
       ? state.replicas.every((id) => wasAwayEmptied.has(id))
-      : known.logs.length > 0 || known.state?.leaderEpoch !== state.leaderEpoch
+      : logsSeenIn(known).length > 0 || known.state?.leaderEpoch !== state.leaderEpoch
   }
   // Records are at risk in three cases. An unavailable replica is only fenced, so its log can still be read. The leader
   // is alone in the ISR, and could return with a shorter log. Or an unclean election has passed over an offline

@@ -180,7 +180,9 @@ async function examineStoppedDisks(
   const { broker, mounts, lost = [] } = request
   const { dirs, layout, inspection, diagnose } = await readStoppedDisks(assessment, request, ports)
   const joined = await compareDiskWithLeaders(assessment, inspection, mounts, ports)
-  const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
+  const { logs: own, replacedLogs = [] } = joined.event
+  const needed = new Set(replacedLogs.flatMap(({ matters, state }) => (matters ? state : [])))
+  const spare = own.filter(({ matters, state }) => !matters && !hasRole(broker, state) && !needed.has(state))
   const { findings, writable } = await diagnose(new Set(spare.map(({ state }) => partitionName(state))))
   // A directory that is declared lost but still has records may be replaced soon, so its faults are not reported.
   const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(mayHaveRecords))

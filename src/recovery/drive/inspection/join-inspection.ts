@@ -23,8 +23,16 @@ import { counted } from '../../../lib/text/wording.js'
 import { loadOrNothing } from '../../read/read-directories.js'
 import { endsThatNoLogContinues } from '../../read/tears.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
-import { hasAnyFolder, logsLoadedAtStart, type ReplicaFolders, replicaFoldersIn } from './loaded-logs.js'
+import {
+  hasAnyFolder,
+  isEveryDirectoryRead,
+  type LogLoadedAtStart,
+  logsLoadedAtStart,
+  type ReplicaFolders,
+  replicaFoldersIn,
+} from './loaded-logs.js'
 import { whyInspectionIsOutdated } from './outdated-inspection.js'
+import { replacedLogsText, splitOffReplacedLogs } from './replaced-logs.js'
 
 const AHEAD_OF_CONTROLLERS =
   'its newest records are from a leader that the controllers do not know, as after their restore from a backup. Once they are saved, compare them with the topic (salvage show), and replay them with salvage produce if it lacks them'
@@ -117,7 +125,7 @@ async function noteTearsOfLeader(
   if (torn.length === 0) return null
   const logs = torn.map(({ state: { topic, partition } }) => ({ topic, partition, broker }))
   const ends = logsLoadedAtStart(assessment, inspection, torn).flatMap(({ state, log }) =>
-    log === null ? [] : { state, offset: log.logEndOffset, brokers: [broker] },
+    log === null ? [] : { state, offset: log.logEndOffset },
   )
   const at = ports.clock.now()
   // A tear is an incident even if every partition has had a leader at each reading.
@@ -180,8 +188,7 @@ export async function compareDiskWithLeaders(
   const all = replicaFoldersIn(inspection, snapshot.partitions).filter(
     (replica) => hasAnyFolder(replica) || replica.state.replicas.includes(broker),
   )
-  const isUnavailable = ({ state }: ReplicaFolders): boolean => !isUp || state.offlineReplicas.includes(broker)
-  const own = all.filter(isUnavailable)
+  const { own, replaced } = splitOffReplacedLogs(assessment, inspection, all)
   // On a stopped broker's host, all remaining directories are read. So if one of its disks is declared emptied, a log
   // that is not found is assumed to have been on that disk.
   const isRestEmptied =
@@ -190,15 +197,16 @@ export async function compareDiskWithLeaders(
     brokerDisksLookup(assessment.incident)(broker).pending.some(({ disks }) => disks === 'emptied')
   const replicas = isRestEmptied ? own.filter(hasAnyFolder) : own
   const loaded = logsLoadedAtStart(assessment, inspection, replicas)
-  const led = loaded
+  const old = logsLoadedAtStart(assessment, inspection, replaced)
+  const led = [...loaded, ...old]
     .filter(({ log }) => log !== null)
     .map(({ state }) => state)
     .filter(({ leader }) => leader !== null)
   const options = { durationMs: ports.requestTimeoutMs, history: true, placements: false }
-  const evidences = led.length === 0 ? [] : ((await ports.cluster?.readReplicaLogs(led, options)) ?? [])
+  const evidences = led.length === 0 ? [] : ((await ports.cluster?.readReplicaLogs([...new Set(led)], options)) ?? [])
   const leaders = new Map(evidences.map((read) => [partitionName(read.state), logOfLeader(read.state, read)]))
   const notes = [...directories, ...replicas.flatMap(({ current }) => current)].flatMap(({ warnings }) => warnings)
-  const logs = loaded.flatMap(({ problems: onDisk, isFolderMissing, isEndIntact, ...read }): DiskLog[] => {
+  const compared = ({ problems: onDisk, isFolderMissing, isEndIntact, ...read }: LogLoadedAtStart): DiskLog[] => {
     const { state, log, salvageable } = read
     const name = partitionName(state)
     const leader = leaders.get(name) ?? null
@@ -226,7 +234,12 @@ export async function compareDiskWithLeaders(
       },
       ...unknown,
     ]
-  })
+  }
+  const logs = loaded.flatMap(compared)
+  const replacedLogs = old.flatMap(compared)
+  // A read of all directories reports the duplicate folders as a fault, and one follows the stop if the host is reached.
+  if (replaced.length > 0 && !mounts.some(parseHostPath) && !isEveryDirectoryRead(assessment, inspection))
+    notes.push(replacedLogsText(broker, replaced))
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
   if (absent.length > 0) notes.push(`The directories that were read lack ${partitionsText(absent)}: is one left out?`)
@@ -237,24 +250,20 @@ export async function compareDiskWithLeaders(
     notes.push(
       `Only the newest part of ${partitionsText(unchecked)} was checked. The start can truncate at earlier damage.`,
     )
-  // A running broker may serve a new log in place of one in its failed directory, which can be compared only after a stop.
-  const hasReplacedLogs = all.some((replica) => !isUnavailable(replica) && replica.current.length > 0)
   // While no broker answers, the incident state knows only some partitions, so some logs on the disk may not be compared.
-  const isProvisional =
-    hasReplacedLogs ||
-    (!isLive && (absent.length > 0 || replicas.filter(hasAnyFolder).length < inspectedLogsOf(inspection).length))
-  const isPartial = isProvisional || absent.length > 0
+  const isPartial =
+    absent.length > 0 || (!isLive && all.filter(hasAnyFolder).length < inspectedLogsOf(inspection).length)
   const brokerEpoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
   const marks = {
     ...kindOfBrokerStop(snapshot, inspection, isPartial),
     ...(mounts.length === 0 ? { inspectedAt: new Date(inspection.inspectedAt) } : {}),
     ...(brokerEpoch === undefined ? {} : { brokerEpoch }),
-    ...(isProvisional && { isProvisional: true as const }),
+    ...(!isLive && isPartial && { isProvisional: true as const }),
     ...(isRestEmptied && {
       absent: own.flatMap((replica) => (hasAnyFolder(replica) ? [] : partitionName(replica.state))),
     }),
   }
-  const taken = loaded.filter(({ log }) => log !== null).length - recreated.length
+  const taken = [...loaded, ...old].filter(({ log }) => log !== null).length - recreated.length
   const verdict =
     recreated.length === 0
       ? ''
@@ -274,7 +283,7 @@ export async function compareDiskWithLeaders(
   const separateMetadataDir = hasEveryLog ? await lostMetadataDirOf(assessment, inspection, ports) : undefined
   const found = { broker, mounts, logs, isPartial, marks, ...(separateMetadataDir && { separateMetadataDir }) }
   return {
-    event: { type: 'diskRead', ...found, at: ports.clock.now() },
+    event: { type: 'diskRead', ...found, replacedLogs, at: ports.clock.now() },
     logs: taken,
     text: `Read ${counted(taken, 'log')} ${where}.${verdict}`,
     notes,

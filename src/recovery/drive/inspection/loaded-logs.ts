@@ -19,7 +19,7 @@ type Folder = InspectedLog & { readonly directory: InspectedDirectory; readonly 
 /** All folders that an inspection found under one partition's name, grouped by what Kafka does with them at a start. */
 export interface ReplicaFolders {
   readonly state: PartitionState
-  /** The folders that Kafka loads as the replica's log. There is normally one. */
+  /** The folders that Kafka loads as the replica's log. There is normally one, and otherwise the newest is first. */
   readonly current: readonly Folder[]
   /** Folders with the right name that Kafka does not load, because their topic id is different or missing. */
   readonly rejected: readonly Folder[]
@@ -53,7 +53,7 @@ export function replicaFoldersIn(
     const lacksId = (log: Folder): boolean =>
       log.topicId === null && state.topicId !== null && log.directory.directoryId !== null && mayHaveHeldRecords(log)
     const named = logs.filter(({ role }) => role === 'current')
-    const current = named.filter((log) => sameTopic(log, state.topicId) && !lacksId(log))
+    const current = named.filter((log) => sameTopic(log, state.topicId) && !lacksId(log)).sort(newestFirst)
     // A move to another directory or broker leaves a -delete folder for a minute, once the new replica has all its records.
     const hasMoved = state.replicas.includes(broker)
       ? current.some(mayHaveHeldRecords)
@@ -63,6 +63,10 @@ export function replicaFoldersIn(
     )
     return { state, current, rejected: named.filter((log) => !current.includes(log)), aside }
   })
+}
+
+function newestFirst({ offsets: a }: Folder, { offsets: b }: Folder): number {
+  return (b?.latestEpoch ?? -1) - (a?.latestEpoch ?? -1) || (b?.logEndOffset ?? -1) - (a?.logEndOffset ?? -1)
 }
 
 /** A kill just after a log's creation leaves an empty folder without a topic id. Kafka replaces it with an equal one. */
@@ -204,20 +208,33 @@ function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (r
 /**
  * Returns a test for whether a replica without a loadable folder is really absent, and not in a directory that was left
  * out. For example, only /data/a of two directories is read, and orders-0 is in /data/b. Treating that replica as empty
- * would let its records be truncated unsaved. Only the controllers know how many directories a stopped broker has.
- * Without that number, the test needs as many directories read as any broker was seen with. Unless `needsNoTrace` is
- * set, it then also needs a trace of the loss: a blank directory, a renamed folder or a checkpoint entry.
+ * would let its records be truncated unsaved. If the controllers do not list the directories, the test also needs a
+ * trace of the loss, unless `needsNoTrace` is set: a blank directory, a renamed folder or a checkpoint entry.
  */
 function surelyAbsentTest(
-  { reading, incident }: Assessment,
+  assessment: Assessment,
   inspection: Inspection,
 ): (replica: ReplicaFolders, needsNoTrace?: boolean) => boolean {
-  const [{ broker }, directories] = [inspection, inspectedLogDirsOf(inspection)]
-  const { logDirs, controllers } = reading.snapshot
-  const registered = controllers?.history?.brokers.get(broker)?.directories.length ?? 0
-  const { partitions, failedDirs } = incident.progress
+  const directories = inspectedLogDirsOf(inspection)
+  const isAllRead = isEveryDirectoryRead(assessment, inspection)
+  const isRegistered = registeredDirCountOf(assessment, inspection.broker) > 0
+  const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
+  const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
+  return ({ state, aside }, needsNoTrace = false) => {
+    // If the current log is gone, Kafka may promote a -future folder in its place, so the replica may not start empty.
+    if (!isAllRead || aside.some(({ role }) => role === 'future')) return false
+    return needsNoTrace || isRegistered || isAnyBlank || aside.length > 0 || missing.has(partitionName(state))
+  }
+}
+
+/**
+ * Whether the inspection has all log directories of its broker. Only the controllers know how many a stopped broker
+ * has. Without that number, it needs as many as any broker was seen with.
+ */
+export function isEveryDirectoryRead(assessment: Assessment, inspection: Inspection): boolean {
+  const { partitions, failedDirs } = assessment.incident.progress
   const seen = [
-    ...(logDirs ?? []),
+    ...(assessment.reading.snapshot.logDirs ?? []),
     ...failedDirs,
     ...partitions.flatMap(({ logs }) =>
       logs.flatMap(({ log, source }) =>
@@ -229,13 +246,10 @@ function surelyAbsentTest(
     (dirs) => new Set(dirs.map(({ path }) => path)).size,
   )
   // A directory and an image of it have the same id, and count once.
-  const read = new Set(directories.map(({ directoryId, path }) => directoryId ?? path)).size
-  const isAllRead = read >= (registered > 0 ? registered : Math.max(0, ...counts))
-  const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
-  const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
-  return ({ state, aside }, needsNoTrace = false) => {
-    // If the current log is gone, Kafka may promote a -future folder in its place, so the replica may not start empty.
-    if (!isAllRead || aside.some(({ role }) => role === 'future')) return false
-    return needsNoTrace || registered > 0 || isAnyBlank || aside.length > 0 || missing.has(partitionName(state))
-  }
+  const read = new Set(inspectedLogDirsOf(inspection).map(({ directoryId, path }) => directoryId ?? path)).size
+  return read >= (registeredDirCountOf(assessment, inspection.broker) || Math.max(0, ...counts))
+}
+
+function registeredDirCountOf({ reading }: Assessment, broker: number): number {
+  return reading.snapshot.controllers?.history?.brokers.get(broker)?.directories.length ?? 0
 }

@@ -94,9 +94,7 @@ export function evidenceOfLogNewerThanInspection(
   const imported = disks.find((disk) => disk.broker === broker)?.inspectedAt
   const isEarlier = imported !== undefined && new Date(inspection.inspectedAt) < imported
   for (const { state, current } of replicas) {
-    // If two log directories each have a folder for this partition, use the longer log. The shorter one may be an old
-    // copy.
-    const [log] = current.toSorted((a, b) => (b.offsets?.logEndOffset ?? 0) - (a.offsets?.logEndOffset ?? 0))
+    const [log] = current
     if (log?.offsets == null || log.damage.length > 0) continue
     const { logEndOffset, latestEpoch } = log.offsets
     const name = partitionName(state)

@@ -1,0 +1,77 @@
+import { posix } from 'node:path'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { PartitionState } from '../../kafka/cluster/snapshot.js'
+import { allRangesOf, rangesOf } from '../../kafka/replication/loss.js'
+import { mergeRanges, type OffsetRange } from '../../kafka/replication/ranges.js'
+import { NONE } from '../../lib/shared-lists.js'
+import type { Knowledge } from '../origin/disk-knowledge.js'
+import { changed } from '../state/change-watched.js'
+import type { IncidentEvent } from '../state/event.js'
+import type { Progress, WatchedPartition } from '../state/progress.js'
+import type { Reading } from '../state/reading.js'
+import { withUnknownLossOn } from '../state/unknown-loss-list.js'
+
+// A replaced log is an old log in a failed directory, whose broker has created a new one in another directory. Its
+// offsets count as held, so the next reading finds those that the leader lacks.
+
+/**
+ * Records the replaced logs that a read of a broker's disks has found, unless their leaders have all of their records.
+ * They take the place of those that an earlier read has found in the same directories.
+ */
+export function withReplacedLogs(
+  before: Progress,
+  { broker, mounts, replacedLogs = NONE }: IncidentEvent & { readonly type: 'diskRead' },
+): Progress {
+  const isReadAgain = (log: ReplicaLog): boolean =>
+    log.broker === broker && mounts.includes(posix.dirname(log.logDir ?? ''))
+  const progress = {
+    ...before,
+    partitions: before.partitions.map((watched) => withoutReplacedLogs(watched, isReadAgain)),
+  }
+  const kept = replacedLogs.flatMap((read) => (read.matters ? { ...read.state, read } : []))
+  if (kept.length === 0) return progress
+  const partitions = changed(progress, kept, (watched, { read }): WatchedPartition => {
+    const { state, log, salvageable = log, ofUnknownBranch } = read
+    if (salvageable === null) return withUnknownLossOn(watched, [broker], 'damaged')
+    return {
+      ...watched,
+      ...(ofUnknownBranch && { ofUnknownBranch: mergeRanges(ofUnknownBranch.concat(watched.ofUnknownBranch ?? NONE)) }),
+      state: watched.state ?? state,
+      replacedLogs: [...(watched.replacedLogs ?? NONE).filter((other) => other.broker !== broker), salvageable],
+      held: mergeRanges(watched.held.concat(rangesOf(salvageable))),
+    }
+  })
+  return { ...progress, partitions }
+}
+
+/** Forgets the replaced logs of the brokers that run without a failed directory, since Kafka does not start with them. */
+export function withoutRemovedReplacedLogs(
+  watched: WatchedPartition,
+  { planning }: Reading,
+  { disks }: Knowledge,
+): WatchedPartition {
+  return withoutReplacedLogs(
+    watched,
+    ({ broker }) => planning.brokers.get(broker) === 'up' && disks(broker).failedDirs.length === 0,
+  )
+}
+
+function withoutReplacedLogs(watched: WatchedPartition, isGone: (log: ReplicaLog) => boolean): WatchedPartition {
+  if (watched.replacedLogs?.some(isGone) !== true) return watched
+  const { replacedLogs, ...rest } = watched
+  const left = replacedLogs.filter((log) => !isGone(log))
+  return left.length === 0 ? rest : { ...rest, replacedLogs: left }
+}
+
+/** The offsets of the replaced logs that the operator has given up, or whose directory is declared lost. */
+export function rangesOfAbandonedReplacedLogs(
+  { replacedLogs = NONE }: WatchedPartition,
+  state: PartitionState,
+  { disks }: Knowledge,
+): readonly OffsetRange[] {
+  return replacedLogs.flatMap((log) => {
+    const { mounts, pending, isGivenUp } = disks(log.broker)
+    const isLost = pending.some((fact) => fact.disks === 'emptied' || fact.disks === 'gone')
+    return mounts.length === 0 && (isLost || isGivenUp(state)) ? allRangesOf(log) : []
+  })
+}
