@@ -279,7 +279,7 @@ test.each([
   expect(said).not.toContain('unread logs')
 })
 
-// Kafka 3 creates a log again in a working directory if its own had failed at the start.
+// Kafka 3 can create a log again in a working directory if its own had failed at the start.
 describe('an old log in a failed directory, in whose place broker 3 serves a new one', () => {
   const inB = { logDir: '/b' }
   const elected = (end: number) =>

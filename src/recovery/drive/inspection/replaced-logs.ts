@@ -10,7 +10,7 @@ import { isEveryDirectoryRead, type ReplicaFolders } from './loaded-logs.js'
 /**
  * Separates the replaced logs from the folders that stand for a broker's unavailable replicas.
  *
- * If a log directory has failed at a start, Kafka 3 creates its logs again in a working one. Example: /b has orders-0
+ * If a log directory has failed at a start, Kafka 3 can create its logs again in a working one. Example: /b has orders-0
  * with offsets 0-299, and the broker now serves a new orders-0 from /a. The log in /b says nothing about the replica, so
  * no election may rest on it. But it can have the only copy of records, which go when its disk is exchanged.
  */
