@@ -1,4 +1,4 @@
-import { readFile, rename, writeFile } from 'node:fs/promises'
+import { rename, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { followUpTo } from './robot.js'
@@ -24,18 +24,16 @@ test.each(['intact', 'readable'])(
 
     // A zeroed checkpoint fails the directory while the broker loads it.
     await broker.stop()
-    const sound = await readFile(checkpoint)
-    await writeFile(checkpoint, Buffer.alloc(sound.length))
+    await writeFile(checkpoint, Buffer.alloc((await stat(checkpoint)).size))
     await broker.start()
     await expect.poll(() => kafka.produce(topic.name, partition, added, { acks: -1 })).toBe(0)
-    await writeFile(checkpoint, sound)
 
     const robot = await stage.robot()
     await robot.succeed('declare', '--broker', '1', '--disks', disks, '--log-dir', failed)
-    const start = await followUpTo(robot, ({ kind }) => kind === 'start')
-    expect(robot.did).toEqual(['inspect 1', 'save 1', 'stop 1'])
+    // Only a disk that is kept needs a fix.
+    const next = await followUpTo(robot, ({ kind }) => kind === 'fix' || kind === 'start')
+    expect([...robot.did, next?.kind]).toEqual(['inspect 1', 'save 1', 'stop 1', disks === 'intact' ? 'fix' : 'start'])
     if (disks === 'intact') await rename(folder, join(kafka.folder, 'moved-out'))
-    expect(start?.disks).toEqual([{ path: failed, disks }])
     await robot.follow()
     const owed = [{ topic: topic.name, partition, values: [...old, ...added] }]
     await stage.expectRecovered(robot, owed, { cut: 3, saved: 3, produced: 3 })

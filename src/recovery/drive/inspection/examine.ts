@@ -41,7 +41,7 @@ export interface DiskExaminationRequest extends Pick<InspectOptions, 'unchanged'
   readonly broker: number
   readonly mounts: readonly string[]
   readonly disks: Disks
-  /** The directories that the operator has declared emptied or gone. */
+  /** The directories with which the broker will not start again, as the operator has declared. */
   readonly lost?: readonly string[]
   /** The configured directories that cannot be listed, and are therefore left out of `mounts`. */
   readonly unusable?: readonly UnusableDir[]
@@ -224,7 +224,10 @@ export async function performInspect(
   performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome & { readonly faults: readonly StartFault[] }> {
   const { clusterId } = assessment.reading.snapshot
-  const place = { broker, mounts, disks: brokerDiskAccess(performer.hosts, assessment) }
+  const lost = brokerDisksLookup(assessment.incident)(broker).pending.flatMap((fact) =>
+    fact.disks === 'readable' && fact.logDir !== null ? fact.mounts : [],
+  )
+  const place = { broker, mounts, lost, disks: brokerDiskAccess(performer.hosts, assessment) }
   const { dirs, joined, findings } = await untilStopped(
     examineBrokerDisks(assessment, place, performer),
     performer.stop,
