@@ -35,6 +35,7 @@ test.each(['intact', 'readable'])(
     expect([...robot.did, next?.kind]).toEqual(['inspect 1', 'save 1', 'stop 1', disks === 'intact' ? 'fix' : 'start'])
     if (disks === 'intact') await rename(folder, join(kafka.folder, 'moved-out'))
     await robot.follow()
+    expect(stage.transcript.join('\n')).not.toContain('It is not intact')
     const owed = [{ topic: topic.name, partition, values: [...old, ...added] }]
     await stage.expectRecovered(robot, owed, { cut: 3, saved: 3, produced: 3 })
   },

@@ -245,9 +245,11 @@ export function isEveryDirectoryRead(assessment: Assessment, inspection: Inspect
   const counts = [...Map.groupBy(seen, (dir) => dir.broker).values()].map(
     (dirs) => new Set(dirs.map(({ path }) => path)).size,
   )
+  // A broker exits once all of its directories have failed, so one that has reported failures has a further one.
+  const atLeast = failedDirs.filter(({ broker }) => broker === inspection.broker).length + 1
   // A directory and an image of it have the same id, and count once.
   const read = new Set(inspectedLogDirsOf(inspection).map(({ directoryId, path }) => directoryId ?? path)).size
-  return read >= (registeredDirCountOf(assessment, inspection.broker) || Math.max(0, ...counts))
+  return read >= (registeredDirCountOf(assessment, inspection.broker) || Math.max(atLeast, ...counts))
 }
 
 function registeredDirCountOf({ reading }: Assessment, broker: number): number {
